@@ -78,19 +78,17 @@ std::string_view BitBytes(const WireColumn& column, uint64_t bits, char* buffer)
   return {buffer, count};
 }
 
-void WriteZerofilled(protocol::TextRow* row, const WireColumn& column, uint64_t number) {
-  row->Formatted([&](char* to, char* end) {
-    char digits[24];
-    const auto length =
-        static_cast<size_t>(std::to_chars(digits, digits + sizeof(digits), number).ptr - digits);
-    for (size_t pad = length; pad < column.zerofill; ++pad) *to++ = '0';
-    std::memcpy(to, digits, length);
-    return to + length;
-  });
-}
-
 void PadWithZeros(const WireColumn& column, std::string* text) {
   if (text->size() < column.zerofill) text->insert(0, column.zerofill - text->size(), '0');
+}
+
+// The padded number can be longer than TextRow::Formatted() allows.
+void WriteZerofilled(protocol::TextRow* row, const WireColumn& column, uint64_t number,
+                     std::string* scratch) {
+  char digits[24];
+  scratch->assign(digits, std::to_chars(digits, digits + sizeof(digits), number).ptr);
+  PadWithZeros(column, scratch);
+  row->Bytes(*scratch);
 }
 
 // Prints a decimal, rounded to the scale of the column if it is a quotient with more places. A
@@ -253,7 +251,7 @@ void WriteTextValue(protocol::TextRow* row, const WireColumn& column, const Valu
         char buffer[8];
         return row->Bytes(BitBytes(column, value.uint_value(), buffer));
       }
-      if (column.zerofill != 0) return WriteZerofilled(row, column, value.uint_value());
+      if (column.zerofill != 0) return WriteZerofilled(row, column, value.uint_value(), scratch);
       if (value.kind() == ValueKind::kUint) return row->Uint(value.uint_value());
       return row->Int(value.int_value());
     }

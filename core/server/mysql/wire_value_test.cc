@@ -57,6 +57,11 @@ types::DateTime At(int year, int month, int day, int hour, int minute, int secon
   return t;
 }
 
+TEST(WireText, ZerofillOfTheLargestDisplayWidth) {
+  const DataType type{.id = TypeId::kInt, .is_unsigned = true, .zerofill = true, .length = 255};
+  EXPECT_EQ(Text(type, Value::Uint(7)), std::string(254, '0') + "7");
+}
+
 TEST(WireText, Numbers) {
   EXPECT_EQ(Text(TypeOf(TypeId::kBigInt), Value::Int(-42)), "-42");
   EXPECT_EQ(Text(TypeOf(TypeId::kBigInt), Value::Uint(UINT64_MAX)), "18446744073709551615");
