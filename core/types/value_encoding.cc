@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "core/types/metadata.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/text/collation.h"
 
@@ -10,6 +11,17 @@ namespace {
 
 constexpr std::array kTypeFlags = {&DataType::is_unsigned, &DataType::zerofill, &DataType::nullable,
                                    &DataType::is_boolean};
+
+constexpr uint32_t kMaxBitTypeLength = 64;
+constexpr uint32_t kMaxZerofillWidth = 255;
+
+/// Returns false if `type` lacks its members, or has a length that no such type can have.
+bool IsPossibleType(const DataType& type) {
+  if ((type.id == TypeId::kEnum || type.id == TypeId::kSet) && type.members == nullptr)
+    return false;
+  if (type.id == TypeId::kBit) return type.length <= kMaxBitTypeLength;
+  return !type.zerofill || DisplayLength(type) <= kMaxZerofillWidth;
+}
 
 std::optional<Value> ParseDecimalValue(std::string_view digits, Arena* arena) {
   auto* decimal = arena->New<Decimal>();
@@ -102,7 +114,8 @@ StatusOr<DataType> ReadType(ByteReader& in) {
     type.members = std::make_shared<const std::vector<std::string>>(std::move(members));
   const bool is_known =
       type.id <= TypeId::kGeometry && (collation == 0 || type.collation != nullptr);
-  if (!in.ok() || !is_known) return InvalidArgument("a data type is malformed");
+  if (!in.ok() || !is_known || !IsPossibleType(type))
+    return InvalidArgument("a data type is malformed");
   return type;
 }
 

@@ -8,6 +8,7 @@ namespace sixfold::server::forwarding {
 namespace {
 
 constexpr size_t kSqlStateBytes = 5;
+constexpr uint8_t kMaxTemporalParameterScale = 6;
 
 /// Returns `message` if `in` has been read exactly to its end.
 template <typename Message>
@@ -176,6 +177,8 @@ StatusOr<ForwardedStatement> DecodeStatement(std::string_view body, Arena* arena
   for (uint64_t left = in.Varint(); left > 0; --left) {
     plan::Parameter& parameter = statement.parameters.emplace_back();
     ASSIGN_OR_RETURN(parameter.type, ReadType(in));
+    if (parameter.type.IsTemporal() && parameter.type.scale > kMaxTemporalParameterScale)
+      return InvalidArgument("a forwarded parameter has too many fractional digits");
     ASSIGN_OR_RETURN(parameter.value, ReadValue(in, arena));
   }
   for (uint64_t left = in.Varint(); left > 0 && in.ok(); --left)
