@@ -6,6 +6,7 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/physical/row_nodes.h"
 #include "core/plan/query/block.h"
+#include "core/txn/merged_cursor.h"
 #include "core/types/compare_values.h"
 #include "core/types/numeric/decimal.h"
 
@@ -93,6 +94,8 @@ class TwoPhaseAggregation final : public TwoPhasePlan {
 
   Value Average(const Aggregate& average, const Value& sum, const Value& count) {
     if (sum.is_null()) return sum;
+    // The partial rows may have come from a read server.
+    if (count.is_null()) txn::ThrowStorageError(Corrupt("a partial average has no count"));
     const int added_scale = std::max(0, average.type.scale - average.args[0]->type().scale);
     auto* quotient = batch_.arena()->New<types::Decimal>();
     types::Decimal::Divide(sum.decimal(), count.decimal(), added_scale, quotient);
