@@ -3,6 +3,7 @@
 #include <zstd.h>
 
 #include "core/base/check.h"
+#include "storage/lmdb/version_key.h"
 #include "storage/log/system_keys.h"
 
 namespace sixfold::storage::global {
@@ -16,6 +17,11 @@ template <typename Message>
 StatusOr<Message> CheckedMessage(const ByteReader& in, Message message) {
   if (!in.ok()) return Corrupt("a replication message is truncated");
   return message;
+}
+
+Status CheckStreamKey(std::string_view key) {
+  if (key.size() <= kMaxUserKeyBytes) return OkStatus();
+  return Corrupt("a replication message has a key of {} bytes, which is too long", key.size());
 }
 
 }  // namespace
@@ -35,11 +41,13 @@ StatusOr<Subscription> Subscription::Decode(std::string_view body) {
   ByteReader in(body);
   if (const auto version = in.Fixed<uint16_t>(); version != kStreamProtocolVersion)
     return FailedPrecondition("version {} of the replication protocol is not supported", version);
-  return CheckedMessage(in, Subscription{.global_id = std::string(in.LengthPrefixed()),
-                                         .name = std::string(in.LengthPrefixed()),
-                                         .min_generation = in.Varint(),
-                                         .position = Position::Decode(in),
-                                         .next_key = std::string(in.LengthPrefixed())});
+  Subscription message{.global_id = std::string(in.LengthPrefixed()),
+                       .name = std::string(in.LengthPrefixed()),
+                       .min_generation = in.Varint(),
+                       .position = Position::Decode(in),
+                       .next_key = std::string(in.LengthPrefixed())};
+  RETURN_IF_ERROR(CheckStreamKey(message.next_key));
+  return CheckedMessage(in, std::move(message));
 }
 
 std::string SubscriptionReply::Encode() const {
@@ -84,6 +92,7 @@ void ChunkMessage::AddRow(std::string_view key, std::string_view value) {
 }
 
 StatusOr<std::vector<Mutation>> ChunkMessage::Mutations() const {
+  RETURN_IF_ERROR(CheckStreamKey(end));  // The secondary stores it, and subscribes with it.
   std::vector<Mutation> mutations;
   for (ByteReader in(rows); !in.empty();) {
     const Mutation row{MutationKind::kPut, in.LengthPrefixed(), in.LengthPrefixed()};

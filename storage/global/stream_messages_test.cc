@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "storage/lmdb/version_key.h"
+
 namespace sixfold::storage::global {
 namespace {
 
@@ -33,6 +35,14 @@ TEST(StreamMessages, ChunkKeysMustAscendWithinTheRange) {
   EXPECT_FALSE(accepts({"a"}));
   EXPECT_FALSE(accepts({"c", "c"}));
   EXPECT_FALSE(accepts({"e"}));
+}
+
+TEST(StreamMessages, RefuseAKeyThatNoCursorCanSeek) {
+  const std::string longest(kMaxUserKeyBytes, 'k');
+  EXPECT_TRUE(Subscription::Decode(Subscription{.next_key = longest}.Encode()).ok());
+  EXPECT_FALSE(Subscription::Decode(Subscription{.next_key = longest + "k"}.Encode()).ok());
+  EXPECT_TRUE(ChunkMessage{.end = longest}.Mutations().ok());
+  EXPECT_FALSE(ChunkMessage{.end = longest + "k"}.Mutations().ok());
 }
 
 TEST(MessageCodec, CompressesAndNeverReturnsAlteredBytes) {
