@@ -47,6 +47,9 @@ StateWriter::StateWriter(const ReplicatorParts& parts, Epoch min_epoch)
                                  parts.options.volume, opened, min_epoch);
 }
 
+StateWriter::StateWriter(const ReplicatorParts& parts, std::unique_ptr<VolumeWriter> writer)
+    : parts_(parts), recovered_(true), writer_(std::move(writer)) {}
+
 StateWriter::~StateWriter() {
   error_.Update(Aborted("the writer is closed"));
   writer_.reset();

@@ -20,16 +20,14 @@
 #include "storage/global/global_rows.h"
 #include "storage/global/replicator_parts.h"
 
-namespace sixfold::storage {
-class QuorumWriter;
-}
-
 namespace sixfold::storage::global {
 
 class StateWriter {
  public:
   /// Starts to open the volume in an epoch of at least `min_epoch`. `parts` must outlive it.
   StateWriter(const ReplicatorParts& parts, Epoch min_epoch);
+  /// Uses a writer that is already open, and that calls back on the thread of the event loop.
+  StateWriter(const ReplicatorParts& parts, std::unique_ptr<VolumeWriter> writer);
   ~StateWriter();
 
   /// Completes the opening and detects fencing. Call it every few milliseconds.
@@ -77,7 +75,7 @@ class StateWriter {
   uint64_t commits_ = 0;
   const std::shared_ptr<CommitChain> chain_ = std::make_shared<CommitChain>();
   std::unique_ptr<CancelableLoop> loop_;
-  std::unique_ptr<QuorumWriter> writer_;
+  std::unique_ptr<VolumeWriter> writer_;
 };
 
 }  // namespace sixfold::storage::global

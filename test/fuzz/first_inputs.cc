@@ -4,15 +4,29 @@
 #include <fstream>
 
 #include "core/protocol/output_buffer.h"
+#include "core/server/forwarding/messages.h"
+#include "core/server/forwarding/value_encoding.h"
 #include "core/topology/topology.h"
+#include "core/txn/multi_writer/commit_encoding.h"
+#include "core/txn/multi_writer/lock_listing.h"
+#include "core/txn/multi_writer/messages.h"
+#include "core/types/json/json.h"
+#include "core/types/numeric/decimal.h"
+#include "core/types/temporal/temporal.h"
 #include "storage/copy/format/row_value.h"
 #include "storage/copy/group/group_map.h"
 #include "storage/copy/manifest/manifest.h"
 #include "storage/copy/split/group_changes.h"
+#include "storage/global/stream_messages.h"
 #include "storage/lmdb/version_key.h"
 #include "storage/log/batch.h"
 #include "storage/log/superblock.h"
+#include "storage/log/system_keys.h"
 #include "storage/quorum/messages.h"
+#include "storage/remote/protocol/row_list.h"
+#include "test/fuzz/input.h"
+#include "test/fuzz/protocols/pushdown_database.h"
+#include "test/fuzz/protocols/read_servers.h"
 #include "test/lib/sql_corpus.h"
 
 namespace sixfold::storage {
@@ -196,6 +210,223 @@ void AddPackets(Inputs& inputs) {
   add(4, "execute", kClient, 2, std::string("\1\0\0\0\0\1\0\0\0\0\1\3\0\xfd\0\7\0\0\0\3abc", 24));
 }
 
+std::string StepOf(int action, auto type, std::string body) {
+  return fuzz::Step{static_cast<uint8_t>(action), static_cast<uint8_t>(type), std::move(body)}
+      .Encode();
+}
+
+/// Returns one step of lock_fuzz for each message.
+std::string LockSteps(int action, const auto&... messages) {
+  const auto step = [action](const auto& message) {
+    std::string frame;
+    txn::AppendMessage(&frame, message);
+    return StepOf(action, message.kType, frame.substr(sizeof(uint64_t) + 1));
+  };
+  return (step(messages) + ...);
+}
+
+std::string LockCommitStep(uint64_t owner, std::string_view key) {
+  txn::TransactionCore core(TxnId(1), std::shared_ptr<txn::TableLocks>());
+  core.slots = {1, 2};
+  core.row_deltas = {{TableId(0x70), 1}};
+  const CommitRequest request{.mutations = {{MutationKind::kPut, key, "value"}}};
+  const std::string fields = LockSteps(0, txn::CommitMessage{.call = 99, .owner = owner}).substr(4);
+  return StepOf(0, txn::MessageType::kCommit, fields + txn::EncodeCommit(request, 1, core));
+}
+
+void AddLockConversations(Inputs& inputs) {
+  using namespace txn;
+  using enum LockRequest::Kind;
+  const std::string_view index = "\x70\x01", a = "\x70\x01m", b = "\x70\x01n",
+                         table("\0\1table", 7);
+  const auto acquire = [](uint64_t owner, const LockRequest& lock) {
+    return AcquireMessage{.call = owner, .owner = owner, .lock = lock};
+  };
+  const auto exclusive = [&](uint64_t owner, std::string_view key) {
+    return acquire(owner, *RecordLockRequest(key, LockMode::kExclusive));
+  };
+  const auto open =
+      LockSteps(0, OpenOwnerMessage{1}, OpenOwnerMessage{2, 1}) + LockSteps(1, OpenOwnerMessage{1});
+  const auto add = [&](const char* name, const std::string& steps) {
+    inputs.Add("lock_fuzz", name, open + steps);
+  };
+  add("commit", LockSteps(0, exclusive(2, a)) + LockSteps(1, exclusive(1, a)) +
+                    LockCommitStep(2, a) +
+                    LockSteps(1, LowerMessage{1, a, true}, ReleaseMessage{7, 1}));
+  add("deadlock", LockSteps(0, exclusive(2, a)) + LockSteps(1, exclusive(1, b), exclusive(1, a)) +
+                      LockSteps(0, exclusive(2, b), QueryMessage{5, QueryMessage::Kind::kLocks}));
+  add("ranges", LockSteps(0, acquire(1, {kNextKey, index, a, b, LockMode::kShared}),
+                          acquire(2, {kGap, index, b, ""})) +
+                    LockSteps(1, acquire(1, {kInsert, index, "", b, LockMode::kExclusive}),
+                              CancelMessage{1}));
+  add("strong", LockSteps(0, TransferMessage{1, table, LockMode::kIntendExclusive}) +
+                    LockSteps(1, exclusive(1, table), AcknowledgeMessage{1}) +
+                    LockSteps(0, AcknowledgeMessage{1}) + StepOf(4, 0, ""));
+  add("sequence",
+      LockSteps(0,
+                SequenceMessage{6, {SequenceRequest::Operation::kTake, SequenceKind::kDocumentId}},
+                QueryMessage{7, QueryMessage::Kind::kIds}));
+  const std::string listing = EncodeLockListing({LockInfo()}, {});
+  add("replies", LockSteps(6, Reply{ReplyCode::kWelcome, 0, 1, 1}, Reply{ReplyCode::kWaiting, 1},
+                           Reply{ReplyCode::kAnnouncement, 0, 1}, Reply{ReplyCode::kOk, 1},
+                           Reply{ReplyCode::kOk, 2, 0, 0, listing}, Reply{ReplyCode::kOk, 3}));
+}
+
+std::vector<plan::Parameter> ValuesOfAllKinds(Arena* arena) {
+  using types::Value;
+  using enum types::TypeId;
+  auto* decimal = arena->New<types::Decimal>();
+  size_t consumed = 0;
+  types::Decimal::FromString("12.50", decimal, &consumed);
+  const int64_t date = types::PackDate(2024, 2, 29);
+  return {{Value::Null(), {}},
+          {Value::Int(-5), {.id = kBigInt, .length = 20}},
+          {Value::Uint(5), {.id = kInt, .is_unsigned = true, .zerofill = true, .length = 8}},
+          {Value::Uint(5), {.id = kBit, .is_unsigned = true, .length = 8}},
+          {Value::Double(1.5), {.id = kDouble, .scale = types::kNotFixedScale}},
+          {Value::DecimalRef(decimal), {.id = kDecimal, .precision = 4, .scale = 2}},
+          {Value::String("text"),
+           {.id = kVarchar, .length = 4, .collation = &types::kUtf8mb4Collation}},
+          {Value::Date(date), {.id = kDate}},
+          {Value::Time(1'500'000), {.id = kTime, .scale = 1}},
+          {Value::Datetime(types::PackDatetime(types::UnpackDate(date))), {.id = kTimestamp}},
+          {types::JsonValue(types::Json::Array(), arena), {.id = kJson}}};
+}
+
+void AddForwardedMessages(Inputs& inputs) {
+  using namespace server::forwarding;
+  using Type = server::forwarding::MessageType;
+  const auto add = [&](const std::string& name, const std::string& steps) {
+    inputs.Add("forwarding_fuzz", name, steps);
+  };
+  const server::SessionState state{.challenge = std::string(protocol::kScrambleBytes, '\0'),
+                                   .variables = {{"sql_mode", "ANSI"}},
+                                   .user_variables = {{"a"}}};
+  const SqlError error(ErrorCode::kDupEntry, "23000", "duplicate");
+  add("open",
+      StepOf(0, Type::kOpen, Encode(OpenRequest{{"region", "cluster", "db-2"}, {}, state})) +
+          StepOf(0, Type::kOpened, Encode(SessionHandle())));
+  add("completion",
+      StepOf(0, Type::kCompletion,
+             Encode(Completion{.state = state,
+                               .error = error,
+                               .conditions = {{types::Severity::kNote, ErrorCode::kUnknownError,
+                                               "HY000", "note"}}})));
+  add("small", StepOf(0, Type::kPosition, Encode(Position())) +
+                   StepOf(0, Type::kInterrupt, Encode(InterruptRequest())) +
+                   StepOf(0, Type::kUserLock, Encode(plan::UserLockRequest{.name = "lock"})) +
+                   StepOf(0, Type::kRefusal, EncodeRefusal(error)));
+  Arena arena;
+  int number = 0;
+  for (const plan::Parameter& each : ValuesOfAllKinds(&arena)) {
+    const ForwardedStatement statement{.state = {.challenge = state.challenge},
+                                       .text = "DO ?",
+                                       .is_prepared = true,
+                                       .parameters = {each}};
+    add(fmt::format("statement-{:02}", number), StepOf(0, Type::kStatement, Encode(statement)));
+    std::string columns(1, 1), rows;
+    PutColumn(&columns, {.name = "a", .type = each.type});
+    PutFixed<uint32_t>(&rows, 1);
+    PutValue(&rows, each.value);
+    const int action = number % 2;
+    add(fmt::format("rows-{:02}", number++),
+        StepOf(action, Type::kBeginRows, columns) + StepOf(action, Type::kAddRows, rows) +
+            StepOf(action, Type::kEndRows, "") + StepOf(1, Type::kOutParameters, columns + rows));
+  }
+}
+
+void AddRemoteReads(Inputs& inputs) {
+  using namespace remote;
+  TestServers& servers = fuzz::FilledReadServers();
+  const Lsn lsn = servers.volume().durable();
+  const auto add = [&](const char* name, const auto& request) {
+    std::string body;
+    EncodeMessage(request, &body);
+    inputs.Add("remote_read_fuzz", name, StepOf(0, request.kType, body));
+  };
+  add("lease", LeaseRequest{"test", kSomeUuid, 1, lsn, {{lsn, ConnectionId(1)}}});
+  add("changes", ChangesRequest{lsn - 1});
+  add("get", GetRequest{{lsn}, {"base00001", "row00002"}});
+  add("scan", ScanRequest{{lsn}, {"base", "s"}, true, 100});
+  add("describe", DescribeRequest{DescribeRequest::Subject::kLsnAtTime, lsn, 1});
+  add("changed_keys", ChangedKeysRequest{kFirstLogLsn, lsn, {"base", "s"}});
+  add("evaluate", EvaluateRequest{lsn, {"a", "b"}, "payload"});
+  for (int operation = 0; operation < fuzz::kRemoteReaderOperations; ++operation) {
+    const auto reader = servers.Open().value();
+    servers.server("a").on_reply = [&](RequestType, std::string* reply) {
+      inputs.Add("remote_read_fuzz", fmt::format("reply-{}", operation),
+                 StepOf(1, operation, *reply));
+    };
+    fuzz::UseRemoteReader(*reader, static_cast<uint8_t>(operation));
+    servers.server("a").on_reply = nullptr;
+  }
+  ChangesReply changes{{Epoch(1), lsn + 10, lsn + 10}, 0, {"", {{"x", "y"}}}};
+  EncodeRow({"row00002", "changed", lsn + 10}, &changes.changes.versions);
+  std::string body;
+  EncodeMessage(changes, &body);
+  inputs.Add("remote_read_fuzz", "reply-changes",
+             StepOf(1, 1, "") + StepOf(1, 4, body) + StepOf(1, 2, ""));
+}
+
+void AddPushedScans(Inputs& inputs) {
+  fuzz::PushdownDatabase database;
+  for (size_t query = 0; query < std::size(fuzz::kPushdownQueries); ++query) {
+    database.on_request = [&](std::string_view begin, std::string_view end,
+                              std::string_view request) {
+      const std::string reply = database.Serve(begin, end, request).value();
+      ByteReader in(request);
+      in.LengthPrefixed();  // The version.
+      inputs.Add("pushdown_fuzz", fmt::format("request-{}", query),
+                 StepOf(0, query, std::string(in.rest())));
+      inputs.Add("pushdown_fuzz", fmt::format("reply-{}", query), StepOf(1, query, reply));
+      return reply;
+    };
+    database.Run(fuzz::kPushdownQueries[query]);
+  }
+}
+
+void AddGlobalStreams(Inputs& inputs) {
+  using namespace global;
+  using enum StreamMessage;
+  const auto add = [&](const char* name, const std::string& steps) {
+    inputs.Add("global_stream_fuzz", name, steps);
+  };
+  const Position start{1, kSomeUuid, Lsn(8192), Lsn(8192), {Lsn(8192)}, 0, /*seeding=*/true};
+  add("seeding",
+      StepOf(0, kSubscription, Subscription{"global", "peer", 1, {}, "base"}.Encode()) +
+          StepOf(8, kAcknowledgement, Acknowledgement{100, Lsn(1), Lsn(1), true, 5, 1}.Encode()) +
+          StepOf(8, kKeepAlive, ""));
+  const std::string long_key =
+      Subscription{"global", "peer", 1, {}, std::string(20'000, 'k')}.Encode();
+  add("long_key", StepOf(4, kSubscription, long_key.substr(0, long_key.size() - 20'000)));
+
+  const auto reply = [&](SubscriptionReply::Result result) {
+    return StepOf(9, kSubscriptionReply, SubscriptionReply{result, 1, start, "reason"}.Encode());
+  };
+  const auto chunk = [](std::string begin, std::string end) {
+    ChunkMessage message{Lsn(8192), Epoch(3), 100, std::move(begin), std::move(end)};
+    message.AddRow(message.begin + "a", "value");
+    return StepOf(1, kChunk, message.Encode());
+  };
+  std::string records;
+  const Mutation mutations[] = {{MutationKind::kPut, "a", "value"}, {MutationKind::kMax, "c", "7"}};
+  EncodeRecord({.txn = TxnId(9), .epoch = Epoch(3)}, mutations, {{"dropped"}}, &records);
+  const std::string log =
+      StepOf(1, kLog, LogMessage{1, 1, Lsn(12288), "", BatchOf(records, kBatchDrops)}.Encode());
+  const std::string accepted = reply(SubscriptionReply::Result::kAccepted);
+  const std::string first_key(kLocalKeysEnd);
+  add("stream",
+      accepted + chunk(first_key, "m") + chunk("m", "") + log + StepOf(1, kKeepAlive, ""));
+  add("log_while_seeding",
+      accepted + log + chunk(first_key, "") + reply(SubscriptionReply::Result::kNeedsSeeding));
+  add("diverged",
+      accepted + chunk(first_key, "") + log + reply(SubscriptionReply::Result::kDiverged));
+  records.clear();
+  EncodeRecord({.flags = kPart, .txn = TxnId(9)}, mutations, {}, &records);
+  add("part",
+      accepted + StepOf(1, kLog, LogMessage{.batches = BatchOf(records, kBatchParts)}.Encode()));
+}
+
 }  // namespace
 }  // namespace sixfold::storage
 
@@ -208,5 +439,10 @@ int main(int count, char** arguments) {
   AddSmallFiles(inputs);
   AddTextInputs(inputs);
   AddPackets(inputs);
+  AddLockConversations(inputs);
+  AddForwardedMessages(inputs);
+  AddRemoteReads(inputs);
+  AddPushedScans(inputs);
+  AddGlobalStreams(inputs);
   return 0;
 }

@@ -30,7 +30,8 @@ def run(fuzzer, options):
     crashes.mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="sixfold-fuzz-") as found:
         limits = [f"-max_len={MAX_INPUT_BYTES}", "-timeout=20", f"-rss_limit_mb={MAX_MEMORY_MB}"]
-        command = [str(fuzzer), f"-max_total_time={options.seconds}", *limits,
+        # With thousands of edges for each input, the entropic schedule takes more time than the target.
+        command = [str(fuzzer), f"-max_total_time={options.seconds}", *limits, "-entropic=0",
                    f"-artifact_prefix={crashes}/{fuzzer.name}-", "-print_final_stats=1", found, str(corpus)]
         start = time.monotonic()
         done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False,

@@ -1,7 +1,8 @@
 # Builds the fuzzers. With Clang and ASan, each *_fuzz.cc becomes a program that run_fuzzers.py runs, and another
 # program generates their seed inputs. Every other build combines all fuzz targets into one unit test.
-file(GLOB fuzz_sources RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS test/fuzz/*_fuzz.cc)
-set(fuzzed storage_node core_topology core_protocol core_signature core_sql core_binlog core_control core_rds)
+file(GLOB_RECURSE fuzz_sources RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS test/fuzz/*_fuzz.cc)
+set(fuzzed storage_node core_topology core_protocol core_signature core_sql core_binlog core_control core_rds
+  core_server)
 if(with_fuzzers)
   foreach(source ${fuzz_sources})
     get_filename_component(name ${source} NAME_WE)
@@ -13,7 +14,7 @@ if(with_fuzzers)
     list(APPEND fuzzers ${name})
   endforeach()
   add_executable(fuzz_first_inputs EXCLUDE_FROM_ALL test/fuzz/first_inputs.cc)
-  target_link_libraries(fuzz_first_inputs PRIVATE storage_copy core_topology core_protocol core_sql)
+  target_link_libraries(fuzz_first_inputs PRIVATE core_server)
   add_custom_target(fuzzers DEPENDS ${fuzzers} fuzz_first_inputs)
 else()
   set(text "#include \"test/fuzz/corpus_run.h\"\n")
