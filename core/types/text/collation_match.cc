@@ -1,8 +1,8 @@
 // Implements LIKE and substring search, which compare one character at a time under a collation.
-#include "core/base/find_bytes.h"
 #include "core/base/work_monitor.h"
 #include "core/types/text/collation.h"
 #include "core/types/text/collation_ops.h"
+#include "core/types/text/find_bytes.h"
 #include "core/types/text/like_pattern.h"
 #include "core/types/text/sort_key_prefix.h"
 

@@ -2,15 +2,15 @@
 
 #include <algorithm>
 
-#include "core/base/find_bytes.h"
 #include "core/base/work_monitor.h"
 #include "core/types/text/charset.h"
+#include "core/types/text/find_bytes.h"
 
 namespace sixfold::exec {
 
 size_t FindText(const types::Charset& charset, std::string_view text, std::string_view needle,
                 size_t from) {
-  if (charset.IsSelfSynchronizing()) return FindBytes(text, needle, from);
+  if (charset.IsSelfSynchronizing()) return types::FindBytes(text, needle, from);
   const char* at = text.data() + std::min(from, text.size());
   const char* end = text.data() + text.size();
   while (at < end && static_cast<size_t>(end - at) >= needle.size()) {

@@ -5,7 +5,7 @@
 #include <cstring>
 #include <string_view>
 
-namespace sixfold {
+namespace sixfold::types {
 
 /// Returns the same result as `text.find(needle, from)`.
 inline size_t FindBytes(std::string_view text, std::string_view needle, size_t from) {
@@ -15,4 +15,4 @@ inline size_t FindBytes(std::string_view text, std::string_view needle, size_t f
   return found == nullptr ? std::string_view::npos : static_cast<const char*>(found) - text.data();
 }
 
-}  // namespace sixfold
+}  // namespace sixfold::types
