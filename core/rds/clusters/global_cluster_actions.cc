@@ -73,16 +73,26 @@ Json CreateGlobalCluster(const Call& call) {
       {call, call.control.Send(call.control.default_owner(), request).at("global_cluster")});
 }
 
+/// Returns true if each kind of filter that the request has selects some member.
+bool GlobalClusterMatches(const Filters& filters, const GlobalCluster& global) {
+  bool has_region = filters.Match("region", {});
+  bool has_cluster = filters.Match("db-cluster-id", {});
+  for (const Json& member : global.members()) {
+    has_region |= filters.Match("region", {global.RegionOf(member)});
+    has_cluster |= filters.Match("db-cluster-id",
+                                 {member.at("cluster").get<std::string>(), global.ArnOf(member)});
+  }
+  return has_region && has_cluster;
+}
+
 Json DescribeGlobalClusters(const Call& call) {
-  const Filters filters(call.parameters, {"region"});
+  // The API reference omits db-cluster-id, but RDS accepts it. Terraform sends it for each cluster.
+  const Filters filters(call.parameters, {"db-cluster-id", "region"});
   const bool wants_all = call.parameters.Text("GlobalClusterIdentifier").value_or("").empty();
   KeyedItems items;
   for (const GlobalCluster& global :
        wants_all ? GlobalCluster::List(call) : std::vector{RequestedGlobalCluster(call)}) {
-    bool matches = filters.Match("region", {});
-    for (const Json& member : global.members())
-      matches |= filters.Match("region", {global.RegionOf(member)});
-    if (matches) items[global.id()] = global.Shape();
+    if (GlobalClusterMatches(filters, global)) items[global.id()] = global.Shape();
   }
   return Paginate(call.parameters, items, "GlobalClusters", "GlobalClusterMember");
 }

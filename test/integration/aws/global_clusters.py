@@ -68,6 +68,7 @@ class GlobalClusters(DbClusterTest, ForwardingTest):
         far.create(**key, **INHERITED).add_instance("a")
         home_arn, far_arn = home.describe()["DBClusterArn"], far.describe()["DBClusterArn"]
         self.await_members("world", {home_arn: True, far_arn: False})
+        self.check_filters(home, far)
         self.assertHas(self.send_query("DescribeDBClusters", **far.key), **key)
         self.assertHas(far.describe(), Status="available", GlobalWriteForwardingStatus="disabled")
 
@@ -99,6 +100,18 @@ class GlobalClusters(DbClusterTest, ForwardingTest):
         self.rds.delete_global_cluster(**key)
         eventually(lambda: home.query("DELETE FROM app.t", "SELECT COUNT(*) FROM app.t") == [0], TIMEOUT_S)
         self.assertEqual(far.query("SELECT COUNT(*) FROM app.t"), [42])
+
+    def check_filters(self, home, far):
+        def found(filters):
+            listed = self.rds.describe_global_clusters(Filters=[{"Name": name, "Values": [text]} for name, text in filters.items()])
+            return [description["GlobalClusterIdentifier"] for description in listed["GlobalClusters"]]
+        far_arn = far.describe()["DBClusterArn"]
+        for member in (home.id, home.describe()["DBClusterArn"], far_arn):
+            self.assertEqual(found({"db-cluster-id": member}), ["world"], member)
+        for stranger in (self.server.id, far_arn.replace(OTHER_REGION, "sa-east-1")):
+            self.assertEqual(found({"db-cluster-id": stranger}), [], stranger)
+        self.assertEqual(found({"db-cluster-id": home.id, "region": OTHER_REGION}), ["world"])
+        self.assertEqual(found({"db-cluster-id": home.id, "region": "sa-east-1"}), [])
 
     def check_consistency(self, session, everyone, primary):
         for n in range(20):
