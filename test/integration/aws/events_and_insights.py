@@ -28,12 +28,13 @@ class Events(AwsTest):
         return [event["Message"] for event in self.events(cluster, source_type, source, EventCategories=categories)]
 
     def test_events_belong_to_their_source_and_outlive_it(self):
-        cluster = self.cluster(change=two_instances)
+        cluster = self.cluster(change=two_instances, settings={"hang_after_ms": 30_000})  # Only the test may cause restarts.
         cluster.rewrite(lambda config: config.update(backup={"url": str(cluster.directory / "backup")}))
         with cluster:
             other = cluster.id + "-other"
-            old, new = cluster.writer(), ctl_json(cluster, "failover")["writer"]
-            eventually(lambda: "DB instance restarted." in self.messages(cluster, "db-instance", old, "availability"), what="the restart")
+            cluster.ctl("failover", "--to", "db-2")
+            restarts = eventually(lambda: self.messages(cluster, "db-instance", "db-1", "availability"), 60, "the restart")
+            self.assertEqual(restarts, ["DB instance restarted."])
             cluster.ctl("cluster", "create", other)
             cluster.ctl("parameter", "set", "wait_timeout=5", "--cluster", other)
             cluster.ctl("cluster", "delete", other, "--skip-final-snapshot")
@@ -42,7 +43,8 @@ class Events(AwsTest):
             cluster.start()
 
             failover = self.events(cluster, "db-cluster", cluster.id, EventCategories=["failover"])[0]
-            self.assertIn(f"Completed failover to DB instance: {new}. The writer was {old}.", self.messages(cluster, "db-cluster", cluster.id, "failover"))
+            self.assertIn("failover to DB instance: db-2", failover["Message"])
+            self.assertIn("Completed failover to DB instance: db-2. The writer was db-1.", self.messages(cluster, "db-cluster", cluster.id, "failover"))
             self.assertEqual(failover["SourceArn"], f"arn:aws:rds:{REGION}:{ACCOUNT}:cluster:{cluster.id}")
             self.assertEqual(self.events(cluster, "db-cluster", cluster.id, EventCategories=["failover"], EndTime=failover["Date"].timestamp() - 1), [])
             self.assertEqual([text for text in self.messages(cluster, "db-cluster", other) if text.startswith(("DB cluster", "Configuration"))],

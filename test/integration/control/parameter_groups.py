@@ -108,14 +108,27 @@ class GroupsOnThreeHosts(IntegrationTest):
         if reason := three_hosts_skip_reason():
             raise unittest.SkipTest(reason)
 
+    def errors_until_etcd_answers(self, host, *arguments):
+        """Runs a `parameter-group` command, and repeats it only while etcd does not answer. Returns the error of each run, which is empty after a success."""
+        errors = []
+
+        def is_answered():
+            done = host.ctl("parameter-group", *arguments, check=False)
+            errors.append("" if done.returncode == 0 else f"exit status {done.returncode}: {done.stderr}")
+            return "etcd at " not in errors[-1]
+        eventually(is_answered, 60, f"etcd to answer {arguments}")
+        return errors
+
     def test_a_change_on_one_host_reaches_the_instances_of_all(self):
         with ThreeHosts(self.build) as cluster:
             a, b, c = hosts = cluster.hosts.values()
-            # The commands are repeated, because they fail while etcd is slow to answer.
-            eventually(lambda: "already exists" in a.ctl("parameter-group", "create", "shared", check=False).stderr, 60, "the group")
+            errors = self.errors_until_etcd_answers(a, "create", "shared")
+            self.assertRegex(errors[-1], "^$" if len(errors) == 1 else "^$|already exists")  # A write that timed out may have been stored.
+            self.assertIn("already exists", self.errors_until_etcd_answers(b, "create", "shared")[-1])
             for host in hosts:
-                eventually(lambda: host.ctl("parameter-group", "assign", "shared"), 60, "the assignment")
-            eventually(lambda: c.ctl("parameter-group", "set", "shared", "wait_timeout=4321"), 60, "the change")
-            eventually(lambda: "in use" in b.ctl("parameter-group", "delete", "shared", check=False).stderr, 60, "the refusal")
+                self.assertEqual(self.errors_until_etcd_answers(host, "show", "shared")[-1], "")
+                self.assertEqual(self.errors_until_etcd_answers(host, "assign", "shared")[-1], "")
+            self.assertEqual(self.errors_until_etcd_answers(c, "set", "shared", "wait_timeout=4321")[-1], "")
+            self.assertIn("in use", self.errors_until_etcd_answers(b, "delete", "shared")[-1])
             for instance in a.status()["instances"]:
                 eventually(lambda: "4321" in a.ctl("parameter", "list", "--instance", instance["id"]).stdout, 60, "the new value")

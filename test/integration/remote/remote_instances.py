@@ -4,6 +4,7 @@ import os
 import re
 import signal
 import tempfile
+import time
 
 from lib.cluster import Cluster, alive, eventually
 from lib.encrypted_cluster import ClusterOnDisk
@@ -15,6 +16,7 @@ from lib.three_hosts_cluster import three_hosts_skip_reason
 from lib.workload import prepare_load, prepare_load_on_hosts
 
 ROWS = 6000
+REQUEST_LIMIT_S = 2  # A read server refuses a pushed request that takes longer (docs/internals/formats/pushdown.md).
 TINY_CACHE = {"remote_cache_bytes": 128 << 10}
 QUERIES = ("SELECT COUNT(*), SUM(price), AVG(kind), MIN(name) FROM items WHERE kind < 5 AND name LIKE 'item 1%'",
            "SELECT kind, COUNT(*), MAX(sold) FROM items WHERE price > 10.5 GROUP BY kind",
@@ -45,12 +47,6 @@ def counter(cursor, name):
     return int(run(cursor, f"SHOW STATUS LIKE '{name}'")[0][1])
 
 
-def fallbacks_of(cursor, sql):
-    before = counter(cursor, "Sixfold_pushdown_fallbacks")
-    run(cursor, sql)
-    return counter(cursor, "Sixfold_pushdown_fallbacks") - before
-
-
 class RemoteInstances(IntegrationTest):
     """The writer db-1 and the reader db-2 are remote, and db-3 maps its copy."""
 
@@ -73,6 +69,21 @@ class RemoteInstances(IntegrationTest):
             cursor.execute("SET sixfold_pushdown_min_rows = 100, time_zone = '+03:00'")
             yield cursor
 
+    def check_scan(self, cursor, sql, expected, pushed):
+        """Checks the rows of a query, whether it is pushed down, and that it does not fall back.
+
+        Only a run that was stalled beyond the limit of the read server may fall back. It is then repeated.
+        """
+        names = ("Sixfold_pushdown_scans", "Sixfold_pushdown_fallbacks")
+        for _ in range(10):
+            before, began = [counter(cursor, name) for name in names], time.monotonic()
+            self.assertEqual(run(cursor, sql), expected)
+            stalled = time.monotonic() - began >= REQUEST_LIMIT_S
+            scans, fallbacks = (counter(cursor, name) - earlier for name, earlier in zip(names, before))
+            if not (stalled and fallbacks):
+                break
+        self.assertEqual((scans, fallbacks), (int(pushed), 0))
+
     def test_pushed_results_equal_plain_and_local_ones(self):
         with self.cursor("db-2") as remote, self.cursor("db-3") as local:
             for sql in QUERIES:
@@ -80,13 +91,8 @@ class RemoteInstances(IntegrationTest):
                 for pushdown, parallel in (("ON", "ON"), ("ON", "OFF"), ("OFF", "OFF")):
                     with self.subTest(sql=sql, pushdown=pushdown, parallel=parallel):
                         remote.execute(f"SET sixfold_pushdown = {pushdown}, aurora_parallel_query = {parallel}")
-                        before = counter(remote, "Sixfold_pushdown_scans")
-                        self.assertEqual(run(remote, sql), expected)
-                        self.assertEqual(counter(remote, "Sixfold_pushdown_scans") - before, pushdown == "ON")
+                        self.check_scan(remote, sql, expected, pushed=pushdown == "ON")
                         self.assertEqual("Using pushed" in (run(remote, "EXPLAIN " + sql)[0][-1] or ""), pushdown == "ON")
-            remote.execute("SET sixfold_pushdown = ON")
-            for sql in QUERIES:  # A scan also falls back if the server stalls, so one run without that is enough.
-                eventually(lambda: fallbacks_of(remote, sql) == 0, 60, f"a run without a fall-back: {sql}")
             self.assertEqual(counter(local, "Sixfold_pushdown_scans"), 0)
 
     def test_pushed_scans_see_the_snapshot_and_own_changes(self):
@@ -166,6 +172,7 @@ class RemoteInstanceChanges(IntegrationTest):
         with self.cluster(settings={"hang_after_ms": 30_000}) as cluster:
             self.assertEqual(read_servers(cluster), {})
             for setting, access in (("remote", "remote"), ("auto", "local")):
+                pid = cluster.instance("db-2")["pid"]
                 self.assertIn("effective at its next restart", cluster.ctl("instance", "change", "db-2", "--storage-access", setting).stdout)
                 eventually(lambda: len(read_servers(cluster)) == 3, 30, "three read servers")
                 self.assertEqual(cluster.instance("db-2")["pending_reboot"], ["storage_access"])
@@ -173,6 +180,8 @@ class RemoteInstanceChanges(IntegrationTest):
                 cluster.kill_daemon()
                 cluster.start()
                 self.assertEqual(read_servers(cluster), servers)
+                instance = cluster.instance("db-2")
+                self.assertEqual((instance["pid"], instance["pending_reboot"]), (pid, ["storage_access"]), "the change waits for the reboot")
                 cluster.ctl("reboot", "db-2")
                 self.assertEqual(cluster.query("SHOW STATUS LIKE 'Sixfold_storage_access'", "db-2")[0][1], access)
             eventually(lambda: not any(alive(pid) for pid in servers.values()), 30, "the read servers to stop")
