@@ -27,12 +27,12 @@ def contents_of_etcd(host):
     return b"\n".join(base64.b64decode(entry.get("value", "")) for entry in json.loads(done.stdout)["kvs"])
 
 
-@slow
 class SharedConfiguration(IntegrationTest):
     def setUp(self):
         if reason := three_hosts_skip_reason():
             self.skipTest(reason)
 
+    @slow
     def test_one_apply_changes_all_hosts(self):
         with ManyHosts(self.build, compute_hosts=0) as cluster:
             a, b, c = cluster.hosts.values()
@@ -113,6 +113,7 @@ class SharedConfiguration(IntegrationTest):
             self.assertNotIn("maintenance_window", cluster_in_file(c))
             self.assertEqual(cluster_in_file(b)["metrics"], f"{b.address}:9100")
 
+    @slow
     def test_a_file_that_sixfoldd_may_not_write(self):
         with ManyHosts(self.build, compute_hosts=0, settings={"api_writes_config": False}) as cluster:
             a, b, _ = cluster.hosts.values()
