@@ -8,12 +8,12 @@ import contextlib
 import os
 import re
 import socket
-import subprocess
 
 import yaml
 
 from lib.backups import wait_until_backed_up
 from lib.cluster import ROOT, eventually
+from lib.guides import Terminal, code_blocks
 from lib.runtime_clusters import listed, query_at
 from lib.test_case import IntegrationTest
 
@@ -28,42 +28,10 @@ def free_port():
         return probe.getsockname()[1]
 
 
-def code_blocks():
-    """Returns the heading and the text of each code block of the guide, in order."""
-    sections = re.split(r"^## (.*)\n", GUIDE.read_text(), flags=re.M)[1:]
-    return [(heading, block) for heading, text in zip(sections[::2], sections[1::2])
-            for block in re.findall(r"^```\w*\n(.*?)^```", text, re.M | re.S)]
-
-
-class Terminal:
-    """A shell that keeps its aliases and variables from one block to the next, and exits at the first failed command."""
-
-    def __init__(self, directory):
-        self.output = directory / "terminal.txt"
-        with open(self.output, "wb") as file:
-            # A time zone other than UTC reveals commands that depend on it.
-            self.shell = subprocess.Popen(["bash", "-e", "-o", "pipefail", "-O", "expand_aliases"], cwd=directory, text=True,
-                                          stdin=subprocess.PIPE, stdout=file, stderr=file, env={**os.environ, "TZ": "EST5"})
-
-    def type(self, block):
-        """Runs the commands and returns their output."""
-        start, end = len(self.output.read_text()), "end of the block\n"
-        self.shell.stdin.write(f"{block}echo {end}")
-        self.shell.stdin.flush()
-        eventually(lambda: self.shell.poll() is not None or self.output.read_text()[start:].endswith(end), 180, block)
-        printed = self.output.read_text()[start:]
-        assert self.shell.poll() is None, f"a command failed:\n{block}\n{printed}"
-        return printed
-
-    def close(self):
-        self.shell.kill()
-        self.shell.communicate()
-
-
 class RecoveryGuide(IntegrationTest):
     def setUp(self):
         self.ports = collections.defaultdict(free_port)
-        self.blocks = code_blocks()
+        self.blocks = code_blocks(GUIDE)
 
     def like_make_run(self, config):
         """Takes the password, the settings and the directories from the configuration file of `make run`."""
