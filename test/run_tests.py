@@ -42,6 +42,8 @@ import subprocess
 import sys
 import time
 
+from integration.lib.skips import MachineLimit, skip_is_failure
+
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 UNIT_TIMEOUT_S = 600
 SQL_TIMEOUT_S = 1200
@@ -92,9 +94,14 @@ class Outcome:
         self.failed += 1
         self.notes.append(f"FAILED  {text} ({log})")
 
-    def skip(self, text):
-        self.skipped += 1
-        self.notes.append("skipped " + text)
+    def skip(self, name, reason, count=1):
+        """Counts tests that did not run. Every skip passes through this method."""
+        if skip_is_failure(reason):
+            self.failed += count
+            self.notes.append(f"FAILED  {name} may not be skipped with CI=true: {reason}")
+        else:
+            self.skipped += count
+            self.notes.append(f"skipped {name}: {reason}")
 
 
 def run(command, log, timeout, environment=None):
@@ -159,7 +166,7 @@ def run_unit(binary, options):
             if case.get("failures"):
                 outcome.fail(f"{binary.name} {name}", log)
             elif case.get("result") == "SKIPPED":
-                outcome.skip(f"{binary.name} {name}")
+                outcome.skip(f"{binary.name} {name}", str(MachineLimit(f"see {log}")))  # Unit tests need no other programs.
             elif case.get("status") == "RUN":
                 outcome.passed += 1
     if status != 0 and outcome.failed == 0:
@@ -225,13 +232,13 @@ def run_sql(options, server="sql"):
     status = run(command, log, SQL_TIMEOUT_S, sanitizer_environment())
     totals = TOTALS.findall(log.read_text(errors="replace"))
     if totals:
-        outcome.passed, outcome.failed, outcome.skipped = (int(number) for number in totals[-1])
+        outcome.passed, outcome.failed, skipped = (int(number) for number in totals[-1])
         if outcome.failed:
             outcome.notes += excerpt(log) + [f"FAILED  {outcome.failed} SQL tests ({log})"]
             outcome.notes += [f"        {line.strip()}" for line in log.read_text(errors="replace").split("\n")
                               if line.startswith("FAILED")][:50]
-        if outcome.skipped:
-            outcome.notes.append(f"skipped {outcome.skipped} SQL tests ({log})")
+        if skipped:  # The line before the totals gives the reason.
+            outcome.skip(f"{skipped} SQL tests", log.read_text(errors="replace").splitlines()[-2], skipped)
     if status != 0 and outcome.failed == 0:
         outcome.fail(f"{server}: {describe_exit(status, SQL_TIMEOUT_S)}", log)
     return outcome
@@ -254,7 +261,7 @@ def run_integration(test_file, options):
             outcome.passed += 1
             outcome.notes += [f"        {case['name']}: {line}" for line in case.get("measurements", [])]
         elif case["result"] == "skipped":
-            outcome.skip(f"{case['name']}: {case['reason']}")
+            outcome.skip(case["name"], case["reason"])
         else:
             outcome.fail(f"{case['name']}: {case['reason'][:400]}", log)
     if status != 0 and outcome.failed == 0:
@@ -323,7 +330,7 @@ def jobs_of_kind(kind, options):
 
 def missing_programs(kind):
     outcome = Outcome()
-    outcome.skip(f"{kind}: this build lacks one of the five programs")
+    outcome.skip(kind, "this build lacks one of the five programs")
     return outcome
 
 

@@ -10,6 +10,7 @@ import subprocess
 import pymysql
 
 from lib.cluster import eventually
+from lib.skips import MachineLimit
 from lib.test_case import IntegrationTest, check
 
 OTHER_USER = 61002  # This UID does not need an account.
@@ -63,7 +64,7 @@ class FilePermissions(IntegrationTest):
 
     def test_directories_of_another_user_are_refused(self):
         if os.geteuid() != 0:
-            self.skipTest("only root can give a directory to another user")
+            raise MachineLimit("only root can give a directory to another user")
         for name in ("var", "var/control", "var/log", "az-b/disk2/sixfold-{id}", "az-b/disk2/sixfold-{id}/copy-1"):
             cluster = self.cluster(fakes=True)
             self.addCleanup(cluster.clean_up)

@@ -10,6 +10,7 @@ import tempfile
 import time
 
 from lib.cluster import ROOT, eventually
+from lib.skips import MachineLimit
 from lib.test_case import IntegrationTest, check
 
 
@@ -69,7 +70,7 @@ class ControlGroups(IntegrationTest):
         """Yields a new control group like the one that a service manager creates for sixfoldd."""
         root = cgroup2()
         if root is None:
-            self.skipTest("there is no writable cgroup v2 hierarchy")
+            raise MachineLimit("there is no writable cgroup v2 hierarchy")
         group = pathlib.Path(tempfile.mkdtemp(prefix="sixfold-t-", dir=root))
         try:
             yield group

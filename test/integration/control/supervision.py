@@ -15,6 +15,7 @@ import unittest
 from lib import network_filesystem
 from lib.cluster import alive, eventually
 from lib.fake_client import FakeClient
+from lib.skips import MachineLimit
 from lib.test_case import IntegrationTest, check, enter_mount_namespace, sanitize
 
 
@@ -264,7 +265,7 @@ class StartupErrors(IntegrationTest):
             with network_filesystem.mounted(mount):
                 self.assert_start_fails(cluster, f"AZ az-b: mount {mount} is on a network file system (fuse.sshfs)", "on a local disk")
         except OSError as error:
-            self.skipTest(f"no FUSE: {error}")
+            raise MachineLimit(f"no FUSE: {error}")
 
     def test_a_second_sixfoldd(self):
         with self.cluster(fakes=True) as cluster:

@@ -14,6 +14,8 @@ import subprocess
 import tempfile
 import unittest
 
+from lib.skips import MachineLimit
+
 CLONE_NEWNS = 0x20000
 SYSTEM_PATH = os.environ.get("PATH", "") + ":/usr/sbin:/sbin"
 
@@ -25,13 +27,13 @@ def _run(*command):
 @functools.cache
 def _enter_private_mount_namespace():
     if os.geteuid() != 0:
-        raise unittest.SkipTest("mounting a loop device requires root")
+        raise MachineLimit("mounting a loop device requires root")
     if shutil.which("mkfs.ext4", path=SYSTEM_PATH) is None:
         raise unittest.SkipTest("mkfs.ext4 is not installed")
     if not os.path.exists("/sys/fs/ext4/features/encryption"):
-        raise unittest.SkipTest("the kernel's ext4 does not support encryption")
+        raise MachineLimit("the kernel's ext4 does not support encryption")
     if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNS) != 0:
-        raise unittest.SkipTest(f"cannot create a mount namespace: {os.strerror(ctypes.get_errno())}")
+        raise MachineLimit(f"cannot create a mount namespace: {os.strerror(ctypes.get_errno())}")
     _run("mount", "--make-rprivate", "/")
 
 
@@ -63,7 +65,7 @@ class EncryptedDisk:
             self.mount()
         except subprocess.CalledProcessError as error:
             shutil.rmtree(self.directory)
-            raise unittest.SkipTest(f"cannot mount a loop device: {error.stderr.strip()}") from None
+            raise MachineLimit(f"cannot mount a loop device: {error.stderr.strip()}") from None
 
     def __enter__(self):
         return self

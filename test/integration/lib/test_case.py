@@ -5,6 +5,7 @@ import subprocess
 import unittest
 
 from lib.cluster import Cluster
+from lib.skips import MachineLimit
 
 CLONE_NEWNS = 0x00020000
 
@@ -30,7 +31,7 @@ def enter_mount_namespace():
     """
     libc = ctypes.CDLL(None, use_errno=True)
     if libc.unshare(CLONE_NEWNS) != 0:
-        raise unittest.SkipTest(f"no mount namespace: {os.strerror(ctypes.get_errno())}")
+        raise MachineLimit(f"no mount namespace: {os.strerror(ctypes.get_errno())}")
     subprocess.run(["mount", "--make-rprivate", "/"], check=True)
 
 

@@ -17,6 +17,7 @@ import pymysql
 from pymysql.constants import COMMAND
 
 from lib.cluster import eventually
+from lib.skips import MachineLimit
 from lib.test_case import IntegrationTest, check, sanitize
 
 MIB = 1 << 20
@@ -309,7 +310,7 @@ class CrashReports(LimitsTest):
     def test_compute_reports_the_statement_without_literals(self):
         tgkill = getattr(ctypes.CDLL(None), "tgkill", None)
         if tgkill is None:
-            self.skipTest(f"the C library {platform.libc_ver()} has no tgkill()")
+            raise MachineLimit(f"the C library {platform.libc_ver()} has no tgkill()")
         with self.cluster(settings=NO_WATCHDOG) as cluster, concurrent.futures.ThreadPoolExecutor() as pool:
             cluster.allow_error("crashed with|SIGABRT|signal 6")
             writer = cluster.writer()

@@ -19,6 +19,7 @@ import subprocess
 
 from lib.cluster import eventually
 from lib.copies import all_copies_equal
+from lib.skips import MachineLimit
 from lib.test_case import IntegrationTest, enter_mount_namespace
 from lib.workload import prepare_load
 
@@ -132,7 +133,7 @@ class DiskFaults(IntegrationTest):
             disk = LoopDisk(cluster.directory, mount)
         except (OSError, RuntimeError) as error:
             cluster.clean_up()
-            self.skipTest(f"cannot create a loop file system: {error}")
+            raise MachineLimit(f"cannot create a loop file system: {error}")
         self.addCleanup(shutil.rmtree, cluster.directory, ignore_errors=True)
         self.addCleanup(subprocess.run, ["umount", "-l", mount], capture_output=True)
         return disk
@@ -147,7 +148,7 @@ class DiskFaults(IntegrationTest):
             run("mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", mount)
         except RuntimeError as error:
             cluster.clean_up()
-            self.skipTest(str(error))
+            raise MachineLimit(str(error))
         self.addCleanup(subprocess.run, ["umount", "-l", mount], capture_output=True)
         with cluster:
             load = prepare_load(cluster)
@@ -179,7 +180,7 @@ class DiskFaults(IntegrationTest):
         trigger = pathlib.Path("/sys/fs/ext4") / pathlib.Path(disk.device()).name / "trigger_fs_error"
         if not trigger.exists():
             cluster.clean_up()
-            self.skipTest(f"no {trigger}")
+            raise MachineLimit(f"no {trigger}")
         self.check_failure_and_recovery(cluster, lambda _: trigger.write_text("1"), "Read-only file system|Input/output error",
                                         disk.recover)
 

@@ -10,6 +10,7 @@ import pymysql
 
 from lib.cluster import eventually
 from lib.copies import all_copies_equal
+from lib.skips import MachineLimit
 from lib.test_case import IntegrationTest, enter_mount_namespace
 
 ER_DISK_FULL = 1021
@@ -33,7 +34,7 @@ class FullDisks(IntegrationTest):
         done = subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={megabytes}m,mode=700", "tmpfs", mount], capture_output=True, text=True)
         if done.returncode != 0:
             cluster.clean_up()
-            self.skipTest(f"cannot mount a tmpfs: {done.stderr.strip()}")
+            raise MachineLimit(f"cannot mount a tmpfs: {done.stderr.strip()}")
         self.addCleanup(shutil.rmtree, cluster.directory, ignore_errors=True)
         self.addCleanup(subprocess.run, ["umount", "-l", mount], capture_output=True)
         cluster.allow_error("No space left")

@@ -16,6 +16,7 @@ import threading
 import pymysql
 
 from lib.cluster import alive, eventually
+from lib.skips import MachineLimit
 from lib.test_case import IntegrationTest, check, enter_mount_namespace, slow
 
 SHM = pathlib.Path("/dev/shm")
@@ -173,7 +174,7 @@ class StaleSharedMemory(SharedMemoryCase):
 
     def test_directories_that_another_user_has_planted_are_ignored(self):
         if os.geteuid() != 0:
-            self.skipTest("changing the owner of files requires root")
+            raise MachineLimit("changing the owner of files requires root")
         with self.cluster() as cluster:
             create_table(cluster)
             insert(cluster, range(10))
