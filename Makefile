@@ -19,6 +19,8 @@ CMAKE := cmake -S . -G Ninja
 CONFIGURE_RELEASE := $(CMAKE) -B $(RELEASE) -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON --log-level=WARNING >/dev/null
 CONFIGURE_ASAN := $(CMAKE) -B $(ASAN) -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_SANITIZE=address,undefined --log-level=WARNING >/dev/null
 NEW_SEEDS ?= 500
+# Prefixes a command that installs a prerequisite of some tests. Its failure is ignored, except with CI=true.
+OPTIONAL := $(if $(filter true,$(CI)),,-)
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -29,20 +31,21 @@ deps: ## Install the Debian packages needed to build and run (needs root or sudo
 # If MinIO cannot be installed, the integration tests that need it are reported as skipped.
 deps-test: deps
 	@packaging/install_packages.sh test
-	-@$(PYTHON) test/integration/lib/services/conda_programs.py minio
+	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py minio
 
-# The same applies to moto, Vault and MySQL 5.7, which only the slow tests need.
+# The same applies to moto, Vault, MySQL 5.7 and OpenTofu, which only the slow tests need.
 deps-services: deps-test
-	-@$(PYTHON) test/integration/lib/services/conda_programs.py moto vault mysql57
+	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py moto vault mysql57 opentofu
 
 deps-clang: deps-test
 	@packaging/install_packages.sh clang
 
-# If npm is missing or fails, the integration tests that need its packages are reported as skipped.
+# If npm fails, the integration tests that need its packages are reported as skipped. Debian's npm conflicts with other builds of Node.js.
 deps-drivers:
 	@packaging/install_packages.sh drivers
+	@command -v npm >/dev/null || packaging/install_packages.sh node
 	@mkdir -p build/node && cp test/integration/clients/apps/package.json build/node
-	-@npm install --prefix build/node --ignore-scripts --no-audit --no-fund --no-package-lock --loglevel=error >/dev/null
+	$(OPTIONAL)@npm install --prefix build/node --ignore-scripts --no-audit --no-fund --no-package-lock --loglevel=error >/dev/null
 
 build: deps ## Compile everything into build/release
 	@$(CONFIGURE_RELEASE)

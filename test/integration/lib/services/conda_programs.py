@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Finds and installs the servers that the tests need and that Debian does not package.
+"""Finds and installs the programs that the tests need and that Debian does not package.
 
 A program is taken from its environment variable, such as SIXFOLD_MINIO, from PATH, or from the user's cache directory.
 `conda_programs.py NAME...` installs conda-forge's builds into that directory, if micromamba is available.
@@ -60,13 +60,15 @@ MINIO = CondaProgram("MinIO", "minio", ["minio-server"], "deps-test")
 MOTO = CondaProgram("moto", "moto_server", ["moto", "flask", "flask-cors"], "deps-services")
 VAULT = CondaProgram("Vault", "vault", ["vault"], "deps-services")
 MYSQL_57 = CondaProgram("MySQL57", "mysqld", ["mysql=5.7"], "deps-services", on_path=False)
+# The recorded requests are those of this version of the provider, which an OpenTofu on PATH would lack.
+OPENTOFU = CondaProgram("OpenTofu", "tofu", ["opentofu", "terraform-provider-aws=6.46"], "deps-services", on_path=False)
 
 
 def main(names):
-    programs = {program.title.lower(): program for program in (MINIO, MOTO, VAULT, MYSQL_57)}
+    programs = {program.title.lower(): program for program in (MINIO, MOTO, VAULT, MYSQL_57, OPENTOFU)}
     if not names or not set(names) <= programs.keys():
         return f"usage: conda_programs.py [{' | '.join(programs)}]..."
-    failures = [f"{programs[name].title} could not be installed, so the tests that need it will be skipped: {reason}"
+    failures = [f"{programs[name].title} could not be installed, so the tests that need it cannot run: {reason}"
                 for name in names if (reason := programs[name].install())]
     return "\n".join(failures) or 0
 
