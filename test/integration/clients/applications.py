@@ -11,7 +11,7 @@ import shutil
 import subprocess
 import tempfile
 
-from lib.client_apps import APPLICATIONS, NODE_PATHS
+from lib.clients.client_apps import APPLICATIONS, NODE_PATHS
 from lib.test_case import IntegrationTest
 
 SHOP = """

@@ -7,10 +7,10 @@ import time
 
 from lib.aws import AwsTest, key_of
 from lib.backups import one_instance
+from lib.clients.guides import Terminal, code_blocks
+from lib.clients.recordings import Recorder, replay
 from lib.cluster import ROOT, eventually
-from lib.guides import Terminal, code_blocks
 from lib.rds_clusters import DbCluster
-from lib.recordings import Recorder, replay
 from lib.test_case import slow
 
 AWSCLI = "/usr/bin/aws"

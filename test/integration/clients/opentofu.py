@@ -6,10 +6,10 @@ import subprocess
 
 from lib.aws import AwsTest, key_of
 from lib.backups import one_instance
-from lib.client_apps import APPLICATIONS
+from lib.clients.client_apps import APPLICATIONS
+from lib.clients.recordings import Recorder, replay
 from lib.cluster import ROOT
 from lib.rds_clusters import DbCluster, tags_of
-from lib.recordings import Recorder, replay
 from lib.services.conda_programs import OPENTOFU
 from lib.test_case import slow
 

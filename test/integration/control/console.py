@@ -12,7 +12,7 @@ import threading
 import time
 
 from lib.backups import one_instance, snapshot_names, wait_until_backed_up
-from lib.client_apps import APPLICATIONS, NODE_PATHS
+from lib.clients.client_apps import APPLICATIONS, NODE_PATHS
 from lib.cluster import eventually
 from lib.http_client import http_request
 from lib.runtime_clusters import PausedRestores, address_of, listed, query_at

@@ -12,8 +12,8 @@ import socket
 import yaml
 
 from lib.backups import wait_until_backed_up
+from lib.clients.guides import Terminal, code_blocks
 from lib.cluster import ROOT, eventually
-from lib.guides import Terminal, code_blocks
 from lib.runtime_clusters import listed, query_at
 from lib.test_case import IntegrationTest
 
