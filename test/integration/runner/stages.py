@@ -81,5 +81,6 @@ class Stages(IntegrationTest):
         stages = runpy.run_path(str(ROOT / RUNNER))["STAGES"]
         targets = {name for line in re.findall(r"^([a-z][a-z -]*):", (ROOT / "Makefile").read_text(), re.M) for name in line.split()}
         self.assertLessEqual({*stages, *(stage.build for stage in stages.values())}, targets)
-        parts = runpy.run_path(str(ROOT / "test/run_tests.py"))["PARTS"]
+        usage = subprocess.run([sys.executable, ROOT / "test/run_tests.py", "--help"], capture_output=True, text=True, check=True).stdout
+        parts = re.search(r"--part \{(.*?)\}", usage).group(1).split(",")
         self.assertLessEqual({f"test-slow-{part}" for part in parts}, set(stages))
