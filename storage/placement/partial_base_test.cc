@@ -85,7 +85,9 @@ TEST_F(PartialBaseTest, LocalSplitsNeverReuseAnId) {
     ASSERT_TRUE(store_->AddLocalGroupChanges(std::move(changes)).ok());
     while (store_->can_advance_split()) {
       ASSERT_TRUE(store_->SplitStep(1 << 20).ok());
-      if (store_->has_new_map()) ASSERT_TRUE(store_->InstallMap().ok());
+      if (store_->has_new_map()) {
+        ASSERT_TRUE(store_->InstallMap().ok());
+      }
     }
   };
   split({{.group = GroupId(7), .key = "z"}, {.group = GroupId(1), .key = "p"}});

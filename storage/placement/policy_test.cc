@@ -52,8 +52,9 @@ class PolicyTest : public testing::Test {
   /// Runs the policy once, and returns true if it has changed the placement.
   bool Step() {
     decision_ = NextPlacement(placement_, nodes_, options_);
-    if (decision_.placement.version != 0)
+    if (decision_.placement.version != 0) {
       EXPECT_EQ(*Placement::Decode(decision_.placement.Encode()), decision_.placement);
+    }
     return std::exchange(placement_, decision_.placement) != decision_.placement;
   }
   void Settle() {
