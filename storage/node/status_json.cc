@@ -8,9 +8,7 @@
 
 namespace sixfold::storage {
 
-namespace {
-
-std::string StateOf(const CopySlot& slot, Lsn vdl, bool votes) {
+std::string_view NodeStatus::StateOf(const CopySlot& slot) const {
   if (HasEmptyMount(slot)) return "empty";
   if (slot.offline && !slot.failure.ok()) return "failed";
   if (slot.offline) return slot.detached() ? "detached" : "leaving";
@@ -26,6 +24,8 @@ std::string StateOf(const CopySlot& slot, Lsn vdl, bool votes) {
   if (slot.host->log_is_incomplete()) return "behind";
   return slot.host->state().acknowledged() < vdl ? "behind" : "ok";
 }
+
+namespace {
 
 /// Returns an explanation of the copy's state for the operator, or "" if there is no problem.
 std::string ReasonOf(const CopySlot& slot) {
@@ -107,7 +107,7 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
   for (const CopySlot* slot : status.slots) {
     nlohmann::json copy = {{"az", status.az},
                            {"path", slot->directory},
-                           {"state", StateOf(*slot, status.vdl, status.votes)},
+                           {"state", std::string(status.StateOf(*slot))},
                            {"reason", ReasonOf(*slot)},
                            {"id", slot->id().value()},
                            {"durable_lsn", 0},

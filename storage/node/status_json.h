@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/ids.h"
@@ -37,6 +38,9 @@ struct NodeStatus {
   uint64_t moved_groups = 0;
   bool votes = true;  // False on an additional node, whose copies are no members.
   std::string placement_json = "null";
+
+  /// Returns the state that is reported for one of `slots`, such as "ok", "behind" or "failed".
+  std::string_view StateOf(const CopySlot& slot) const;
 };
 
 struct CopyHash {

@@ -198,7 +198,7 @@ void StorageNode::RecordDurableLsn(std::function<void()> done) {
   copies_.RecordDurableLsn(std::move(done));
 }
 
-std::string StorageNode::StatusJson() const {
+NodeStatus StorageNode::CollectStatus() const {
   NodeStatus status;
   status.az = options_.az;
   status.volume = copies_.volume();
@@ -227,7 +227,9 @@ std::string StorageNode::StatusJson() const {
     status.moved_bytes += balancer_->moves(n).bytes;
     status.moved_groups += balancer_->moves(n).groups;
   }
-  return EncodeNodeStatus(status);
+  return status;
 }
+
+std::string StorageNode::StatusJson() const { return EncodeNodeStatus(CollectStatus()); }
 
 }  // namespace sixfold::storage

@@ -65,6 +65,7 @@ class PeerCatchUp;
 class PeerLinks;
 class PlacementService;
 class VolumeForker;
+struct NodeStatus;
 
 class StorageNode {
  public:
@@ -82,6 +83,9 @@ class StorageNode {
   /// could not serve the last commit until a writer confirms it.
   void RecordDurableLsn(std::function<void()> done);
 
+  /// Returns the daemon's status (status_json.h). It refers to the copies, and is valid only until
+  /// the event loop continues.
+  NodeStatus CollectStatus() const;
   /// Returns the reply to the `status` command of the control socket.
   std::string StatusJson() const;
   DiskCommands& disks() { return *disks_; }

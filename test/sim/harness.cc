@@ -189,7 +189,9 @@ void Harness::RestartFailedCopies() {
   for (size_t n = 0; n < kHosts; ++n) {
     SimNode* const node = cluster_->host(n).node.get();
     if (node == nullptr || node->process().paused()) continue;
-    if (node->StatusJson().find("\"failed\"") == std::string::npos) continue;
+    const storage::NodeStatus status = node->CollectStatus();
+    const auto has_failed = [&](const auto* slot) { return status.StateOf(*slot) == "failed"; };
+    if (std::ranges::none_of(status.slots, has_failed)) continue;
     const auto& mounts = cluster_->host(n).drives->mounts();
     if (std::any_of(mounts.begin(), mounts.end(),
                     [](const auto& mount) { return mount.fails_writes || mount.fails_reads; }))
@@ -305,11 +307,13 @@ bool Harness::AllCopiesAt(Lsn lsn) {
   for (size_t n = 0; n < kHosts; ++n) {
     const SimNode* const node = cluster_->host(n).node.get();
     if (node == nullptr) return false;
-    const auto status = nlohmann::json::parse(node->StatusJson());
-    if (status["applied_lsn"] != lsn.value()) return false;
-    for (const auto& copy : status["copies"]) {
-      const char* const position = copy.value("log_only", false) ? "durable_lsn" : "base_lsn";
-      if (copy["state"] != "ok" || copy[position] != lsn.value()) return false;
+    const storage::NodeStatus status = node->CollectStatus();
+    if (status.slots.empty() || status.recent_applied != lsn) return false;
+    for (const storage::CopySlot* slot : status.slots) {
+      if (status.StateOf(*slot) != "ok") return false;
+      const storage::CopyHost& copy = *slot->host;
+      if ((slot->log_only() ? copy.state().acknowledged() : copy.base_applied()) != lsn)
+        return false;
     }
   }
   return true;
@@ -333,9 +337,8 @@ bool Harness::ScrubsCompleted() {
   bool all = true;
   for (size_t n = 0; n < kHosts; ++n) {
     SimNode& node = *cluster_->host(n).node;
-    const auto status = nlohmann::json::parse(node.StatusJson());
-    const ScrubCounts now{node.process().id(), status["log_checks"].get<uint64_t>(),
-                          status["row_checks"].get<uint64_t>()};
+    const storage::NodeStatus status = node.CollectStatus();
+    const ScrubCounts now{node.process().id(), status.log_checks, status.row_checks};
     ScrubCounts& before = scrub_baselines_[n];
     if (before.process != now.process) before = now;
     // The pass that was in progress at the baseline does not count.

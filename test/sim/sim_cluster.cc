@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 
 #include "core/base/check.h"
 #include "core/base/sim_hooks.h"
@@ -181,14 +180,12 @@ void SimCluster::StartNode(size_t n) {
 bool SimCluster::IsHealthy(size_t host) const {
   const SimNode* const node = hosts_[host]->node.get();
   if (node == nullptr) return false;
-  const auto status = nlohmann::json::parse(node->StatusJson());
-  const auto is_healthy = [](const nlohmann::json& copy) { return copy["state"] == "ok"; };
-  return status.contains("copies") && std::ranges::all_of(status["copies"], is_healthy);
+  const storage::NodeStatus status = node->CollectStatus();
+  const auto is_healthy = [&](const auto* slot) { return status.StateOf(*slot) == "ok"; };
+  return !status.slots.empty() && std::ranges::all_of(status.slots, is_healthy);
 }
 
-Lsn SimCluster::KnownDurable(size_t host) const {
-  return Lsn(nlohmann::json::parse(hosts_[host]->node->StatusJson())["vdl"].get<uint64_t>());
-}
+Lsn SimCluster::KnownDurable(size_t host) const { return hosts_[host]->node->CollectStatus().vdl; }
 
 bool SimCluster::AttributeToCorruptVersion() {
   if (unnoticed_corrupt_versions_ == 0) return false;

@@ -11,6 +11,7 @@
 
 #include "storage/client/volume_reader.h"
 #include "storage/client/writer/quorum_writer.h"
+#include "storage/node/status_json.h"
 #include "storage/node/storage_node.h"
 #include "test/sim/base_store_faults.h"
 #include "test/sim/oracle.h"
@@ -68,6 +69,11 @@ class SimNode {
   SimDisk& disk() { return disk_; }
   /// Returns null if the daemon did not start.
   storage::StorageNode* daemon() { return node_.get(); }
+  /// Returns the daemon's status, which lists no copies if the daemon did not start. Use this in
+  /// frequent checks, because it is much cheaper than the JSON.
+  storage::NodeStatus CollectStatus() const {
+    return node_ == nullptr ? storage::NodeStatus() : node_->CollectStatus();
+  }
   std::string StatusJson() const { return node_ == nullptr ? "{}" : node_->StatusJson(); }
 
  private:
