@@ -21,12 +21,23 @@ const LaneStep* Ancestor(const LaneStep* step, uint64_t number) {
   return step;
 }
 
-uint64_t HashOf(const ViewRows& view) {
+/// Returns the first key after a lane. '0' sorts right after the '/' that ends the lane's prefix.
+std::string EndOfLane(size_t lane) { return fmt::format("L{}0", lane); }
+
+/// Returns a hash of a view whose lanes equal the steps `heads`. The id of a step's transaction
+/// determines the rows of its lane, so only the rows outside the lanes are read.
+uint64_t HashOf(const Rows& rows, const std::vector<const LaneStep*>& heads) {
   uint64_t hash = 0;
-  for (const auto& [key, value] : view.rows) {
-    hash = Checksum64(key, hash);
-    hash = Checksum64(value, hash);
+  auto row = rows.begin();
+  const auto add_rows_before = [&](Rows::const_iterator end) {
+    for (; row != end; ++row) hash = Checksum64(row->second, Checksum64(row->first, hash));
+  };
+  for (const LaneStep* head : heads) {
+    add_rows_before(rows.lower_bound(Oracle::Prefix(head->lane)));
+    hash = Checksum64(std::to_string(head->txn->id), hash);
+    row = rows.lower_bound(EndOfLane(head->lane));
   }
+  add_rows_before(rows.end());
   return hash;
 }
 
@@ -55,6 +66,7 @@ bool ViewRows::Add(std::string_view key, std::string_view value, Lsn lsn) {
 }
 
 Oracle::Oracle(size_t lanes) : acked_(lanes) {
+  CHECK_LE(lanes, 10u);  // The prefixes of the lanes must sort in the order of their numbers.
   origins_.steps.resize(lanes);
   for (size_t lane = 0; lane < lanes; ++lane) {
     origins_.steps[lane].lane = lane;
@@ -202,23 +214,33 @@ void Oracle::CheckHoldsAcked(const std::string& reader, const LaneStep& seen, Ls
       last->first));
 }
 
-std::vector<const LaneStep*> Oracle::CheckView(const std::string& reader, Lsn at, ViewRows view) {
+/// Checks that the step's lane has exactly the step's rows, apart from those of dropped tables.
+void Oracle::CheckRowsOfLane(const std::string& reader, Lsn at, const ViewRows& view,
+                             const LaneStep& step) {
+  const std::string first_table = TablePrefix(step.lane, 0);
+  const auto begin = view.rows.lower_bound(Prefix(step.lane));
+  const auto dropped_begin = view.rows.lower_bound(first_table);
+  const auto dropped_end = view.rows.lower_bound(std::max(step.table, first_table));
+  const auto end = view.rows.lower_bound(EndOfLane(step.lane));
+  const auto rest = step.rows.lower_bound(first_table);
+  if (std::equal(begin, dropped_begin, step.rows.begin(), rest) &&
+      std::equal(dropped_end, end, rest, step.rows.end()))
+    return;
+  Rows seen(begin, dropped_begin);
+  seen.insert(dropped_end, end);
+  Fail(fmt::format("{}: at LSN {}, lane {} differs from the result of transaction {}: {}", reader,
+                   at, step.lane, step.txn->id, FirstDifference(seen, step.rows)));
+}
+
+std::vector<const LaneStep*> Oracle::CheckView(const std::string& reader, Lsn at,
+                                               const ViewRows& view) {
   ++views_;
   std::vector<const LaneStep*> heads;
   uint64_t highest = 0;
   for (size_t lane = 0; lane < lanes(); ++lane) {
     const LaneStep* step = StepOf(reader, lane, view);
     if (step == nullptr) return {};
-    view.rows.erase(view.rows.lower_bound(TablePrefix(lane, 0)),
-                    view.rows.lower_bound(std::max(step->table, TablePrefix(lane, 0))));
-    const auto begin = view.rows.lower_bound(Prefix(lane));
-    // '0' sorts right after '/'.
-    const auto end = view.rows.lower_bound(fmt::format("L{}0", lane));
-    if (!std::equal(begin, end, step->rows.begin(), step->rows.end())) {
-      Fail(fmt::format("{}: at LSN {}, lane {} differs from the result of transaction {}: {}",
-                       reader, at, lane, step->txn->id,
-                       FirstDifference(Rows(begin, end), step->rows)));
-    }
+    CheckRowsOfLane(reader, at, view, *step);
     CheckHoldsAcked(reader, *step, at);
     highest = std::max(highest, step->txn->highest_id);
     heads.push_back(step);
@@ -237,7 +259,7 @@ std::vector<const LaneStep*> Oracle::CheckView(const std::string& reader, Lsn at
   if (seen != highest)
     Fail(fmt::format("{}: at LSN {}, the highest transaction id is {} instead of {}", reader, at,
                      seen, highest));
-  const uint64_t hash = HashOf(view);
+  const uint64_t hash = HashOf(view.rows, heads);
   if (views_at_.emplace(at, hash).first->second != hash)
     Fail(
         fmt::format("{}: the view at LSN {} differs from an earlier view at that LSN", reader, at));

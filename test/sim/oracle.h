@@ -84,7 +84,7 @@ class Oracle {
   void OnOutcome(SimTxn& txn, Epoch epoch, storage::CommitOutcome outcome, Lsn lsn);
   /// Checks the view that `reader` saw at the LSN `at`. Returns the last step of each lane in it,
   /// or an empty vector if the history has failed.
-  std::vector<const LaneStep*> CheckView(const std::string& reader, Lsn at, ViewRows view);
+  std::vector<const LaneStep*> CheckView(const std::string& reader, Lsn at, const ViewRows& view);
   /// Fails the history if `after` is below `before`. `description` names the value in the message.
   void CheckMonotonic(const std::string& description, Lsn before, Lsn after);
 
@@ -119,6 +119,8 @@ class Oracle {
   };
   void CheckEpochs();
   const LaneStep* StepOf(const std::string& reader, size_t lane, const ViewRows& view);
+  void CheckRowsOfLane(const std::string& reader, Lsn at, const ViewRows& view,
+                       const LaneStep& step);
   void CheckFollows(const LaneStep& step, const LaneStep& acked);
   void CheckHoldsAcked(const std::string& reader, const LaneStep& seen, Lsn at);
 

@@ -117,7 +117,7 @@ bool SimInstance::CheckViewAt(Lsn at, std::vector<const LaneStep*>* heads) {
   const auto& page = reader_->Progress();
   *heads = cluster_.oracle().CheckView(
       fmt::format("{} (applied {}, durable {})", process_.name(), page.applied, page.durable), at,
-      std::move(*rows));
+      *rows);
   return !heads->empty();
 }
 

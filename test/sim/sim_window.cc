@@ -61,8 +61,8 @@ Status CheckCopy(SimCluster& cluster, const std::string& base_directory) {
   const Lsn from = std::max(readable_from, floor.lsn);
   const Lsn to = std::max(from, cluster.oracle().highest_acked());
   for (const Lsn lsn : {from, RandomLsn(cluster.world().random(), from, to)}) {
-    ASSIGN_OR_RETURN(ViewRows rows, ReadCopyAt(view, lsn));
-    cluster.oracle().CheckView("the window of a copy", lsn, std::move(rows));
+    ASSIGN_OR_RETURN(const ViewRows rows, ReadCopyAt(view, lsn));
+    cluster.oracle().CheckView("the window of a copy", lsn, rows);
   }
   return OkStatus();
 }

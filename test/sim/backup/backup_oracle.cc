@@ -103,19 +103,19 @@ Status BackupOracle::RestoreAndCheck(const RecoveryPoint& point, bool is_exact_t
                                        [](auto...) { return OkStatus(); }));
   if (base->applied_lsn() != point.lsn)
     return Internal("the restored base store is at LSN {}, not {}", base->applied_lsn(), point.lsn);
-  ASSIGN_OR_RETURN(ViewRows view, RowsOfRestoredBase(*base));
+  ASSIGN_OR_RETURN(const ViewRows view, RowsOfRestoredBase(*base));
   cluster_.world().Trace(fmt::format("restored {} rows at LSN {}", view.rows.size(), point.lsn));
-  CheckRows(point, is_exact_time, std::move(view));
+  CheckRows(point, is_exact_time, view);
   ++restores_;
   return OkStatus();
 }
 
-void BackupOracle::CheckRows(const RecoveryPoint& point, bool is_exact_time, ViewRows view) {
+void BackupOracle::CheckRows(const RecoveryPoint& point, bool is_exact_time, const ViewRows& view) {
   Oracle& oracle = cluster_.oracle();
   const size_t rows = view.rows.size() - view.rows.count(std::string(Oracle::kHighestKey));
   size_t expected_rows = 0;
   uint64_t last_txn = 0;
-  for (const LaneStep* step : oracle.CheckView("a restore", point.lsn, std::move(view))) {
+  for (const LaneStep* step : oracle.CheckView("a restore", point.lsn, view)) {
     expected_rows += step->rows.size();
     last_txn = std::max(last_txn, step->txn->id);
   }

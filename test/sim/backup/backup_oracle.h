@@ -50,7 +50,7 @@ class BackupOracle {
   };
   void TakeSample();
   void CheckPoint(const std::string& description, const StatusOr<RecoveryPoint>& point);
-  void CheckRows(const RecoveryPoint& point, bool is_exact_time, ViewRows view);
+  void CheckRows(const RecoveryPoint& point, bool is_exact_time, const ViewRows& view);
 
   SimCluster& cluster_;
   SimObjectStore& store_;

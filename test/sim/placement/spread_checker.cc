@@ -108,7 +108,7 @@ void SpreadChecker::CheckNode(const std::string& name) {
   const auto placement = at != Lsn() ? PlacementOn(name, at) : Unavailable("it is empty");
   if (!placement.ok()) return;
   if (ViewRows rows; ReadFrom(name, at, ModelKeys(), &rows).ok())
-    oracle.CheckView("the only node " + name, at, std::move(rows));
+    oracle.CheckView("the only node " + name, at, rows);
   const storage::KeySet owned = placement->OwnedBy(name);
   for (const storage::KeySpan& keys : owned.spans()) {
     ViewRows rows;
@@ -140,7 +140,7 @@ void SpreadChecker::CheckSnapshots() {
       fleet_.Release(lsn);
       held_until_ns_.erase(lsn);
     } else if (auto rows = ReadAt(lsn, world.random().Uniform(kHosts), 1); rows.ok()) {
-      oracle.CheckView("a snapshot of several nodes", lsn, *std::move(rows));
+      oracle.CheckView("a snapshot of several nodes", lsn, *rows);
     } else if (!expects_faults_) {
       oracle.Fail(fmt::format("the snapshot at LSN {} is lost: {}", lsn, ToString(rows.status())));
     }

@@ -30,9 +30,9 @@ Status RemoteChecker::CheckOneView() {
   const Lsn lsn = ChooseLsn();
   ASSIGN_OR_RETURN(const auto view, reader_.OpenView(lsn));
   ASSIGN_OR_RETURN(const Lookups lookups, LookUpKeys(*view));
-  ASSIGN_OR_RETURN(ViewRows seen, ScanRows(*view));
-  const Rows rows = seen.rows;
-  const auto heads = oracle_.CheckView("the remote instance", lsn, std::move(seen));
+  ASSIGN_OR_RETURN(const ViewRows seen, ScanRows(*view));
+  const Rows& rows = seen.rows;
+  const auto heads = oracle_.CheckView("the remote instance", lsn, seen);
   if (!heads.empty()) CompareLookups(lookups, rows, heads, lsn);
   keys_.resize(1);
   for (const auto& [key, value] : rows) keys_.push_back(key);
