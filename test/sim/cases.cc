@@ -693,10 +693,45 @@ void FillOneDiskInTwoAzs(Harness& harness) {
                     [&] { return cluster.oracle().durable() >= before + kCommits; });
 }
 
+// ---- Both copies of an AZ need a base store, and only one peer can supply it ----
+
+void SplitIntoManyGroups(ClusterOptions& options) {
+  UseLongTimeouts(options);
+  options.group_bytes = 32 << 10;
+  options.checkpoint.interval_ms = 200;
+  options.workload.large_one_in = 4;
+  options.workload.think_ns = 100 * kMs;
+}
+
+bool AllCopiesHaveGroups(const SimNode* node, size_t groups) {
+  return node != nullptr && std::ranges::all_of(node->CollectStatus().slots, [&](const auto* slot) {
+           return slot->serves() && slot->base->map().size() >= groups;
+         });
+}
+
+/// Each group is a part of the image, so a fetch lasts for several ticks of the daemon.
+void RebuildAnAzFromOnePeer(Harness& harness) {
+  constexpr size_t kGroups = 12;
+  const Azs az = Quiesce(harness);
+  if (az.first == nullptr) return;
+  SimCluster& cluster = harness.cluster();
+  if (!harness.WaitUntil(kWaitTimeoutNs, "the groups were not split", [&] {
+        return AllCopiesHaveGroups(cluster.host(az.a).node.get(), kGroups);
+      }))
+    return;
+  Cut(harness, az.b, az.c);
+  Cut(harness, az.c, az.b);
+  harness.PowerOff(az.b);
+  for (size_t copy = 0; copy < 2; ++copy) cluster.WipeDisk(az.b, copy);
+  harness.WaitUntil(kWaitTimeoutNs, "the AZ was not rebuilt",
+                    [&] { return AllCopiesHaveGroups(cluster.host(az.b).node.get(), kGroups); });
+}
+
 constexpr std::array kCases = {
     Case{"torn-write-on-all-copies", WriteLargeBatchesSlowly, TearOneBatchEverywhere},
     Case{"batch-trailer", CommitWithTrailer, LoseQuorumTwice},
     Case{"base-store-lost", CheckpointRarely, LoseBaseStoreAheadOfPeers},
+    Case{"az-rebuilt-from-one-peer", SplitIntoManyGroups, RebuildAnAzFromOnePeer},
     Case{"corrupt-counter-row", CommitRarelyCheckpointOften, CorruptCounterBeforeIncrement},
     Case{"corrupt-recovered-tail", CheckpointRarelyWithLongTimeouts, CorruptRecoveredTail},
     Case{"older-epoch-tail", UseLongTimeouts, RecoverWithOlderEpochTail, Canary::kShortestTailKept},

@@ -333,6 +333,12 @@ void PeerCatchUp::BeginRebuild(CopySlot& slot, CatchUp& catch_up) {
   }
   Peer* const peer = links_.Next(&catch_up.next_peer);
   if (peer == nullptr) return;
+  // A peer keeps one image for each connection, so a second fetch would cancel the sibling's.
+  const BaseRebuild* const of_sibling = catch_ups_[sibling.number]->base.get();
+  if (!options_.spread.additional && of_sibling != nullptr && of_sibling->peer() == peer) {
+    SIM_MARK("the sibling is fetching an image from the same peer");
+    return;
+  }
   ++catch_up.bases_begun;
   const BaseRebuild::Context context{seams_, copies_, serving_};
   const auto built = [this, &slot, &catch_up](Lsn image) { FinishRebuild(slot, catch_up, image); };
