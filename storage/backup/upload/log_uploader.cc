@@ -104,7 +104,7 @@ void LogUploader::Resume() {
   });
 }
 
-void LogUploader::OnResumed(Resumed resumed) {
+void LogUploader::OnResumed(Resumed&& resumed) {
   if (resumed.foreign) {
     log::Info("another process last wrote the backup in {}; waiting to see if it is running",
               store_.url());

@@ -99,7 +99,7 @@ class LogUploader {
   void WatchHead();
   /// Takes over the newest timeline.
   void Resume();
-  void OnResumed(Resumed resumed);
+  void OnResumed(Resumed&& resumed);
   void StartRound();
   void DeleteHead();
   void OnSurvey(Survey survey);
