@@ -69,7 +69,7 @@ check: deps-test build ## Run the fast tests (under 3 minutes)
 test: deps-test deps-drivers build ## Build everything and run each test that takes less than a minute
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier test
 
-test-full: ## Run the checks that `make lint` and `make test` omit, unless they have passed on these sources: STAGES="tidy test-deb", FORCE=1
+test-full: ## Run the remaining checks in stages, skipping those that have passed (STAGES="tidy test-deb" selects stages; FORCE=1 repeats them)
 	@$(PYTHON) test/run_stages.py run $(if $(FORCE),--force) $(STAGES)
 
 test-status: ## Show the commit on which each stage of `make test-full` last passed
