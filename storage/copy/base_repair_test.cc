@@ -117,6 +117,20 @@ TEST_F(BaseRepairTest, CorruptRowsAreReplaced) {
   EXPECT_EQ(*store_->RangeHash(Lsn(200)), *other_->RangeHash(Lsn(200)));
 }
 
+TEST_F(BaseRepairTest, CorruptRetainedRowsOfADroppedTableAreRemoved) {
+  LogCheckpointBatch drop;
+  drop.AddDropped("key-001", Lsn(200));
+  ASSERT_TRUE(store_->Checkpoint(drop, Lsn(200), {.snapshots = {Lsn(100)}}).ok());
+  ASSERT_TRUE(other_->Checkpoint(drop, Lsn(200), {}).ok());
+  registry_.held = {Lsn(100)};
+  EXPECT_EQ(Get(Lsn(100), RowKey(123)), "value of 00123");
+  EXPECT_EQ(RepairAll(2'000), 0);  // Only one copy retains the rows, which is not a difference.
+  ASSERT_GT(CorruptBytes(*store_, "value of 00123"), 0);
+  EXPECT_EQ(RepairAll(2'000), 1);
+  EXPECT_EQ(Get(Lsn(100), RowKey(123)), "snapshot too old");
+  EXPECT_EQ(*store_->RangeHash(Lsn(200)), *other_->RangeHash(Lsn(200)));
+}
+
 TEST_F(BaseRepairTest, MissingExtraAndStaleRowsAreReplaced) {
   auto log = std::move(log_);
   log_.clear();

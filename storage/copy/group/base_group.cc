@@ -311,6 +311,10 @@ StatusOr<std::vector<DroppedPrefix>> ReadDeadPrefixes(MDB_txn* txn, const GroupT
 StatusOr<bool> VisitStored(std::string_view stored, std::string_view bytes,
                            const std::vector<DroppedPrefix>& dead, std::string_view begin,
                            const RowVisitor& visit, const CorruptionVisitor& on_corruption) {
+  // A scrub verifies the rows of dropped tables too. Snapshots and the backtrack window may still
+  // read them, and a split must copy them.
+  const bool is_dead = IsDeadRow(dead, stored, bytes);
+  if (is_dead && on_corruption == nullptr) return true;
   auto corruption = [&](const Status& status) -> StatusOr<bool> {
     if (on_corruption == nullptr) return status;
     on_corruption(status);
@@ -320,10 +324,9 @@ StatusOr<bool> VisitStored(std::string_view stored, std::string_view bytes,
     if (user_key < begin) return true;
     const auto version = DecodeRowValue(user_key, payload);
     if (!version.ok()) return corruption(version.status());
-    if (version->tombstone) return true;
+    if (version->tombstone || is_dead) return true;
     return visit(user_key, version->value, version->lsn);
   };
-  if (IsDeadRow(dead, stored, bytes)) return true;
   if (!IsBucketKey(stored)) return one(stored, bytes);
   std::vector<BucketEntry> entries;
   if (!ParseBucket(bytes, &entries)) return corruption(Corrupt("row bucket is corrupt"));
