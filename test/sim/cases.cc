@@ -727,11 +727,36 @@ void RebuildAnAzFromOnePeer(Harness& harness) {
                     [&] { return AllCopiesHaveGroups(cluster.host(az.b).node.get(), kGroups); });
 }
 
+// ---- An AZ restarts while there is no writer, and its peers confirm its last batch ----
+
+void ConfirmLastBatchFromPeers(Harness& harness) {
+  const Azs az = Quiesce(harness);
+  if (az.first == nullptr) return;
+  SimCluster& cluster = harness.cluster();
+  az.first->workload()->Stop();
+  const Lsn durable = az.first->writer().durable();
+  const auto knows_durable = [&](size_t host) {
+    return cluster.IsHealthy(host) && cluster.KnownDurable(host) >= durable;
+  };
+  if (!harness.WaitUntil(kWaitTimeoutNs, "the peers did not learn the VDL",
+                         [&] { return knows_durable(az.a) && knows_durable(az.c); }))
+    return;
+  cluster.KillInstance(*az.first);
+  harness.PowerOff(az.b);
+  if (!harness.WaitUntil(kWaitTimeoutNs, "the AZ did not learn the VDL from its peers",
+                         [&] { return knows_durable(az.b); }))
+    return;
+  if (cluster.host(az.b).node->CollectStatus().recent_applied < durable)
+    cluster.oracle().Fail("the AZ is healthy, but has not applied its last batch");
+}
+
 constexpr std::array kCases = {
     Case{"torn-write-on-all-copies", WriteLargeBatchesSlowly, TearOneBatchEverywhere},
     Case{"batch-trailer", CommitWithTrailer, LoseQuorumTwice},
     Case{"base-store-lost", CheckpointRarely, LoseBaseStoreAheadOfPeers},
     Case{"az-rebuilt-from-one-peer", SplitIntoManyGroups, RebuildAnAzFromOnePeer},
+    Case{"last-batch-confirmed-by-peers", CheckpointRarelyWithLongTimeouts,
+         ConfirmLastBatchFromPeers},
     Case{"corrupt-counter-row", CommitRarelyCheckpointOften, CorruptCounterBeforeIncrement},
     Case{"corrupt-recovered-tail", CheckpointRarelyWithLongTimeouts, CorruptRecoveredTail},
     Case{"older-epoch-tail", UseLongTimeouts, RecoverWithOlderEpochTail, Canary::kShortestTailKept},

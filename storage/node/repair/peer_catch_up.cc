@@ -269,6 +269,8 @@ void PeerCatchUp::AppendBatches(CopySlot& slot, std::string_view batches, Lsn vd
   }
   seams_.disk.Flush();
   copies_.MarkChanged();
+  // Batches that the copy already had are now known to be durable, and no completion follows.
+  if (!slot.host->state().writes_in_flight()) serving_.AdvanceRecent();
 }
 
 /// Formats an empty directory as a copy with a new id. It counts toward no quorum until it has been
