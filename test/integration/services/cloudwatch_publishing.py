@@ -17,16 +17,16 @@ from lib.test_case import IntegrationTest, slow
 
 
 class FakeCloudWatch:
-    """Stores log events and metrics, and refuses all requests while `down` is true. `web_page` imitates another server at its address."""
+    """Stores log events and metrics, and refuses all requests while `down` is true. `web_page` is the reply of another server instead."""
 
     def __init__(self):
-        self.groups, self.metrics, self.down, self.web_page = {}, [], False, False
+        self.groups, self.metrics, self.down, self.web_page = {}, [], False, None
 
     def __call__(self, request):
         def error(name):
             return 400, json.dumps({"__type": name, "message": "refused"})
         if self.web_page:
-            return 200, "<html>Down for maintenance</html>"
+            return 200, self.web_page
         if self.down:
             return error("AccessDeniedException")
         target = request.headers.get("x-amz-target")
@@ -123,11 +123,12 @@ class Logs(IntegrationTest):
 
     def test_a_web_page_does_not_count_as_a_delivery(self):
         self.begin_outage("page")
-        self.fake.web_page = True
         try:
-            eventually(lambda: "not a result of PutLogEvents" in channel(self.shared, "logs/general")["last_error"])
+            for page, problem in (("<html>Down for maintenance</html>", "an HTML page"), ("Down for maintenance", "not a result of PutLogEvents")):
+                self.fake.web_page = page
+                eventually(lambda: problem in channel(self.shared, "logs/general")["last_error"])
         finally:
-            self.fake.web_page = False
+            self.fake.web_page = None
         self.assertEqual(self.end_outage("page"), ["before", "during", "last"])
 
     def test_a_deleted_group_is_created_again(self):
@@ -180,7 +181,7 @@ class FirstDelivery(AwsTest):
 class Metrics(IntegrationTest):
     def test_each_minute_is_published_once_after_an_outage_and_a_kill(self):
         fake = FakeCloudWatch()
-        fake.web_page = True
+        fake.web_page = "Down for maintenance"
         with ScriptedService(fake) as service:
             def change(config):
                 one_instance(config)
@@ -188,7 +189,7 @@ class Metrics(IntegrationTest):
             with self.cluster(change=change) as cluster:
                 eventually(lambda: channel(cluster, "metrics")["backlog"] >= 2, 240, "a backlog of two minutes")
                 kill_publisher(cluster)
-                fake.web_page = False
+                fake.web_page = None
                 wait_for_channel(cluster, "metrics", state="ok", backlog=0)
                 kill_publisher(cluster)
                 names = {name for source in cluster.api("GET", "/v1/history/metrics")[1]["sources"] for name in source["metrics"]}

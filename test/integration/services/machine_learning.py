@@ -285,7 +285,8 @@ class MachineLearning(IntegrationTest):
         result = {"Index": 0, "Sentiment": "MIXED", "SentimentScore": {"Mixed": 1}}
         for body, problem in (
                 ({"ResultList": [result], "ErrorList": [{"Index": 1, "ErrorCode": "TOO_LONG", "ErrorMessage": "5000 bytes"}]}, "TOO_LONG: 5000 bytes"),
-                ({"ResultList": [result]}, "one result for each"), ("<html>", "one result for each"), ("[" * 100000, "one result for each"),
+                ({"ResultList": [result]}, "one result for each"), ("<xml>", "one result for each"), ("[" * 100000, "one result for each"),
+                ("<html>", "an HTML page"),
                 ({"ResultList": [result, result]}, "invalid index"), ({"ResultList": [result, 5]}, "invalid index"),
                 ({"ResultList": [result, {**result, "Index": 1, "SentimentScore": []}]}, "no valid sentiment")):
             self.service.handler = lambda request, body=body: (200, body)
