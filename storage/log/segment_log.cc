@@ -1,6 +1,7 @@
 #include "storage/log/segment_log.h"
 
 #include <charconv>
+#include <tuple>
 
 #include "core/base/check.h"
 #include "core/base/log.h"
@@ -61,6 +62,7 @@ class SegmentLog::Scanner {
 
  private:
   static constexpr size_t kNone = SIZE_MAX;
+  using Location = std::pair<size_t, size_t>;  // The indexes of a run and of a batch in it.
   struct FileRun {
     Segment segment;
     std::vector<BatchHeader> batches;
@@ -89,17 +91,41 @@ class SegmentLog::Scanner {
   void FindParent(FileRun& run) {
     if (run.batches.empty()) return;
     const BatchHeader& first = run.batches.front();
-    const auto parent = by_position_.find({first.prev_lsn, first.prev_checksum});
-    if (parent != by_position_.end() &&
-        Chains(first, runs_[parent->second.first].batches[parent->second.second]) &&
-        runs_[parent->second.first].whole) {
-      run.parent = parent->second.first;
-      run.parent_batch = parent->second.second;
-      run.whole = true;
-      return;
+    const bool needs_parent = needed_from_.has_value() && *needed_from_ < first.prev_end;
+    const bool names_parent = first.prev_lsn != Lsn();
+    std::optional<Location> parent;
+    if (names_parent) {
+      parent = FindNamedPredecessor(first);
+    } else if (needs_parent) {
+      parent = FindNewestEndingAt(first.prev_end);
     }
-    run.whole =
-        !needed_from_.has_value() || first.prev_lsn == Lsn() || first.prev_end <= *needed_from_;
+    if (parent.has_value()) std::tie(run.parent, run.parent_batch) = *parent;
+    run.whole = parent.has_value() || !needs_parent || !names_parent;
+  }
+
+  /// Returns the batch in a whole run to which `next` chains.
+  std::optional<Location> FindNamedPredecessor(const BatchHeader& next) const {
+    const auto found = by_position_.find({next.prev_lsn, next.prev_checksum});
+    if (found == by_position_.end() || !runs_[found->second.first].whole ||
+        !Chains(next, HeaderAt(found->second)))
+      return std::nullopt;
+    return found->second;
+  }
+
+  /// Returns the batch in a whole run that ends at `end`. If there are several, those of the older
+  /// epochs are openings that failed.
+  std::optional<Location> FindNewestEndingAt(Lsn end) const {
+    std::optional<Location> newest;
+    for (const auto& [position, location] : by_position_) {
+      const BatchHeader& header = HeaderAt(location);
+      if (header.end_lsn != end || !runs_[location.first].whole) continue;
+      if (!newest.has_value() || Better(header, HeaderAt(*newest))) newest = location;
+    }
+    return newest;
+  }
+
+  const BatchHeader& HeaderAt(const Location& location) const {
+    return runs_[location.first].batches[location.second];
   }
 
   /// Returns the runs that make up the log, from the last to the first.
@@ -190,8 +216,7 @@ class SegmentLog::Scanner {
   SegmentLog& log_;
   std::optional<Lsn> needed_from_;
   std::vector<FileRun> runs_;
-  std::map<std::pair<Lsn, uint64_t>, std::pair<size_t, size_t>>
-      by_position_;  // Maps a position and checksum to a run and a batch in it.
+  std::map<std::pair<Lsn, uint64_t>, Location> by_position_;  // Keyed by position and checksum.
 };
 
 Status SegmentLog::Create(Disk& disk, const std::string& directory, const BatchHeader& header,

@@ -63,10 +63,12 @@ struct LogTail {
     next->prev_checksum = last_checksum;
     next->prev_end = end;
   }
-  /// Returns true if `next` chains to this tail.
+  /// Returns true if `next` chains to this tail. If either side does not know the batch that ends
+  /// here, only the positions are compared.
   bool Accepts(const BatchHeader& next) const {
     if (next.prev_end != end) return false;
-    return last_lsn == Lsn() || (next.prev_lsn == last_lsn && next.prev_checksum == last_checksum);
+    if (last_lsn == Lsn() || (next.opens_epoch() && next.prev_lsn == Lsn())) return true;
+    return next.prev_lsn == last_lsn && next.prev_checksum == last_checksum;
   }
   bool operator==(const LogTail&) const = default;
 };

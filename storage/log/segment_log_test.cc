@@ -115,8 +115,12 @@ class SegmentLogTest : public testing::Test {
   }
 
   void Append(size_t bytes, Epoch epoch = Epoch(1), uint64_t annul = 0) {
+    AppendAfter(log_->tail(), bytes, epoch, annul);
+  }
+
+  void AppendAfter(const LogTail& tail, size_t bytes, Epoch epoch, uint64_t annul) {
     BatchHeader header;
-    auto batch = Make(log_->tail(), bytes, &header, epoch, annul);
+    auto batch = Make(tail, bytes, &header, epoch, annul);
     bool done = false;
     log_->Append(batch, header, [&](Status status) {
       ASSERT_TRUE(status.ok()) << status;
@@ -459,6 +463,17 @@ TEST_F(SegmentLogTest, AnOpeningIsFoundAgainBehindTheRangeItAnnuls) {
   Append(100, Epoch(2));
   const LogTail tail = log_->tail();
   Reopen();
+  EXPECT_EQ(log_->tail(), tail);
+  EXPECT_EQ(log_->index().size(), 3u);
+}
+
+TEST_F(SegmentLogTest, TheLogBeforeAnOpeningThatNamesNoPredecessorIsKeptForTheBase) {
+  Append(100);
+  const Lsn applied = log_->tail().end;
+  Append(100);
+  AppendAfter({.end = log_->tail().end}, 100, Epoch(2), 1 << 20);
+  const LogTail tail = log_->tail();
+  Reopen(applied);
   EXPECT_EQ(log_->tail(), tail);
   EXPECT_EQ(log_->index().size(), 3u);
 }

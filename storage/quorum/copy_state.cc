@@ -11,6 +11,12 @@ LogTail TailAt(const BatchEntry& entry) {
   return {entry.end, entry.epoch, entry.first, entry.checksum};
 }
 
+/// Returns true if `next` may follow `tail` in a log that is verified up to `verified` (rule 4).
+bool MayFollow(const LogTail& tail, const BatchHeader& next, Lsn verified) {
+  const bool matches_by_position = next.prev_lsn == Lsn() && tail.last_lsn != Lsn();
+  return tail.Accepts(next) && (!matches_by_position || tail.end <= verified);
+}
+
 }  // namespace
 
 CopyState::CopyState(const StartupState& found)
@@ -82,7 +88,7 @@ CopyState::AppendVerdict CopyState::OnPeerBatch(const BatchHeader& header, Lsn v
 CopyState::AppendVerdict CopyState::Place(const BatchHeader& header, Lsn truncation_floor) {
   if (header.end_lsn <= anchor_.end) return AppendVerdict::kDuplicate;
   if (header.first_lsn < tail_.end && MatchesHeld(header)) return AppendVerdict::kDuplicate;
-  if (tail_.Accepts(header)) {
+  if (MayFollow(tail_, header, truncation_floor)) {
     const bool same_epoch = tail_.last_lsn == Lsn() || tail_.epoch == header.epoch;
     if (!header.opens_epoch() && !same_epoch) return AppendVerdict::kDiverged;
     Push(header);
@@ -98,7 +104,7 @@ CopyState::AppendVerdict CopyState::Place(const BatchHeader& header, Lsn truncat
   size_t keep = tracked_.size();
   while (keep > 0 && tracked_[keep - 1].entry.end > header.prev_end) --keep;
   const LogTail cut = keep > 0 ? TailAt(tracked_[keep - 1].entry) : anchor_;
-  if (!cut.Accepts(header)) {
+  if (!MayFollow(cut, header, truncation_floor)) {
     // The batch's predecessor is missing here. A different batch is in its place, and will be
     // truncated when the predecessor arrives.
     return cut.end == header.prev_end && cut.end <= truncation_floor ? AppendVerdict::kDiverged

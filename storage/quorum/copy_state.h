@@ -21,6 +21,8 @@
 //    a batch of another epoch. The tail is truncated in only two cases. A batch from the current
 //    epoch's writer may truncate it, but never below `verified`. A batch that a peer reports as
 //    durable may truncate it, but never below the known VDL.
+// 4. A writer that recovered from empty logs knows where the log ends, but not its last batch. Its
+//    opening may follow only a verified batch, because a failed opening can end at the same LSN.
 #pragma once
 
 #include <deque>

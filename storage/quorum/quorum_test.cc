@@ -211,6 +211,18 @@ TEST(CopyAppend, OnlyAnOpeningFollowsABatchOfAnotherEpoch) {
   EXPECT_EQ(copy.OnAppend(Epoch(2), Next(After(b1), Epoch(2), 2, 1 << 20)), Append::kAppend);
 }
 
+TEST(CopyAppend, AnOpeningThatNamesNoPredecessorFollowsOnlyAVerifiedBatch) {
+  LeftOver l;
+  const auto opening_after = [](const BatchHeader& last) {
+    return Next({.end = last.end_lsn}, Epoch(2), 9, 1 << 20);
+  };
+  EXPECT_EQ(l.copy.OnAppend(Epoch(2), opening_after(l.b2)), Append::kGap);
+  CopyState without_b2 = l.copy;
+  EXPECT_EQ(without_b2.OnAppend(Epoch(2), opening_after(l.b1)), Append::kTruncateThenAppend);
+  ASSERT_EQ(l.copy.OnPeerBatch(l.b2, l.b2.end_lsn), Append::kDuplicate);
+  EXPECT_EQ(l.copy.OnAppend(Epoch(2), opening_after(l.b2)), Append::kAppend);
+}
+
 TEST(CopyPeers, GiveOnlyWhatIsDurable) {
   CopyState copy = Fresh();
   const BatchHeader b1 = Next({}, Epoch(1), 1, 4096);

@@ -647,6 +647,36 @@ void CheckpointRarelyAndWatchDisks(ClusterOptions& options) {
   options.watches_disks = true;
 }
 
+/// Stops the host, deletes the log files of both copies, and keeps its daemon from restarting.
+void LoseLogs(Harness& harness, size_t host) {
+  SimCluster& cluster = harness.cluster();
+  StopNode(harness, host);
+  cluster.PowerOff(host);
+  for (size_t copy = 0; copy < 2; ++copy) {
+    const std::string log = cluster.CopyDirectoryOf(host, copy) + "/log/";
+    for (const std::string& path : cluster.host(host).drives->FilesWithPrefix(log))
+      cluster.LoseFile(host, path);
+  }
+}
+
+/// Two AZs lose their logs after a checkpoint, and the next writer recovers from them alone. The
+/// third AZ, which still knows the last batch, must follow that writer.
+void OpenWithEmptyLogs(Harness& harness) {
+  const Azs az = Quiesce(harness);
+  if (az.first == nullptr) return;
+  az.first->workload()->Stop();
+  if (!harness.WaitUntil(kWaitTimeoutNs, "the copies did not checkpoint the last commit",
+                         [&] { return harness.AllCopiesAt(az.first->writer().durable()); }))
+    return;
+  harness.cluster().KillInstance(*az.first);
+  StopNode(harness, az.c);
+  for (const size_t host : {az.a, az.b}) {
+    LoseLogs(harness, host);
+    AllowRestart(harness, host);
+  }
+  AwaitOpen(harness, harness.Promote(az.a));
+}
+
 /// The last commits are in two AZs. One loses its log files, and the other is slow to answer.
 void LoseTheLogOfTheLastCommits(Harness& harness) {
   const Azs az = Quiesce(harness);
@@ -657,13 +687,7 @@ void LoseTheLogOfTheLastCommits(Harness& harness) {
   if (!harness.WaitUntil(kWaitTimeoutNs, "no commits with two AZs",
                          [&] { return az.first->workload()->durable() > before + 3; }))
     return;
-  StopNode(harness, az.a);
-  cluster.PowerOff(az.a);
-  for (size_t copy = 0; copy < 2; ++copy) {
-    const std::string log = cluster.CopyDirectoryOf(az.a, copy) + "/log/";
-    for (const std::string& path : cluster.host(az.a).drives->FilesWithPrefix(log))
-      cluster.LoseFile(az.a, path);
-  }
+  LoseLogs(harness, az.a);
   cluster.host(az.b).node->process().Pause();
   AllowRestart(harness, az.a);
   AllowRestart(harness, az.c);
@@ -820,6 +844,7 @@ constexpr std::array kCases = {
     Case{"global-random", PrepareForRegions, OperateRegionsRandomly},
     Case{"files-missing", SplitAndCheckpointOften, LoseEachKindOfFile},
     Case{"log-missing", CheckpointRarelyAndWatchDisks, LoseTheLogOfTheLastCommits},
+    Case{"empty-logs", UseLongTimeouts, OpenWithEmptyLogs},
     Case{"full-disks", FillTheRecentLayerQuickly, FillOneDiskInTwoAzs},
     Case{"crashes-during-moves", UseDataMounts, CrashDuringMoves, Canary::kMoveMissesCheckpoint},
     Case{"nodes-added-and-removed", PrepareForNodes, AddAndRemoveNodes,

@@ -14,7 +14,7 @@ import yaml
 
 from lib.cluster import alive, eventually
 from lib.copies import all_copies_equal
-from lib.test_case import IntegrationTest, slow
+from lib.test_case import IntegrationTest
 
 ROWS = 300
 
@@ -47,13 +47,6 @@ def remount(mount):
 
 def wait_for_states(cluster, states):
     eventually(lambda: [each["state"] for each in cluster.status()["copies"]] == states, 60, f"the copy states {states}")
-
-
-def all_commits_are_checkpointed(cluster):
-    copies = cluster.status()["copies"]
-    durable = max(each["durable_lsn"] for each in copies)
-    daemons = [cluster.api("POST", f"/v1/storage/{az}", {"cmd": "status"})[1] for az in {each["az"] for each in copies}]
-    return all(each["base_lsn"] >= durable for daemon in daemons for each in daemon["copies"])
 
 
 class CopyDirectories(IntegrationTest):
@@ -124,15 +117,6 @@ class CopyDirectories(IntegrationTest):
             self.assertIn("data.mdb is missing", logs)
 
     def test_log_segments_deleted_at_runtime_are_reported_and_no_commit_is_lost(self):
-        self.delete_all_segments_and_restart(await_checkpoint=True)
-
-    @slow
-    def test_a_copy_that_fetched_its_deleted_log_follows_peers_that_have_none(self):
-        """The outcome depends on which copies answer the next writer first, so the scenario is repeated."""
-        for _ in range(10):
-            self.delete_all_segments_and_restart(await_checkpoint=False)
-
-    def delete_all_segments_and_restart(self, await_checkpoint):
         with self.cluster() as cluster:
             cluster.allow_error("cannot create a segment file: (?!.*the disk is full)")
             fill(cluster)
@@ -143,8 +127,6 @@ class CopyDirectories(IntegrationTest):
             cluster.query("INSERT INTO d.t VALUES (-1, 'after the deletion')")
             eventually(lambda: all("was deleted" in each["reason"] for each in cluster.status()["copies"]), 30, "every copy to report the deletion")
             self.assertEqual(cluster.api("GET", "/v1/health")[1]["state"], "degraded")
-            if await_checkpoint:
-                eventually(lambda: all_commits_are_checkpointed(cluster), 30, "a checkpoint of every copy")
             for each in copies:
                 cluster.ctl("copy", "detach", str(each["id"]))
                 cluster.ctl("copy", "attach", str(each["id"]))
