@@ -5,7 +5,7 @@
   test-sim test-asan test-asan-unit test-asan-cluster test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential \
   sanitize lint tidy format bench \
   bench-control-plane bench-pause bench-insights bench-recovery bench-replication bench-report bench-scale-out bench-scaling bench-services bench-storage bench-upgrade \
-  deb test-deb test-systemd rpm test-rpm reproducible reproducible-deb reproducible-rpm clean
+  deb test-deb test-systemd rpm test-rpm packages reproducible clean
 
 JOBS ?= $(shell nproc)
 CONFIG ?= conf/sixfold.yaml
@@ -220,13 +220,10 @@ test-rpm: rpm ## Install, upgrade and remove the RPM packages, and run a cluster
 	@packaging/install_packages.sh package
 	@packaging/test_rpm.sh build/rpm
 
-reproducible: reproducible-deb reproducible-rpm ## Rebuild all packages in another directory and check that they are identical
+packages: deb rpm
 
-reproducible-deb: deb
-	@packaging/test_reproducible.sh deb build/deb
-
-reproducible-rpm: rpm
-	@packaging/test_reproducible.sh rpm build/rpm
+reproducible: packages ## Rebuild all packages in another directory and check that they are identical
+	@packaging/test_reproducible.sh build/deb build/rpm
 
 clean: ## Remove the build directory; the data in var/ is not touched
 	rm -rf build

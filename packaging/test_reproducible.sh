@@ -1,12 +1,12 @@
 #!/bin/sh
-# Usage: test_reproducible.sh deb|rpm DIRECTORY
+# Usage: test_reproducible.sh DEB RPM
 #
-# Checks that the packages of one format are reproducible. DIRECTORY holds the packages built from this checkout.
+# Checks that the packages are reproducible. DEB and RPM are the directories of the packages built from this checkout.
 # Builds the packages again in another directory, with an empty compiler cache and a different umask, time zone and
 # locale. Lists the files that differ.
 set -eu
-kind="$1"
-packages="$(realpath "$2")"
+deb="$(realpath "$1")"
+rpm="$(realpath "$2")"
 cd "$(dirname "$0")/.."
 . packaging/release.sh
 work="$(mktemp -d)"
@@ -17,7 +17,7 @@ git ls-files -co --exclude-standard -z | tar -c --null --files-from - | tar -x -
 (
   umask 027
   export TZ=Asia/Tokyo LC_ALL=C CCACHE_DIR="$work/ccache"
-  make -C "$copy" "$kind" >"$work/log" 2>&1
+  make -C "$copy" deb rpm >"$work/log" 2>&1
 ) || { tail -40 "$work/log"; exit 1; }
 
 # Usage: unpack PACKAGE DIRECTORY
@@ -30,7 +30,8 @@ unpack() {
 }
 
 different=0 compared=0
-for here in "$packages"/*."$kind"; do
+for here in "$deb"/*.deb "$rpm"/*.rpm; do
+  kind="${here##*.}"
   there="$copy/build/$kind/${here##*/}"
   compared=$((compared + 1))
   cmp -s "$here" "$there" && continue

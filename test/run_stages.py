@@ -53,8 +53,7 @@ STAGES = {
     "test-deb": Stage("deb", CLUSTER_TESTS),
     "test-systemd": Stage("deb", CLUSTER_TESTS),
     "test-rpm": Stage("rpm", CLUSTER_TESTS),
-    "reproducible-deb": Stage("deb", CLUSTER_TESTS),
-    "reproducible-rpm": Stage("rpm", CLUSTER_TESTS),
+    "reproducible": Stage("packages", CLUSTER_TESTS),
 }
 
 
