@@ -125,9 +125,16 @@ std::string WithoutCredentials(std::string_view text, const AwsCredentials& cred
   constexpr size_t kMinDistinctKeyBytes = 8;
   const std::string& id = credentials.access_key;
   const std::string access_key = id.size() < kMinDistinctKeyBytes ? "Credential=" + id : id;
-  return absl::StrReplaceAll(
+  std::string masked = absl::StrReplaceAll(
       std::string(text),
       {{credentials.session_token, "***"}, {credentials.secret_key, "***"}, {access_key, "***"}});
+  // A signature would let the reader repeat the request for some minutes.
+  constexpr std::string_view kSignature = "Signature=";
+  for (size_t at = 0; (at = masked.find(kSignature, at)) != masked.npos;) {
+    at += kSignature.size();
+    masked.replace(at, masked.find_first_not_of("0123456789abcdef", at) - at, "***");
+  }
+  return masked;
 }
 
 }  // namespace sixfold::cloud

@@ -110,7 +110,15 @@ StatusOr<HttpResponse> SendInvocation(AwsClient& aws, const LambdaFunction& func
   if (!function.qualifier.empty()) call.query["Qualifier"] = function.qualifier;
   call.headers["content-type"] = "application/json";
   call.body = invocation.payload;
-  return aws.Call(call);
+  ASSIGN_OR_RETURN(HttpResponse response, aws.Call(call));
+  // The Invoke API has one successful code for each type. Any other comes from a different server.
+  if (const int expected = is_event ? 202 : 200; response.code != expected) {
+    return Unavailable(
+        "the server answered HTTP {}, but Lambda confirms this call with {}; check aws.endpoint, "
+        "aws.endpoints.lambda and any proxy on the way",
+        response.code, expected);
+  }
+  return response;
 }
 
 }  // namespace
@@ -147,9 +155,11 @@ StatusOr<std::string> InvokeFunction(AwsClient& aws, const LambdaFunction& funct
     return MakeStatus(response.status().code(), "cannot invoke function '{}': {}", function.name,
                       cause);
   }
-  if (response->headers.contains("x-amz-function-error"))
-    return Aborted("function '{}' failed: {}", function.name, aws.Quote(response->body));
-  return std::move(response->body);
+  if (!response->headers.contains("x-amz-function-error")) return std::move(response->body);
+  // The response of a URL is not shown, because it may repeat the path, which can be a secret.
+  if (FindFunctionUrl(aws.config(), function) != nullptr)
+    return Aborted("function '{}' failed; see the log of its server", function.name);
+  return Aborted("function '{}' failed: {}", function.name, aws.Quote(response->body));
 }
 
 }  // namespace sixfold::cloud

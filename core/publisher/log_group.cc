@@ -16,6 +16,13 @@ Status UnlessAlreadyExists(const Status& status) {
   return cloud::AwsErrorType(status) == "ResourceAlreadyExistsException" ? OkStatus() : status;
 }
 
+/// Returns true if `json` can be the result of PutLogEvents, whose members are all optional.
+bool IsResultOfPut(const nlohmann::json& json) {
+  return json.is_object() &&
+         (json.empty() || json.contains("nextSequenceToken") ||
+          json.contains("rejectedLogEventsInfo") || json.contains("rejectedEntityInfo"));
+}
+
 /// Returns how many of `count` events a response of PutLogEvents rejects.
 size_t CountRejectedEvents(const nlohmann::json& json, size_t count) {
   const auto rejected = json.find("rejectedLogEventsInfo");
@@ -61,7 +68,7 @@ Status LogGroup::Put(const std::string& stream, const LogBatch& batch, Round* ro
   }
   RETURN_IF_ERROR(response.status());
   const auto result = TryParseJsonText(*response);
-  if (!result.is_object())
+  if (!IsResultOfPut(result))
     return Unavailable(
         "CloudWatch Logs: the response is not a result of PutLogEvents; check aws.endpoint and "
         "aws.endpoints.logs");

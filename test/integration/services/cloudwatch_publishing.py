@@ -124,7 +124,8 @@ class Logs(IntegrationTest):
     def test_a_web_page_does_not_count_as_a_delivery(self):
         self.begin_outage("page")
         try:
-            for page, problem in (("<html>Down for maintenance</html>", "an HTML page"), ("Down for maintenance", "not a result of PutLogEvents")):
+            for page, problem in (("Down for maintenance", "not a result of PutLogEvents"), ("<html>Down for maintenance</html>", "an HTML page"),
+                                  ('{"status": "healthy"}', "not a result of PutLogEvents")):
                 self.fake.web_page = page
                 eventually(lambda: problem in channel(self.shared, "logs/general")["last_error"])
         finally:

@@ -9,7 +9,7 @@ import zipfile
 import yaml
 
 from lib.cluster import ROOT, eventually
-from lib.services.lambda_functions import LAMBDA_ERROR, LambdaTest, function_of, run
+from lib.services.lambda_functions import LAMBDA_ERROR, LambdaTest, echo, function_of, run
 from lib.services.moto import Moto
 from lib.test_case import IntegrationTest, slow
 
@@ -33,7 +33,7 @@ class LambdaCalls(LambdaTest):
         """Makes the service wait for the returned event before it responds."""
         release = threading.Event()
         self.addCleanup(release.set)
-        self.service.handler = lambda request: (release.wait(30), (200, request.body))[1]
+        self.service.handler = lambda request: (release.wait(30), echo(request))[1]
         return release
 
     def test_invoke_api(self):
@@ -85,6 +85,16 @@ class LambdaCalls(LambdaTest):
         self.service.handler = lambda request: (200, "<html><body>Please sign in</body></html>", {"Content-Type": "text/html"})
         for call in ("lambda_sync('f', '1')", "lambda_async('f', '1')", "lambda_async('order-changed', '1')"):
             self.assert_fails(LAMBDA_ERROR, "an HTML page", f"SELECT {call}")
+
+    def test_only_the_code_of_the_invoke_api_confirms_a_call(self):
+        for call, response in (("lambda_async", (200, "Access denied by proxy")), ("lambda_async", (204, "")), ("lambda_sync", (202, ""))):
+            self.service.handler = lambda request: response
+            self.assert_fails(LAMBDA_ERROR, f"answered HTTP {response[0]}, but Lambda confirms", f"SELECT {call}('f', '1')")
+
+    def test_failure_of_a_function_does_not_show_its_url_or_the_signature(self):
+        self.service.handler = lambda request: (200, f"{request.path} {request.headers['Authorization']}"[-100:], {"X-Amz-Function-Error": "Unhandled"})
+        self.assert_fails(LAMBDA_ERROR, r"Signature=\*\*\*$", "SELECT lambda_sync('f', '1')")
+        self.assert_fails(LAMBDA_ERROR, "^(?!.*/orders).*'order-changed' failed", "SELECT lambda_sync('order-changed', '1')")
 
     def test_one_call_for_each_row(self):
         self.create_rows()

@@ -21,7 +21,8 @@ def run(connection, *statements):
 
 
 def echo(request):
-    return 200, request.body
+    """Answers like a Lambda function that returns its payload."""
+    return (202, "") if request.headers["X-Amz-Invocation-Type"] == "Event" else (200, request.body)
 
 
 def function_of(request):
