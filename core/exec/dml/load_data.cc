@@ -151,7 +151,8 @@ class LoadDataPlan final : public Plan {
     if (reader.WasTruncated()) {
       throw SqlError(ErrorCode::kErrorOnRead, "HY000",
                      fmt::format("Error reading file '{}': the XML ends after record {} with an "
-                                 "unclosed tag or element. Check that the file is complete",
+                                 "unclosed tag or element, or has no elements. Check that the "
+                                 "file is complete",
                                  file_, *records));
     }
   }

@@ -32,8 +32,13 @@ bool LoadXmlReader::NextRecord(std::vector<LoadField>* fields) {
   return true;
 }
 
+bool LoadXmlReader::WasTruncated() const {
+  return ended_in_markup_ || awaits_element_ || open_roots_ > 0 || open_records_ > 0;
+}
+
 bool LoadXmlReader::FindRecord() {
   while (!AtEnd()) {
+    awaits_element_ = root_.empty();
     if (text_[at_] != '<') {
       at_++;
     } else if (!SkipOtherMarkup() && ReadTag()) {
@@ -71,6 +76,7 @@ bool LoadXmlReader::ReadTag() {
   for (auto& [name, values] : values_) {
     while (!values.empty() && values.back().depth > depth_) values.pop_back();
   }
+  awaits_element_ = false;
   if (open_roots_ == 0) root_ = element;
   const bool is_root = element == root_;
   const bool is_row = element == row_tag_;
@@ -82,6 +88,7 @@ bool LoadXmlReader::ReadTag() {
   }
   SkipPast(">");
   if (is_root) open_roots_++;
+  if (is_row) open_records_++;
   ReadElementText(element);
   return false;
 }
@@ -92,7 +99,9 @@ bool LoadXmlReader::CloseTag() {
   SkipPast(">");
   if (depth_ > 0) depth_--;
   if (open_roots_ > 0 && element == root_) open_roots_--;
-  return !element.empty() && element == row_tag_;
+  const bool is_row = !element.empty() && element == row_tag_;
+  if (is_row && open_records_ > 0) open_records_--;
+  return is_row;
 }
 
 void LoadXmlReader::ReadAttributes(std::string* element) {

@@ -15,7 +15,7 @@
 // - Elements do not have to be closed, or closed in order.
 //
 // Unlike MySQL, the parser notices truncation: the input must not end inside a tag or other markup,
-// or before the end tag of an outermost element.
+// before its first element, or before the end tag of a record or an outermost element.
 #pragma once
 
 #include <map>
@@ -34,7 +34,7 @@ class LoadXmlReader final : public LoadReader {
 
   bool NextRecord(std::vector<LoadField>* fields) override;
   void SkipRecord() override { FindRecord(); }
-  bool WasTruncated() const override { return ended_in_markup_ || open_roots_ > 0; }
+  bool WasTruncated() const override;
 
  private:
   struct FieldValue {
@@ -68,6 +68,8 @@ class LoadXmlReader final : public LoadReader {
   size_t depth_ = 0;
   std::string root_;       // The name of the current outermost element.
   size_t open_roots_ = 0;  // The number of open elements with that name.
+  size_t open_records_ = 0;
+  bool awaits_element_ = false;  // True if there was input, but no element yet.
   bool ended_in_markup_ = false;
   /// The values of each name in `names_`, by ascending depth. The last one is current.
   std::map<std::string, std::vector<FieldValue>> values_;

@@ -89,10 +89,11 @@ class S3ImportExport(S3StatementTest):
         self.assertEqual(self.rows(), [(1, "a"), (2, "b & c")])
 
     def test_truncated_xml_loads_nothing(self):
-        document = b'<all><!-- c --><item id="1" v="a"/><all><br></all><item><id>2</id><v><![CDATA[b]]></v></item></all>'
+        document = b'<?xml version="1.0"?> <all><!-- c --><item id="1" v="a"/><all><br></all><item><id>2</id><v><![CDATA[b]]></v></item></all>'
         load = "LOAD XML FROM S3 's3://exchange/cut.xml' IGNORE INTO TABLE t ROWS IDENTIFIED BY '<item>'"
-        for size in range(1, len(document)):
-            self.minio.put("cut.xml", document[:size])
+        unclosed_record = b'<all><item id="1"/><item><id>2</id><item id="3"/></all>'
+        for incomplete in (*(document[:size] for size in range(1, len(document))), unclosed_record, b"1,a\n"):
+            self.minio.put("cut.xml", incomplete)
             self.assert_fails(load, "cut.xml.*Check that the file is complete", 1024)
         self.assertEqual((self.rows(), self.history()), ([], []))
         self.minio.put("cut.xml", document)
