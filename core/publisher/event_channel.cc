@@ -85,6 +85,14 @@ void MarkEventHandled(const Event& event, Cursor& cursor) {
   cursor.Set(event.host_only ? kHostEventKey : kSharedEventKey, event.time_us);
 }
 
+void SkipPostdatedEvents(const std::vector<Event>& events, int64_t now_us, Cursor& cursor) {
+  if (cursor.Get(kUnsentEventKey, -1) != -1) return;  // Every round sets this key.
+  cursor.Set(kUnsentEventKey, 0);
+  if (events.empty() || events.back().time_us <= now_us) return;
+  cursor.Set(kSharedEventKey, events.back().time_us);
+  cursor.Set(kHostEventKey, events.back().time_us);
+}
+
 std::vector<Event> SelectPendingEvents(const std::vector<Event>& events, bool leader,
                                        int64_t now_us, Cursor& cursor) {
   if (leader && !events.empty()) cursor.Set(kOwnEventsKey, events.back().time_us);
@@ -140,6 +148,7 @@ Status EventChannel::Publish(Cursor& cursor, Round* round) {
   ASSIGN_OR_RETURN(const History history, ReadHistory(cursor));
   const std::vector<Event>& events = history.events;
   ASSIGN_OR_RETURN(const bool leader, IsLeader(context_.config));
+  SkipPostdatedEvents(events, context_.clock.WallMicros(), cursor);
   SkipLostEvents(history, leader, cursor, round);
   const std::vector<Event> pending =
       SelectPendingEvents(events, leader, context_.clock.WallMicros(), cursor);

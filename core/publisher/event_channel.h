@@ -20,6 +20,9 @@ namespace sixfold::publisher {
 /// `cursor` past the shared events that are left to the leader. `now_us` is the current Unix time.
 std::vector<control::Event> SelectPendingEvents(const std::vector<control::Event>& events,
                                                 bool leader, int64_t now_us, Cursor& cursor);
+/// Makes a new subscription skip `events`, which must be in order, if the last is dated after
+/// `now_us`. A clock that was ahead leaves such dates, which do not tell whether an event is new.
+void SkipPostdatedEvents(const std::vector<control::Event>& events, int64_t now_us, Cursor& cursor);
 /// Advances `cursor` past an event.
 void MarkEventHandled(const control::Event& event, Cursor& cursor);
 

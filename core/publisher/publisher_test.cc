@@ -173,6 +173,15 @@ TEST_F(EventSelectionTest, ANewLeaderTakesOverOnlyRecentEvents) {
   EXPECT_THAT(Pending(/*leader=*/true, 101), ElementsAre(90));
 }
 
+TEST_F(EventSelectionTest, ANewSubscriptionSkipsOnlyTheExistingEventsOfAClockThatWasAhead) {
+  Record(900, /*host_only=*/true);
+  Record(901, /*host_only=*/false);
+  SkipPostdatedEvents(events_, 10'000'000, cursor_);
+  Record(902, /*host_only=*/false);
+  SkipPostdatedEvents(events_, 11'000'000, cursor_);
+  EXPECT_THAT(Pending(/*leader=*/true, 11), ElementsAre(902));
+}
+
 TEST_F(EventSelectionTest, AFormerLeaderKeepsItsBacklog) {
   Record(10, /*host_only=*/false);
   EXPECT_THAT(Pending(/*leader=*/true, 11), ElementsAre(10));
