@@ -70,7 +70,7 @@ test: deps-test deps-drivers build ## Build everything and run each test that ta
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier test
 
 test-full: ## Run the remaining checks in stages, skipping those that have passed (STAGES="tidy test-deb" selects stages; FORCE=1 repeats them)
-	@$(PYTHON) test/run_stages.py run $(if $(FORCE),--force) $(STAGES)
+	@$(PYTHON) test/run_stages.py run $(if $(filter-out 0,$(FORCE)),--force) $(STAGES)
 
 test-status: ## Show the commit on which each stage of `make test-full` last passed
 	@$(PYTHON) test/run_stages.py status $(STAGES)

@@ -13,6 +13,7 @@ The exit status of both commands is 0 only if every selected stage has passed on
 import argparse
 import dataclasses
 import datetime
+import fcntl
 import hashlib
 import json
 import os
@@ -24,6 +25,8 @@ import time
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 RESULTS = "test/stage_results.json"
 LIMIT_MINUTES = 25  # For a stage on two cores, without its build.
+# These variables could make a stage ignore errors, run nothing, or do less than usual.
+UNSET_VARIABLES = ("MAKEFLAGS", "GNUMAKEFLAGS", "MFLAGS", "MAKEOVERRIDES", "NEW_SEEDS", "SECONDS", "SEED", "TARGETS")
 
 # A stage depends on every file except those that it lists, as Git pathspecs.
 NOTES = ("CHANGELOG.md", "CONTRIBUTING.md", "docs/internals", "test/durations.json")
@@ -87,7 +90,10 @@ def current_commit(name):
 def read_results():
     """Returns, for each stage that has run, its "last_pass" and its "later_failure", either of which may be absent."""
     file = ROOT / RESULTS
-    return json.loads(file.read_text()) if file.exists() else {}
+    try:
+        return json.loads(file.read_text()) if file.exists() else {}
+    except ValueError as error:
+        sys.exit(f"{RESULTS} is not valid JSON ({error}). Restore it with `git checkout HEAD {RESULTS}`, or delete it.")
 
 
 def record(name, passed, run):
@@ -108,7 +114,20 @@ def state_of(name):
 
 
 def make(target):
-    return subprocess.run(["make", "--no-print-directory", target], cwd=ROOT, env={**os.environ, "CI": "true"}, check=False).returncode == 0
+    environment = {name: value for name, value in os.environ.items() if name not in UNSET_VARIABLES}
+    return subprocess.run(["make", "--no-print-directory", target], cwd=ROOT, env={**environment, "CI": "true"}, check=False).returncode == 0
+
+
+def lock_stage(name):
+    """Returns an open file that keeps other runs from starting the stage. Exits if one already has."""
+    path = ROOT / "build/stage-locks" / name
+    path.parent.mkdir(parents=True, exist_ok=True)
+    file = path.open("w")
+    try:
+        fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        sys.exit(f"The stage {name} is already running in this checkout. Wait for it, or select other stages.")
+    return file
 
 
 def run_stage(name):
@@ -151,11 +170,15 @@ def main():
     if options.command == "run":
         for name in names:
             if options.force or state_of(name) != "passed":
-                run_stage(name)
+                with lock_stage(name):
+                    run_stage(name)
             else:
                 print(f"=== {name}: skipped, because it has passed on the same sources; FORCE=1 runs it again", flush=True)
     return 0 if print_status(names) else 1
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    try:
+        sys.exit(main())
+    except KeyboardInterrupt:
+        sys.exit("Interrupted. The results of the finished stages are kept.")

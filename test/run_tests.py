@@ -26,7 +26,8 @@ all       `test`, `slow` and `browser` together
 A part is a share of a tier, by subject. Each part of the slow tier is a stage of `make test-full`.
 
 The longest jobs start first, according to test/durations.json. Each run writes an updated version of that file, and
-its logs, to <build>/test-logs. The exit status is 0 if nothing failed and something passed.
+its logs, to <build>/test-logs. Other tiers than `test` use a directory such as <build>/test-logs-slow-hosts, so that one
+stage does not delete the logs of another. The exit status is 0 if nothing failed and something passed.
 """
 import argparse
 import concurrent.futures
@@ -389,7 +390,8 @@ def main():
         if kind not in KINDS_OF_TIER[options.tier]:
             parser.error(f"the tier {options.tier} has no {kind} tests")
     options.build = options.build.resolve()
-    options.logs = options.build / "test-logs"
+    selection = [options.tier, options.part, *options.only] if options.tier != "test" else []
+    options.logs = options.build / "-".join(filter(None, ["test-logs", *selection]))
     shutil.rmtree(options.logs, ignore_errors=True)
     options.logs.mkdir(parents=True)
 

@@ -1,4 +1,6 @@
 """Tests test/run_stages.py in a scratch repository whose stages only log their names."""
+import fcntl
+import os
 import pathlib
 import re
 import runpy
@@ -42,11 +44,15 @@ class Stages(IntegrationTest):
         self.git("commit", "--message", "change")
         return self.git("rev-parse", "--short=8", "HEAD")
 
-    def call(self, *arguments):
+    def run_runner(self, *arguments, **variables):
+        return subprocess.run([sys.executable, self.root / RUNNER, *arguments, "tidy", "test-tsan"], env={**os.environ, **variables},
+                              capture_output=True, text=True, check=False)
+
+    def call(self, *arguments, **variables):
         """Returns the exit status, the stages that ran, and the state and commit of tidy."""
         log = self.root / "build/log"
         log.write_text("")
-        done = subprocess.run([sys.executable, self.root / RUNNER, *arguments, "tidy", "test-tsan"], capture_output=True, text=True, check=False)
+        done = self.run_runner(*arguments, **variables)
         status = re.search(r"^tidy +(not run|\w+) +(\S+)", done.stdout, re.M)
         self.assertTrue(status, done.stdout + done.stderr)
         return done.returncode, re.findall(r"(\S+) true", log.read_text()), *status.groups()
@@ -76,6 +82,21 @@ class Stages(IntegrationTest):
     def test_pass_does_not_count_if_the_sources_changed_meanwhile(self):
         (self.root / "build/edit").touch()
         self.assertEqual(self.call("run"), (1, ["tidy", "test-tsan"], "not run", "-"))
+
+    def test_options_of_the_calling_make_do_not_reach_a_stage(self):
+        (self.root / "build/fail-tidy").touch()
+        for flags in ("i", "n", " -- CI=false"):
+            self.assertEqual(self.call("run", "--force", MAKEFLAGS=flags), (1, ["tidy", "test-tsan"], "failed", "-"))
+
+    def test_stage_does_not_run_twice_at_once(self):
+        self.call("run")
+        with open(self.root / "build/stage-locks/tidy") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.assertIn("tidy is already running", self.run_runner("run", "--force").stderr)
+
+    def test_damaged_results_are_reported_with_a_remedy(self):
+        (self.root / "test/stage_results.json").write_text("<<<<<<< HEAD\n")
+        self.assertRegex(self.run_runner("status").stderr, r"^test/stage_results.json is not valid JSON .* or delete it")
 
     def test_stages_are_targets_and_cover_the_slow_tier(self):
         stages = runpy.run_path(str(ROOT / RUNNER))["STAGES"]
