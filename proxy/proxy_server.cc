@@ -82,8 +82,9 @@ void ProxyServer::Accept(Endpoint* endpoint) {
 }
 
 void ProxyServer::AdmitInherited(std::map<std::string, UniqueFd> clients) {
-  for (auto& [name, socket] : clients) {
-    Endpoint* const endpoint = FindEndpoint(name);
+  for (auto& inherited : clients) {
+    Endpoint* const endpoint = FindEndpoint(inherited.first);
+    UniqueFd socket = std::move(inherited.second);
     sockaddr_storage peer{};
     socklen_t length = sizeof(peer);
     if (endpoint == nullptr ||

@@ -159,7 +159,7 @@ StatusOr<std::vector<Head>> RestorePlanner::FindTimelines() {
 
 StatusOr<RecoveryPoint> RestorePlanner::FindPointIn(const std::vector<Head>& heads) {
   if (!time_us_) {
-    const StatusOr<RecoveryPoint> latest = LatestPoint(job_.store, heads.back());
+    StatusOr<RecoveryPoint> latest = LatestPoint(job_.store, heads.back());
     RETURN_IF_ERROR(ReportIfDamaged(job_.store, heads.back().timeline, latest.status()));
     return latest;
   }
@@ -183,7 +183,7 @@ StatusOr<RecoveryPoint> RestorePlanner::FindPoint() {
     if (head.derived()) warnings_.push_back(DerivedHeadWarning(job_.store, head));
   }
   if (!other_volumes_.empty()) warnings_.push_back(other_volumes_);
-  const StatusOr<RecoveryPoint> point = FindPointIn(heads);
+  StatusOr<RecoveryPoint> point = FindPointIn(heads);
   if (!point.ok()) {
     std::string text(MessageOf(point.status()));
     for (const std::string& warning : warnings_) text += "; " + warning;

@@ -14,9 +14,8 @@
 #include "core/release/feature_level.h"
 #include "proxy/proxy_server.h"
 
+namespace sixfold {
 namespace {
-
-using namespace sixfold;
 
 StatusOr<ClusterConfig> LoadCluster(const std::string& config_path, const std::string& cluster_id,
                                     const std::string& host) {
@@ -68,16 +67,17 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
 }
 
 }  // namespace
+}  // namespace sixfold
 
 int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
   CLI::App app(
       "Sixfold proxy: routes client connections from the cluster's endpoints to its instances");
-  app.set_version_flag("--version", ThisRelease().ToString());
+  app.set_version_flag("--version", sixfold::ThisRelease().ToString());
   std::string config_path, cluster_id, host;
   app.add_option("--config", config_path, "Path of the configuration file")->required();
   app.add_option("--cluster", cluster_id, "ID of the cluster, if the file defines several");
   app.add_option("--host", host, "Name of this host, if the cluster has several");
   CLI11_PARSE(app, argc, argv);
-  return Run(config_path, cluster_id, host);
+  return sixfold::Run(config_path, cluster_id, host);
 }

@@ -121,8 +121,7 @@ Status DirectoryStore::Write(const std::string& name, std::string_view bytes, bo
   const std::string temporary =
       PathOf(fmt::format("{}{:016x}", kTemporaryPrefix, SystemRandom().Next64()));
   const int error = WriteDurableFile(temporary, bytes);
-  const Status published =
-      error ? Failure(error, "write", name) : Publish(temporary, name, replace);
+  Status published = error ? Failure(error, "write", name) : Publish(temporary, name, replace);
   if (!published.ok()) ::unlink(temporary.c_str());
   // The writer of an existing object may have crashed before it synchronized the directories.
   if (published.ok() || absl::IsAlreadyExists(published)) RETURN_IF_ERROR(SyncParents(name));

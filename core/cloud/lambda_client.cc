@@ -66,7 +66,7 @@ bool ParseFunctionParts(std::span<const std::string_view> parts, LambdaFunction*
 
 std::string UnqualifiedName(const LambdaFunction& function) {
   if (function.account.empty()) return function.name;
-  const std::string partial = function.account + ":function:" + function.name;
+  std::string partial = function.account + ":function:" + function.name;
   if (function.region.empty()) return partial;
   return fmt::format("arn:{}:lambda:{}:{}", function.partition, function.region, partial);
 }

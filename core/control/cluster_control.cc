@@ -349,7 +349,7 @@ void ClusterControl::CreateUpgrade(const ControlOptions& options, uint32_t featu
 
 std::optional<PauseRecord> ClusterControl::RecoverPause(const ControlOptions& options,
                                                         const RecordedProcesses& recorded) {
-  const std::optional<PauseRecord> record = LoadPauseRecord(data_dir_->state());
+  std::optional<PauseRecord> record = LoadPauseRecord(data_dir_->state());
   if (!record || (AcceptsClients(options) && !AnyProcessAlive(recorded) &&
                   CheckConfigAllowsPause(config_).ok()))
     return record;

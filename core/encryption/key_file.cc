@@ -105,7 +105,7 @@ Status CreateKeyFile(const std::string& path, const std::string& text) {
   if (!file.valid()) return ErrnoStatus(errno, "create " + path);
   if (::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
       ::fsync(file.get()) != 0) {
-    const Status failure = ErrnoStatus(errno, "write " + path);
+    Status failure = ErrnoStatus(errno, "write " + path);
     ::unlink(path.c_str());
     return failure;
   }

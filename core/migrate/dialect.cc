@@ -115,7 +115,7 @@ void TranslateTableOptions(TokenEditor& tokens, size_t first, TranslatedTable* t
   }
 }
 
-std::string MysqlPrivilegeName(std::string name) {
+std::string MysqlPrivilegeName(const std::string& name) {
   return name == "BINLOG MONITOR" || name == "SLAVE MONITOR" ? "REPLICATION CLIENT" : name;
 }
 

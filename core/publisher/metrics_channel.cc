@@ -63,7 +63,7 @@ Status MetricsChannel::Publish(Cursor& cursor, Round* round) {
     round->backlog = 0;
     return OkStatus();
   }
-  const Status status =
+  Status status =
       PublishMinutes(next_s, std::min(own_until_s, next_s + kMaxWindowSeconds), cursor, round);
   round->backlog =
       static_cast<uint64_t>((own_until_s - cursor.Get(kNextMinuteKey, next_s)) / kSecondsPerMinute);

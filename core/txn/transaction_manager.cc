@@ -311,7 +311,9 @@ void TransactionManager::RecordCommit(Lsn lsn) {
   }
 }
 
+/// `core` is a copy, because `done` may destroy the caller's pointer before this function returns.
 void TransactionManager::Submit(storage::VolumeWriter& writer,
+                                // NOLINTNEXTLINE(performance-unnecessary-value-param)
                                 std::shared_ptr<TransactionCore> core,
                                 const storage::CommitRequest& request,
                                 std::function<void(CommitResult)> done) {

@@ -21,7 +21,7 @@ class BacktrackGuard::GuardedView final : public ReadView {
   }
   Status Renew(Lsn lsn) override {
     RETURN_IF_ERROR(view_->Renew(lsn));
-    const Status admitted = guard_.Admit(*view_);
+    Status admitted = guard_.Admit(*view_);
     if (!admitted.ok()) view_->Release();
     return admitted;
   }

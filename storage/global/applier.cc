@@ -68,7 +68,7 @@ void Applier::Reseed() {
 // host no longer shows would not be deleted, and would reappear in the primary's table of that ID.
 Status Applier::AwaitRemovalOfDroppedRows(Lsn own_drops) {
   if (own_drops == Lsn() || SIM_BROKEN(kDroppedRowsRevived)) return OkStatus();
-  const Status trimmed = parts_.log.CheckTrimmed(own_drops);
+  Status trimmed = parts_.log.CheckTrimmed(own_drops);
   if (!trimmed.ok() && parts_.clock.MonotonicMillis() >= next_checkpoint_ms_) {
     next_checkpoint_ms_ = parts_.clock.MonotonicMillis() + kCheckpointRequestIntervalMs;
     parts_.options.request_checkpoint();
@@ -165,7 +165,7 @@ Status Applier::ApplyChunk(const ChunkMessage& chunk) {
 }
 
 Status Applier::Commit(MemberState& next, CommitRequest changes, Epoch epoch) {
-  if (const Status refusal = RefuseMarkers(changes.mutations); !refusal.ok()) {
+  if (Status refusal = RefuseMarkers(changes.mutations); !refusal.ok()) {
     SuspectDivergence();
     return refusal;
   }

@@ -15,7 +15,7 @@ namespace {
 std::string CapacityRangeText(const Json& response) {
   const Json range = response.value("serverless", Json());
   if (range.is_null()) return "no capacity range is configured";
-  const std::string text =
+  std::string text =
       fmt::format("{} to {} ACU", range.value("min_acu", 0.0), range.value("max_acu", 0.0));
   if (range.value("min_acu", 0.0) != 0) return text;
   return fmt::format("{}, pauses after {} s", text, range.value("pause_after_s", 0));

@@ -77,7 +77,7 @@ void BlockingConnection::Shutdown() { shutdown(fd_.get(), SHUT_RDWR); }
 Status BlockingConnection::Authenticate(KeepWaiting keep_waiting) {
   while (tls_ != nullptr) {
     const StatusOr<bool> done = tls_->Handshake();
-    const Status sent = SendCiphertext(keep_waiting);  // After a failure, this is the alert.
+    Status sent = SendCiphertext(keep_waiting);  // After a failure, this is the alert.
     RETURN_IF_ERROR(done.status());
     if (!sent.ok() || *done) return sent;
     // A peer that sends a byte now and then must not keep the handshake open for ever.
@@ -136,7 +136,7 @@ Status BlockingConnection::ReadExactly(std::span<char> to, KeepWaiting keep_wait
 StatusOr<size_t> BlockingConnection::ReadSome(std::span<char> to, KeepWaiting keep_waiting) {
   if (tls_ == nullptr) return ReadFromSocket(to, keep_waiting);
   for (;;) {
-    const StatusOr<size_t> count = tls_->Read(to.data(), to.size());
+    StatusOr<size_t> count = tls_->Read(to.data(), to.size());
     if (!count.ok() || *count > 0) return count;
     RETURN_IF_ERROR(ReceiveCiphertext(keep_waiting));
   }

@@ -88,7 +88,7 @@ std::string UnixCaller(int socket, const ApiRequest& request) {
   ucred peer{};
   socklen_t length = sizeof(peer);
   if (::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &peer, &length) != 0) return "unknown";
-  const std::string process = fmt::format("uid {} (pid {})", peer.uid, peer.pid);
+  std::string process = fmt::format("uid {} (pid {})", peer.uid, peer.pid);
   const auto claimed = request.headers.find(kCallerHeader);
   if (claimed == request.headers.end()) return process;
   return fmt::format("{} for {}", process, claimed->second);

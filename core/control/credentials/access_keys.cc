@@ -174,7 +174,7 @@ Status AccessKeys::Publish() {
   ::unlink(path_.c_str());
   published_.reset();
   retry_ = loop_.After(kPublishKeysRetryUs, [this] { Publish().IgnoreError(); });
-  const Status failure = WithContext(written, "no access key works until they can be published");
+  Status failure = WithContext(written, "no access key works until they can be published");
   log::Error("{}", MessageOf(failure));
   return failure;
 }

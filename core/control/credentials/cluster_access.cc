@@ -75,7 +75,7 @@ Status ClusterAccessPublisher::Publish() {
   ::unlink(path.c_str());
   published_.reset();
   retry_ = loop_.After(kPublishAccessRetryUs, [this] { Publish().IgnoreError(); });
-  const Status failure = WithContext(
+  Status failure = WithContext(
       written,
       fmt::format("IAM authentication and the Data API of cluster {} are unavailable", config_.id));
   log::Error("{}", MessageOf(failure));

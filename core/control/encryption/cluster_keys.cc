@@ -101,7 +101,7 @@ std::shared_ptr<ClusterKeys::Attempt> ClusterKeys::StartAttempt(const ClusterCon
     return *shared;
   };
   if (worker_ == nullptr) worker_ = std::make_unique<WorkerThread>(loop_);
-  const auto attempt = std::make_shared<Attempt>(), result = std::make_shared<Attempt>();
+  auto attempt = std::make_shared<Attempt>(), result = std::make_shared<Attempt>();
   worker_->Run([load, result] { *result = load(); }, [attempt, result] { *attempt = *result; });
   return attempt;
 }

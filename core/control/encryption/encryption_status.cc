@@ -29,7 +29,8 @@ void AddEncryptionMetrics(const EncryptionStatus& status, MetricsText* text) {
   text->Add({}, status.problem.empty() ? 0 : 1);
   text->Begin("sixfold_encryption_key_wrapped_timestamp_seconds",
               "Unix time at which the data key was last wrapped, or 0.");
-  text->Add({}, static_cast<double>(status.wrapped_us / 1'000'000));
+  const int64_t wrapped_s = status.wrapped_us / 1'000'000;
+  text->Add({}, static_cast<double>(wrapped_s));
 }
 
 }  // namespace sixfold::control

@@ -18,8 +18,11 @@ GlobalRecords ParseGlobalRecords(const Resources& stored) {
   GlobalRecords records;
   for (const auto& [uuid, text] : stored) {
     auto record = ParseGlobalRecord(text);
-    if (record.ok()) records[uuid] = *std::move(record);
-    if (!record.ok()) log::Error("{}", MessageOf(record.status()));
+    if (record.ok()) {
+      records[uuid] = *std::move(record);
+    } else {
+      log::Error("{}", MessageOf(record.status()));
+    }
   }
   return records;
 }

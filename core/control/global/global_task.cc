@@ -20,8 +20,7 @@ StatusOr<OperationRecord> StartGlobalTask(Operations& operations, const std::str
                                   {"uuid", record.uuid},
                                   {"member", key},
                                   {"generation", record.primary.generation}};
-  const auto operation =
-      operations.Start(kind, record.members.at(key).cluster, FormatJson(parameters));
+  auto operation = operations.Start(kind, record.members.at(key).cluster, FormatJson(parameters));
   if (operation.ok()) return operation;
   return WithContext(operation.status(),
                      "the change is under way, but only `sixfoldctl global status` can follow it");

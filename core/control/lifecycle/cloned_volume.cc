@@ -49,7 +49,7 @@ class CloneStep final : public VolumeStep {
 
   /// The coordinator's timeouts deal with a source that has been stopped.
   void Send(size_t az_index, const std::string& command, uint64_t timeout_ms,
-            ForkCoordinator::Answer answer) {
+            const ForkCoordinator::Answer& answer) {
     const bool seeds = coordinator_.step() == topology::ForkStep::kSeed;
     arguments_.on_progress(
         {seeds ? "checkpointing the source and sharing its files" : "preparing the source"});
@@ -96,7 +96,7 @@ Status CheckCanClone(const RuntimeClusters& clusters, const NewClusterRequest& r
   RETURN_IF_ERROR(source->supervisor().replicator().CheckNotSeeding());
   ClusterConfig clone = source->config();
   clone.id = request.id;
-  return CheckSpaceForCopies(clone, /*copy_bytes=*/0,
+  return CheckSpaceForCopies(clone, /*volume_bytes=*/0,
                              clone.settings.segment_bytes + kCloneCopyBytes);
 }
 

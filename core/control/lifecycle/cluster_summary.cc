@@ -160,7 +160,7 @@ std::string CloneGroupOfOriginal(const RuntimeClusters& clusters, const std::str
 
 /// Returns why a host cannot reach the record's state or why an available cluster cannot commit.
 std::string ClusterProblem(const RuntimeClusters& clusters, const ClusterRecord& record) {
-  const std::string reported = ReportedProblems(record);
+  std::string reported = ReportedProblems(record);
   if (!reported.empty() || record.state != ClusterState::kAvailable) return reported;
   const ManagedCluster* const running = clusters.FindRunning(record.id);
   if (running == nullptr) return "it has not started on this host yet";

@@ -105,7 +105,7 @@ Status Job::Spawn() {
   pid_ = pid;
   pidfd_.Reset(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
   if (pidfd_.valid()) return OkStatus();
-  const Status failure = ErrnoStatus(errno, "pidfd_open");
+  Status failure = ErrnoStatus(errno, "pidfd_open");
   ::kill(pid, SIGKILL);
   ReapJob(std::exchange(pid_, 0));
   return failure;

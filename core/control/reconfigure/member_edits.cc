@@ -51,7 +51,7 @@ ConfigEdit::Values WithoutReferences(EndpointConfig endpoint, const std::vector<
 }  // namespace
 
 std::string InstanceEndpointName(const std::string& instance) {
-  const std::string name = instance + "_instance";
+  std::string name = instance + "_instance";
   if (name.size() <= kMaxEntryNameBytes) return name;
   const std::string suffix = fmt::format("_{:016x}", std::hash<std::string>()(instance));
   return instance.substr(0, kMaxEntryNameBytes - suffix.size()) + suffix;

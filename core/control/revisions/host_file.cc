@@ -63,9 +63,9 @@ Status HostFile::Write(const std::string& before, const std::string& after) cons
   const UniqueFd lock(::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
   if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
     return Aborted("is being updated by another process");
-  const Status written = config_.settings.api_writes_config
-                             ? ReplaceFileIf(path_, before, after)
-                             : FailedPrecondition("api_writes_config is false");
+  Status written = config_.settings.api_writes_config
+                       ? ReplaceFileIf(path_, before, after)
+                       : FailedPrecondition("api_writes_config is false");
   if (written.ok()) return written;
   return FailedPrecondition("is out of date ({}); update it with `sixfoldctl config pull`",
                             MessageOf(written));

@@ -94,7 +94,7 @@ Status RevisionPublisher::ChooseContents(const Request& request) {
                                       ? *request.dry_run
                                       : LoadConfig(host_file.path(), MissingPassword::kIgnore));
   ASSIGN_OR_RETURN(proposal_.file, ReadSection(config.text, id));
-  const Status fresh = host_file.CheckNotStale(*proposal_.file, latest);
+  Status fresh = host_file.CheckNotStale(*proposal_.file, latest);
   if (!fresh.ok() && !request.permissions.overwrite) {
     if (!request.plan) return fresh;
     // An edit through an API does not depend on the file.

@@ -99,8 +99,7 @@ bool ClusterUpgrade::AnyOutdated() const {
 
 Status ClusterUpgrade::Record(bool running, const std::string& failure) {
   const std::string record = running ? std::string(kUpgradeRunning) : failure;
-  const Status stored =
-      record.empty() ? state_.Delete(kUpgradeKey) : state_.Put(kUpgradeKey, record);
+  Status stored = record.empty() ? state_.Delete(kUpgradeKey) : state_.Put(kUpgradeKey, record);
   if (running && !stored.ok()) return stored;
   if (!stored.ok()) log::Warning("cannot record the end of the upgrade: {}", MessageOf(stored));
   running_ = running;

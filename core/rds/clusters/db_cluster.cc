@@ -40,7 +40,7 @@ std::string DbCluster::StatusOf(const Json& instance) const {
 }
 
 std::string DbCluster::ClassOf(const Json& instance) const {
-  const std::string size_class = instance.at("class");
+  std::string size_class = instance.at("class");
   if (!size_class.empty()) return size_class;
   return std::string(has_capacity_range() ? kServerlessClass : kDefaultInstanceClass);
 }

@@ -31,7 +31,7 @@ OpenTransactions::~OpenTransactions() {
 
 std::string OpenTransactions::Add(std::string owner,
                                   std::shared_ptr<DatabaseConnection> connection) {
-  const std::string id = ToHex(SystemRandom().Bytes(kTransactionIdBytes));
+  std::string id = ToHex(SystemRandom().Bytes(kTransactionIdBytes));
   const uint64_t now_ms = clock_.MonotonicMillis();
   MutexLock lock(mutex_);
   CloseExpired();

@@ -109,7 +109,7 @@ SqlValue FieldValue(const std::string& name, const Parameters& field) {
 SqlValue ParameterValue(const std::string& name, const Parameters& parameter) {
   const auto field = parameter.Structure("value");
   if (!field) throw AwsError(kBadRequest, "The parameter {} has no value.", name);
-  const SqlValue value = FieldValue(name, *field);
+  SqlValue value = FieldValue(name, *field);
   const auto hint = parameter.Text("typeHint");
   if (!hint || std::holds_alternative<std::monostate>(value)) return value;
   const auto text = field->Text("stringValue");

@@ -34,7 +34,7 @@ constexpr std::string_view kAbsentSourceTypes[] = {
 
 /// Returns the parameter `SourceType`, or an empty string.
 std::string RequestedSourceType(const Parameters& parameters) {
-  const std::string type = parameters.Text("SourceType").value_or("");
+  std::string type = parameters.Text("SourceType").value_or("");
   if (!type.empty() && std::ranges::count(kSourceTypes, type, &SourceType::aws) == 0 &&
       std::ranges::count(kAbsentSourceTypes, type) == 0)
     throw AwsError(kInvalidParameterValue,

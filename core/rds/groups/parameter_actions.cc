@@ -53,7 +53,7 @@ Json DescribeDefaults(const Call& call) {
 
 /// Returns the parameter `Source`, or an empty string. The API reference has two names for each.
 std::string RequestedSource(const Parameters& parameters) {
-  const std::string source = parameters.Text("Source").value_or("");
+  std::string source = parameters.Text("Source").value_or("");
   if (source == kUserSource || source == "customer") return kUserSource;
   if (source == kEngineSource || source == "engine") return kEngineSource;
   if (source.empty() || source == "system" || source == "service") return source;
@@ -82,7 +82,7 @@ Json DescribeParameters(const ParameterGroupType& type, const Call& call) {
 /// Returns the `ApplyMethod` of an element of `Parameters`. The other members of that shape, such
 /// as `DataType`, are for results; AWS ignores them in a request too.
 std::string ApplyMethodOf(const Parameters& parameter) {
-  const std::string method = absl::AsciiStrToLower(parameter.RequiredText("ApplyMethod"));
+  std::string method = absl::AsciiStrToLower(parameter.RequiredText("ApplyMethod"));
   if (method != kImmediate && method != kPendingReboot)
     throw AwsError(kInvalidParameterValue, "ApplyMethod must be immediate or pending-reboot.");
   return method;

@@ -16,7 +16,7 @@ constexpr size_t kMaxSubnetNameBytes = 255;
 constexpr size_t kMaxSubnets = 20;
 
 std::string NewSubnetGroupName(const Parameters& parameters) {
-  const std::string name = absl::AsciiStrToLower(parameters.RequiredText("DBSubnetGroupName"));
+  std::string name = absl::AsciiStrToLower(parameters.RequiredText("DBSubnetGroupName"));
   const auto belongs = [](char c) {
     return absl::ascii_isalnum(c) || c == '.' || c == '_' || c == ' ' || c == '-';
   };

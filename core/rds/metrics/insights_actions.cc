@@ -16,7 +16,7 @@ constexpr size_t kMaxLoadQueries = 15;
 constexpr int64_t kMaxInsightsResults = 25;
 
 std::string LoadMetricOf(const Parameters& request) {
-  const std::string metric = request.RequiredText("Metric");
+  std::string metric = request.RequiredText("Metric");
   if (std::ranges::count(kLoadMetrics, metric) == 0)
     throw AwsError(kInvalidParameterValue,
                    "The metric {} is not available. Use db.load.avg or db.sampledload.avg.",

@@ -22,7 +22,8 @@ inline constexpr char kTimestampMarker[] = "#unix_us";
 /// Returns a list whose XML elements are named `element`: the `locationName` of the list's member
 /// in the service model, or "member" if it has none. A plain array stands for List("member", ...).
 inline Json List(std::string_view element, Json items) {
-  return Json{{kListMarker + std::string(element), items.is_null() ? Json::array() : items}};
+  return Json{
+      {kListMarker + std::string(element), items.is_null() ? Json::array() : std::move(items)}};
 }
 
 /// Returns a point in time, given as Unix time in microseconds.

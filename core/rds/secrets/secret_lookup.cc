@@ -13,7 +13,7 @@ std::string ArnNameOfSecret(const Json& secret) {
 
 std::optional<Json> SecretWithArn(const Call& call, const Arn& arn) {
   if (arn.service != "secretsmanager" || arn.type != "secret") return std::nullopt;
-  const auto complete = SecretNamed(call, arn.name.substr(0, arn.name.rfind('-')));
+  auto complete = SecretNamed(call, arn.name.substr(0, arn.name.rfind('-')));
   if (complete && ArnNameOfSecret(*complete) == arn.name) return complete;
   return SecretNamed(call, arn.name);
 }

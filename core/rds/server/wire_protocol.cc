@@ -34,7 +34,7 @@ Json ParseJsonBody(const std::string& body) {
     if (event == Json::parse_event_t::object_start) members[depth + 1] = 0;
     return true;
   };
-  const Json json = TryParseJsonText<Json>(body.empty() ? "{}" : body, check_limits);
+  Json json = TryParseJsonText<Json>(body.empty() ? "{}" : body, check_limits);
   if (!json.is_object()) throw AwsError(kSerializationError, "The body is not a JSON object.");
   return json;
 }

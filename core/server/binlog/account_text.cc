@@ -40,7 +40,7 @@ std::string IdentifiedClause(const IdentifiedAccount& identified,
   const catalog::Account* account =
       context.accounts.Find(identified.name.user, identified.name.host);
   if (account == nullptr) return "";
-  const std::string clause = fmt::format("IDENTIFIED WITH '{}'", account->plugin);
+  std::string clause = fmt::format("IDENTIFIED WITH '{}'", account->plugin);
   const sql::AuthOption* auth = identified.auth;
   if (auth != nullptr && !auth->has_password && !auth->has_hash && !auth->random_password)
     return clause;

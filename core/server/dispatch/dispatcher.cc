@@ -342,7 +342,7 @@ exec::StatementResult Dispatcher::ExecuteDdl(const StatementRequest& request,
                                              exec::ResultSink& sink) {
   RequireReadWriteTransaction();
   StatementLogger logger(session_, *request.tree, request.text);
-  const exec::StatementResult result =
+  exec::StatementResult result =
       exec::IsDdl(*request.tree)
           ? exec::ExecuteDdl(session_, *request.tree, request.text, sink, request.parameters)
           : exec::ExecuteAccountStatement(session_, *request.tree, sink);

@@ -142,7 +142,7 @@ Status RemoteSession::HandleRefusal(std::string_view body) {
   if (error.code() == ErrorCode::kConCountError)
     forwarding_.counters().session_limit_errors.fetch_add(1);
   Close();
-  throw error;
+  throw SqlError(error);
 }
 
 StatusOr<RemoteSession::Result> RemoteSession::TryExecute(std::string_view request,

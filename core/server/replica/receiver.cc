@@ -93,7 +93,7 @@ SourceDescription Receiver::Connect() {
   const uint64_t timeout_s =
       std::max(context_.Variable("replica_net_timeout"), 2 * settings_.heartbeat_period_ms / 1000);
   const txn::BinlogIdentity identity = IdentityOfReplica(context_.server.instance());
-  const SourceDescription source =
+  SourceDescription source =
       connection_.Open(settings_, identity.server_id, identity.server_uuid.ToString(),
                        static_cast<unsigned>(std::min<uint64_t>(timeout_s, INT32_MAX / 1000)));
   const int64_t now_s = context_.server.clock().WallMicros() / 1'000'000;

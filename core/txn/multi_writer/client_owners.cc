@@ -21,7 +21,7 @@ bool ClientOwner::Holds(std::string_view key, LockMode mode) const {
       unsent, [&](const auto& lock) { return lock.first == key && Covers(lock.second, mode); });
 }
 
-void ClientOwner::RecordGrant(std::string key, LockMode mode) {
+void ClientOwner::RecordGrant(std::string&& key, LockMode mode) {
   if (granted.size() >= kMaxCachedGrants && !IsMetadataLockPrefix(key)) return;
   LockMode& held = granted.try_emplace(std::move(key), mode).first->second;
   if (!Covers(held, mode)) held = mode;

@@ -41,7 +41,7 @@ struct ClientOwner {
   /// Returns true if the owner is known to hold the record lock.
   bool Holds(std::string_view key, LockMode mode) const;
   /// Adds a record lock that the coordinator has granted to the cache.
-  void RecordGrant(std::string key, LockMode mode);
+  void RecordGrant(std::string&& key, LockMode mode);
 };
 
 class ClientOwners {

@@ -51,7 +51,7 @@ Status LockClient::Receive(std::string_view bytes) {
   MutexLock lock(mutex_);
   if (connection_.sink == nullptr) return Aborted("the connection has been closed");
   connection_.received_ms = clock_.MonotonicMillis();
-  const Status status =
+  Status status =
       connection_.frames.Receive(bytes, [&](MessageType type, ByteReader* body) -> Status {
         mutex_.AssertHeld();
         if (type != MessageType::kReply)

@@ -37,7 +37,7 @@ CoordinatorState LockService::State() const {
 
 LockService::Token LockService::Register(std::string instance,
                                          std::shared_ptr<PeerChannel> channel) {
-  const Token token = std::make_shared<char>();
+  Token token = std::make_shared<char>();
   MutexLock lock(mutex_);
   registrations_.remove_if([](const Registration& earlier) { return earlier.token.expired(); });
   for (const Registration& earlier : registrations_) {

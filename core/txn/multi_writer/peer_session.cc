@@ -60,7 +60,7 @@ Status PeerSession::HandleDelayedInput() {
 }
 
 Status PeerSession::HandleInput(std::string_view bytes) {
-  const Status status = frames_.Receive(
+  Status status = frames_.Receive(
       bytes, [this](MessageType type, ByteReader* body) { return Dispatch(type, body); });
   received_ms_ = service_.clock().MonotonicMillis();
   if (!status.ok()) SendFailure(0, status);

@@ -46,7 +46,7 @@ class PastViews;
 class ReadViews final : public LockWaiter {
  public:
   ReadViews(const TransactionContext& context, CommitDependency& dependency);
-  ~ReadViews();
+  ~ReadViews() override;
 
   /// Resets the per-statement state. Under READ COMMITTED and below, also drops the snapshot.
   void BeginStatement();

@@ -1,6 +1,7 @@
 // Implements decimal arithmetic in base 1e9.
 #include "core/types/numeric/decimal.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <cstdlib>

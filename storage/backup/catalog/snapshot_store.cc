@@ -107,7 +107,7 @@ Status CopyObjects(ObjectStore& from, ObjectStore& to, const RecoveryPoint& poin
     RETURN_IF_ERROR(progress("copying objects", i, names.size()));
     // The manifest comes last in `names`. An intact object is never written twice, so that a
     // repeated or later copy uploads only what is new.
-    const Status present = LoadBody(to, names[i]).status();
+    Status present = LoadBody(to, names[i]).status();
     if (present.ok()) continue;
     if (!absl::IsDataLoss(present)) return present;
     ASSIGN_OR_RETURN(const std::string body, LoadBody(from, names[i]));

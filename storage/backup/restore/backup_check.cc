@@ -83,7 +83,7 @@ Status CheckAllObjects(ObjectStore& store, const std::string& cluster, const Uui
   size_t done = 0;
   for (const std::string& name : names) {
     RETURN_IF_ERROR(progress("checking objects", done++, names.size()));
-    const Status intact = LoadBody(store, name).status();
+    Status intact = LoadBody(store, name).status();
     if (!absl::IsDataLoss(intact)) {
       RETURN_IF_ERROR(intact);
       continue;

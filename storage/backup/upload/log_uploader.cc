@@ -253,8 +253,8 @@ Status LogUploader::AppendFetched(std::string_view bytes) {
   ASSIGN_OR_RETURN(const auto batches, ParseBatches(bytes));
   for (const BatchView& batch : batches) {
     if (!buffer_->IsNext(batch)) {
-      const Status broken = Unavailable(
-          "the storage daemons no longer have the log that follows LSN {}", buffer_->position());
+      Status broken = Unavailable("the storage daemons no longer have the log that follows LSN {}",
+                                  buffer_->position());
       EndTimeline(broken);
       return broken;
     }

@@ -145,7 +145,7 @@ Status GroupTable::Refresh(BaseGroup& group) {
   CHECK_LT(index, manifest_.groups.size());
   GroupEntry described = manifest_.groups[index];
   lock.Unlock();
-  const Status status = DescribeGroup(group, &described);
+  Status status = DescribeGroup(group, &described);
   lock.Lock();
   manifest_.groups[index] = described;
   ++version_;
@@ -214,7 +214,7 @@ Status GroupTable::Store(Manifest* next, bool new_layout) {
   next->sequence = ++sequence_;
   if (new_layout || unsettled_) next->layout = next->sequence;
   next->marks_writes = next->map.size() > options_.open_groups_max;
-  const Status stored = next->Store(options_.directory);
+  Status stored = next->Store(options_.directory);
   // A full disk stops the write before the rename. After other errors, either file may be in place.
   unsettled_ = !stored.ok() && (unsettled_ || (new_layout && !absl::IsResourceExhausted(stored)));
   return stored;

@@ -14,9 +14,9 @@ constexpr uint64_t kGroupCheckIntervalMs = 1'000;
 constexpr uint64_t kEmptyBytes = 8192;  // The space that LMDB uses for a few entries.
 constexpr uint64_t kMaxParts = GroupChangeRequest::kMaxChanges + 1;
 
-void ChangeGroupsLocally(BaseStore& base, std::vector<GroupChangeRequest::Change> wanted) {
+void ChangeGroupsLocally(BaseStore& base, const std::vector<GroupChangeRequest::Change>& wanted) {
   std::vector<GroupChange> changes;
-  for (auto& [group, key] : wanted) changes.push_back({.group = group, .key = std::move(key)});
+  for (const auto& [group, key] : wanted) changes.push_back({.group = group, .key = key});
   if (const Status added = base.AddLocalGroupChanges(std::move(changes)); !added.ok())
     log::Warning("cannot record splits and merges: {}; they are postponed", ToString(added));
 }

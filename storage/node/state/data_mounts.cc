@@ -80,7 +80,7 @@ Status DataMounts::Remove(const std::string& path) {
 Status DataMounts::Label(const std::string& path, uint32_t number, uint64_t seed) {
   RETURN_IF_ERROR(fscrypt::CreateProtected(ClusterDirectory(path), data_key_id_));
   const MountLabelFile label{.id = Checksum64(path, seed) | 1, .az = az_, .copy = number};
-  const Status stored = label.Store(ClusterDirectory(path));
+  Status stored = label.Store(ClusterDirectory(path));
   Refresh();
   return stored;
 }
@@ -112,7 +112,7 @@ uint32_t DataMounts::ChooseCopy(const std::string& path) const {
 Status DataMounts::SetDraining(const std::string& path, bool draining) {
   ASSIGN_OR_RETURN(MountLabelFile label, ReadLabel(path));
   if (std::exchange(label.draining, draining) == draining) return OkStatus();
-  const Status stored = label.Store(ClusterDirectory(path));
+  Status stored = label.Store(ClusterDirectory(path));
   Refresh();
   return stored;
 }

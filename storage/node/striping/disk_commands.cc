@@ -36,7 +36,7 @@ Status DiskCommands::Add(const std::string& path) {
   DataMounts& mounts = copies_.data_mounts();
   const bool is_new = mounts.Find(path) == nullptr;
   mounts.Add(path);
-  const Status accepted = AcceptGroups(path);
+  Status accepted = AcceptGroups(path);
   // Removing a mount without a valid label leaves its files alone.
   if (is_new && !accepted.ok() && !mounts.Find(path)->label.ok())
     RETURN_IF_ERROR(mounts.Remove(path));

@@ -30,7 +30,7 @@ Status RemoteReadView::Renew(Lsn lsn) {
 }
 
 Status RemoteReadView::CheckWindowIncludesLsn() {
-  const Status status = FetchBlock(KeyRange::Of(kLocalKeysEnd), /*backward=*/false, 0).status();
+  Status status = FetchBlock(KeyRange::Of(kLocalKeysEnd), /*backward=*/false, 0).status();
   if (!status.ok()) point_.lsn = Lsn();
   return status;
 }

@@ -76,7 +76,7 @@ Status RequestRouter::TryAzs(const std::optional<KeyPosition>& position, Attempt
     Status temporary = Unavailable("no read server is configured");
     for (ServerDirectory::Candidate& candidate : servers_.Rank(position)) {
       if (!lasting.ok() && candidate.health == ServerLink::Health::kUnresponsive) break;
-      const Status status = attempt(std::move(candidate.link), wait);
+      Status status = attempt(std::move(candidate.link), wait);
       if (status.ok() || IsFaultOfRequest(status)) return status;
       SIM_MARK("a remote read is repeated in another AZ");
       if (absl::IsUnavailable(status)) {
@@ -109,7 +109,7 @@ StatusOr<std::string> RequestRouter::SendEncoded(RequestType type, std::string_v
 StatusOr<std::vector<DescribeReply>> RequestRouter::DescribeNodes(const DescribeRequest& request) {
   const std::string encoded = EncodeRequest(volume_, request);
   std::vector<DescribeReply> replies;
-  RETURN_IF_ERROR(TryAzs(std::nullopt, [&](ServerLinkPtr first_node, Wait& wait) -> Status {
+  RETURN_IF_ERROR(TryAzs(std::nullopt, [&](const ServerLinkPtr& first_node, Wait& wait) -> Status {
     replies.clear();
     for (const ServerLinkPtr& link : servers_.links()) {
       if (link->address().az != first_node->address().az) continue;

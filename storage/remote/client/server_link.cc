@@ -67,7 +67,7 @@ StatusOr<LeaseReply> ServerLink::RenewLease(std::string_view request, Lsn highes
   const uint64_t sent_ns = clock_.MonotonicNanos();
   renewing_since_ns_ = sent_ns;
   const StatusOr<ServerReply> answer = Exchange(RequestType::kLease, request, keep_waiting);
-  const StatusOr<LeaseReply> reply =
+  StatusOr<LeaseReply> reply =
       answer.ok() ? DecodeMessage<LeaseReply>(answer->body) : answer.status();
   failed_ = !reply.ok();
   renewing_since_ns_ = 0;

@@ -21,8 +21,7 @@ class SocketChannel final : public Channel {
   StatusOr<ReplyType> Call(RequestType type, std::string_view request, std::string* reply,
                            KeepWaiting keep_waiting) override {
     if (std::unique_ptr<BlockingConnection> idle = TakeIdle()) {
-      const StatusOr<ReplyType> result =
-          CallOn(std::move(idle), type, request, reply, keep_waiting);
+      StatusOr<ReplyType> result = CallOn(std::move(idle), type, request, reply, keep_waiting);
       if (!absl::IsUnavailable(result.status())) return result;
       CloseIdle();  // The server may have restarted since they were last used.
     }
