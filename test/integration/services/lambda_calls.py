@@ -159,7 +159,7 @@ class LambdaCalls(LambdaTest):
             call.result()
 
     def test_guide(self):
-        self.service.handler = lambda request: (200, {"price": json.loads(request.body).get("item")})
+        self.service.handler = lambda request: (echo(request)[0], {"price": json.loads(request.body).get("item")})
         self.addCleanup(self.shared.query, "SET PERSIST sixfold_lambda_async_mode = IMMEDIATE")
         results = [run(self.connect(), *block.rstrip(";\n").split(";\n")) for block in re.findall(r"```sql\n(.*?)```", GUIDE, re.S)]
         self.assertEqual(results[1], (("7",),))
