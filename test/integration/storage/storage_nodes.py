@@ -278,8 +278,8 @@ class SeveralHosts(NodeTest):
             self.assertEqual(cluster.query(CONTENTS, timeout_s=120), contents(60))
 
             new.cut_off()
-            cluster.query(UPDATE, timeout_s=120)
-            self.assertEqual(cluster.query(CONTENTS, timeout_s=120), contents(120))
+            cluster.query(UPDATE, host_b, timeout_s=120)
+            self.assertEqual(cluster.query(CONTENTS, host_b, timeout_s=120), contents(120))
             new.heal()
             await_state(host_b, "a2", "active")
             host_b.ctl("node", "remove", "a2", timeout_s=240)
