@@ -67,6 +67,9 @@ class IsolatedWriter(IntegrationTest):
         with ThreeHosts(self.build, settings={"quorum_loss_timeout_ms": 3000, "wait_for_writer_ms": 5000}, change=add_reader) as cluster:
             self.create_row(cluster)
             isolated, others = cluster.hosts["host-a"], cluster.others(cluster.hosts["host-a"])
+            if isolated.writer() != "db-1":  # Another instance is promoted if db-1 is slow to start.
+                isolated.ctl("failover", "--to", "db-1")
+                cluster.wait()
             self.assertEqual(isolated.writer(), "db-1")
             with contextlib.closing(cluster.connect(isolated, 3314, timeout_s=90)) as connection:
                 for sql in ("SET aurora_replica_read_consistency = 'GLOBAL'", READS[0]):
