@@ -60,6 +60,8 @@ KINDS_OF_TIER = {"test": tuple(kind for kind in KINDS if kind not in ("remote", 
 PARTS = {"control": (), "hosts": ("failover", "hosts", "multi_writer", "peer", "remote"),
          "replication": ("binlog", "forwarding", "global", "migration", "replica"),
          "storage": ("encryption", "recovery", "storage", "unit")}
+# These jobs simulate so many hosts that they need all cores of a small machine.
+EXCLUSIVE_JOBS = ("integration nine_hosts",)
 DURATIONS = ROOT / "test/durations.json"
 SLOWEST_SHOWN = 15
 SLOW_TEST_S = 60
@@ -368,11 +370,12 @@ def run_jobs(jobs, options, totals):
     """Runs the longest jobs first, so that no long one runs alone at the end. Jobs of unknown length count as long."""
     durations = json.loads(DURATIONS.read_text())
     order = sorted(jobs, key=lambda name: -durations.get(name, float("inf")))
-    with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        names = {pool.submit(timed, jobs[name], options): name for name in order}
-        for done in concurrent.futures.as_completed(names):
-            report(names[done], done.result(), totals)
-            durations[names[done]] = round(done.result().seconds)
+    for exclusive, threads in ((False, options.jobs), (True, 1)):
+        with concurrent.futures.ThreadPoolExecutor(threads) as pool:
+            names = {pool.submit(timed, jobs[name], options): name for name in order if (name in EXCLUSIVE_JOBS) == exclusive}
+            for done in concurrent.futures.as_completed(names):
+                report(names[done], done.result(), totals)
+                durations[names[done]] = round(done.result().seconds)
     (options.logs / DURATIONS.name).write_text(json.dumps(durations, indent=2, sort_keys=True) + "\n")
 
 
