@@ -28,7 +28,7 @@ def control_call(path, **request):
 
 
 class ReplicatedData(IntegrationTest):
-    """The tests share the regions, and run in the order of their names."""
+    """The tests share the regions, and run in the order of their names. The slow one must also work without the others."""
 
     @classmethod
     def setUpClass(cls):
@@ -57,6 +57,8 @@ class ReplicatedData(IntegrationTest):
 
     @slow
     def test_3_a_secondary_is_seeded_again_when_the_log_is_gone(self):
+        self.east.sql(*[ADD_DOCUMENT] * 5, "ALTER TABLE app.documents ADD revision CHAR(8), ADD KEY (revision)")
+        self.await_equal(DOCUMENTS)
         self.regions.isolate(self.west)
         # While the connection exists, the compressed log would wait in its buffers.
         eventually(lambda: not any(secondary["connected"] for secondary in
@@ -66,7 +68,7 @@ class ReplicatedData(IntegrationTest):
         def reseeded():
             return any("seeded again" in log.read_text(errors="replace") for log in self.west.logs())
         for _ in range(6):
-            self.east.sql(*["UPDATE app.documents SET title = LEFT(UUID(), 8) WHERE id = 1"] * 400)
+            self.east.sql(*["UPDATE app.documents SET revision = LEFT(UUID(), 8) WHERE id = 1"] * 400)
             for daemon in self.east.run.glob("storage-*.control.sock"):
                 control_call(daemon, cmd="checkpoint")
         with NoteWriters(self.east.connect_directly):
