@@ -17,6 +17,7 @@
 #include "core/base/unique_fd.h"
 #include "storage/lmdb/free_list.h"
 #include "storage/lmdb/lmdb_metas.h"
+#include "storage/lmdb/spill_list.h"
 
 #if defined(__SANITIZE_THREAD__)
 extern "C" void __tsan_acquire(void* address);
@@ -434,7 +435,9 @@ StatusOr<LmdbWriteTxn> LmdbWriteTxn::Begin(std::shared_ptr<LmdbEnv> env) {
 }
 
 LmdbWriteTxn::~LmdbWriteTxn() {
-  if (txn_ != nullptr) mdb_txn_abort(txn_);
+  if (txn_ == nullptr) return;
+  const SpillListRelease release(txn_);
+  mdb_txn_abort(txn_);
 }
 
 void LmdbWriteTxn::OrderAfterReaders() const { OrderAfter(env_->get()); }
@@ -442,6 +445,7 @@ void LmdbWriteTxn::OrderAfterReaders() const { OrderAfter(env_->get()); }
 Status LmdbWriteTxn::Commit() {
   CHECK(txn_ != nullptr);
   const std::shared_ptr<LmdbEnv> env = std::move(env_);
+  const SpillListRelease release(txn_);
   OrderBefore(mdb_txn_env(txn_));
   if (env->faulted()) {
     mdb_txn_abort(std::exchange(txn_, nullptr));
