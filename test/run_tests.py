@@ -193,7 +193,7 @@ def run_sim(first, count, options):
 
 
 def run_sim_cases(options):
-    """Runs the scripted cases of the simulator (test/sim/cases.cc)."""
+    """Runs the scripted cases of the simulator (test/sim/cases)."""
     outcome = Outcome()
     log = options.logs / "sim-cases.log"
     status = run([str(options.build / "bin" / "sim"), "--case", "all"], log, SIM_TIMEOUT_S, sanitizer_environment())

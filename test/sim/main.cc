@@ -19,7 +19,7 @@
 #include <set>
 
 #include "test/sim/canaries.h"
-#include "test/sim/cases.h"
+#include "test/sim/cases/cases.h"
 #include "test/sim/scenario.h"
 
 namespace sixfold::sim {

@@ -8,7 +8,7 @@
 #include <functional>
 
 #include "test/sim/canaries.h"
-#include "test/sim/cases.h"
+#include "test/sim/cases/cases.h"
 #include "test/sim/scenario.h"
 
 namespace sixfold::sim {

@@ -44,7 +44,7 @@ STORAGE_REPLACEMENTS = {"(un)?drain(s|ed|ing)?": "checkpoint"}
 STORAGE = ("storage/", "test/sim/", "cmd/sixfold-storage/")
 # Draining a disk or a storage node, which moves its data to the others, is the standard term too.
 DISK_REMOVAL = ("storage/node/striping/", "storage/node/state/data_mounts.", "storage/node/disk/mount_label.",
-                "storage/copy/manifest/group_mover_test.cc", "test/sim/striping_cases.",
+                "storage/copy/manifest/group_mover_test.cc", "test/sim/cases/striping_cases.",
                 "storage/placement/", "storage/node/placement/", "test/sim/placement/")
 # These names are part of a stored format and cannot change. They are accepted in quotes or backticks.
 STORED_NAMES = re.compile(r'["`]graves?["`]')

@@ -1,4 +1,4 @@
-#include "test/sim/striping_cases.h"
+#include "test/sim/cases/striping_cases.h"
 
 #include <filesystem>
 #include <nlohmann/json.hpp>

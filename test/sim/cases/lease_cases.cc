@@ -1,4 +1,4 @@
-#include "test/sim/lease_cases.h"
+#include "test/sim/cases/lease_cases.h"
 
 namespace sixfold::sim {
 

@@ -1,4 +1,4 @@
-#include "test/sim/window_cases.h"
+#include "test/sim/cases/window_cases.h"
 
 #include <nlohmann/json.hpp>
 
