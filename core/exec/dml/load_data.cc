@@ -148,12 +148,10 @@ class LoadDataPlan final : public Plan {
       }
       run.WriteRow();
     }
-    if (reader.WasTruncated()) {
+    if (const auto truncation = reader.DescribeTruncation()) {
       throw SqlError(ErrorCode::kErrorOnRead, "HY000",
-                     fmt::format("Error reading file '{}': the XML ends after record {} with an "
-                                 "unclosed tag or element, or has no elements. Check that the "
-                                 "file is complete",
-                                 file_, *records));
+                     fmt::format("Error reading file '{}': {}. Check that the file is complete",
+                                 file_, *truncation));
     }
   }
 

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,9 +29,9 @@ class LoadReader {
   virtual bool NextRecord(std::vector<LoadField>* fields) = 0;
   /// Skips one record, as counted by IGNORE n LINES.
   virtual void SkipRecord() = 0;
-  /// Returns true if the format shows that the end of the input is missing. Call it after
-  /// NextRecord() has returned false.
-  virtual bool WasTruncated() const { return false; }
+  /// If the format shows that the end of the input is missing, returns a phrase that says how, such
+  /// as "the XML has no elements". Call it after NextRecord() has returned false.
+  virtual std::optional<std::string_view> DescribeTruncation() const { return std::nullopt; }
   bool AtEnd() { return !EnsureBuffered(1); }
 
  protected:

@@ -32,8 +32,11 @@ bool LoadXmlReader::NextRecord(std::vector<LoadField>* fields) {
   return true;
 }
 
-bool LoadXmlReader::WasTruncated() const {
-  return ended_in_markup_ || awaits_element_ || open_roots_ > 0 || open_records_ > 0;
+std::optional<std::string_view> LoadXmlReader::DescribeTruncation() const {
+  if (ended_in_markup_) return "the XML ends inside a tag";
+  if (awaits_element_) return "the XML has no elements";
+  if (open_roots_ > 0 || open_records_ > 0) return "the XML ends with an unclosed element";
+  return std::nullopt;
 }
 
 bool LoadXmlReader::FindRecord() {

@@ -34,7 +34,7 @@ class LoadXmlReader final : public LoadReader {
 
   bool NextRecord(std::vector<LoadField>* fields) override;
   void SkipRecord() override { FindRecord(); }
-  bool WasTruncated() const override;
+  std::optional<std::string_view> DescribeTruncation() const override;
 
  private:
   struct FieldValue {

@@ -92,9 +92,11 @@ class S3ImportExport(S3StatementTest):
         document = b'<?xml version="1.0"?> <all><!-- c --><item id="1" v="a"/><all><br></all><item><id>2</id><v><![CDATA[b]]></v></item></all>'
         load = "LOAD XML FROM S3 's3://exchange/cut.xml' IGNORE INTO TABLE t ROWS IDENTIFIED BY '<item>'"
         unclosed_record = b'<all><item id="1"/><item><id>2</id><item id="3"/></all>'
-        for incomplete in (*(document[:size] for size in range(1, len(document))), unclosed_record, b"1,a\n"):
+        cases = [(document[:size], "") for size in range(1, len(document))]
+        cases += [(unclosed_record, "unclosed element"), (b"<all><item id=", "inside a tag"), (b"1,a\n", "no elements")]
+        for incomplete, reason in cases:
             self.minio.put("cut.xml", incomplete)
-            self.assert_fails(load, "cut.xml.*Check that the file is complete", 1024)
+            self.assert_fails(load, f"cut.xml.*{reason}. Check that the file is complete", 1024)
         self.assertEqual((self.rows(), self.history()), ([], []))
         self.minio.put("cut.xml", document)
         self.sql(load)
