@@ -182,6 +182,13 @@ TEST_F(EventSelectionTest, ANewSubscriptionSkipsOnlyTheExistingEventsOfAClockTha
   EXPECT_THAT(Pending(/*leader=*/true, 11), ElementsAre(902));
 }
 
+TEST_F(EventSelectionTest, PostdatedEventsAreDeliveredAtOnceAndInOrder) {
+  Record(900, /*host_only=*/false);
+  Record(901, /*host_only=*/true);
+  Record(902, /*host_only=*/false);
+  EXPECT_THAT(Pending(/*leader=*/true, 10), ElementsAre(900, 901, 902));
+}
+
 TEST_F(EventSelectionTest, AFormerLeaderKeepsItsBacklog) {
   Record(10, /*host_only=*/false);
   EXPECT_THAT(Pending(/*leader=*/true, 11), ElementsAre(10));
