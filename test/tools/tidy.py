@@ -6,51 +6,75 @@
 BUILD is a configured unity build: CMake must have run, but nothing has to be compiled. The unity source files are
 checked without GCC's precompiled header, which Clang cannot read. Each diagnostic is printed once. The exit status is
 1 if there is any.
+
+BUILD/tidy records the units that have passed. They are checked again only if one of their files or settings changes.
 """
 import concurrent.futures
+import hashlib
 import json
 import os
 import pathlib
 import re
+import shlex
 import subprocess
 import sys
-import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PRECOMPILED = re.compile(r"-include \S*cmake_pch\S*|-Winvalid-pch|-fpch-\S+")
+OUTPUT = re.compile(r" -o \S+")
 SHIPPED = re.compile(r"/CMakeFiles/(core_|storage_|proxy|sixfold)[\w-]*(?<!_test)\.dir/Unity/")
 DIAGNOSTIC = re.compile(r"^(/\S+?:\d+:\d+: (?:error|warning): .*)$", re.M)
 
 
-def commands_without_precompiled_headers(build, directory):
+def shipped_units(build):
+    """Returns the entries of the compilation database for the production code, without the precompiled headers."""
     entries = json.loads((build / "compile_commands.json").read_text())
-    shipped = [entry for entry in entries if SHIPPED.search(entry["file"])]
-    for entry in shipped:
-        entry["command"] = PRECOMPILED.sub("", entry["command"])
-    (directory / "compile_commands.json").write_text(json.dumps(shipped))
-    return [entry["file"] for entry in shipped]
+    return [{**entry, "command": PRECOMPILED.sub("", entry["command"])} for entry in entries if SHIPPED.search(entry["file"])]
 
 
-def diagnostics_in(file, directory):
-    done = subprocess.run(["clang-tidy", "-quiet", "-p", str(directory), file], cwd=ROOT, capture_output=True, text=True)
+def hash_of_inputs(unit, version):
+    """Returns a hash of everything that determines the diagnostics of a unit, or None if it cannot be preprocessed."""
+    listing = subprocess.run([*shlex.split(OUTPUT.sub("", unit["command"])), "-M"], cwd=unit["directory"], capture_output=True,
+                             text=True, check=False)
+    if listing.returncode != 0:
+        return None
+    digest = hashlib.sha256((version + unit["command"]).encode())
+    for path in (ROOT / ".clang-tidy", *shlex.split(listing.stdout.replace("\\\n", " "))[1:]):
+        digest.update(hashlib.sha256(pathlib.Path(unit["directory"], path).read_bytes()).digest())
+    return digest.hexdigest()
+
+
+def diagnostics_in(unit, directory, version):
+    inputs = hash_of_inputs(unit, version)
+    if inputs is not None and (directory / inputs).exists():
+        return set()
+    done = subprocess.run(["clang-tidy", "-quiet", "-p", str(directory), unit["file"]], cwd=ROOT, capture_output=True, text=True,
+                          check=False)
     found = set(DIAGNOSTIC.findall(done.stdout))
     if done.returncode != 0 and not found:
-        found.add(f"{file}: clang-tidy failed: {done.stderr.strip()[-400:]}")
+        found.add(f"{unit['file']}: clang-tidy failed: {done.stderr.strip()[-400:]}")
+    if not found and inputs is not None and inputs == hash_of_inputs(unit, version):
+        (directory / inputs).touch()
     return found
 
 
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
+    units = shipped_units(build)
+    if not units:
+        print(f"tidy: {build} is not a configured unity build")
+        return 1
+    directory = build / "tidy"
+    directory.mkdir(exist_ok=True)
+    (directory / "compile_commands.json").write_text(json.dumps(units))
+    version = subprocess.run(["clang-tidy", "--version"], capture_output=True, text=True, check=True).stdout
     found = set()
-    with tempfile.TemporaryDirectory() as name, concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        directory = pathlib.Path(name)
-        files = commands_without_precompiled_headers(build, directory)
-        if not files:
-            print(f"tidy: {build} is not a configured unity build")
-            return 1
-        for some in pool.map(lambda file: diagnostics_in(file, directory), files):
+    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        for some in pool.map(lambda unit: diagnostics_in(unit, directory, version), units):
+            for line in sorted(some - found):
+                print(line.replace(f"{ROOT}/", ""), flush=True)
             found |= some
-    print("\n".join(sorted(line.replace(f"{ROOT}/", "") for line in found)) or f"tidy: {len(files)} files passed")
+    print(f"tidy: {len(found)} diagnostics in {len(units)} units")
     return 1 if found else 0
 
 
