@@ -1,6 +1,6 @@
 # The entry point for building and testing Sixfold. `make help` lists the targets. CMake and Ninja do the actual build.
 .DEFAULT_GOAL := help
-.PHONY: help deps deps-test deps-services deps-drivers deps-clang build programs build-single build-slow build-sim build-asan build-tsan \
+.PHONY: help deps deps-test deps-services deps-drivers deps-clang build programs build-single build-slow build-sim build-asan build-tsan build-portable \
   run check test test-full test-status test-slow test-slow-control test-slow-hosts test-slow-replication test-slow-storage test-browser \
   test-sim test-asan test-asan-unit test-asan-cluster test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential \
   sanitize lint tidy format bench \
@@ -209,11 +209,13 @@ test-systemd: deb ## Boot a machine and test the packaged service and its resour
 	@packaging/install_packages.sh machine
 	@packaging/test_systemd.sh build/deb
 
-rpm: deps ## Build RPM packages for RHEL 9 and compatible systems into build/rpm
+build-portable: deps
 	@packaging/install_packages.sh rpm
 	@$(CMAKE) -B $(PORTABLE) -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON -DSIXFOLD_TESTS=OFF \
 	  -DSIXFOLD_STATIC_DEPENDENCIES=ON --log-level=WARNING >/dev/null
 	@ninja -C $(PORTABLE) -j$(JOBS) programs
+
+rpm: build-portable ## Build RPM packages for RHEL 9 and compatible systems into build/rpm
 	@packaging/build_rpm.sh $(PORTABLE) build/rpm
 
 test-rpm: rpm ## Install, upgrade and remove the RPM packages, and run a cluster from them (needs root, 2 minutes)

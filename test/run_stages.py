@@ -53,10 +53,10 @@ STAGES = {
     "test-asan-cluster": Stage("build-asan", NOTES),
     "test-fuzz": Stage("build-asan", DOCUMENTATION),
     "test-tsan": Stage("build-tsan", DOCUMENTATION + CLUSTER_TESTS),
-    "test-deb": Stage("deb", CLUSTER_TESTS),
-    "test-systemd": Stage("deb", CLUSTER_TESTS),
-    "test-rpm": Stage("rpm", CLUSTER_TESTS),
-    "reproducible": Stage("packages", CLUSTER_TESTS),
+    "test-deb": Stage("programs", CLUSTER_TESTS),
+    "test-systemd": Stage("programs", CLUSTER_TESTS),
+    "test-rpm": Stage("build-portable", CLUSTER_TESTS),
+    "reproducible": Stage("build-portable", CLUSTER_TESTS),
 }
 
 
