@@ -148,7 +148,7 @@ def an_oom_kill_affects_only_one_instance():
     eventually(lambda: execute("SELECT 1", port=DB_2_PORT) and children()["db-2"] != before["db-2"], "the restart of db-2")
     after = children()
     assert {name for name in before if before[name] != after[name]} == {"db-2"}, (before, after)
-    assert any("more memory than its size class allows" in entry["MESSAGE"] for entry in journal("--unit=sixfold"))
+    assert any("db-2: killed by the kernel (out of memory)" in entry["MESSAGE"] for entry in journal("--unit=sixfold"))
 
 
 def journal_entries_name_their_source():
