@@ -6,7 +6,7 @@ import signal
 import subprocess
 import threading
 
-from lib.cluster import eventually
+from lib.cluster import Failure, eventually
 from lib.replication.replicas import ReplicaTest, run
 from lib.runtime_clusters import address_of, query_at
 from lib.replication.source_servers import MariaDb, MySql80
@@ -99,18 +99,27 @@ class ByPosition(CrashTest):
         self.on_replica("DROP TRIGGER fatal.endless", "START REPLICA")
         self.assert_replicated("fatal")
 
+    def lose_quorum_until_an_outcome_is_unknown(self):
+        """Returns False if the applier's commits were only refused, which happens if an index build or a purge was committing."""
+        daemons = [name for name in self.replica.pids() if "az-" in name][:2]
+        with contextlib.ExitStack() as frozen, contextlib.suppress(Failure):
+            for name in daemons:
+                frozen.callback(lambda pid: subprocess.run(["kill", "-CONT", str(pid)], capture_output=True), self.replica.kill(name, signal.SIGSTOP))
+            return eventually(lambda: any("applier: the outcome" in log.read_text(errors="replace") for log in self.replica.logs()), 6)
+        return False
+
     @slow
     def test_a_commit_with_an_unknown_outcome(self):
         self.replica.allow_error("quorum|storage")
         with self.load("undecided"):
             self.await_progress()
-            daemons = [name for name in self.replica.pids() if "az-" in name][:2]
-            with contextlib.ExitStack() as frozen:
-                for name in daemons:
-                    frozen.callback(lambda pid: subprocess.run(["kill", "-CONT", str(pid)], capture_output=True), self.replica.kill(name, signal.SIGSTOP))
-                eventually(lambda: any("applier: the outcome" in log.read_text(errors="replace") for log in self.replica.logs()), 60, "a commit to time out")
-            self.replica.wait()
-            self.await_progress()
+            for _ in range(20):
+                unknown = self.lose_quorum_until_an_outcome_is_unknown()
+                self.replica.wait()
+                self.await_progress()
+                if unknown:
+                    break
+            self.assertTrue(unknown, "no commit of the applier timed out")
         self.assert_replicated("undecided")
 
     @slow
