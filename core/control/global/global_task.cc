@@ -72,9 +72,12 @@ void GlobalTask::FollowAddition(const GlobalRecord& record) {
   const ClusterRecords& clusters = global_.clusters().catalog().records();
   const ManagedCluster* const cluster = global_.clusters().FindRunning(id);
   const bool created = !clusters.contains(id) || clusters.at(id).state != ClusterState::kStarting;
-  if (cluster == nullptr || !created || !record.primary.confirmed ||
-      (!cluster->view().CheckHealth().missing.empty() && MayWaitLonger()))
+  if (cluster == nullptr || !created || !record.primary.confirmed)
     return ShowPhase("starting the instances");
+  // A switchover relies on the report, which follows the health of the cluster with a delay.
+  const bool ready = cluster->view().CheckHealth().missing.empty() &&
+                     (report->has_ready_instance || cluster->config().instances.empty());
+  if (!ready && MayWaitLonger()) return ShowPhase("starting the instances");
   Succeed(record);
 }
 

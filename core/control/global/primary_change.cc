@@ -19,7 +19,9 @@ Status CheckCanTakeOver(const GlobalMember& member, const MemberReport* report) 
     return FailedPrecondition("cluster {} cannot take over in the state {}", name, report->state);
   if (!report->has_ready_instance)
     return FailedPrecondition(
-        "cluster {} has no instance that is ready; add one with `sixfoldctl instance add`", name);
+        "cluster {} has no instance that is ready; wait until one has started, or add one with "
+        "`sixfoldctl instance add`",
+        name);
   return OkStatus();
 }
 

@@ -69,7 +69,6 @@ class OneRegion(IntegrationTest):
             before = str(datetime.datetime.now(datetime.timezone.utc).replace(tzinfo=None))
             region.ctl("--cluster", home, "global", "create", "world")
             region.manage("add", region.id, "--existing", "--replace-data")
-            # The instance restarts after the seeding. Its first answer must not show the old data.
-            self.assertEqual(eventually(lambda: [region.sql("SHOW DATABASES LIKE 'own'")]), [()])
+            self.assertEqual(region.sql("SHOW DATABASES LIKE 'own'"), ())
             region.ctl("restore", f"{region.id}-old", "--time", before)
             self.assertEqual(api.query(f"{region.id}-old", "SHOW DATABASES LIKE 'own'"), (("own",),))
