@@ -134,6 +134,7 @@ class LoadDataPlan final : public Plan {
   void InsertRecords(LoadReader& reader, InsertRun& run, SessionContext& session,
                      uint64_t* records) const {
     for (uint64_t i = 0; i < ignore_lines_ && !reader.AtEnd(); i++) reader.SkipRecord();
+    const uint64_t earlier_records = *records;
     std::vector<LoadField> fields;
     while (reader.NextRecord(&fields)) {
       if (++*records % 256 == 0) session.CheckInterrupted();
@@ -149,9 +150,11 @@ class LoadDataPlan final : public Plan {
       run.WriteRow();
     }
     if (const auto truncation = reader.DescribeTruncation()) {
-      throw SqlError(ErrorCode::kErrorOnRead, "HY000",
-                     fmt::format("Error reading file '{}': {}. Check that the file is complete",
-                                 file_, *truncation));
+      throw SqlError(
+          ErrorCode::kErrorOnRead, "HY000",
+          fmt::format(
+              "Error reading file '{}': {} (records read: {}). Check that the file is complete",
+              file_, *truncation, *records - earlier_records));
     }
   }
 

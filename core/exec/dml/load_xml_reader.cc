@@ -33,7 +33,7 @@ bool LoadXmlReader::NextRecord(std::vector<LoadField>* fields) {
 }
 
 std::optional<std::string_view> LoadXmlReader::DescribeTruncation() const {
-  if (ended_in_markup_) return "the XML ends inside a tag";
+  if (ended_in_markup_) return "the XML ends inside a tag or other markup";
   if (awaits_element_) return "the XML has no elements";
   if (open_roots_ > 0 || open_records_ > 0) return "the XML ends with an unclosed element";
   return std::nullopt;

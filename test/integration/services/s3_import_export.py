@@ -93,7 +93,8 @@ class S3ImportExport(S3StatementTest):
         load = "LOAD XML FROM S3 's3://exchange/cut.xml' IGNORE INTO TABLE t ROWS IDENTIFIED BY '<item>'"
         unclosed_record = b'<all><item id="1"/><item><id>2</id><item id="3"/></all>'
         cases = [(document[:size], "") for size in range(1, len(document))]
-        cases += [(unclosed_record, "unclosed element"), (b"<all><item id=", "inside a tag"), (b"1,a\n", "no elements")]
+        cases += [(unclosed_record, r"unclosed element \(records read: 2\)"), (b"1,a\n", r"no elements \(records read: 0\)"),
+                  (b'<all><item id="1"/><item id=', r"inside a tag or other markup \(records read: 1\)")]
         for incomplete, reason in cases:
             self.minio.put("cut.xml", incomplete)
             self.assert_fails(load, f"cut.xml.*{reason}. Check that the file is complete", 1024)
