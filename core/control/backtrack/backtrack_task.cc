@@ -124,7 +124,7 @@ void BacktrackTask::AwaitReaders() {
     const Instance* const instance = instances_.Find(unconfirmed_.back());
     const bool restarted = status.ok() && status->serving &&
                            status->FindFinished(outcome_->id) != nullptr && instance != nullptr &&
-                           instance->ready() && !instance->backtracking();
+                           instance->serves_clients();
     if (restarted) unconfirmed_.pop_back();
     timer_ = loop_.After(restarted ? 0 : kBacktrackStepUs, [this] { Step(); });
   });

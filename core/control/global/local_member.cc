@@ -279,7 +279,7 @@ MemberReport LocalMember::Report(const GlobalRecord& record, ManagedCluster& clu
   for (const auto& instance : cluster.supervisor().instances()) {
     if (instance->id() == kBootstrapInstance || !instance->page()) continue;
     const topology::InstanceStatus& page = *instance->page();
-    report.has_ready_instance |= instance->ready();
+    report.has_ready_instance |= instance->serves_clients();
     report.instances.push_back({instance->id(),
                                 instance->id() == cluster.election().topology().writer,
                                 page.durable_lsn, page.applied_lsn, page.replica_lag_us});

@@ -71,6 +71,8 @@ class Instance {
   bool super_read_only() const { return super_read_only_; }
   /// Returns true if a backtrack keeps the instance from serving clients, or has ended its process.
   bool backtracking() const { return backtracking_; }
+  /// Returns true if the instance is ready and no backtrack or seeding keeps clients away from it.
+  bool serves_clients() const { return ready() && !backtracking_; }
   /// Returns the configuration changes that take effect at the next restart: parameter names,
   /// "class" and "az".
   const std::vector<std::string>& pending_reboot() const { return pending_reboot_; }

@@ -21,7 +21,7 @@ std::string InstanceReplacement::Prerequisite(uint64_t now_ms) {
   const Election& election = context_.failover.election();
   if (!election.settled()) return "the cluster to have a writer";
   for (const LocalInstance* const each : context_.supervisor.instances().local())
-    if (!each->ready() || each->backtracking()) return fmt::format("{} to be ready", each->id());
+    if (!each->serves_clients()) return fmt::format("{} to be ready", each->id());
   if (election.topology().writer == process_.name && !ReserveWriterRole(now_ms))
     return "the election to reserve the writer role";
   return "";

@@ -59,10 +59,10 @@ void ReportInstance(const HealthInputs& inputs, const Instance& instance, Health
       health->AddMissing({ReasonKind::kInstance, subject, subject + " is not ready"});
     return;
   }
-  if (instance.backtracking() && !instance.writer())
+  if (!instance.serves_clients() && !instance.writer())
     return health->AddMissing(
         {ReasonKind::kInstance, subject,
-         subject + " is not ready, because a backtrack or seeding restarts it"});
+         subject + " is waiting to restart after a backtrack or after the copy from the primary"});
   const topology::Topology& record = inputs.election.topology();
   const topology::Member* const member = record.Find(instance.id());
   if (member != nullptr && member->accepts_writes && inputs.election.steady() &&

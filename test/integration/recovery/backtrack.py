@@ -233,6 +233,7 @@ class Backtrack(IntegrationTest):
                 operation, paused = self.stall_backtrack(cluster, time)
                 self.assertIn("in progress", cluster.ctl("backtrack", "--to", time, "--yes", check=False).stderr)
                 eventually(lambda: "a backtrack is in progress" in cluster.ctl("status").stdout, what="the reason in the health")
+                eventually(lambda: "is waiting to restart after a backtrack" in cluster.ctl("status").stdout, what="the reader in the health")
                 cluster.ctl("operation", "cancel", operation, "--no-wait")
                 for pid in paused:
                     os.kill(pid, signal.SIGCONT)
