@@ -1416,7 +1416,9 @@ paths:
       tags: [operations]
       operationId: addGlobalMember
       summary: Add a cluster of this region
-      description: The first member becomes the primary, and any other a secondary. The result of the operation has the member `global_cluster`.
+      description: >-
+        The first member becomes the primary, and any other a secondary. The result of the operation has the members
+        `global_cluster` and `warnings`, which lists the instances and endpoints that were not ready 10 seconds after the copy.
       x-role: admin
       requestBody:
         required: true
@@ -1445,7 +1447,7 @@ paths:
       tags: [operations]
       operationId: detachGlobalMember
       summary: Make a member a standalone, writable cluster
-      description: The primary must be the last member. The result of the operation has the member `global_cluster`.
+      description: The primary must be the last member. The result of the operation has the members `global_cluster` and `warnings`.
       x-role: admin
       requestBody:
         required: true

@@ -53,11 +53,8 @@ int PrintClusters(const ClusterConfig& owner, bool as_json) {
 
 std::string RestoredClusterText(const std::string& result) {
   const Json plan = ParseJsonText<Json>(result).at("origin_parameters").at("plan");
-  std::string warnings;
-  for (const std::string& warning : plan.value("warnings", std::vector<std::string>()))
-    warnings += "\nwarning: " + warning;
   return fmt::format("restored the data of cluster {} as of {}{}\n{}", plan.value("cluster", ""),
-                     FormatUtcTime(plan.value("time_us", int64_t{0})), warnings,
+                     FormatUtcTime(plan.value("time_us", int64_t{0})), WarningLines(plan),
                      AvailableClusterText(result));
 }
 

@@ -33,8 +33,7 @@ std::string HealthText(const std::string& health_json) {
   std::string text = fmt::format("health: {}, {}", health.value("ok", false) ? "ok" : "DEGRADED",
                                  WritabilityText(health));
   for (const std::string& reason : StringsOf(health, "reasons")) text += "\n  - " + reason;
-  for (const std::string& warning : StringsOf(health, "warnings")) text += "\nwarning: " + warning;
-  return text;
+  return text + WarningLines(health);
 }
 
 int WaitForCluster(const ClusterConfig& cluster, double timeout_s, bool healthy, bool as_json) {

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <cstdio>
+#include <string>
 #include <string_view>
 
 #include "core/base/json_text.h"
@@ -19,6 +20,15 @@ inline int ReportFailure(std::string_view text) {
 }
 
 inline int ReportFailure(const Status& error) { return ReportFailure(MessageOf(error)); }
+
+/// Returns the member "warnings" of an object as lines, each preceded by a line break.
+template <typename Json>
+std::string WarningLines(const Json& object) {
+  std::string lines;
+  for (const Json& warning : object.value("warnings", Json::array()))
+    lines += "\nwarning: " + warning.template get<std::string>();
+  return lines;
+}
 
 /// Prints `json` with indentation.
 template <typename Json>

@@ -136,11 +136,12 @@ int GlobalCommands::Add(const Invocation& call) const {
     return ReportFailure("change an existing cluster with `sixfoldctl cluster modify`");
   return RunOperation(
       call.owner, {"POST", Path() + "/members", SerializeJson(body)}, {call.as_json, no_wait_},
-      [this](const std::string& result) {
+      [this](const std::string& text) {
+        const Json result = ParseJsonText<Json>(text);
         return fmt::format(
-            "cluster {0} is a member of global cluster {1}{2}\nto list its endpoints, "
+            "cluster {0} is a member of global cluster {1}{2}{3}\nto list its endpoints, "
             "run `sixfoldctl --cluster {0} status`",
-            member_, id_, GlobalEndpointText(ParseJsonText<Json>(result).at("global_cluster")));
+            member_, id_, GlobalEndpointText(result.at("global_cluster")), WarningLines(result));
       });
 }
 
@@ -154,10 +155,12 @@ int GlobalCommands::ChangeMember(const Invocation& call) const {
   if (detach_->parsed()) body["force"] = confirmed_;
   const std::string action = global_->get_subcommands().front()->get_name();
   return RunOperation(call.owner, {"POST", Path() + "/" + action, SerializeJson(body)},
-                      {call.as_json, no_wait_}, [this](const std::string& result) {
-                        if (detach_->parsed())
-                          return fmt::format("cluster {} has left global cluster {}", member_, id_);
-                        return PrimaryChangeText(ParseJsonText<Json>(result).at("global_cluster"));
+                      {call.as_json, no_wait_}, [this](const std::string& text) {
+                        const Json result = ParseJsonText<Json>(text);
+                        if (!detach_->parsed())
+                          return PrimaryChangeText(result.at("global_cluster"));
+                        return fmt::format("cluster {} has left global cluster {}{}", member_, id_,
+                                           WarningLines(result));
                       });
 }
 

@@ -162,9 +162,7 @@ std::string EncryptionText(const Json& response) {
                         FormatUtcSeconds(status.at("wrapped_us")), status.value("key_copies", 0));
   if (const std::string problem = status.value("problem", ""); !problem.empty())
     text += "\nproblem: " + problem;
-  for (const Json& warning : status.at("warnings"))
-    text += "\nwarning: " + warning.get<std::string>();
-  return text;
+  return text + WarningLines(status);
 }
 
 }  // namespace sixfold::control

@@ -74,11 +74,12 @@ void GlobalTask::FollowAddition(const GlobalRecord& record) {
   const bool created = !clusters.contains(id) || clusters.at(id).state != ClusterState::kStarting;
   if (cluster == nullptr || !created || !record.primary.confirmed)
     return ShowPhase("starting the instances");
+  std::vector<std::string> missing = cluster->view().CheckHealth().missing;
   // A switchover relies on the report, which follows the health of the cluster with a delay.
-  const bool ready = cluster->view().CheckHealth().missing.empty() &&
-                     (report->has_ready_instance || cluster->config().instances.empty());
-  if (!ready && MayWaitLonger()) return ShowPhase("starting the instances");
-  Succeed(record);
+  if (missing.empty() && !report->has_ready_instance && !cluster->config().instances.empty())
+    missing.emplace_back("no instance has been reported as ready yet");
+  if (!missing.empty() && MayWaitLonger()) return ShowPhase("starting the instances");
+  Succeed(record, missing);
 }
 
 void GlobalTask::FollowDetachment(const GlobalRecord& record) {
@@ -95,10 +96,11 @@ void GlobalTask::FollowDetachment(const GlobalRecord& record) {
                                        : "waiting for its region; --force removes it without that");
   const ManagedCluster* const cluster =
       member.region == global_.region() ? global_.clusters().FindRunning(member.cluster) : nullptr;
-  if (cluster != nullptr && !cluster->config().instances.empty() &&
-      !cluster->view().CheckHealth().writable && MayWaitLonger())
-    return ShowPhase("electing a writer");
-  Succeed(record);
+  if (cluster == nullptr || cluster->config().instances.empty() ||
+      cluster->view().CheckHealth().writable)
+    return Succeed(record);
+  if (MayWaitLonger()) return ShowPhase("electing a writer");
+  Succeed(record, {"the cluster does not accept writes yet; see `sixfoldctl status`"});
 }
 
 void GlobalTask::FollowPrimaryChange(const GlobalRecord& record) {
@@ -141,9 +143,10 @@ bool GlobalTask::MayWaitLonger() {
   return now_ms < *deadline_ms_;
 }
 
-void GlobalTask::Succeed(const GlobalRecord& record) {
-  context_.Finish(
-      fmt::format(R"({{"global_cluster":{}}})", DescribeGlobalCluster(global_, record)));
+void GlobalTask::Succeed(const GlobalRecord& record, const std::vector<std::string>& warnings) {
+  context_.Finish(fmt::format(R"({{"global_cluster":{},"warnings":{}}})",
+                              DescribeGlobalCluster(global_, record),
+                              FormatJsonLossy(nlohmann::json(warnings))));
 }
 
 }  // namespace sixfold::control

@@ -7,6 +7,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/control/global/global_clusters.h"
 #include "core/control/operations/operations.h"
@@ -40,7 +41,8 @@ class GlobalTask final : public OperationTask {
   void ShowPhase(std::string phase, uint64_t done = 0, uint64_t total = 0);
   /// Returns true until a few seconds have passed since its first call.
   bool MayWaitLonger();
-  void Succeed(const GlobalRecord& record);
+  /// Finishes the operation. `warnings` say what was still not working when the wait ended.
+  void Succeed(const GlobalRecord& record, const std::vector<std::string>& warnings = {});
 
   GlobalClusters& global_;
   OperationContext& context_;

@@ -1,5 +1,6 @@
 """Tests a global cluster whose members are run-time clusters of one sixfoldd, without the section `region`."""
 import datetime
+import re
 
 from lib.cluster import eventually
 from lib.regions import Region, run_statements
@@ -59,6 +60,16 @@ class OneRegion(IntegrationTest):
             self.assertIn("has deletion protection", region.manage("add", far, "--existing", "--replace-data", check=False).stderr)
             region.ctl("cluster", "stop", far)
             self.assertIn("is stopped", region.manage("add", far, "--existing", "--replace-data", check=False).stderr)
+
+    @slow
+    def test_an_addition_warns_of_what_is_not_ready(self):
+        with Region(self.build, "local") as region:
+            home = ClusterApi(region).create("home", {"instances": [{"id": "home-1"}]})
+            region.ctl("--cluster", home, "global", "create", "world")
+            region.ctl("endpoint", "add", "nobody", "--type", "custom", "--exclude", "db-1", "--listen", "127.0.0.1:0")
+            added = region.manage("add", region.id, "--existing", "--replace-data").stdout
+            self.assertEqual(re.findall("warning: (.*)", added), ["endpoint nobody has no available target"])
+            self.assertNotIn("warning", region.manage("detach", region.id).stdout)
 
     @slow
     def test_replaced_data_can_be_restored_from_the_backup(self):
