@@ -100,7 +100,7 @@ class ByPosition(CrashTest):
         self.assert_replicated("fatal")
 
     def lose_quorum_until_an_outcome_is_unknown(self):
-        """Returns False if the applier's commits were only refused, which happens if an index build or a purge was committing."""
+        """Returns False if the applier's commits were only refused, which happens if an index build was committing, for example."""
         daemons = [name for name in self.replica.pids() if "az-" in name][:2]
         with contextlib.ExitStack() as frozen, contextlib.suppress(Failure):
             for name in daemons:

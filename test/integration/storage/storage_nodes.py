@@ -131,7 +131,7 @@ class AddAndRemove(NodeTest):
 
         with self.cluster(settings=SETTINGS, change=serverless) as cluster:
             fill(cluster)
-            # Such small groups free their space only when they move as a whole, which requires that they have been split.
+            # If the move overtakes the splits, the files shrink too little for the comparison below.
             eventually(lambda: nodes(cluster)["az-a"]["groups"] >= 6, 120, "the splits")
             mounts = new_mounts(cluster.directory, "a2", 3)
             edit_file(cluster, lambda config: config["azs"][0].update(nodes=[{"name": "a2", "mounts": mounts}]))
