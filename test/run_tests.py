@@ -80,7 +80,7 @@ SIM_SEEDS = {"check": [range(1, 61), *SIM_REGRESSIONS], "sanitize": [range(1, 21
              "long-sim": [range(101, 1001), range(SIM_FIRST_BACKUP_SEED + 10, SIM_FIRST_BACKUP_SEED + 200),
                           range(SIM_FIRST_LOG_ONLY_SEED + 10, SIM_FIRST_LOG_ONLY_SEED + 200)]}
 SIM_SEEDS_PER_JOB = 50
-SIM_SEEDS_FOR_MARKS = 800
+SIM_SEEDS_FOR_MARKS = 150  # They must fit into SIM_TIMEOUT_S, or the missing marks are never listed.
 FAILURE = re.compile(r": Failure|ThreadSanitizer:|AddressSanitizer:|LeakSanitizer:|runtime error:|^(FAIL|ERROR|FAILED|Traceback)\b")
 TOTALS = re.compile(r"(\d+) passed, (\d+) failed, (\d+) skipped")
 

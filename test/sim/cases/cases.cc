@@ -89,6 +89,7 @@ constexpr std::array kCases = {
     Case{"global-switchovers", PrepareForRegions, SwitchOverWithFaults,
          Canary::kHandoverNotAwaited},
     Case{"global-failovers", PrepareForRegions, FailOverAndRejoin, Canary::kDroppedRowsRevived},
+    Case{"global-behind-fork", PrepareForRegions, RejoinBehindTheFork},
     Case{"global-random", PrepareForRegions, OperateRegionsRandomly},
     Case{"files-missing", SplitAndCheckpointOften, LoseEachKindOfFile},
     Case{"log-missing", CheckpointRarelyAndWatchDisks, LoseTheLogOfTheLastCommits},

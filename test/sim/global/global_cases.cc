@@ -48,21 +48,31 @@ bool FailOverToLaggingRegion(GlobalScript& script) {
   return script.Converge();
 }
 
-/// Fails over without a loss. Neither the old primary nor a lagging region may need seeding.
-bool FailOverToCurrentRegion(GlobalScript& script) {
+/// Fails over to the next region when it has all commits. The third region is cut off from the old
+/// primary before the last of them, and remains so.
+bool FailOverWithoutLoss(GlobalScript& script) {
   const size_t old = script.primary(), target = old + 1, third = old + 2;
   script.region(third).CutOffFrom(script.region(old));
   if (!script.RunFor(200 * kMs) || !script.PauseClient() || !script.RunFor(300 * kMs)) return false;
   script.region(old).KillWriter();
-  if (!script.FailOver(target) || !script.RunFor(100 * kMs)) return false;
+  return script.FailOver(target) && script.RunFor(100 * kMs);
+}
+
+bool RejoinWithoutSeeding(GlobalScript& script, size_t number) {
+  std::optional<topology::LostCommits> loss;
+  if (!script.Rejoin(number, &loss)) return false;
+  if (loss || script.region(number).status().seeding)
+    script.Fail(script.region(number).name() + " was seeded although it had not diverged");
+  return true;
+}
+
+/// Fails over without a loss. The third region may catch up with the old primary before it rejoins.
+bool FailOverToCurrentRegion(GlobalScript& script) {
+  const size_t old = script.primary();
+  if (!FailOverWithoutLoss(script)) return false;
   script.HealLinks();
-  for (const size_t number : {third, old}) {
-    std::optional<topology::LostCommits> loss;
-    if (!script.Rejoin(number, &loss)) return false;
-    if (loss || script.region(number).status().seeding)
-      script.Fail(script.region(number).name() + " was seeded although it had not diverged");
-  }
-  return script.Converge();
+  return RejoinWithoutSeeding(script, old + 2) && RejoinWithoutSeeding(script, old) &&
+         script.Converge();
 }
 
 }  // namespace
@@ -105,6 +115,16 @@ void FailOverAndRejoin(Harness& harness) {
   GlobalScript script(harness);
   if (StartRegions(script) && FailOverToLaggingRegion(script) && FailOverToCurrentRegion(script))
     script.Finish();
+}
+
+void RejoinBehindTheFork(Harness& harness) {
+  GlobalScript script(harness);
+  const size_t old = script.primary();
+  if (!StartRegions(script) || !FailOverWithoutLoss(script) ||
+      !RejoinWithoutSeeding(script, old + 2))
+    return;
+  script.HealLinks();
+  if (RejoinWithoutSeeding(script, old)) script.Finish();
 }
 
 void OperateRegionsRandomly(Harness& harness) {

@@ -13,6 +13,8 @@ void SeedSecondaries(Harness& harness);
 void SwitchOverWithFaults(Harness& harness);
 /// Fails over during partitions, and has the old primary and the third region rejoin.
 void FailOverAndRejoin(Harness& harness);
+/// Fails over, and has a region that lacks the old primary's last commits follow the new one.
+void RejoinBehindTheFork(Harness& harness);
 /// Draws all of these operations at random, with faults throughout.
 void OperateRegionsRandomly(Harness& harness);
 
