@@ -1,5 +1,7 @@
 #include "cmd/sixfoldctl/access/console_command.h"
 
+#include <nlohmann/json.hpp>
+
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 
