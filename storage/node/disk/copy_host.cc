@@ -1,5 +1,7 @@
 #include "storage/node/disk/copy_host.h"
 
+#include <algorithm>
+
 #include "core/base/check.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
@@ -75,7 +77,8 @@ StatusOr<Superblock> CopyHost::Peek(Disk& disk, const std::string& directory) {
 StatusOr<std::unique_ptr<CopyHost>> CopyHost::Open(Disk& disk, const std::string& directory,
                                                    const SegmentLogOptions& options,
                                                    std::optional<Lsn> base_applied,
-                                                   std::function<void()> changed) {
+                                                   std::function<void()> changed,
+                                                   Lsn partly_applied) {
   std::unique_ptr<CopyHost> host(new CopyHost(directory, std::move(changed)));
   ASSIGN_OR_RETURN(host->superblock_, SuperblockFile::Open(disk, SuperblockPath(directory)));
   const Superblock& superblock = host->superblock_->current();
@@ -95,6 +98,10 @@ StatusOr<std::unique_ptr<CopyHost>> CopyHost::Open(Disk& disk, const std::string
   // The log extent was durable when it was recorded, and no later epoch reuses its LSNs.
   if (found.tail.end >= superblock.log_extent)
     found.vdl = std::max(found.vdl, superblock.log_extent);
+  // A checkpoint writes only durable batches. Its groups are unreadable until they are applied
+  // again.
+  if (std::ranges::binary_search(found.index, partly_applied, {}, &BatchEntry::end))
+    found.vdl = std::max(found.vdl, partly_applied);
   found.corrupt_tail = host->log_->corrupt_at_tail() && !SIM_BROKEN(kCorruptionAsTornWrite);
   host->state_ = std::make_unique<CopyState>(found);
   return host;

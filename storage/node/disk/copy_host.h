@@ -57,10 +57,12 @@ class CopyHost {
   /// Opens the superblock and recovers the log. `base_applied` is the LSN of the base store, below
   /// which the log is not needed, or nullopt if there is no base store. `changed` is called
   /// whenever the acknowledged or applicable LSN may have advanced, and when the copy fails.
+  /// `partly_applied` is the LSN to which an interrupted checkpoint has brought some of the groups.
   static StatusOr<std::unique_ptr<CopyHost>> Open(Disk& disk, const std::string& directory,
                                                   const SegmentLogOptions& options,
                                                   std::optional<Lsn> base_applied,
-                                                  std::function<void()> changed);
+                                                  std::function<void()> changed,
+                                                  Lsn partly_applied = Lsn());
   ~CopyHost() { *alive_ = false; }
 
   using ReportDone = std::function<void(CopyReport)>;

@@ -90,8 +90,14 @@ class CopyHostTest : public testing::Test {
     ASSERT_TRUE(CopyHost::Format(*disk_, directory_ / "copy", {kVolume, "c", "az-a"}, CopyId(1),
                                  MembershipState::kMember, six_)
                     .ok());
-    auto host = CopyHost::Open(*disk_, directory_ / "copy", {.segment_bytes = 64 << 10}, Lsn(),
-                               [this] { loop_.Stop(); });
+    Reopen();
+  }
+  void Reopen(Lsn partly_applied = Lsn()) {
+    host_.reset();
+    disk_ = std::make_unique<HeldDisk>(loop_);
+    auto host = CopyHost::Open(
+        *disk_, directory_ / "copy", {.segment_bytes = 64 << 10}, Lsn(), [this] { loop_.Stop(); },
+        partly_applied);
     ASSERT_TRUE(host.ok()) << host.status();
     host_ = std::move(*host);
   }
@@ -171,6 +177,23 @@ TEST_F(CopyHostTest, APromiseIsOnDiskBeforeItsReply) {
   const auto found = CopyHost::Peek(*disk_, directory_ / "copy");
   EXPECT_EQ(found->promised, Epoch(1));
   EXPECT_EQ(found->writer, kWriter);
+}
+
+TEST_F(CopyHostTest, AnInterruptedCheckpointProvesThatItsBatchesAreDurable) {
+  Promise(1);
+  Append(1, Row());
+  const Lsn checkpointed = host_->state().tail().end;
+  Append(1, Row());
+  const Lsn end = host_->state().tail().end;
+  ASSERT_TRUE(Until([&] { return host_->state().durable() == end; }));
+
+  Reopen();
+  EXPECT_EQ(host_->state().applicable(), kFirstLogLsn);
+  Reopen(checkpointed);
+  EXPECT_EQ(host_->state().applicable(), checkpointed);
+  // A checkpoint that was written from the other copy's log says nothing about this one.
+  Reopen(end + kBlockBytes);
+  EXPECT_EQ(host_->state().applicable(), kFirstLogLsn);
 }
 
 TEST_F(CopyHostTest, ARefusalNamesAPromiseThatIsStillBeingWritten) {

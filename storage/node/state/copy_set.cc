@@ -126,8 +126,10 @@ Status CopySet::OpenFullCopy(CopySlot& slot) {
   const Lsn applied = base.ok() ? (*base)->applied_lsn() : Lsn();
   std::optional<Lsn> needed_from;
   if (applied != Lsn()) needed_from = applied;
-  ASSIGN_OR_RETURN(slot.host, CopyHost::Open(disk_, slot.directory, options_.log, needed_from,
-                                             [this] { MarkChanged(); }));
+  const Lsn partly_applied = base.ok() ? (*base)->totals().highest : Lsn();
+  ASSIGN_OR_RETURN(slot.host, CopyHost::Open(
+                                  disk_, slot.directory, options_.log, needed_from,
+                                  [this] { MarkChanged(); }, partly_applied));
   // The log continues from a base store that no longer exists, because a rebuild was interrupted.
   slot.rebuilding |= !needed_from.has_value() && slot.host->log().start() > kFirstLogLsn;
   if (slot.rebuilding) SIM_MARK("half a base is found");
