@@ -21,6 +21,9 @@ class GlobalClusters(DbClusterTest, ForwardingTest):
             description = self.describe(name)
             return description["Status"], {member["DBClusterArn"]: member["IsWriter"] for member in description["GlobalClusterMembers"]}
         eventually(lambda: members() == ("available", expected), TIMEOUT_S, f"the members {expected}")
+        if len(expected) > 1:  # The secondary is listed last.
+            eventually(lambda: self.send_query("DescribeGlobalClusters", GlobalClusterIdentifier=name)["SynchronizationStatus"] == "connected",
+                       TIMEOUT_S, "the connection of the secondary")
 
     def far_cluster(self, name):
         return DbCluster(self.server.client(region_name=OTHER_REGION), f"{self.server.id}-{name}")
@@ -140,6 +143,7 @@ class GlobalClusters(DbClusterTest, ForwardingTest):
         self.await_members("forced", {home_arn: False, far_arn: True})
         eventually(lambda: far.query("CREATE TABLE app.t SELECT 7 AS n") == [], TIMEOUT_S)
         eventually(lambda: home.query("SELECT n FROM app.t", host=home.describe()["ReaderEndpoint"]) == [7], TIMEOUT_S)
+        home.wait("db_instance_available", **home.instance_key("a"))
         self.send_query("SwitchoverGlobalCluster", **key, TargetDbClusterIdentifier=home_arn)
         self.await_members("forced", {home_arn: True, far_arn: False})
 

@@ -1,5 +1,6 @@
 """Creates and inspects clusters through the RDS API."""
 import contextlib
+import urllib.error
 import urllib.parse
 import urllib.request
 from xml.etree import ElementTree
@@ -111,8 +112,11 @@ class DbClusterTest(AwsTest):
         request = botocore.awsrequest.AWSRequest("POST", self.server.url() + "/", {"Content-Type": "application/x-www-form-urlencoded"}, body)
         botocore.auth.SigV4Auth(botocore.credentials.Credentials(key["access_key"], key["secret_key"]), "rds", REGION).add_auth(request)
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        with opener.open(urllib.request.Request(request.url, body, dict(request.headers)), timeout=TIMEOUT_S) as response:
-            return {element.tag.rpartition("}")[2]: element.text for element in ElementTree.parse(response).iter()}
+        try:
+            with opener.open(urllib.request.Request(request.url, body, dict(request.headers)), timeout=TIMEOUT_S) as response:
+                return {element.tag.rpartition("}")[2]: element.text for element in ElementTree.parse(response).iter()}
+        except urllib.error.HTTPError as error:
+            self.fail(f"{action} failed: {error.read().decode()}")
 
     def assertHas(self, description, **expected):
         self.assertEqual({name: description.get(name) for name in expected}, expected)
