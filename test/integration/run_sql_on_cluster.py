@@ -10,6 +10,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 from lib.cluster import ROOT, Cluster
 from lib.replication.multi_writer import PATIENT, coordinator_of, with_writers
 
+STATEMENT_TIMEOUT_S = 60
 TINY_CACHE_BYTES = 64 << 10
 
 
@@ -21,7 +22,8 @@ def read_remotely(cluster):
 
 def run_files(cluster, files):
     done = subprocess.run([sys.executable, ROOT / "test/sql/run_sql_tests.py", "--host", "127.0.0.1", "--port",
-                           str(cluster.port()), "--user", "admin", "--password", "secret", *files],
+                           str(cluster.port()), "--user", "admin", "--password", "secret",
+                           "--timeout", str(STATEMENT_TIMEOUT_S * cluster.slow), *files],
                           capture_output=True, text=True)
     print(done.stdout + done.stderr)
     return done

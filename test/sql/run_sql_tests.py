@@ -130,7 +130,7 @@ class Connection:
         self.raw = pymysql.connect(host=options.host, port=port or options.port, user=user or options.user,
                                    password=password if user else options.password, database=database, charset="utf8mb4",
                                    client_flag=CLIENT.MULTI_STATEMENTS, autocommit=None,
-                                   conv={}, use_unicode=False, read_timeout=60, local_infile=True)
+                                   conv={}, use_unicode=False, read_timeout=options.timeout, local_infile=True)
         self.id = self.raw.thread_id()
         self.thread = None
         self.answer = None
@@ -342,6 +342,7 @@ def main():
     parser.add_argument("--record", action="store_true", help="replace the expected results with the actual ones")
     parser.add_argument("--stock", action="store_true", help="the server is a stock MySQL or MariaDB")
     parser.add_argument("--coordinator-port", type=int, help="the coordinator, if the server is another writer of a multi-master cluster")
+    parser.add_argument("--timeout", type=int, default=60, help="the number of seconds to wait for a statement (default: 60)")
     parser.add_argument("--jobs", type=int, default=2)
     parser.add_argument("files", nargs="*", type=pathlib.Path)
     options = parser.parse_args()
