@@ -20,10 +20,11 @@ def read_remotely(cluster):
         instance["storage_access"] = "remote"
 
 
-def run_files(cluster, files):
-    done = subprocess.run([sys.executable, ROOT / "test/sql/run_sql_tests.py", "--host", "127.0.0.1", "--port",
-                           str(cluster.port()), "--user", "admin", "--password", "secret",
-                           "--timeout", str(STATEMENT_TIMEOUT_S * cluster.slow), *files],
+def run_files(cluster, files, peer=None):
+    """Runs the files on the cluster's endpoint, or on the writer with the ID `peer`."""
+    ports = ["--port", str(cluster.port(peer)), "--coordinator-port", str(cluster.port())] if peer else ["--port", str(cluster.port())]
+    done = subprocess.run([sys.executable, ROOT / "test/sql/run_sql_tests.py", "--host", "127.0.0.1", *ports, "--user", "admin",
+                           "--password", "secret", "--timeout", str(STATEMENT_TIMEOUT_S * cluster.slow), *files],
                           capture_output=True, text=True)
     print(done.stdout + done.stderr)
     return done
@@ -54,10 +55,8 @@ def main():
         return 0
     change = read_remotely if options.remote else with_writers(2) if options.peer else None
     with Cluster(options.build.resolve(), settings={"backtrack_window_s": 3600, **(PATIENT if options.peer else {})}, change=change) as cluster:
-        target = ["--port", str(cluster.port())]
         if options.peer:
-            peer = "db-2" if coordinator_of(cluster) == "db-1" else "db-1"
-            target = ["--port", str(cluster.port(peer)), "--coordinator-port", str(cluster.port())]
+            return run_files(cluster, files, peer="db-2" if coordinator_of(cluster) == "db-1" else "db-1").returncode
         return run_remotely(cluster, files) if options.remote else run_files(cluster, files).returncode
 
 
