@@ -31,6 +31,8 @@ struct BatchEntry {
   Lsn end;
   Epoch epoch;
   uint64_t checksum = 0;
+
+  bool opens_epoch() const { return first != prev_end; }
 };
 
 /// Reads a file through a 1 MiB buffer, so that small batches do not cost one read each.

@@ -564,6 +564,26 @@ TEST_F(InheritedMemoryTest, TheLastCommitIsReadableAfterAnOrderlyStopWithoutAWri
   EXPECT_TRUE(Until([&] { return Published() == last; }));
 }
 
+/// The first base store was checkpointed from the log of the second copy, whose own base store is
+/// empty. Neither log says that its last batch is durable.
+TEST_F(InheritedMemoryTest, ACheckpointAdvancesTheVdlOfTheOtherCopy) {
+  TestWriter& writer = Connect();
+  Promise(writer, 1);
+  writer.Append(true);
+  writer.Append(false);
+  const Lsn last = writer.tail.end;
+  ASSERT_TRUE(Until([&] { return writer.Acknowledged(); }));
+  Stop();
+  ASSERT_TRUE(Directories().Remove().ok());
+  std::filesystem::remove(SegmentInUse(0));
+  CheckpointRow(0, "k", "v", last);
+
+  Restart();
+  TestWriter& candidate = Connect();
+  Promise(candidate, 2);
+  EXPECT_EQ(candidate.reports[CopyId(2)].vdl, last);
+}
+
 /// Volume, epoch and LSN are the same in both histories. Only the checksum tells them apart.
 TEST_F(InheritedMemoryTest, ADirectoryOfAnotherHistoryIsDiscarded) {
   Stop();

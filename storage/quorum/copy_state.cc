@@ -1,5 +1,7 @@
 #include "storage/quorum/copy_state.h"
 
+#include <algorithm>
+
 #include "core/base/check.h"
 #include "core/base/sim_hooks.h"
 
@@ -160,6 +162,15 @@ void CopyState::OnVdl(Epoch epoch, Lsn vdl) {
   if (epoch != promised_) return;
   known_vdl_ = std::max(known_vdl_, vdl);
   LearnVdl(known_vdl_);
+}
+
+void CopyState::OnCheckpointFound(Lsn end) {
+  const auto found = std::ranges::find_if(
+      tracked_, [end](const TrackedBatch& tracked) { return tracked.entry.end == end; });
+  // The position of an epoch opening that failed can be reused (rule 5).
+  if (found == tracked_.end() || found->entry.opens_epoch()) return;
+  verified_ = std::max(verified_, end);
+  LearnVdl(end);
 }
 
 /// Advances the VDL. `vdl` refers to the log of the current epoch, so it applies to this copy only

@@ -88,6 +88,10 @@ class CopyState {
   /// Records that the writer of `epoch` reports the log as durable up to `vdl`. Ignores the report
   /// unless `epoch` is the promised epoch.
   void OnVdl(Epoch epoch, Lsn vdl);
+  /// Records that a checkpoint, complete or not, was found to end at `end`. A checkpoint contains
+  /// only durable batches, but may have been written from another copy's log. It therefore advances
+  /// the VDL only if this log has a batch that ends there and is not an epoch opening (rule 8).
+  void OnCheckpointFound(Lsn end);
   /// Records that the base store was replaced by a peer's image at `tail.end`. The log continues
   /// from there.
   void OnRebuilt(const LogTail& tail);

@@ -77,8 +77,7 @@ StatusOr<Superblock> CopyHost::Peek(Disk& disk, const std::string& directory) {
 StatusOr<std::unique_ptr<CopyHost>> CopyHost::Open(Disk& disk, const std::string& directory,
                                                    const SegmentLogOptions& options,
                                                    std::optional<Lsn> base_applied,
-                                                   std::function<void()> changed,
-                                                   Lsn partly_applied) {
+                                                   std::function<void()> changed) {
   std::unique_ptr<CopyHost> host(new CopyHost(directory, std::move(changed)));
   ASSIGN_OR_RETURN(host->superblock_, SuperblockFile::Open(disk, SuperblockPath(directory)));
   const Superblock& superblock = host->superblock_->current();
@@ -94,16 +93,15 @@ StatusOr<std::unique_ptr<CopyHost>> CopyHost::Open(Disk& disk, const std::string
   found.tail = host->log_->tail();
   found.index = host->log_->index();
   found.log_start = host->log_->start();
-  found.vdl = std::max({host->log_->vdl_seen(), host->base_applied_, kFirstLogLsn});
+  // Only log that is known to be durable is recycled.
+  const Lsn recycled = std::min(host->base_applied_, found.log_start);
+  found.vdl = std::max({host->log_->vdl_seen(), recycled, kFirstLogLsn});
   // The log extent was durable when it was recorded, and no later epoch reuses its LSNs.
   if (found.tail.end >= superblock.log_extent)
     found.vdl = std::max(found.vdl, superblock.log_extent);
-  // A checkpoint writes only durable batches. Its groups are unreadable until they are applied
-  // again.
-  if (std::ranges::binary_search(found.index, partly_applied, {}, &BatchEntry::end))
-    found.vdl = std::max(found.vdl, partly_applied);
   found.corrupt_tail = host->log_->corrupt_at_tail() && !SIM_BROKEN(kCorruptionAsTornWrite);
   host->state_ = std::make_unique<CopyState>(found);
+  host->state_->OnCheckpointFound(host->base_applied_);
   return host;
 }
 
@@ -260,10 +258,14 @@ bool CopyHost::RepairSuperblock(std::function<void()> repaired) {
 
 /// Only a durable LSN is recorded, because no later epoch truncates the log below it.
 void CopyHost::RecordLogExtent() {
-  // Without its newest segment, the copy would seem to end here.
-  const Lsn apparent_end = std::max(log_->newest_segment_start(), base_applied_);
-  if (state_->applicable() <= apparent_end || superblock().log_extent > apparent_end) return;
-  RecordDurableLsn([] {});
+  if (log_->index().empty()) return;
+  const auto has_passed = [this](Lsn position) {
+    return superblock().log_extent <= position && position < state_->applicable();
+  };
+  // If the copy lost its newest segment, it would seem to end at the start of that segment or at
+  // the base store. Every epoch opening starts a segment, so each successful one is recorded too.
+  if (has_passed(log_->newest_segment_start()) || has_passed(base_applied_))
+    RecordDurableLsn([] {});
 }
 
 void CopyHost::RecordDurableLsn(std::function<void()> done) {
@@ -277,7 +279,7 @@ void CopyHost::RecordDurableLsn(std::function<void()> done) {
 void CopyHost::OnVdl(Epoch epoch, Lsn vdl) { state_->OnVdl(epoch, vdl); }
 
 void CopyHost::RecycleBefore(Lsn lsn) {
-  log_->RecycleBefore(std::min(lsn, state_->durable()));
+  log_->RecycleBefore(std::min(lsn, state_->applicable()));
   state_->set_log_start(log_->start());
 }
 

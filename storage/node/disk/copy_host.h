@@ -57,12 +57,10 @@ class CopyHost {
   /// Opens the superblock and recovers the log. `base_applied` is the LSN of the base store, below
   /// which the log is not needed, or nullopt if there is no base store. `changed` is called
   /// whenever the acknowledged or applicable LSN may have advanced, and when the copy fails.
-  /// `partly_applied` is the LSN to which an interrupted checkpoint has brought some of the groups.
   static StatusOr<std::unique_ptr<CopyHost>> Open(Disk& disk, const std::string& directory,
                                                   const SegmentLogOptions& options,
                                                   std::optional<Lsn> base_applied,
-                                                  std::function<void()> changed,
-                                                  Lsn partly_applied = Lsn());
+                                                  std::function<void()> changed);
   ~CopyHost() { *alive_ = false; }
 
   using ReportDone = std::function<void(CopyReport)>;
@@ -77,8 +75,9 @@ class CopyHost {
   CopyState::AppendVerdict OnPeerBatch(const SharedBatch& batch, Lsn vdl);
   /// Records the VDL that the writer of `epoch` has announced.
   void OnVdl(Epoch epoch, Lsn vdl);
-  /// Recycles the log below `lsn`, except for log that is not on this copy's disk yet. The base
-  /// store may be ahead of a slow log, and a write to a recycled file would never complete.
+  /// Recycles the log below `lsn`, except for log that is not applicable yet. The base store may
+  /// be ahead of a slow log. A write to a recycled file would never complete, and a recycled batch
+  /// that turns out to be annulled could not be truncated.
   void RecycleBefore(Lsn lsn);
   /// Rewrites the superblock if the one on disk is corrupt, and calls `repaired` if the write
   /// succeeds. Returns false if the superblock on disk is intact.

@@ -92,12 +92,11 @@ class CopyHostTest : public testing::Test {
                     .ok());
     Reopen();
   }
-  void Reopen(Lsn partly_applied = Lsn()) {
+  void Reopen(Lsn base_applied = Lsn()) {
     host_.reset();
     disk_ = std::make_unique<HeldDisk>(loop_);
-    auto host = CopyHost::Open(
-        *disk_, directory_ / "copy", {.segment_bytes = 64 << 10}, Lsn(), [this] { loop_.Stop(); },
-        partly_applied);
+    auto host = CopyHost::Open(*disk_, directory_ / "copy", {.segment_bytes = 64 << 10},
+                               base_applied, [this] { loop_.Stop(); });
     ASSERT_TRUE(host.ok()) << host.status();
     host_ = std::move(*host);
   }
@@ -179,21 +178,73 @@ TEST_F(CopyHostTest, APromiseIsOnDiskBeforeItsReply) {
   EXPECT_EQ(found->writer, kWriter);
 }
 
-TEST_F(CopyHostTest, AnInterruptedCheckpointProvesThatItsBatchesAreDurable) {
+TEST_F(CopyHostTest, ACheckpointProvesThatItsBatchesAreDurable) {
   Promise(1);
   Append(1, Row());
-  const Lsn checkpointed = host_->state().tail().end;
+  Append(1, Row());
+  const Lsn complete = host_->state().tail().end;
+  Append(1, Row());
+  const Lsn interrupted = host_->state().tail().end;
   Append(1, Row());
   const Lsn end = host_->state().tail().end;
   ASSERT_TRUE(Until([&] { return host_->state().durable() == end; }));
 
   Reopen();
   EXPECT_EQ(host_->state().applicable(), kFirstLogLsn);
+  Reopen(complete);
+  EXPECT_EQ(host_->state().applicable(), complete);
+  host_->state().OnCheckpointFound(interrupted);
+  EXPECT_EQ(host_->state().applicable(), interrupted);
+  // A checkpoint that ends beyond this log says nothing about it.
+  host_->state().OnCheckpointFound(end + kBlockBytes);
+  EXPECT_EQ(host_->state().applicable(), interrupted);
+}
+
+/// The base store was checkpointed from the log of another copy, in which a commit ends at the same
+/// LSN as the failed opening in this log.
+TEST_F(CopyHostTest, AFailedOpeningIsNotTakenForTheBatchOfACheckpoint) {
+  Promise(1);
+  Append(1, Row());
+  const SharedBatch missed_commit = NextBatch(1, Row(), 0);
+  Promise(2);
+  Append(2, Row());
+  const Lsn checkpointed = host_->state().tail().end;
+  ASSERT_TRUE(Until([&] { return host_->state().durable() == checkpointed; }));
+
   Reopen(checkpointed);
-  EXPECT_EQ(host_->state().applicable(), checkpointed);
-  // A checkpoint that was written from the other copy's log says nothing about this one.
-  Reopen(end + kBlockBytes);
-  EXPECT_EQ(host_->state().applicable(), kFirstLogLsn);
+  EXPECT_LT(host_->state().applicable(), missed_commit.header.end_lsn);
+  EXPECT_EQ(host_->OnPeerBatch(missed_commit, checkpointed),
+            CopyState::AppendVerdict::kTruncateThenAppend);
+}
+
+TEST_F(CopyHostTest, LogThatMayStillBeAnnulledIsNotRecycled) {
+  Promise(1);
+  Append(1, Row());
+  Promise(2);
+  Append(2, Row());
+  const Lsn end = host_->state().tail().end;
+  ASSERT_TRUE(Until([&] { return host_->state().durable() == end; }));
+
+  host_->RecycleBefore(end);
+  EXPECT_EQ(host_->log().start(), kFirstLogLsn);
+  host_->OnVdl(Epoch(2), end);
+  host_->RecycleBefore(end);
+  EXPECT_GT(host_->log().start(), kFirstLogLsn);
+}
+
+TEST_F(CopyHostTest, TheLogExtentRecordsAnOpeningThatIsAlreadyCheckpointed) {
+  Promise(1);
+  Append(1, Row());
+  const Lsn opened = host_->state().tail().end;
+  ASSERT_TRUE(Until([&] { return host_->state().durable() == opened; }));
+  host_->OnVdl(Epoch(1), opened);
+  host_->set_base_applied(opened);
+  host_->RecordLogExtent();
+  disk_->Flush();
+  ASSERT_TRUE(Until([&] { return host_->idle(); }));
+
+  Reopen(opened);
+  EXPECT_EQ(host_->state().applicable(), opened);
 }
 
 TEST_F(CopyHostTest, ARefusalNamesAPromiseThatIsStillBeingWritten) {
@@ -298,6 +349,7 @@ TEST_F(CopyHostTest, LogThatIsBeingWrittenIsNotRecycled) {
     ASSERT_EQ(Append(1, Row()), CopyState::AppendVerdict::kAppend);
   ASSERT_TRUE(Until([&] { return host_->log().writes_waiting() == 0; }));
   const Lsn end = host_->state().tail().end;
+  host_->OnVdl(Epoch(1), end);
   host_->RecycleBefore(end);
   disk_->Release();
   EXPECT_TRUE(Until([&] { return host_->state().acknowledged() == end; }));

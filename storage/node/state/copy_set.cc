@@ -9,6 +9,18 @@
 #include "core/base/sim_hooks.h"
 
 namespace sixfold::storage {
+namespace {
+
+/// Tells the copy in `to` where the last checkpoints of the base store in `from` end. If one
+/// was interrupted, the groups that it wrote can be read only after the recent layer has
+/// been rebuilt up to there, from the log of either copy.
+void ReportCheckpoint(const CopySlot& from, CopySlot& to) {
+  if (from.base == nullptr) return;
+  to.host->state().OnCheckpointFound(from.base->applied_lsn());
+  to.host->state().OnCheckpointFound(from.base->totals().highest);
+}
+
+}  // namespace
 
 Status CopySet::Open(const FoundMounts& found) {
   CHECK(slots_.empty());
@@ -86,6 +98,13 @@ Status CopySet::OpenCopy(CopySlot& slot) {
   RETURN_IF_ERROR(superblock.role == CopyRole::kLogOnly ? OpenLogOnlyCopy(slot)
                                                         : OpenFullCopy(slot));
   slot.host->set_place(static_cast<uint8_t>(2 * options_.az_index + slot.number));
+  ReportCheckpoint(slot, slot);
+  for (const auto& other : slots_) {
+    // A background thread may be replacing the base store of a copy that does not serve.
+    if (!other->serves()) continue;
+    ReportCheckpoint(*other, slot);
+    ReportCheckpoint(slot, *other);
+  }
   log::Info(
       "opened copy {} at {}: log from LSN {} to {}, known to be durable up to {}, base store at "
       "{}{}",
@@ -126,10 +145,8 @@ Status CopySet::OpenFullCopy(CopySlot& slot) {
   const Lsn applied = base.ok() ? (*base)->applied_lsn() : Lsn();
   std::optional<Lsn> needed_from;
   if (applied != Lsn()) needed_from = applied;
-  const Lsn partly_applied = base.ok() ? (*base)->totals().highest : Lsn();
-  ASSIGN_OR_RETURN(slot.host, CopyHost::Open(
-                                  disk_, slot.directory, options_.log, needed_from,
-                                  [this] { MarkChanged(); }, partly_applied));
+  ASSIGN_OR_RETURN(slot.host, CopyHost::Open(disk_, slot.directory, options_.log, needed_from,
+                                             [this] { MarkChanged(); }));
   // The log continues from a base store that no longer exists, because a rebuild was interrupted.
   slot.rebuilding |= !needed_from.has_value() && slot.host->log().start() > kFirstLogLsn;
   if (slot.rebuilding) SIM_MARK("half a base is found");
