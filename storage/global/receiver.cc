@@ -8,6 +8,8 @@ namespace {
 
 constexpr uint64_t kFirstResubscribeMs = 20;
 constexpr uint64_t kLongestResubscribeMs = 500;
+/// Reopening the volume and subscribing again normally take some tens of milliseconds.
+constexpr uint64_t kReopenAllowanceMs = 2'000;
 
 }  // namespace
 
@@ -70,6 +72,8 @@ void Receiver::Disconnect(const Status& reason) {
   const Status error = WithContext(reason, "no stream from " + writer_.submitted().role.source);
   if (error != contact_.error && writer_.error().ok()) log::Warning("{}", MessageOf(error));
   contact_.error = error;
+  const bool planned = contact_.streaming && writer_.needs_newer_epoch();
+  contact_.resumes_by_ms = planned ? parts_.clock.MonotonicMillis() + kReopenAllowanceMs : 0;
   contact_.streaming = false;
   attempt_.reset();
   connection_.reset();
@@ -126,6 +130,7 @@ Status Receiver::OnReply(const SubscriptionReply& reply) {
     return Corrupt("the reply to the subscription is invalid");
   applier_.BeginStream(reply.position);
   contact_.streaming = true;
+  contact_.resumes_by_ms = 0;
   contact_.error = OkStatus();
   retry_delay_ms_ = 0;
   --attempts_;  // This address is tried first the next time.

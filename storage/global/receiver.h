@@ -24,6 +24,9 @@ struct SourceContact {
   };
 
   bool streaming = false;
+  /// If the stream was closed only to reopen the volume with a newer epoch, it is expected back by
+  /// this time of the monotonic clock. Otherwise, this is 0.
+  uint64_t resumes_by_ms = 0;
   Status error;
   Lsn durable;
   int64_t heard_us = 0;

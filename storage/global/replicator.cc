@@ -171,7 +171,8 @@ std::string_view Replicator::StateName() const {
   if (state_->seeding.has_value()) return "seeding";
   if (contact_.loss.has_value()) return "diverged";
   if (state_->demoted()) return "demoted";
-  return contact_.streaming ? "streaming" : "connecting";
+  const bool resumes = parts_.clock.MonotonicMillis() < contact_.resumes_by_ms;
+  return contact_.streaming || resumes ? "streaming" : "connecting";
 }
 
 topology::ReplicatorStatus Replicator::status() const {

@@ -80,6 +80,8 @@ bool StateWriter::RequireEpoch(Epoch epoch) {
   return false;
 }
 
+bool StateWriter::needs_newer_epoch() const { return min_epoch_ > writer_->epoch(); }
+
 void StateWriter::Commit(const MemberState& next, CommitRequest changes) {
   if (!error_.ok()) return;
   const std::string role = next.role == submitted_.role ? "" : EncodeRoleRow(next.role);

@@ -41,6 +41,8 @@ class StateWriter {
   /// next one has such an epoch. IDs in rows contain epochs, which a later writer must not use
   /// again.
   bool RequireEpoch(Epoch epoch);
+  /// Returns true if the volume must be reopened with a newer epoch.
+  bool needs_newer_epoch() const;
   /// Returns the epoch that the next StateWriter must have.
   Epoch min_epoch() const { return min_epoch_; }
 

@@ -25,19 +25,6 @@ class GlobalClusters(DbClusterTest, ForwardingTest):
             eventually(lambda: self.send_query("DescribeGlobalClusters", GlobalClusterIdentifier=name)["SynchronizationStatus"] == "connected",
                        TIMEOUT_S, "the replication stream of the secondary")
 
-    def await_reported_commits(self, name, primary, secondary):
-        """Waits until the control plane reports that the secondary streams and has all commits of the primary.
-
-        The first commit of a new writer can make the secondary reopen its volume and reconnect. The control plane learns of both
-        steps with a delay, so only a report that includes the commit shows that the reconnection is over.
-        """
-        (lsn,) = primary.query("SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Sixfold_durable_lsn'")
-
-        def reported():
-            members = self.server.api("GET", f"/v1/global_clusters/{name}")[1]["global_cluster"]["members"]
-            return any(each["cluster"] == secondary.id and each["state"] == "streaming" and each["position"] >= int(lsn) for each in members)
-        eventually(reported, TIMEOUT_S, f"a report of LSN {lsn} from {secondary.id}")
-
     def far_cluster(self, name):
         return DbCluster(self.server.client(region_name=OTHER_REGION), f"{self.server.id}-{name}")
 
@@ -157,7 +144,6 @@ class GlobalClusters(DbClusterTest, ForwardingTest):
         eventually(lambda: far.query("CREATE TABLE app.t SELECT 7 AS n") == [], TIMEOUT_S)
         eventually(lambda: home.query("SELECT n FROM app.t", host=home.describe()["ReaderEndpoint"]) == [7], TIMEOUT_S)
         home.wait("db_instance_available", **home.instance_key("a"))
-        self.await_reported_commits("forced", far, home)
         self.send_query("SwitchoverGlobalCluster", **key, TargetDbClusterIdentifier=home_arn)
         self.await_members("forced", {home_arn: True, far_arn: False})
 

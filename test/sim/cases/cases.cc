@@ -90,6 +90,7 @@ constexpr std::array kCases = {
          Canary::kHandoverNotAwaited},
     Case{"global-failovers", PrepareForRegions, FailOverAndRejoin, Canary::kDroppedRowsRevived},
     Case{"global-behind-fork", PrepareForRegions, RejoinBehindTheFork},
+    Case{"global-newer-epoch", PrepareForRegions, OutrunTheEpochOfSecondaries},
     Case{"global-random", PrepareForRegions, OperateRegionsRandomly},
     Case{"files-missing", SplitAndCheckpointOften, LoseEachKindOfFile},
     Case{"log-missing", CheckpointRarelyAndWatchDisks, LoseTheLogOfTheLastCommits},

@@ -127,6 +127,27 @@ void RejoinBehindTheFork(Harness& harness) {
   if (RejoinWithoutSeeding(script, old)) script.Finish();
 }
 
+void OutrunTheEpochOfSecondaries(Harness& harness) {
+  constexpr int kWritersMax = 40;
+  GlobalScript script(harness);
+  if (!StartRegions(script)) return;
+  SimRegion& secondary = script.region(script.primary() + 1);
+  bool reopened = false;
+  for (int writer = 0; writer < kWritersMax && !reopened; ++writer) {
+    script.region(script.primary()).KillWriter();
+    const uint64_t wanted = script.model().acknowledged() + 10;
+    const bool committed = script.Await("the new writer did not commit", [&] {
+      const topology::ReplicatorStatus status = secondary.status();
+      if (status.state != "streaming") script.Fail("a secondary was reported as " + status.state);
+      reopened |= !status.connected;
+      return status.connected && script.model().acknowledged() >= wanted;
+    });
+    if (!committed) return;
+  }
+  if (!reopened) return script.Fail("the secondary never reopened its volume");
+  script.Finish();
+}
+
 void OperateRegionsRandomly(Harness& harness) {
   GlobalScript script(harness);
   SimWorld& world = harness.world();

@@ -15,6 +15,9 @@ void SwitchOverWithFaults(Harness& harness);
 void FailOverAndRejoin(Harness& harness);
 /// Fails over, and has a region that lacks the old primary's last commits follow the new one.
 void RejoinBehindTheFork(Harness& harness);
+/// Replaces the primary's writer until the secondaries must reopen their volumes with a newer
+/// epoch. They must not report that as a lost connection, which would make a switchover fail.
+void OutrunTheEpochOfSecondaries(Harness& harness);
 /// Draws all of these operations at random, with faults throughout.
 void OperateRegionsRandomly(Harness& harness);
 
