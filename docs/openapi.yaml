@@ -330,10 +330,11 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [ok, leader, pid, channels]
+                required: [ok, leader, has_leader, pid, channels]
                 properties:
                   ok: {type: boolean}
                   leader: {type: boolean, description: True if this host publishes the metrics and the events that all hosts record.}
+                  has_leader: {type: boolean, description: "False while this host knows of no leader, so that those metrics and events wait."}
                   pid: {type: integer, description: "The process ID of sixfold-publisher, or 0 if it is not running."}
                   channels:
                     type: array

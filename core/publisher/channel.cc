@@ -19,10 +19,11 @@ StatusOr<nlohmann::json> QueryDaemon(const std::string& socket, const std::strin
   return StatusOr<nlohmann::json>(absl::in_place, std::move(body));
 }
 
-StatusOr<bool> IsLeader(const ClusterConfig& config) {
-  if (!config.is_multi_host()) return true;
+StatusOr<Leader> FindLeader(const ClusterConfig& config) {
+  if (!config.is_multi_host()) return Leader::kThisHost;
   ASSIGN_OR_RETURN(const nlohmann::json report, QueryDaemon(config.ApiSocket(), "/v1/publishing"));
-  return report.at("leader").get<bool>();
+  if (report.at("leader").get<bool>()) return Leader::kThisHost;
+  return report.at("has_leader").get<bool>() ? Leader::kOtherHost : Leader::kUnknown;
 }
 
 }  // namespace sixfold::publisher

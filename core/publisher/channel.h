@@ -48,7 +48,14 @@ class Channel {
 /// Sends a GET request to the native API of sixfoldd, and returns the JSON response.
 StatusOr<nlohmann::json> QueryDaemon(const std::string& socket, const std::string& path,
                                      std::map<std::string, std::string> query = {});
-/// Returns true if this host is the leader of its cluster. A single host always is.
-StatusOr<bool> IsLeader(const ClusterConfig& config);
+
+/// The host that publishes the data that all hosts have.
+enum class Leader {
+  kThisHost,
+  kOtherHost,
+  kUnknown,  // There is none, or this host cannot reach etcd.
+};
+/// Asks sixfoldd for the leader of the cluster. A single host is always the leader.
+StatusOr<Leader> FindLeader(const ClusterConfig& config);
 
 }  // namespace sixfold::publisher

@@ -12,7 +12,7 @@ namespace {
 
 using control::Event;
 
-constexpr int64_t kTakeoverWindowUs = 30'000'000;
+constexpr uint64_t kTakeoverWindowMs = 30'000;
 // Each round reads the whole backlog from sixfoldd, so it delivers events for this long.
 constexpr uint64_t kEventRoundMs = 500;
 
@@ -93,9 +93,23 @@ void SkipPostdatedEvents(const std::vector<Event>& events, int64_t now_us, Curso
   cursor.Set(kHostEventKey, events.back().time_us);
 }
 
-std::vector<Event> SelectPendingEvents(const std::vector<Event>& events, bool leader,
-                                       int64_t now_us, Cursor& cursor) {
-  if (leader && !events.empty()) cursor.Set(kOwnEventsKey, events.back().time_us);
+int64_t TakeoverWindow::Advance(const std::vector<Event>& events, Leader leader, uint64_t now_ms) {
+  if (leader != Leader::kOtherHost) {
+    sightings_.clear();
+  } else if (!events.empty()) {
+    sightings_.push_back({events.back().time_us, now_ms});
+  }
+  while (!sightings_.empty() && now_ms >= sightings_.front().seen_ms + kTakeoverWindowMs) {
+    left_until_us_ = sightings_.front().newest_event_us;
+    sightings_.pop_front();
+  }
+  return left_until_us_;
+}
+
+std::vector<Event> SelectPendingEvents(const std::vector<Event>& events, Leader leader,
+                                       int64_t left_until_us, Cursor& cursor) {
+  if (leader == Leader::kThisHost && !events.empty())
+    cursor.Set(kOwnEventsKey, events.back().time_us);
   std::vector<Event> pending;
   bool owes_shared_event = false;
   for (const Event& event : events) {
@@ -103,7 +117,7 @@ std::vector<Event> SelectPendingEvents(const std::vector<Event>& events, bool le
     if (IsOwnEvent(event, cursor)) {
       pending.push_back(event);
       owes_shared_event |= !event.host_only;
-    } else if (!owes_shared_event && event.time_us < now_us - kTakeoverWindowUs) {
+    } else if (!owes_shared_event && event.time_us <= left_until_us) {
       MarkEventHandled(event, cursor);
     }
   }
@@ -120,7 +134,7 @@ StatusOr<EventChannel::History> EventChannel::ReadHistory(const Cursor& cursor) 
                  EventsOf(response.value("discarded", nlohmann::json::array()))};
 }
 
-void EventChannel::SkipLostEvents(const History& history, bool leader, Cursor& cursor,
+void EventChannel::SkipLostEvents(const History& history, Leader leader, Cursor& cursor,
                                   Round* round) const {
   int64_t lost_us =
       cursor.Get(kUnsentEventKey);  // A crash of sixfoldd loses events without a trace.
@@ -130,7 +144,7 @@ void EventChannel::SkipLostEvents(const History& history, bool leader, Cursor& c
   std::ranges::sort(discarded, {}, &Event::time_us);
   for (const Event& event : discarded) {
     if (event.time_us <= HandledUntil(cursor, event.host_only)) continue;
-    if (Selects(event) && (leader || IsOwnEvent(event, cursor)))
+    if (Selects(event) && (leader != Leader::kOtherHost || IsOwnEvent(event, cursor)))
       lost_us = std::max(lost_us, event.time_us);
     MarkEventHandled(event, cursor);
   }
@@ -147,11 +161,11 @@ bool EventChannel::Selects(const Event& event) const {
 Status EventChannel::Publish(Cursor& cursor, Round* round) {
   ASSIGN_OR_RETURN(const History history, ReadHistory(cursor));
   const std::vector<Event>& events = history.events;
-  ASSIGN_OR_RETURN(const bool leader, IsLeader(context_.config));
+  ASSIGN_OR_RETURN(const Leader leader, FindLeader(context_.config));
   SkipPostdatedEvents(events, context_.clock.WallMicros(), cursor);
   SkipLostEvents(history, leader, cursor, round);
-  const std::vector<Event> pending =
-      SelectPendingEvents(events, leader, context_.clock.WallMicros(), cursor);
+  const int64_t left_until_us = takeover_.Advance(events, leader, context_.clock.MonotonicMillis());
+  const std::vector<Event> pending = SelectPendingEvents(events, leader, left_until_us, cursor);
   round->backlog = static_cast<uint64_t>(
       std::ranges::count_if(pending, [this](const Event& event) { return Selects(event); }));
   const uint64_t deadline_ms = context_.clock.MonotonicMillis() + kEventRoundMs;

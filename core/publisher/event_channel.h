@@ -5,10 +5,12 @@
 //
 // 1. A host that is the leader when it sees a shared event delivers it, even if it is no longer the
 //    leader by the time the destination accepts it.
-// 2. The other hosts retain a shared event for 30 seconds, and deliver it if they become the leader
-//    by then. The events that cause a change of leader are therefore not lost.
+// 2. The other hosts retain a shared event until a leader has had 30 seconds to deliver it, and
+//    deliver it if they become the leader by then. The events that cause a change of leader, or
+//    that occur while there is none, are therefore not lost.
 #pragma once
 
+#include <deque>
 #include <vector>
 
 #include "core/control/events/event.h"
@@ -16,10 +18,28 @@
 
 namespace sixfold::publisher {
 
+/// Measures how long another host has had to deliver the shared events. It uses the monotonic
+/// clock, because the times of the events may come from a wall clock that was wrong.
+class TakeoverWindow {
+ public:
+  /// Records that `events`, which must be in order, exist at `now_ms`. Returns the time of the last
+  /// event that can be left to the leader, or 0.
+  int64_t Advance(const std::vector<control::Event>& events, Leader leader, uint64_t now_ms);
+
+ private:
+  struct Sighting {
+    int64_t newest_event_us;
+    uint64_t seen_ms;
+  };
+  std::deque<Sighting> sightings_;  // Another host has been the leader since the first of them.
+  int64_t left_until_us_ = 0;
+};
+
 /// Returns those of `events`, which must be in order, that this host has yet to deliver. Advances
-/// `cursor` past the shared events that are left to the leader. `now_us` is the current Unix time.
+/// `cursor` past the shared events up to `left_until_us`, which are left to the leader.
 std::vector<control::Event> SelectPendingEvents(const std::vector<control::Event>& events,
-                                                bool leader, int64_t now_us, Cursor& cursor);
+                                                Leader leader, int64_t left_until_us,
+                                                Cursor& cursor);
 /// Makes a new subscription skip `events`, which must be in order, if the last is dated after
 /// `now_us`. A clock that was ahead leaves such dates, which do not tell whether an event is new.
 void SkipPostdatedEvents(const std::vector<control::Event>& events, int64_t now_us, Cursor& cursor);
@@ -40,14 +60,15 @@ class EventChannel final : public Channel {
   };
 
   StatusOr<History> ReadHistory(const Cursor& cursor) const;
-  /// Reports a gap if events that this host should have delivered are gone, and advances `cursor`
+  /// Reports a gap if events are gone that no other host was responsible for, and advances `cursor`
   /// past them.
-  void SkipLostEvents(const History& history, bool leader, Cursor& cursor, Round* round) const;
+  void SkipLostEvents(const History& history, Leader leader, Cursor& cursor, Round* round) const;
   bool Selects(const control::Event& event) const;
   Status Deliver(const control::Event& event) const;
 
   const ChannelContext& context_;
   const EventSubscriptionConfig subscription_;
+  TakeoverWindow takeover_;
 };
 
 }  // namespace sixfold::publisher

@@ -48,8 +48,8 @@ Status MetricsChannel::Publish(Cursor& cursor, Round* round) {
     round->backlog = 0;
     return OkStatus();
   }
-  ASSIGN_OR_RETURN(const bool leader, IsLeader(context_.config));
-  if (leader) cursor.Set(kOwnMinutesKey, end_s);
+  ASSIGN_OR_RETURN(const Leader leader, FindLeader(context_.config));
+  if (leader == Leader::kThisHost) cursor.Set(kOwnMinutesKey, end_s);
   const int64_t own_until_s = std::min(end_s, cursor.Get(kOwnMinutesKey));
   if (const int64_t oldest_s = end_s - kMaxDatumAgeSeconds; next_s < oldest_s) {
     if (round->backlog != 0)
@@ -59,8 +59,8 @@ Status MetricsChannel::Publish(Cursor& cursor, Round* round) {
     MoveToMinute(cursor, next_s = oldest_s);
   }
   if (next_s >= own_until_s) {
-    MoveToMinute(cursor, end_s);
-    round->backlog = 0;
+    if (leader != Leader::kUnknown) MoveToMinute(cursor, next_s = end_s);
+    round->backlog = static_cast<uint64_t>((end_s - next_s) / kSecondsPerMinute);
     return OkStatus();
   }
   Status status =

@@ -8,7 +8,8 @@
 //   DBInstanceIdentifier
 // clang-format on
 //
-// On several hosts, a minute is published by the host that is the leader when it finishes.
+// On several hosts, a minute is published by the host that is the leader when it finishes. If
+// there is no leader then, the next one publishes it.
 #pragma once
 
 #include <cstdint>

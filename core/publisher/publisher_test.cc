@@ -152,9 +152,10 @@ class EventSelectionTest : public ::testing::Test {
     events_.emplace_back().time_us = time_s * 1'000'000;
     events_.back().host_only = host_only;
   }
-  std::vector<int64_t> Pending(bool leader, int64_t now_s) {
+  std::vector<int64_t> Pending(Leader leader, uint64_t now_s) {
+    const int64_t left_until_us = window_.Advance(events_, leader, now_s * 1'000);
     std::vector<int64_t> times_s;
-    for (const auto& event : SelectPendingEvents(events_, leader, now_s * 1'000'000, cursor_))
+    for (const auto& event : SelectPendingEvents(events_, leader, left_until_us, cursor_))
       times_s.push_back(event.time_us / 1'000'000);
     return times_s;
   }
@@ -162,15 +163,34 @@ class EventSelectionTest : public ::testing::Test {
   const TemporaryDirectory directory_{"events"};
   Cursor cursor_{directory_ / "cursor", 0};
   std::vector<control::Event> events_;
+  TakeoverWindow window_;
 };
 
 TEST_F(EventSelectionTest, ANewLeaderTakesOverOnlyRecentEvents) {
   Record(10, /*host_only=*/false);
+  EXPECT_THAT(Pending(Leader::kOtherHost, 10), IsEmpty());
   Record(90, /*host_only=*/false);
   Record(95, /*host_only=*/true);
-  EXPECT_THAT(Pending(/*leader=*/false, 100), ElementsAre(95));
+  EXPECT_THAT(Pending(Leader::kOtherHost, 100), ElementsAre(95));
   MarkEventHandled(events_[2], cursor_);
-  EXPECT_THAT(Pending(/*leader=*/true, 101), ElementsAre(90));
+  EXPECT_THAT(Pending(Leader::kThisHost, 101), ElementsAre(90));
+}
+
+TEST_F(EventSelectionTest, EventsWaitWhileThereIsNoLeader) {
+  Record(10, /*host_only=*/false);
+  EXPECT_THAT(Pending(Leader::kOtherHost, 10), IsEmpty());
+  EXPECT_THAT(Pending(Leader::kUnknown, 15), IsEmpty());
+  Record(20, /*host_only=*/false);
+  EXPECT_THAT(Pending(Leader::kUnknown, 500), IsEmpty());
+  EXPECT_THAT(Pending(Leader::kOtherHost, 501), IsEmpty());
+  EXPECT_THAT(Pending(Leader::kThisHost, 510), ElementsAre(10, 20));
+}
+
+TEST_F(EventSelectionTest, PostdatedEventsAreLeftToTheLeaderLikeAnyOthers) {
+  Record(900, /*host_only=*/false);
+  EXPECT_THAT(Pending(Leader::kOtherHost, 10), IsEmpty());
+  EXPECT_THAT(Pending(Leader::kOtherHost, 40), IsEmpty());
+  EXPECT_THAT(Pending(Leader::kThisHost, 41), IsEmpty());
 }
 
 TEST_F(EventSelectionTest, ANewSubscriptionSkipsOnlyTheExistingEventsOfAClockThatWasAhead) {
@@ -179,24 +199,24 @@ TEST_F(EventSelectionTest, ANewSubscriptionSkipsOnlyTheExistingEventsOfAClockTha
   SkipPostdatedEvents(events_, 10'000'000, cursor_);
   Record(902, /*host_only=*/false);
   SkipPostdatedEvents(events_, 11'000'000, cursor_);
-  EXPECT_THAT(Pending(/*leader=*/true, 11), ElementsAre(902));
+  EXPECT_THAT(Pending(Leader::kThisHost, 11), ElementsAre(902));
 }
 
 TEST_F(EventSelectionTest, PostdatedEventsAreDeliveredAtOnceAndInOrder) {
   Record(900, /*host_only=*/false);
   Record(901, /*host_only=*/true);
   Record(902, /*host_only=*/false);
-  EXPECT_THAT(Pending(/*leader=*/true, 10), ElementsAre(900, 901, 902));
+  EXPECT_THAT(Pending(Leader::kThisHost, 10), ElementsAre(900, 901, 902));
 }
 
 TEST_F(EventSelectionTest, AFormerLeaderKeepsItsBacklog) {
   Record(10, /*host_only=*/false);
-  EXPECT_THAT(Pending(/*leader=*/true, 11), ElementsAre(10));
+  EXPECT_THAT(Pending(Leader::kThisHost, 11), ElementsAre(10));
   Record(20, /*host_only=*/false);
-  EXPECT_THAT(Pending(/*leader=*/false, 500), ElementsAre(10));
-  EXPECT_THAT(Pending(/*leader=*/false, 501), ElementsAre(10));
+  EXPECT_THAT(Pending(Leader::kOtherHost, 500), ElementsAre(10));
+  EXPECT_THAT(Pending(Leader::kOtherHost, 501), ElementsAre(10));
   MarkEventHandled(events_[0], cursor_);
-  EXPECT_THAT(Pending(/*leader=*/false, 502), IsEmpty());
+  EXPECT_THAT(Pending(Leader::kOtherHost, 502), IsEmpty());
 }
 
 }  // namespace

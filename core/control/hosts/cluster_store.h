@@ -27,6 +27,8 @@ class ClusterStore {
   virtual ~ClusterStore() = default;
   /// Returns true if this sixfoldd is the leader.
   virtual bool is_leader() const = 0;
+  /// Returns true if this host is the leader, or has just read that another host is.
+  virtual bool has_leader() const = 0;
   /// Returns the name of the last known leader. Returns an empty string if there is none or the
   /// cluster has a single host.
   virtual std::string leader() const = 0;
@@ -49,6 +51,7 @@ class LocalStore final : public ClusterStore {
   LocalStore(topology::Topology last, RecordCallback on_record)
       : record_(std::move(last)), on_record_(std::move(on_record)) {}
   bool is_leader() const override { return true; }
+  bool has_leader() const override { return true; }
   std::string leader() const override { return ""; }
   const topology::Topology& record() const override { return record_; }
   void Put(const topology::Topology& record) override {

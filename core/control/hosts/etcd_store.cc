@@ -75,6 +75,10 @@ bool EtcdStore::is_leader() const {
   return holds_leader_key_ && !resigned_ && clock_.MonotonicMillis() < lease_until_ms_;
 }
 
+bool EtcdStore::has_leader() const {
+  return is_leader() || (last_error_.empty() && !leader_.empty() && leader_ != config_.this_host);
+}
+
 void EtcdStore::SetLeader(bool is_leader, std::string_view why) {
   if (holds_leader_key_ == is_leader) return;
   holds_leader_key_ = is_leader;

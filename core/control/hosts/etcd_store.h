@@ -41,6 +41,7 @@ class EtcdStore final : public ClusterStore {
   ~EtcdStore() override;
 
   bool is_leader() const override;
+  bool has_leader() const override;
   std::string leader() const override { return leader_; }
   const topology::Topology& record() const override { return record_; }
   void Put(const topology::Topology& record) override;

@@ -123,8 +123,10 @@ void PublisherProcess::Kill() {
 }
 
 PublishingReport PublisherProcess::Describe() const {
-  PublishingReport report{
-      with_.store.is_leader(), child_ == nullptr ? 0 : child_->identity().pid, {}};
+  PublishingReport report{with_.store.is_leader(),
+                          with_.store.has_leader(),
+                          child_ == nullptr ? 0 : child_->identity().pid,
+                          {}};
   std::vector<ChannelStatus> statuses = ReadChannelStatuses(with_.config);
   auto status = statuses.begin();
   for (ChannelSpec& spec : ConfiguredChannels(with_.config)) {

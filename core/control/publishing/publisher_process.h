@@ -24,8 +24,9 @@ class ClusterStore;
 class EventHistory;
 
 struct PublishingReport {
-  bool leader = false;  // True if this host publishes the data that all hosts have.
-  uint64_t pid = 0;     // 0 if the process is not running.
+  bool leader = false;      // True if this host publishes the data that all hosts have.
+  bool has_leader = false;  // True if this host or another one is known to do that.
+  uint64_t pid = 0;         // 0 if the process is not running.
   std::vector<std::pair<ChannelSpec, ChannelStatus>> channels;
 };
 

@@ -4,6 +4,7 @@ import os
 import signal
 import tempfile
 import threading
+import time
 
 from lib.cluster import Cluster, alive, eventually
 from lib.services.publishing import channel, guide_blocks, guide_config, kill_publisher, one_instance, publishing, run_guide_commands, wait_for_channel
@@ -12,6 +13,7 @@ from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import Switch, ThreeHosts, three_hosts_skip_reason
 
 GUIDE = "event-subscriptions.md"
+TAKEOVER_WINDOW_S = 30  # For this long, a host retains the events that it leaves to the leader.
 
 
 def overflow_history(cluster):
@@ -259,3 +261,24 @@ class SeveralHosts(IntegrationTest):
                                    and leader.name not in event["id"] for event in receiver.events["/all"]), 90, "the loss of the leader")
             leader.start()
             cluster.wait()
+
+    def test_the_events_of_an_etcd_outage_are_delivered_afterwards(self):
+        if reason := three_hosts_skip_reason():
+            self.skipTest(reason)
+        Switch.create()
+        receiver = Receiver(host="10.77.0.254")
+        with receiver.service, ThreeHosts(self.build, change=lambda config: config.update(event_subscriptions=[receiver.webhook("all")])) as cluster:
+            hosts = list(cluster.hosts.values())
+            for host in hosts:
+                host.etcd.send_signal(signal.SIGSTOP)
+            eventually(lambda: not any(json.loads(host.ctl("publishing", "--json").stdout)["has_leader"] for host in hosts), 60, "the loss of the leader")
+            reader = next(entry["id"] for entry in hosts[0].status()["instances"] if entry["role"] == "reader")
+            host = cluster.host_of(reader)
+            cluster.allow_error(f"{reader}.*(SIGKILL|signal 9)")
+            os.kill(next(entry["pid"] for entry in host.status()["instances"] if entry["id"] == reader), signal.SIGKILL)
+            eventually(lambda: "DB instance restarted" in host.ctl("events").stdout, 60, "the restart of the reader")
+            time.sleep(TAKEOVER_WINDOW_S + 5)
+            self.assertNotIn("DB instance restarted", " ".join(receiver.messages("all")))
+            for host in hosts:
+                host.etcd.send_signal(signal.SIGCONT)
+            receiver.wait_for("all", "DB instance restarted")

@@ -22,6 +22,7 @@ void ShowPublishing(Exchange& call) {
                                    {"last_gap", status.last_gap}});
   call.reply(200, Serialize({{"ok", true},
                              {"leader", report.leader},
+                             {"has_leader", report.has_leader},
                              {"pid", report.pid},
                              {"channels", std::move(channels)}}));
 }
