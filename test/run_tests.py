@@ -25,12 +25,17 @@ all       `test`, `slow` and `browser` together
 
 A part is a share of a tier, by subject. Each part of the slow tier is a stage of `make test-full`.
 
-The longest jobs start first, according to test/durations.json. Each run writes an updated version of that file, and
-its logs, to <build>/test-logs. Other tiers than `test` use a directory such as <build>/test-logs-slow-hosts, so that one
-stage does not delete the logs of another. The exit status is 0 if nothing failed and something passed.
+Long jobs start first, according to test/durations.json. Simulations and models come last, but one at a time also runs in
+the background, at the lowest priority, to use the time in which the other tests wait.
+
+Each run writes an updated version of durations.json, and its logs, to <build>/test-logs. Other tiers than `test` use a
+directory such as <build>/test-logs-slow-hosts, so that one stage does not delete the logs of another. The exit status is 0
+if nothing failed and something passed.
 """
 import argparse
+import collections
 import concurrent.futures
+import contextlib
 import functools
 import json
 import os
@@ -41,6 +46,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import threading
 import time
 
 from integration.lib.skips import MachineLimit, skip_is_failure
@@ -62,6 +68,9 @@ PARTS = {"control": (), "hosts": ("failover", "hosts", "multi_writer", "peer", "
          "storage": ("encryption", "recovery", "storage", "unit")}
 # These jobs simulate so many hosts that they need all cores of a small machine.
 EXCLUSIVE_JOBS = ("integration nine_hosts",)
+# The results of these kinds do not depend on time, so their jobs can run in the background.
+BACKGROUND_KINDS = ("model", "sim")
+BACKGROUND_NICENESS = 19
 DURATIONS = ROOT / "test/durations.json"
 SLOWEST_SHOWN = 15
 SLOW_TEST_S = 60
@@ -108,11 +117,25 @@ class Outcome:
             self.notes.append(f"skipped {name}: {reason}")
 
 
-def run(command, log, timeout, environment=None):
-    """Runs a command with its output in `log`. Returns the exit status, or None if it was killed after the timeout."""
+def lower_priority(pid):
+    """Lowers the priority of a process that leads its session. Linux may share the CPUs among sessions first; see sched(7)."""
+    with contextlib.suppress(OSError):  # The process may have exited, and not every kernel has autogroups.
+        os.setpriority(os.PRIO_PGRP, pid, BACKGROUND_NICENESS)
+        pathlib.Path(f"/proc/{pid}/autogroup").write_text(str(BACKGROUND_NICENESS))
+
+
+def run(command, log, timeout, environment=None, background_until=None):
+    """Runs a command with its output in `log`. Returns the exit status, or None if it was killed after the timeout.
+
+    If `background_until` is an event, the command runs at the lowest priority, and its timeout starts when the event is set.
+    """
     with open(log, "wb") as output:
         process = subprocess.Popen(command, cwd=ROOT, stdout=output, stderr=subprocess.STDOUT, start_new_session=True,
                                    env={**os.environ, **(environment or {})})
+        if background_until:
+            lower_priority(process.pid)
+            while process.poll() is None and not background_until.wait(0.2):
+                pass
         try:
             return process.wait(timeout)
         except subprocess.TimeoutExpired:
@@ -147,6 +170,12 @@ def sanitizer_environment():
     return {"ASAN_OPTIONS": "detect_leaks=1:abort_on_error=0:strict_string_checks=1",
             "UBSAN_OPTIONS": "print_stacktrace=1:halt_on_error=1",
             "TSAN_OPTIONS": "halt_on_error=0:second_deadlock_stack=1"}
+
+
+def run_computation(command, log, timeout, options):
+    """Runs a simulation or a model. Returns the reason why it failed, or None."""
+    status = run(command, log, timeout, sanitizer_environment(), options.background_until)
+    return None if status == 0 else describe_exit(status, timeout)
 
 
 def run_unit(binary, options):
@@ -184,11 +213,10 @@ def run_sim(first, count, options):
     log = options.logs / f"sim-{first}.log"
     command = [str(options.build / "bin" / "sim"), "--seed", str(first), "--seeds", str(count),
                "--reached", str(options.logs / f"sim-{first}.reached")]
-    status = run(command, log, SIM_TIMEOUT_S, sanitizer_environment())
-    if status == 0:
-        outcome.passed = count
+    if failure := run_computation(command, log, SIM_TIMEOUT_S, options):
+        outcome.fail(f"sim from {first}: {failure}", log)
     else:
-        outcome.fail(f"sim from {first}: {describe_exit(status, SIM_TIMEOUT_S)}", log)
+        outcome.passed = count
     return outcome
 
 
@@ -196,11 +224,10 @@ def run_sim_cases(options):
     """Runs the scripted cases of the simulator (test/sim/cases)."""
     outcome = Outcome()
     log = options.logs / "sim-cases.log"
-    status = run([str(options.build / "bin" / "sim"), "--case", "all"], log, SIM_TIMEOUT_S, sanitizer_environment())
-    if status == 0:
-        outcome.passed = int(re.search(r"^(\d+) histories", log.read_text(errors="replace"), re.M).group(1))
+    if failure := run_computation([str(options.build / "bin" / "sim"), "--case", "all"], log, SIM_TIMEOUT_S, options):
+        outcome.fail(f"sim cases: {failure}", log)
     else:
-        outcome.fail(f"sim cases: {describe_exit(status, SIM_TIMEOUT_S)}", log)
+        outcome.passed = int(re.search(r"^(\d+) histories", log.read_text(errors="replace"), re.M).group(1))
     return outcome
 
 
@@ -276,14 +303,14 @@ def run_integration(test_file, options):
 def run_models(options):
     outcome = Outcome()
     log = options.logs / "model.log"
-    status = run([sys.executable, str(ROOT / "test/model/run_models.py"), "--jobs", "1"], log, MODEL_TIMEOUT_S)
+    failure = run_computation([sys.executable, str(ROOT / "test/model/run_models.py"), "--jobs", "1"], log, MODEL_TIMEOUT_S, options)
     text = log.read_text(errors="replace")
     totals = TOTALS.findall(text)
     if totals:
         outcome.passed = int(totals[-1][0])
         outcome.notes += [f"        {line}" for line in text.split("\n") if " states, " in line and "    |" not in line]
-    if status != 0:
-        outcome.fail(f"model: {describe_exit(status, MODEL_TIMEOUT_S)}", log)
+    if failure:
+        outcome.fail(f"model: {failure}", log)
     return outcome
 
 
@@ -366,16 +393,44 @@ def report_slowest(totals, tier):
         print(f"    {seconds:6.1f} s  {name}{advice}")
 
 
+class JobQueue:
+    """Hands out the names of jobs to several threads, in the given order. The jobs that can run in the background come last."""
+
+    def __init__(self, names):
+        self._lock = threading.Lock()
+        self._computations = collections.deque(name for name in names if name.split()[0] in BACKGROUND_KINDS)
+        self._others = collections.deque(name for name in names if name not in self._computations)
+        self.drained = threading.Event()  # Is set when a foreground thread finds no job, which frees a core.
+
+    def take(self, background):
+        """Returns the next job, or None. The background stops when only computations are left, which the other threads then run."""
+        with self._lock:
+            if background:
+                return self._computations.popleft() if self._others and self._computations else None
+            if waiting := self._others or self._computations:
+                return waiting.popleft()
+            self.drained.set()
+            return None
+
+
 def run_jobs(jobs, options, totals):
-    """Runs the longest jobs first, so that no long one runs alone at the end. Jobs of unknown length count as long."""
+    """Prefers the longest jobs, so that no long one runs alone at the end. Jobs of unknown length count as long."""
     durations = json.loads(DURATIONS.read_text())
     order = sorted(jobs, key=lambda name: -durations.get(name, float("inf")))
-    for exclusive, threads in ((False, options.jobs), (True, 1)):
-        with concurrent.futures.ThreadPoolExecutor(threads) as pool:
-            names = {pool.submit(timed, jobs[name], options): name for name in order if (name in EXCLUSIVE_JOBS) == exclusive}
-            for done in concurrent.futures.as_completed(names):
-                report(names[done], done.result(), totals)
-                durations[names[done]] = round(done.result().seconds)
+    reporting = threading.Lock()
+
+    def work(queue, background):
+        while name := queue.take(background):
+            outcome = timed(jobs[name], argparse.Namespace(**vars(options), background_until=queue.drained if background else None))
+            with reporting:
+                report(name, outcome, totals)
+                if not background:
+                    durations[name] = round(outcome.seconds)
+
+    for exclusive, threads in ((False, [False] * options.jobs + [True]), (True, [False])):
+        queue = JobQueue([name for name in order if (name in EXCLUSIVE_JOBS) == exclusive])
+        with concurrent.futures.ThreadPoolExecutor(len(threads)) as pool:
+            list(pool.map(functools.partial(work, queue), threads))
     (options.logs / DURATIONS.name).write_text(json.dumps(durations, indent=2, sort_keys=True) + "\n")
 
 
@@ -389,6 +444,8 @@ def main():
     parser.add_argument("--jobs", type=int, default=2, help="the number of concurrent jobs (default: 2)")
     parser.add_argument("--new-seeds", type=int, default=500, help="the number of random seeds in the tier long-sim")
     options = parser.parse_args()
+    if options.jobs < 1:
+        parser.error("--jobs must be at least 1")
     for kind in options.only:
         if kind not in KINDS_OF_TIER[options.tier]:
             parser.error(f"the tier {options.tier} has no {kind} tests")

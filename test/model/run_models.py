@@ -18,7 +18,7 @@ import time
 
 DIRECTORY = pathlib.Path(__file__).resolve().parent
 MAX_DEPTH = 1_000_000
-TIMEOUT_S = {False: 900, True: 14_400}
+TIMEOUT_S = {False: 3600, True: 14_400}  # `make test` runs the checks at the lowest priority.
 MEMORY_MB = {False: 1_000, True: 12_000}
 
 # Configurations in which all invariants must hold: (model, description, size parameters).
