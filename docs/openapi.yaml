@@ -334,7 +334,7 @@ paths:
                 properties:
                   ok: {type: boolean}
                   leader: {type: boolean, description: True if this host publishes the metrics and the events that all hosts record.}
-                  has_leader: {type: boolean, description: "False while this host knows of no leader, so that those metrics and events wait."}
+                  has_leader: {type: boolean, description: "False while this host knows of no leader, for example because it cannot reach etcd."}
                   pid: {type: integer, description: "The process ID of sixfold-publisher, or 0 if it is not running."}
                   channels:
                     type: array

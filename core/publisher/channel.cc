@@ -1,5 +1,6 @@
 #include "core/publisher/channel.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
@@ -24,6 +25,11 @@ StatusOr<Leader> FindLeader(const ClusterConfig& config) {
   ASSIGN_OR_RETURN(const nlohmann::json report, QueryDaemon(config.ApiSocket(), "/v1/publishing"));
   if (report.at("leader").get<bool>()) return Leader::kThisHost;
   return report.at("has_leader").get<bool>() ? Leader::kOtherHost : Leader::kUnknown;
+}
+
+uint64_t TakeoverWindowMs(const ClusterConfig& config) {
+  constexpr uint64_t kMinimumSeconds = 30;
+  return 1'000 * std::max<uint64_t>(kMinimumSeconds, 2 * config.etcd.lease_s);
 }
 
 }  // namespace sixfold::publisher

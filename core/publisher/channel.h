@@ -57,5 +57,8 @@ enum class Leader {
 };
 /// Asks sixfoldd for the leader of the cluster. A single host is always the leader.
 StatusOr<Leader> FindLeader(const ClusterConfig& config);
+/// Returns how long another host must be the leader before data is left to it. A leader that has
+/// died is still named in etcd until its lease expires.
+uint64_t TakeoverWindowMs(const ClusterConfig& config);
 
 }  // namespace sixfold::publisher

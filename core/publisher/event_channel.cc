@@ -12,7 +12,6 @@ namespace {
 
 using control::Event;
 
-constexpr uint64_t kTakeoverWindowMs = 30'000;
 // Each round reads the whole backlog from sixfoldd, so it delivers events for this long.
 constexpr uint64_t kEventRoundMs = 500;
 
@@ -93,13 +92,22 @@ void SkipPostdatedEvents(const std::vector<Event>& events, int64_t now_us, Curso
   cursor.Set(kHostEventKey, events.back().time_us);
 }
 
+Leader TakeoverWindow::ActingLeader(Leader found, uint64_t now_ms) {
+  if (found != Leader::kUnknown) {
+    leaderless_since_ms_.reset();
+    return found;
+  }
+  if (!leaderless_since_ms_) leaderless_since_ms_ = now_ms;
+  return now_ms >= *leaderless_since_ms_ + window_ms_ ? Leader::kThisHost : found;
+}
+
 int64_t TakeoverWindow::Advance(const std::vector<Event>& events, Leader leader, uint64_t now_ms) {
   if (leader != Leader::kOtherHost) {
     sightings_.clear();
   } else if (!events.empty()) {
     sightings_.push_back({events.back().time_us, now_ms});
   }
-  while (!sightings_.empty() && now_ms >= sightings_.front().seen_ms + kTakeoverWindowMs) {
+  while (!sightings_.empty() && now_ms >= sightings_.front().seen_ms + window_ms_) {
     left_until_us_ = sightings_.front().newest_event_us;
     sightings_.pop_front();
   }
@@ -144,7 +152,7 @@ void EventChannel::SkipLostEvents(const History& history, Leader leader, Cursor&
   std::ranges::sort(discarded, {}, &Event::time_us);
   for (const Event& event : discarded) {
     if (event.time_us <= HandledUntil(cursor, event.host_only)) continue;
-    if (Selects(event) && (leader != Leader::kOtherHost || IsOwnEvent(event, cursor)))
+    if (Selects(event) && (leader == Leader::kThisHost || IsOwnEvent(event, cursor)))
       lost_us = std::max(lost_us, event.time_us);
     MarkEventHandled(event, cursor);
   }
@@ -161,10 +169,12 @@ bool EventChannel::Selects(const Event& event) const {
 Status EventChannel::Publish(Cursor& cursor, Round* round) {
   ASSIGN_OR_RETURN(const History history, ReadHistory(cursor));
   const std::vector<Event>& events = history.events;
-  ASSIGN_OR_RETURN(const Leader leader, FindLeader(context_.config));
+  ASSIGN_OR_RETURN(const Leader found, FindLeader(context_.config));
+  const uint64_t now_ms = context_.clock.MonotonicMillis();
+  const Leader leader = takeover_.ActingLeader(found, now_ms);
   SkipPostdatedEvents(events, context_.clock.WallMicros(), cursor);
   SkipLostEvents(history, leader, cursor, round);
-  const int64_t left_until_us = takeover_.Advance(events, leader, context_.clock.MonotonicMillis());
+  const int64_t left_until_us = takeover_.Advance(events, leader, now_ms);
   const std::vector<Event> pending = SelectPendingEvents(events, leader, left_until_us, cursor);
   round->backlog = static_cast<uint64_t>(
       std::ranges::count_if(pending, [this](const Event& event) { return Selects(event); }));

@@ -5,12 +5,16 @@
 //
 // 1. A host that is the leader when it sees a shared event delivers it, even if it is no longer the
 //    leader by the time the destination accepts it.
-// 2. The other hosts retain a shared event until a leader has had 30 seconds to deliver it, and
-//    deliver it if they become the leader by then. The events that cause a change of leader, or
-//    that occur while there is none, are therefore not lost.
+// 2. The other hosts retain a shared event until a leader has had TakeoverWindowMs() to deliver it,
+//    and deliver it if they become the leader by then. The events that cause a change of leader are
+//    therefore not lost.
+// 3. A host that knows of no leader for that long acts as one. An outage of etcd thus repeats
+// events
+//    instead of hiding them.
 #pragma once
 
 #include <deque>
+#include <optional>
 #include <vector>
 
 #include "core/control/events/event.h"
@@ -22,6 +26,10 @@ namespace sixfold::publisher {
 /// clock, because the times of the events may come from a wall clock that was wrong.
 class TakeoverWindow {
  public:
+  explicit TakeoverWindow(uint64_t window_ms) : window_ms_(window_ms) {}
+
+  /// Returns `found`, or kThisHost if no leader has been found for the length of the window.
+  Leader ActingLeader(Leader found, uint64_t now_ms);
   /// Records that `events`, which must be in order, exist at `now_ms`. Returns the time of the last
   /// event that can be left to the leader, or 0.
   int64_t Advance(const std::vector<control::Event>& events, Leader leader, uint64_t now_ms);
@@ -31,8 +39,10 @@ class TakeoverWindow {
     int64_t newest_event_us;
     uint64_t seen_ms;
   };
+  const uint64_t window_ms_;
   std::deque<Sighting> sightings_;  // Another host has been the leader since the first of them.
   int64_t left_until_us_ = 0;
+  std::optional<uint64_t> leaderless_since_ms_;
 };
 
 /// Returns those of `events`, which must be in order, that this host has yet to deliver. Advances
@@ -49,7 +59,9 @@ void MarkEventHandled(const control::Event& event, Cursor& cursor);
 class EventChannel final : public Channel {
  public:
   EventChannel(const ChannelContext& context, EventSubscriptionConfig subscription)
-      : context_(context), subscription_(std::move(subscription)) {}
+      : context_(context),
+        subscription_(std::move(subscription)),
+        takeover_(TakeoverWindowMs(context.config)) {}
 
   Status Publish(Cursor& cursor, Round* round) override;
 
@@ -60,7 +72,7 @@ class EventChannel final : public Channel {
   };
 
   StatusOr<History> ReadHistory(const Cursor& cursor) const;
-  /// Reports a gap if events are gone that no other host was responsible for, and advances `cursor`
+  /// Reports a gap if events that this host should have delivered are gone, and advances `cursor`
   /// past them.
   void SkipLostEvents(const History& history, Leader leader, Cursor& cursor, Round* round) const;
   bool Selects(const control::Event& event) const;

@@ -49,6 +49,8 @@ Status MetricsChannel::Publish(Cursor& cursor, Round* round) {
     return OkStatus();
   }
   ASSIGN_OR_RETURN(const Leader leader, FindLeader(context_.config));
+  const uint64_t now_ms = context_.clock.MonotonicMillis();
+  if (leader == Leader::kUnknown) retain_until_ms_ = now_ms + TakeoverWindowMs(context_.config);
   if (leader == Leader::kThisHost) cursor.Set(kOwnMinutesKey, end_s);
   const int64_t own_until_s = std::min(end_s, cursor.Get(kOwnMinutesKey));
   if (const int64_t oldest_s = end_s - kMaxDatumAgeSeconds; next_s < oldest_s) {
@@ -59,7 +61,7 @@ Status MetricsChannel::Publish(Cursor& cursor, Round* round) {
     MoveToMinute(cursor, next_s = oldest_s);
   }
   if (next_s >= own_until_s) {
-    if (leader != Leader::kUnknown) MoveToMinute(cursor, next_s = end_s);
+    if (now_ms >= retain_until_ms_) MoveToMinute(cursor, next_s = end_s);
     round->backlog = static_cast<uint64_t>((end_s - next_s) / kSecondsPerMinute);
     return OkStatus();
   }

@@ -44,6 +44,7 @@ class MetricsChannel final : public Channel {
   Status Put(const std::vector<Datum>& data) const;
 
   const ChannelContext& context_;
+  uint64_t retain_until_ms_ = 0;  // Until then, no minute is left to another host.
 };
 
 }  // namespace sixfold::publisher

@@ -152,7 +152,8 @@ class EventSelectionTest : public ::testing::Test {
     events_.emplace_back().time_us = time_s * 1'000'000;
     events_.back().host_only = host_only;
   }
-  std::vector<int64_t> Pending(Leader leader, uint64_t now_s) {
+  std::vector<int64_t> Pending(Leader found, uint64_t now_s) {
+    const Leader leader = window_.ActingLeader(found, now_s * 1'000);
     const int64_t left_until_us = window_.Advance(events_, leader, now_s * 1'000);
     std::vector<int64_t> times_s;
     for (const auto& event : SelectPendingEvents(events_, leader, left_until_us, cursor_))
@@ -163,7 +164,7 @@ class EventSelectionTest : public ::testing::Test {
   const TemporaryDirectory directory_{"events"};
   Cursor cursor_{directory_ / "cursor", 0};
   std::vector<control::Event> events_;
-  TakeoverWindow window_;
+  TakeoverWindow window_{30'000};
 };
 
 TEST_F(EventSelectionTest, ANewLeaderTakesOverOnlyRecentEvents) {
@@ -176,14 +177,21 @@ TEST_F(EventSelectionTest, ANewLeaderTakesOverOnlyRecentEvents) {
   EXPECT_THAT(Pending(Leader::kThisHost, 101), ElementsAre(90));
 }
 
-TEST_F(EventSelectionTest, EventsWaitWhileThereIsNoLeader) {
+TEST_F(EventSelectionTest, TheWindowStartsAgainWithTheNextLeader) {
   Record(10, /*host_only=*/false);
   EXPECT_THAT(Pending(Leader::kOtherHost, 10), IsEmpty());
   EXPECT_THAT(Pending(Leader::kUnknown, 15), IsEmpty());
+  EXPECT_THAT(Pending(Leader::kUnknown, 44), IsEmpty());
+  EXPECT_THAT(Pending(Leader::kOtherHost, 45), IsEmpty());
+  EXPECT_THAT(Pending(Leader::kUnknown, 50), IsEmpty());
+  EXPECT_THAT(Pending(Leader::kThisHost, 51), ElementsAre(10));
+}
+
+TEST_F(EventSelectionTest, AHostThatFindsNoLeaderDeliversTheEventsItself) {
+  Record(10, /*host_only=*/false);
+  EXPECT_THAT(Pending(Leader::kUnknown, 15), IsEmpty());
   Record(20, /*host_only=*/false);
-  EXPECT_THAT(Pending(Leader::kUnknown, 500), IsEmpty());
-  EXPECT_THAT(Pending(Leader::kOtherHost, 501), IsEmpty());
-  EXPECT_THAT(Pending(Leader::kThisHost, 510), ElementsAre(10, 20));
+  EXPECT_THAT(Pending(Leader::kUnknown, 45), ElementsAre(10, 20));
 }
 
 TEST_F(EventSelectionTest, PostdatedEventsAreLeftToTheLeaderLikeAnyOthers) {

@@ -76,7 +76,8 @@ bool EtcdStore::is_leader() const {
 }
 
 bool EtcdStore::has_leader() const {
-  return is_leader() || (last_error_.empty() && !leader_.empty() && leader_ != config_.this_host);
+  const bool other_host_leads = !leader_.empty() && leader_ != config_.this_host;
+  return is_leader() || (other_host_leads && keys_are_current_ && !resigned_);
 }
 
 void EtcdStore::SetLeader(bool is_leader, std::string_view why) {
@@ -180,6 +181,7 @@ void EtcdStore::Post(const std::string& path, const std::string& json, Handle ha
 
 /// Handles a failed request. It may or may not have taken effect, so the keys are read again.
 void EtcdStore::OnRequestFailed(const std::string& last_error) {
+  keys_are_current_ = false;
   storing_.reset();
   read_due_ = true;
   RecordError(last_error);
@@ -247,7 +249,7 @@ void EtcdStore::OnRead(const std::string& json, uint64_t) {
                  MessageOf(parsed.status()));
     }
   }
-  known_ = true;
+  known_ = keys_are_current_ = true;
   // Leadership is updated last, because a leader must know the current record.
   SetLeader(!lease_.empty() && leader == LeaderValue(),
             leader.empty() ? "" : "the leader key in etcd belongs to " + leader_);

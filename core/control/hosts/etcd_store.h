@@ -113,6 +113,7 @@ class EtcdStore final : public ClusterStore {
   uint64_t lease_until_ms_ = 0;    // By this host's monotonic clock.
   uint64_t renewed_ms_ = 0;        // When the last successful renewal was sent.
   bool holds_leader_key_ = false;  // According to the last read of the keys.
+  bool keys_are_current_ = false;  // No request has failed since that read.
   std::string leader_;
 
   bool known_ = false;

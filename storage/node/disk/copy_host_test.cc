@@ -244,6 +244,7 @@ TEST_F(CopyHostTest, TheLogExtentRecordsAnOpeningThatIsAlreadyCheckpointed) {
   ASSERT_TRUE(Until([&] { return host_->idle(); }));
 
   Reopen(opened);
+  EXPECT_EQ(host_->superblock().log_extent, opened);
   EXPECT_EQ(host_->state().applicable(), opened);
 }
 

@@ -5,6 +5,7 @@ import json
 import os
 import re
 import shutil
+import signal
 import urllib.parse
 
 from lib.aws import AwsTest
@@ -14,6 +15,7 @@ from lib.services.publishing import channel, guide_blocks, guide_config, kill_pu
 from lib.rds_clusters import DbCluster
 from lib.services.scripted_service import ScriptedService
 from lib.test_case import IntegrationTest, slow
+from lib.three_hosts_cluster import Switch, ThreeHosts, three_hosts_skip_reason
 
 
 class FakeCloudWatch:
@@ -205,6 +207,26 @@ class Metrics(IntegrationTest):
         self.assertEqual({key: (len(values), sum(values)) for key, values in sent.items()},
                          {(series["metric"], minute): (count, total) for series in stored
                           for minute, count, total in zip(series["times"], series["count"], series["sum"]) if minute <= max(minutes)})
+
+    def test_the_next_leader_publishes_the_minutes_of_an_etcd_outage(self):
+        if reason := three_hosts_skip_reason():
+            self.skipTest(reason)
+        Switch.create()
+        fake = FakeCloudWatch()
+        service = self.enterContext(ScriptedService(fake, host="10.77.0.254"))  # The bridge between the simulated hosts.
+        with ThreeHosts(self.build, change=lambda config: config.update(aws=service.aws, cloudwatch={"metrics": True})) as cluster:
+            def reports():
+                return [json.loads(host.ctl("publishing", "--json").stdout) for host in cluster.hosts.values()]
+            for host in cluster.hosts.values():
+                host.etcd.send_signal(signal.SIGSTOP)
+            eventually(lambda: not any(report["has_leader"] for report in reports()), 60, "the loss of the leader")
+            minute = datetime.datetime.now(datetime.timezone.utc).replace(second=0, microsecond=0)
+            eventually(lambda: datetime.datetime.now(datetime.timezone.utc) >= minute + datetime.timedelta(minutes=1), 90, "the end of the minute")
+            eventually(lambda: all(report["channels"][0]["backlog"] >= 1 for report in reports()), 90, "a backlog on every host")
+            for host in cluster.hosts.values():
+                host.etcd.send_signal(signal.SIGCONT)
+            eventually(lambda: any(datetime.datetime.fromisoformat(datum["Timestamp"]) == minute for datum in fake.metrics), 90, "the missed minute")
+            cluster.wait()
 
 
 @slow

@@ -4,7 +4,6 @@ import os
 import signal
 import tempfile
 import threading
-import time
 
 from lib.cluster import Cluster, alive, eventually
 from lib.services.publishing import channel, guide_blocks, guide_config, kill_publisher, one_instance, publishing, run_guide_commands, wait_for_channel
@@ -13,7 +12,6 @@ from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import Switch, ThreeHosts, three_hosts_skip_reason
 
 GUIDE = "event-subscriptions.md"
-TAKEOVER_WINDOW_S = 30  # For this long, a host retains the events that it leaves to the leader.
 
 
 def overflow_history(cluster):
@@ -262,7 +260,7 @@ class SeveralHosts(IntegrationTest):
             leader.start()
             cluster.wait()
 
-    def test_the_events_of_an_etcd_outage_are_delivered_afterwards(self):
+    def test_events_are_delivered_during_an_etcd_outage(self):
         if reason := three_hosts_skip_reason():
             self.skipTest(reason)
         Switch.create()
@@ -276,9 +274,7 @@ class SeveralHosts(IntegrationTest):
             host = cluster.host_of(reader)
             cluster.allow_error(f"{reader}.*(SIGKILL|signal 9)")
             os.kill(next(entry["pid"] for entry in host.status()["instances"] if entry["id"] == reader), signal.SIGKILL)
-            eventually(lambda: "DB instance restarted" in host.ctl("events").stdout, 60, "the restart of the reader")
-            time.sleep(TAKEOVER_WINDOW_S + 5)
-            self.assertNotIn("DB instance restarted", " ".join(receiver.messages("all")))
+            receiver.wait_for("all", "DB instance restarted")
             for host in hosts:
                 host.etcd.send_signal(signal.SIGCONT)
-            receiver.wait_for("all", "DB instance restarted")
+            cluster.wait()
