@@ -135,7 +135,9 @@ StatusOr<Head> LiveVolume::WaitForBackup(ObjectStore& store,
     const Json status = LocalBackupStatus();
     const std::string error = TextOf(status, "error");
     if (error.empty() || FlagOf(status, "exporting")) healthy_ms = clock_.MonotonicMillis();
-    if (FlagOf(status, "displaced") || clock_.MonotonicMillis() - healthy_ms > kBackupErrorMs)
+    // On several hosts, a process is also displaced when the backup moves to another host.
+    const bool has_duplicate = FlagOf(status, "displaced") && !cluster_.is_multi_host();
+    if (has_duplicate || clock_.MonotonicMillis() - healthy_ms > kBackupErrorMs)
       return Unavailable("the continuous backup is not advancing: {}", error);
     const bool exporting = !heads.empty() && heads.back().last_manifest.empty();
     RETURN_IF_ERROR(
