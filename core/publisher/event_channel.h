@@ -9,8 +9,7 @@
 //    and deliver it if they become the leader by then. The events that cause a change of leader are
 //    therefore not lost.
 // 3. A host that knows of no leader for that long acts as one. An outage of etcd thus repeats
-// events
-//    instead of hiding them.
+//    events instead of hiding them.
 #pragma once
 
 #include <deque>

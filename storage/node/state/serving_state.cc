@@ -73,8 +73,7 @@ Status ServingState::Start() {
   for (const auto& slot : copies_.slots()) {
     if (slot->host != nullptr)
       RecordWriterProgress(slot->host->state().promised(), slot->host->state().applicable(), 0);
-    // If the logs cannot confirm the batches of a checkpoint, this makes the copies ask their
-    // peers.
+    // Copies whose logs cannot confirm the batches of a checkpoint then ask their peers.
     if (slot->base != nullptr) RecordVdl(slot->base->totals().highest);
   }
   feeder_->recent().progress().page().heartbeat_ns.store(0);  // No writer has been heard from yet.
