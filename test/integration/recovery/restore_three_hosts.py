@@ -1,4 +1,10 @@
 """Tests restores and run-time clusters on three hosts, one of which is down for a part of the time."""
+import concurrent.futures
+import json
+import os
+import pathlib
+import signal
+import time
 import unittest
 
 from lib.cluster import eventually
@@ -37,6 +43,27 @@ class RestoreOnThreeHosts(IntegrationTest):
                 self.assertEqual(self.query(cluster, host, restored, "SELECT id FROM d.t"), ((1,),))
             a.ctl("cluster", "stop", restored)
             self.assertEqual((listed(b)[restored]["state"], processes_of(restored)), ("stopped", set()))
+
+    @slow
+    def test_a_snapshot_succeeds_on_a_host_from_which_the_backup_has_moved(self):
+        with self.three_hosts() as cluster:
+            def status_files():
+                return list(cluster.directory.glob("**/run/backup.json"))
+            (in_use,) = eventually(status_files, 60, "the status of the backup")
+            host = next(host for host in cluster.hosts.values() if not in_use.is_relative_to(host.directory))
+            left_behind = host.directory / pathlib.Path(*in_use.relative_to(cluster.directory).parts[1:])
+            (backup,) = (pid for each in cluster.others(host) for pid in each.processes()
+                         if pathlib.Path(f"/proc/{pid}/comm").read_text().strip() == "sixfold-backup")
+            os.kill(backup, signal.SIGSTOP)  # The snapshot must wait for the next commit to be uploaded.
+            cluster.query("CREATE DATABASE d")
+            left_behind.write_text(json.dumps({**json.loads(in_use.read_text()), "updated_us": time.time_ns() // 1000,
+                                               "displaced": True, "error": "another process is writing the backup"}))
+            with concurrent.futures.ThreadPoolExecutor(1) as pool:
+                snapshot = pool.submit(host.ctl, "snapshot", "create", "moved")
+                concurrent.futures.wait([snapshot], timeout=3)  # The job must not give up in this time.
+                os.kill(backup, signal.SIGCONT)
+                snapshot.result()
+            self.assertIn("moved", host.ctl("snapshot", "list").stdout)
 
     @slow
     def test_host_that_was_down_catches_up(self):
