@@ -210,7 +210,13 @@ class Supervision(IntegrationTest):
             port, pids = cluster.port("main"), cluster.pids()
             cluster.kill_daemon()
             os.kill(pids["db-1"], signal.SIGKILL)
-            cluster.start()
+            # If the next process of db-1 were ready before the election, its promotion tier would make it the writer again.
+            starting = cluster.run / "db-1.starting"
+            starting.touch()
+            cluster.start_daemon()
+            eventually(lambda: cluster.writer() in ("db-2", "db-3"), 20 * cluster.slow, "a reader to be promoted")
+            starting.unlink()
+            cluster.wait()
             self.assertIn(FakeClient(port).instance, ("db-2", "db-3"))
             self.assertEqual({name: pid for name, pid in cluster.pids().items() if name != "db-1"},
                              {name: pid for name, pid in pids.items() if name != "db-1"})
