@@ -235,9 +235,15 @@ void CorruptRecoveredTail(Harness& harness) {
   SimCluster& cluster = harness.cluster();
   cluster.CorruptLastBatch(az.a, 0);
   cluster.KillInstance(*az.first);
+  StopNode(harness, az.c);  // Otherwise the candidate could recover without the tail.
   cluster.wires().PowerLost(cluster.host(az.a).machine);  // Drop the delayed messages.
   cluster.wires().HealAll();
-  AwaitOpen(harness, harness.Promote(az.b));
+  const SimInstance& candidate = harness.Promote(az.b);
+  if (!harness.WaitUntil(kWaitTimeoutNs, "the copy with the corrupt tail did not fail",
+                         [&] { return !cluster.IsHealthy(az.a); }))
+    return;
+  AllowRestart(harness, az.c);
+  AwaitOpen(harness, candidate);
 }
 
 void WriteInManyParts(ClusterOptions& options) {

@@ -42,7 +42,7 @@ void OpenWithDisjointCopies(Harness& harness);
 void LosePowerWithSlowDisks(Harness& harness);
 
 /// Leaves the tail of the log in one AZ, and corrupts it on the copy from which the candidate reads
-/// it.
+/// it. That copy must fail, so that the candidate chooses another log.
 void CorruptRecoveredTail(Harness& harness);
 
 void WriteInManyParts(ClusterOptions& options);
