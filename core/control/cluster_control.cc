@@ -453,7 +453,11 @@ void ClusterControl::CreateLifecycle(const ControlOptions& options) {
   });
   metering_->Start(*runtime_clusters_);
   api_->features().metering = metering_.get();
-  parameter_groups_ = std::make_unique<ParameterGroups>(*runtime_clusters_);
+  parameter_groups_ = std::make_unique<ParameterGroups>(*runtime_clusters_, *peers_);
+  peer_requests_->AddCommand(ParameterGroups::kPeerCommand,
+                             [this](const nlohmann::json&, const Call::Done& answer) {
+                               resources_->Refresh(ReplyOnSuccess(answer, "{}"));
+                             });
   api_->features().parameter_groups = parameter_groups_.get();
   CreateGlobalClusters();
 }

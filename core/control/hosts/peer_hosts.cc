@@ -53,10 +53,21 @@ Call PeerHosts::CallStorage(const StorageNodeConfig& node, const std::string& re
                              timeout_ms, std::move(done));
 }
 
+void PeerHosts::Announce(std::string_view request, const std::function<void()>& done) {
+  const auto awaited = std::make_shared<size_t>(1);  // The other hosts and this function.
+  const auto arrive = [awaited, done] {
+    if (--*awaited == 0) done();
+  };
+  for (const HostConfig& host : config_.hosts) {
+    if (host.name == config_.this_host) continue;
+    ++*awaited;
+    CallHost(host.name, request, kAnnounceTimeoutMs, [arrive](const auto&) { arrive(); });
+  }
+  arrive();
+}
+
 void PeerHosts::AnnounceTopologyChange() {
-  for (const HostConfig& host : config_.hosts)
-    if (host.name != config_.this_host)
-      CallHost(host.name, R"({"cmd":"look"})", kAnnounceTimeoutMs, [](const auto&) {});
+  Announce(R"({"cmd":"look"})", [] {});
 }
 
 std::unique_ptr<Instance> PeerHosts::MakeRemoteInstance(const InstanceConfig& instance) {

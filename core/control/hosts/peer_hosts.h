@@ -6,6 +6,7 @@
 // name a host must not be called. All methods run on the event loop's thread.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -51,6 +52,9 @@ class PeerHosts {
   /// Sends a request to the daemon of a storage node, on this host or another.
   Call CallStorage(const StorageNodeConfig& node, const std::string& request, uint64_t timeout_ms,
                    Call::Done done);
+  /// Sends a request to the sixfoldd of every other host, and ignores the replies. `done` runs when
+  /// each has replied, has failed or has taken a second; on a single host it runs at once.
+  void Announce(std::string_view request, const std::function<void()>& done);
   /// Tells the other hosts to read the topology record now instead of at their next poll of etcd.
   void AnnounceTopologyChange();
   /// Returns an object that represents an instance of another host. It must not outlive this one.

@@ -1,5 +1,6 @@
 """Tests parameter groups through sixfoldctl and the native API: validation, precedence, and how changes reach their users."""
 import contextlib
+import itertools
 import unittest
 
 from lib.backups import one_instance
@@ -119,11 +120,25 @@ class GroupsOnThreeHosts(IntegrationTest):
         eventually(is_answered, 60, f"etcd to answer {arguments}")
         return errors
 
+    def change(self, host, *arguments, if_stored):
+        """Runs a command that must succeed. A write that timed out may have been stored, so a repetition may fail with `if_stored`."""
+        errors = self.errors_until_etcd_answers(host, *arguments)
+        self.assertRegex(errors[-1], "^$" if len(errors) == 1 else f"^$|{if_stored}")
+
+    def test_all_hosts_know_a_creation_or_a_deletion_when_it_returns(self):
+        with ThreeHosts(self.build) as cluster:
+            # Each host also polls etcd, so one attempt could succeed by chance.
+            for first, second in itertools.permutations(cluster.hosts.values(), 2):
+                self.change(first, "create", "brief", if_stored="already exists")
+                self.assertEqual(self.errors_until_etcd_answers(second, "assign", "brief")[-1], "")
+                self.assertEqual(self.errors_until_etcd_answers(second, "assign", DEFAULT)[-1], "")
+                self.change(first, "delete", "brief", if_stored="does not exist")
+                self.assertIn("sixfoldctl: cluster parameter group brief does not exist", self.errors_until_etcd_answers(second, "assign", "brief")[-1])
+
     def test_a_change_on_one_host_reaches_the_instances_of_all(self):
         with ThreeHosts(self.build) as cluster:
             a, b, c = hosts = cluster.hosts.values()
-            errors = self.errors_until_etcd_answers(a, "create", "shared")
-            self.assertRegex(errors[-1], "^$" if len(errors) == 1 else "^$|already exists")  # A write that timed out may have been stored.
+            self.change(a, "create", "shared", if_stored="already exists")
             self.assertIn("already exists", self.errors_until_etcd_answers(b, "create", "shared")[-1])
             for host in hosts:
                 self.assertEqual(self.errors_until_etcd_answers(host, "show", "shared")[-1], "")
