@@ -1,6 +1,7 @@
 #include "core/control/failover/failover_coordinator.h"
 
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "core/base/json_text.h"
 #include "core/control/hosts/peer_hosts.h"
@@ -33,7 +34,8 @@ FailoverCoordinator::FailoverCoordinator(EventLoop& loop, const Clock& clock,
                                          const ClusterConfig& config, ClusterStore& store,
                                          const StorageHealth& storage,
                                          const InstanceList& instances, PeerHosts& peers)
-    : config_(config),
+    : clock_(clock),
+      config_(config),
       store_(store),
       instances_(instances),
       peers_(peers),
@@ -54,6 +56,7 @@ void FailoverCoordinator::Poll() {
   fast_failover_.Poll(instances_.Pointers(),
                       election_.may_promote() && !election_.changing_writer());
   election_.Tick();
+  for (PlannedFailover& failover : std::exchange(deferred_, {})) StartOrDefer(std::move(failover));
 }
 
 void FailoverCoordinator::Failover(const std::string& target, uint64_t drain_timeout_ms,
@@ -70,11 +73,25 @@ void FailoverCoordinator::Failover(const std::string& target, uint64_t drain_tim
 
 void FailoverCoordinator::FailoverLocally(const std::string& target, uint64_t drain_timeout_ms,
                                           const ResultCallback<FailoverResult>& done) {
-  election_.Failover(target, drain_timeout_ms, [this, done](const Status& status) {
+  StartOrDefer({target, drain_timeout_ms, done, clock_.MonotonicMillis()});
+}
+
+bool FailoverCoordinator::AwaitsReport(const PlannedFailover& failover) const {
+  const Instance* const target = instances_.Find(failover.target);
+  if (target == nullptr || target->ready() || config_.IsLocal(target->config())) return false;
+  const std::string host = config_.HostOf(target->config());
+  return peers_.report(host) != nullptr &&
+         peers_.report_requested_ms(host) <= failover.requested_ms;
+}
+
+void FailoverCoordinator::StartOrDefer(PlannedFailover failover) {
+  if (AwaitsReport(failover)) return deferred_.push_back(std::move(failover));
+  const auto finish = [this, done = std::move(failover.done)](const Status& status) {
     if (!status.ok()) return done(status);
     const auto& topology = election_.topology();
     done(FailoverResult{topology.writer, topology.epoch.value()});
-  });
+  };
+  election_.Failover(failover.target, failover.drain_timeout_ms, finish);
 }
 
 void FailoverCoordinator::KeepWriter(const std::string& id, const StatusCallback& done) {

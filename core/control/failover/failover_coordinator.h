@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "core/control/failover/election.h"
 #include "core/control/failover/fast_failover.h"
@@ -40,7 +41,8 @@ class FailoverCoordinator {
   /// `drain_timeout_ms` to finish. `done` receives Unavailable if no host is the leader.
   void Failover(const std::string& target, uint64_t drain_timeout_ms,
                 const ResultCallback<FailoverResult>& done);
-  /// Runs a failover in this host's election, without forwarding the request to the leader.
+  /// Runs a failover in this host's election, without forwarding the request to the leader. If the
+  /// target is on another host and was not ready in that host's last report, the next one decides.
   void FailoverLocally(const std::string& target, uint64_t drain_timeout_ms,
                        const ResultCallback<FailoverResult>& done);
   /// Restarts an instance. `done` runs when the new process is ready, or receives NotFound if there
@@ -58,6 +60,19 @@ class FailoverCoordinator {
   Reboots& reboots() { return reboots_; }
 
  private:
+  struct PlannedFailover {
+    std::string target;
+    uint64_t drain_timeout_ms;
+    ResultCallback<FailoverResult> done;
+    uint64_t requested_ms;
+  };
+
+  /// Returns true if the target may have become ready since its host's last report. That ends with
+  /// the next report, or when the host counts as unreachable.
+  bool AwaitsReport(const PlannedFailover& failover) const;
+  void StartOrDefer(PlannedFailover failover);
+
+  const Clock& clock_;
   const ClusterConfig& config_;
   const ClusterStore& store_;
   const InstanceList& instances_;
@@ -65,6 +80,7 @@ class FailoverCoordinator {
   Election election_;
   FastFailover fast_failover_;
   Reboots reboots_;
+  std::vector<PlannedFailover> deferred_;  // Bounded by the number of API clients.
 };
 
 }  // namespace sixfold::control

@@ -209,6 +209,18 @@ class ThreeHostFailover(IntegrationTest):
             self.verify(cluster, load)
             self.report(load.summary())
 
+    def test_a_failover_to_an_instance_that_has_just_become_ready(self):
+        """The instance's own host knows that it is ready before the leader does. One attempt could succeed by chance."""
+        with self.hosts() as cluster:
+            observer = cluster.hosts["host-a"]
+            for _ in range(6):
+                writer, leader = eventually(observer.writer, 30, "a writer"), observer.leader()
+                target = next(instance for instance, host in cluster.instance_hosts.items() if instance != writer and host != leader)
+                cluster.host_of(target).ctl("reboot", target)
+                cluster.host_of(target).ctl("failover", "--to", target)
+                cluster.wait()
+                eventually(lambda target=target: observer.writer() == target, 30, f"{target} to be the writer")
+
     def test_the_maintenance_window_covers_all_hosts(self):
         """The leader restarts all instances. The writer, which runs on another host, is restarted last."""
         with self.hosts(change=lambda c: c.update(maintenance_window=current_maintenance_window())) as cluster:
