@@ -2,13 +2,16 @@
 
 #include <algorithm>
 
+#include "core/txn/binlog/binlog_rows.h"
 #include "core/txn/catalog/catalog_store.h"
 #include "core/txn/encoding/keyspace.h"
 #include "core/types/error/sql_error.h"
 
 namespace sixfold::txn {
 
-CatalogRewindRules::CatalogRewindRules() : id_sequence_key_(SequenceKey(SequenceKind::kIds, 0)) {}
+CatalogRewindRules::CatalogRewindRules()
+    : id_sequence_key_(SequenceKey(SequenceKind::kIds, 0)),
+      removed_binlog_key_(BinlogRemovedKey()) {}
 
 StatusOr<std::vector<std::string>> CatalogRewindRules::Load(storage::ReadView& destination) {
   try {

@@ -10,9 +10,10 @@
 // - XA transactions that were prepared at the target are prepared again, and hold their locks.
 // - Index builds and table rebuilds that were unfinished at the target are abandoned.
 //
-// The only exception is the sequence of definition ids, which never goes back. Tables that were
+// There are two exceptions. The sequence of definition ids never goes back. Tables that were
 // created after the target keep their rows until the window has passed, so their ids must not be
-// issued again. Ids of out-of-row values contain the epoch, and need no such care.
+// issued again. Ids of out-of-row values contain the epoch, and need no such care. The number of
+// the last removed file of the binary log also remains, so that no GTID is issued again.
 #pragma once
 
 #include <cstdint>
@@ -29,13 +30,16 @@ class CatalogRewindRules final : public storage::RewindRules {
   CatalogRewindRules();
 
   StatusOr<std::vector<std::string>> Load(storage::ReadView& destination) override;
-  bool IsPreserved(std::string_view key) const override { return key == id_sequence_key_; }
+  bool IsPreserved(std::string_view key) const override {
+    return key == id_sequence_key_ || key == removed_binlog_key_;
+  }
   /// Returns the prefix of the key's table or index if its id is above the id sequence at the
   /// destination. A lower id that was not in use yet had no rows, and is rewound row by row.
   std::string_view PrefixCreatedLater(std::string_view key) const override;
 
  private:
   const std::string id_sequence_key_;
+  const std::string removed_binlog_key_;
   uint64_t highest_id_ = UINT64_MAX;  // The value of the id sequence at the destination.
 };
 

@@ -1,5 +1,8 @@
 #include "core/txn/binlog/binary_log.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "core/base/log.h"
 #include "core/base/random.h"
 #include "core/txn/commit_and_wait.h"
@@ -84,12 +87,15 @@ void BinaryLog::Open(storage::VolumeWriter& writer) {
     captures_.store(false);
   }
   manager_.RecordCommit(writer.durable());
-  const std::optional<BinlogHead> head = BinlogStore(*OpenLatest()).Head();
-  if (wanted.enabled) {
-    Start(writer, head.value_or(BinlogHead()), wanted.volume);
-  } else if (head) {
-    Remove(writer, *head);
+  std::optional<BinlogHead> head = BinlogStore(*OpenLatest()).Head();
+  const uint64_t removed = BinlogStore(*OpenLatest()).LastRemovedNumber();
+  // Continuing files that a backtrack has brought back would issue their later GTIDs again.
+  if (head && (!wanted.enabled || head->file.number <= removed)) {
+    Remove(writer, *std::exchange(head, std::nullopt), removed);
+  } else if (const auto closed = BinlogStore(*OpenLatest()).ClosedFile(); closed && removed == 0) {
+    RecordRemoval(writer, {}, closed->number);  // An older release has turned the log off.
   }
+  if (wanted.enabled) Start(writer, head.value_or(BinlogHead()), wanted.volume);
 }
 
 /// A copy of the volume, such as a restored one, gets a new identity. Its GTIDs would otherwise
@@ -97,10 +103,10 @@ void BinaryLog::Open(storage::VolumeWriter& writer) {
 void BinaryLog::Start(storage::VolumeWriter& writer, BinlogHead head, const Uuid& volume) {
   const bool continues = head.file.identity.volume == volume;
   const BinlogIdentity identity = continues ? head.file.identity : NewBinlogIdentity(volume);
-  const std::optional<BinlogFile> closed = BinlogStore(*OpenLatest()).ClosedFile();
-  if (head.file.number == 0 && closed) {
-    head.file.number = closed->number;
-    head.gtids = closed->previous_gtids;
+  const uint64_t removed = BinlogStore(*OpenLatest()).LastRemovedNumber();
+  if (head.file.number == 0 && removed != 0) {
+    head.file.number = removed;
+    head.gtids = BinlogStore(*OpenLatest()).PurgedGtids();
     // This GTID is in no file. It stands for the changes that were made while the log was off, so
     // that a replica which lacks them gets an error.
     head.gtids.Add({identity.server_uuid, 1});
@@ -122,16 +128,26 @@ void BinaryLog::Start(storage::VolumeWriter& writer, BinlogHead head, const Uuid
   manager_.WaitApplied(writer.durable(), nullptr);
 }
 
-void BinaryLog::Remove(storage::VolumeWriter& writer, const BinlogHead& head) {
+void BinaryLog::Remove(storage::VolumeWriter& writer, const BinlogHead& head, uint64_t removed) {
   const BinlogPurge purge(*OpenLatest(), UINT64_MAX);
   BinlogFile closed = head.file;
   closed.previous_gtids = head.gtids;
   const std::string closed_key = BinlogClosedKey(), closed_value = closed.Encode();
   storage::CommitRequest request = purge.Request();
   request.mutations.push_back({storage::MutationKind::kPut, closed_key, closed_value});
+  RecordRemoval(writer, std::move(request), std::max(removed, head.file.number));
+  log::Warning("the files of the binary log up to {} have been removed, because {}",
+               BinlogFileName(head.file.number),
+               head.file.number <= removed ? "they precede a backtrack" : "the log is now off");
+}
+
+void BinaryLog::RecordRemoval(storage::VolumeWriter& writer, storage::CommitRequest request,
+                              uint64_t number) {
+  const std::string key = BinlogRemovedKey();
+  std::string value;
+  PutFixed(&value, number);
+  request.mutations.push_back({storage::MutationKind::kPut, key, value});
   CommitOrThrow(&writer, std::move(request));
-  log::Warning("the binary log is now off, and its files up to {} have been removed",
-               BinlogFileName(head.file.number));
 }
 
 void BinaryLog::CommitOrThrow(storage::VolumeWriter* writer, storage::CommitRequest request) {

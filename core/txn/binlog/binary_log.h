@@ -70,7 +70,10 @@ class BinaryLog {
 
  private:
   void Start(storage::VolumeWriter& writer, BinlogHead head, const Uuid& volume);
-  void Remove(storage::VolumeWriter& writer, const BinlogHead& head);
+  void Remove(storage::VolumeWriter& writer, const BinlogHead& head, uint64_t removed);
+  /// Commits `request` together with the row that BinlogStore::LastRemovedNumber() reads.
+  void RecordRemoval(storage::VolumeWriter& writer, storage::CommitRequest request,
+                     uint64_t number);
   void CommitOrThrow(storage::VolumeWriter* writer, storage::CommitRequest request);
 
   TransactionManager& manager_;

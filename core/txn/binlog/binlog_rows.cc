@@ -26,6 +26,7 @@ std::string BinlogKey(BinlogTable table, std::initializer_list<uint64_t> numbers
 
 std::string BinlogGtidsKey() { return BinlogKey(BinlogTable::kState) + "gtids"; }
 std::string BinlogClosedKey() { return BinlogKey(BinlogTable::kState) + "closed"; }
+std::string BinlogRemovedKey() { return BinlogKey(BinlogTable::kState) + "removed"; }
 std::string BinlogFilesPrefix() { return BinlogKey(BinlogTable::kFiles); }
 std::string BinlogFileKey(uint64_t file) { return BinlogKey(BinlogTable::kFiles, {file}); }
 std::string BinlogSegmentsPrefix(uint64_t file) {

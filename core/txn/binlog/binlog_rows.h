@@ -4,6 +4,7 @@
 //   table  key                   value
 //   40     "gtids"               the logged GTIDs, as of the last one that came from another server
 //   40     "closed"              the last BinlogFile when the log was turned off, with all GTIDs
+//   40     "removed"             the number of that file; a backtrack does not rewind this row
 //   41     file                  BinlogFile
 //   42     file, position        BinlogSegment: consecutive transactions
 //   43     body ID, chunk        a part of the events of a large commit
@@ -30,6 +31,7 @@ inline constexpr size_t kBinlogChunkBytes = 64 * 1024;
 
 std::string BinlogGtidsKey();
 std::string BinlogClosedKey();
+std::string BinlogRemovedKey();
 std::string BinlogFilesPrefix();
 std::string BinlogFileKey(uint64_t file);
 std::string BinlogSegmentsPrefix(uint64_t file);

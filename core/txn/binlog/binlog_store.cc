@@ -35,6 +35,15 @@ std::optional<BinlogFile> BinlogStore::ClosedFile() {
   return value ? std::optional(BinlogFile::Decode(*value)) : std::nullopt;
 }
 
+uint64_t BinlogStore::LastRemovedNumber() {
+  const std::optional<std::string_view> value = Get(BinlogRemovedKey());
+  if (!value) return 0;
+  ByteReader in(*value);
+  const auto number = in.Fixed<uint64_t>();
+  if (!in.ok()) ThrowCorruptBinlog("the number of the last removed file");
+  return number;
+}
+
 BinlogSegment BinlogStore::EndOf(const BinlogFile& file) {
   MergedCursor segments = BinlogRowsUnder(view_, BinlogSegmentsPrefix(file.number));
   segments.SeekBackward("");

@@ -32,6 +32,9 @@ class BinlogStore {
   std::optional<BinlogFile> LastFile() { return FileBefore(UINT64_MAX); }
   /// Returns the header that was left when the log was last turned off, if it ever was.
   std::optional<BinlogFile> ClosedFile();
+  /// Returns the highest number of any file that was removed by turning the log off, or 0. The log
+  /// can have such a file only if a backtrack has brought it back.
+  uint64_t LastRemovedNumber();
   /// Returns the state after the last transaction of `file`.
   BinlogSegment EndOf(const BinlogFile& file);
   /// Returns the end of the log, or nullopt if the log is off.

@@ -8,6 +8,7 @@ from lib.replication.binlog import (FATAL_ERROR_READING_BINLOG, FORMAT, GTID, HE
                                     XID, BinlogTest, dump, enable_binlog, gtid_numbers, position_of, read_events, run, start_dump)
 from lib.cluster import Cluster, eventually
 
+UTC_TIME = "SELECT DATE_FORMAT(UTC_TIMESTAMP(6), '%Y-%m-%dT%H:%i:%s.%fZ')"
 TRANSACTION = [GTID, QUERY, TABLE_MAP, WRITE_ROWS, XID]
 
 
@@ -147,7 +148,7 @@ class Lifecycle(BinlogTest):
             self.switch(cluster, "ROW")
             identity = cluster.query("SELECT @@log_bin, @@server_uuid, @@server_id")
             self.assertEqual(identity[0][0], 1)
-            now = cluster.query("SELECT DATE_FORMAT(UTC_TIMESTAMP(6), '%Y-%m-%dT%H:%i:%s.%fZ')")[0][0]
+            now = cluster.query(UTC_TIME)[0][0]
             self.assertIn("binary log is on", cluster.ctl("backtrack", "--to", now, "--yes", check=False).stderr)
 
             with cluster.connect() as connection:
@@ -170,3 +171,30 @@ class Lifecycle(BinlogTest):
             self.assertEqual([row[0] for row in cluster.query("SHOW BINARY LOGS")], ["mysql-bin-changelog.000002"])
             with self.assertSqlError(FATAL_ERROR_READING_BINLOG, "purged required binary logs"):
                 dump(cluster.connect(), gtids=gtids)
+
+    def test_a_backtrack_never_makes_the_log_repeat_a_gtid(self):
+        with self.cluster(settings={"backtrack_window_s": 3600}) as cluster:
+            cluster.query("CREATE DATABASE d")
+            cluster.query("CREATE TABLE d.t (id INT)")
+            times = [cluster.query(UTC_TIME)[0][0]]
+            self.switch(cluster, "ROW")
+            cluster.query("INSERT INTO d.t VALUES (1)")
+            times.append(cluster.query(UTC_TIME)[0][0])
+            cluster.query("DELETE FROM d.t")
+            used_uuids = set()
+            # The second time has the files of the log, and the first precedes them.
+            for time, pending in ((times[1], True), (times[1], False), (times[0], True)):
+                file, _, _, _, gtids = cluster.query("SHOW MASTER STATUS")[0]
+                used_uuids.add(cluster.query("SELECT @@server_uuid"))
+                self.switch(cluster, "OFF")
+                if pending:
+                    cluster.ctl("parameter", "set", "binlog_format=ROW")
+                cluster.ctl("backtrack", "--to", time, "--yes")
+                cluster.wait()
+                if not pending:
+                    self.switch(cluster, "ROW")
+                cluster.query("INSERT INTO d.t VALUES (2)")
+                self.assertNotIn(cluster.query("SELECT @@server_uuid"), used_uuids)
+                self.assertGreater(cluster.query("SHOW BINARY LOGS")[0][0], file)
+                with self.assertSqlError(FATAL_ERROR_READING_BINLOG, "purged required binary logs"):
+                    dump(cluster.connect(), gtids=gtids)
