@@ -2821,7 +2821,7 @@ components:
       description: |
         Keys of the configuration file. Mappings are merged key by key, and null removes a key. The keys are
         `master_password`, `parameters`, `parameter_group`, `tags`, `annotations`, `serverless`, `iam_authentication`,
-        `data_api`, `local_write_forwarding`, `global_write_forwarding`, `engine_mode`,
+        `data_api`, `local_write_forwarding`, `global_write_forwarding`, `side_effects`, `engine_mode`,
         `cloudwatch`, `upgrade`, `maintenance_window`, `auto_scaling`, `settings`, `backup` (`retention_days` and
         `verify_interval_s`), `instances` and `endpoints`. `port` and `allow` apply to all TCP endpoints.
 
@@ -3281,6 +3281,7 @@ components:
             kms_key: {type: string}
             vault_key: {type: string}
         iam_authentication: {type: boolean}
+        side_effects: {type: boolean, description: "If false, scheduled events, durable Lambda calls and event subscriptions are paused."}
         azs: {type: array, items: {type: string}}
         encrypted: {type: boolean}
         master_key_id: {type: string, description: "The key that wraps its data key, such as `kms:ARN`. It is empty if there is none."}

@@ -308,6 +308,10 @@ struct ClusterConfig {
   bool local_write_forwarding = false;
   /// If true, the instances forward writes to the primary cluster while this one is a secondary.
   bool global_write_forwarding = false;
+  /// If false, scheduled events, durable Lambda calls and event subscriptions are paused.
+  bool side_effects = true;
+  /// The variables whose SET PERSIST values are discarded if they were set in another volume.
+  std::vector<std::string> override_persisted;
   UpgradePolicy upgrade = UpgradePolicy::kImmediate;
   std::optional<AutoScalingConfig> auto_scaling;
   std::optional<MaintenanceWindow> maintenance_window;

@@ -148,16 +148,17 @@ StatusOr<RegionConfig> ConfigParser::Region(const Location& location) {
 
 StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
   RETURN_IF_ERROR(CheckMap(
-      location, {"id", "master_user", "master_password", "master_password_file",
-                 "master_auth_plugin", "data_dir", "log_dir", "metrics", "console", "hosts", "tls",
-                 "etcd", "first_port", "azs", "instances", "endpoints", "parameters", "tags",
-                 "settings", "backup", "runtime_clusters", "deletion_protection", "database_name",
-                 "parameter_group", "annotations", "iam_authentication", "data_api",
-                 "local_write_forwarding", "global_write_forwarding", "full_copies", "engine_mode",
-                 // External services.
-                 "aws", "encryption", "cloudwatch", "event_subscriptions", "region",
-                 // Changes that sixfoldd makes automatically.
-                 "auto_scaling", "maintenance_window", "serverless", "upgrade"}));
+      location,
+      {"id", "master_user", "master_password", "master_password_file", "master_auth_plugin",
+       "data_dir", "log_dir", "metrics", "console", "hosts", "tls", "etcd", "first_port", "azs",
+       "instances", "endpoints", "parameters", "tags", "settings", "backup", "runtime_clusters",
+       "deletion_protection", "database_name", "parameter_group", "annotations",
+       "iam_authentication", "data_api", "local_write_forwarding", "global_write_forwarding",
+       "full_copies", "engine_mode", "side_effects", "override_persisted",
+       // External services.
+       "aws", "encryption", "cloudwatch", "event_subscriptions", "region",
+       // Changes that sixfoldd makes automatically.
+       "auto_scaling", "maintenance_window", "serverless", "upgrade"}));
   ClusterConfig cluster;
   ASSIGN_OR_RETURN(cluster.id, Id(location, "id", "the cluster's id"));
   ASSIGN_OR_RETURN(cluster.master_user, Text(location, "master_user", "the master user's name"));
@@ -228,10 +229,18 @@ Status ConfigParser::Features(const Location& location, ClusterConfig* cluster) 
   for (const auto& [key, enabled] :
        {std::pair("iam_authentication", &cluster->iam_authentication),
         std::pair("data_api", &cluster->data_api),
+        std::pair("side_effects", &cluster->side_effects),
         std::pair("local_write_forwarding", &cluster->local_write_forwarding),
         std::pair("global_write_forwarding", &cluster->global_write_forwarding)}) {
     if (!Key(location, key).node.IsDefined()) continue;
     ASSIGN_OR_RETURN(*enabled, Bool(Key(location, key)));
+  }
+  if (Key(location, "override_persisted").node.IsDefined()) {
+    ASSIGN_OR_RETURN(const auto names, List(location, "override_persisted", "a list of variables"));
+    for (const Location& name : names) {
+      if (!name.node.IsScalar()) return Expected(name, "the name of a system variable");
+      cluster->override_persisted.push_back(name.node.Scalar());
+    }
   }
   if (const Location range = Key(location, "serverless"); range.node.IsDefined()) {
     ASSIGN_OR_RETURN(cluster->serverless, ParseServerless(*this, range));

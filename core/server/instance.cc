@@ -11,6 +11,7 @@
 #include "core/server/backtrack/backtrack_thread.h"
 #include "core/server/capacity/host_cpu_load.h"
 #include "core/server/remote/remote_storage.h"
+#include "core/topology/access_files.h"
 #include "core/topology/topology.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
@@ -81,6 +82,11 @@ std::vector<std::string> Instance::MemberIds() const {
   if (ids.empty())
     for (const InstanceConfig& instance : cluster_.instances) ids.push_back(instance.id);
   return ids;
+}
+
+bool Instance::AllowsSideEffects() const {
+  const auto access = topology::ReadClusterAccess(topology::ClusterAccessFile(cluster_.RunDir()));
+  return access.ok() ? access->side_effects : cluster_.side_effects;
 }
 
 Status Instance::OpenReader(uint64_t timeout_ms) {

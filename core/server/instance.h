@@ -101,6 +101,10 @@ class Instance {
   const std::string& id() const { return self_.id; }
   const std::string& az() const { return self_.az; }
   const ClusterConfig& cluster() const { return cluster_; }
+  /// Returns the current value of ClusterConfig::side_effects. It reads a small file.
+  bool AllowsSideEffects() const;
+  /// Returns the ID of the volume, once OpenReader() has succeeded.
+  const Uuid& volume() const { return volume_; }
   /// Returns the certificate of this host, or null unless the cluster has several hosts.
   const TlsIdentity* tls() const { return tls_.get(); }
   /// Returns the IDs of all current instances of the cluster, which can change while this process

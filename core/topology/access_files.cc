@@ -42,7 +42,8 @@ ClusterAccess DecodeClusterAccess(const nlohmann::json& json) {
           .keys_file = json.at("keys_file"),
           .addresses = json.at("addresses").get<std::vector<std::string>>(),
           .local_write_forwarding = json.value("local_write_forwarding", false),
-          .global_write_forwarding = json.value("global_write_forwarding", false)};
+          .global_write_forwarding = json.value("global_write_forwarding", false),
+          .side_effects = json.value("side_effects", true)};
 }
 
 }  // namespace
@@ -69,7 +70,8 @@ Status WriteClusterAccess(const std::string& path, const ClusterAccess& access) 
                                 {"keys_file", access.keys_file},
                                 {"addresses", access.addresses},
                                 {"local_write_forwarding", access.local_write_forwarding},
-                                {"global_write_forwarding", access.global_write_forwarding}});
+                                {"global_write_forwarding", access.global_write_forwarding},
+                                {"side_effects", access.side_effects}});
 }
 
 StatusOr<ValidAccessKeys> ReadAccessKeys(const std::string& path) {

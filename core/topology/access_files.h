@@ -30,6 +30,7 @@ struct ClusterAccess {
   std::vector<std::string> addresses;
   bool local_write_forwarding = false;
   bool global_write_forwarding = false;
+  bool side_effects = true;
 
   bool operator==(const ClusterAccess&) const = default;
 };

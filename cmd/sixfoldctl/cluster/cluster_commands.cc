@@ -10,6 +10,7 @@
 #include "cmd/sixfoldctl/command/table.h"
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
+#include "core/control/health/health.h"
 
 namespace sixfold::control {
 namespace {
@@ -51,11 +52,20 @@ int PrintClusters(const ClusterConfig& owner, bool as_json) {
   return 0;
 }
 
+/// Describes a restored or cloned cluster, and what it does not do until it is told to.
+std::string CopiedClusterText(const std::string& result) {
+  const Json cluster = ParseJsonText<Json>(result).at("cluster");
+  std::string text = AvailableClusterText(result);
+  if (!cluster.value(Json::json_pointer("/config/side_effects"), true))
+    text += "\n" + PausedSideEffectsText(cluster.value("id", ""));
+  return text + "\nif the data came from a replica, it replicates again only after START REPLICA";
+}
+
 std::string RestoredClusterText(const std::string& result) {
   const Json plan = ParseJsonText<Json>(result).at("origin_parameters").at("plan");
   return fmt::format("restored the data of cluster {} as of {}{}\n{}", plan.value("cluster", ""),
                      FormatUtcTime(plan.value("time_us", int64_t{0})), WarningLines(plan),
-                     AvailableClusterText(result));
+                     CopiedClusterText(result));
 }
 
 std::string ModifiedClusterText(const Json& response, std::optional<bool> deletion_protection) {
@@ -199,7 +209,7 @@ int ClusterCommands::Create(const SelectedCluster& selected, bool as_json) const
     return RunOperation(
         selected.owner,
         {"POST", clone_->parsed() ? "/v1/clones" : "/v1/clusters", FormatJsonLossy(body)},
-        {as_json, no_wait_}, AvailableClusterText);
+        {as_json, no_wait_}, clone_->parsed() ? CopiedClusterText : AvailableClusterText);
   if (restore_->count("--snapshot") + restore_->count("--time") + latest_ != 1)
     return ReportFailure("specify exactly one of --snapshot NAME, --time TIMESTAMP or --latest");
   if (restore_->count("--snapshot") != 0) body["snapshot"] = snapshot_;

@@ -82,6 +82,8 @@ void ClusterOptions::AddCommon(CLI::App& command) {
             "write forwarding from the readers");
   AddSwitch(command, "global-write-forwarding", "global_write_forwarding",
             "write forwarding to the primary cluster");
+  AddSwitch(command, "side-effects", "side_effects",
+            "scheduled events, durable Lambda calls and event subscriptions");
   AddKey<Text>(command, "--engine-mode", "/engine_mode", "MODE",
                "provisioned for one writer, or multimaster for up to four");
   AddKey<Text>(command, "--upgrade", "/upgrade", "POLICY",

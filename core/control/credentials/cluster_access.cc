@@ -64,7 +64,8 @@ Status ClusterAccessPublisher::Publish() {
                                  keys_file_,
                                  TokenAddresses(config_, sockets_),
                                  config_.local_write_forwarding,
-                                 config_.global_write_forwarding};
+                                 config_.global_write_forwarding,
+                                 config_.side_effects};
   if (access == published_) return OkStatus();
   const std::string path = topology::ClusterAccessFile(config_.RunDir());
   const Status written = topology::WriteClusterAccess(path, access);

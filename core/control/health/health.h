@@ -57,4 +57,11 @@ struct Health {
   std::string ToJson() const;
 };
 
+/// Returns the warning about a cluster whose ClusterConfig::side_effects is false.
+inline std::string PausedSideEffectsText(const std::string& cluster) {
+  return "scheduled events, durable Lambda calls and event subscriptions are paused; to resume "
+         "them, run `sixfoldctl cluster modify " +
+         cluster + " --side-effects`";
+}
+
 }  // namespace sixfold::control

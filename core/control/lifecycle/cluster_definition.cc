@@ -64,6 +64,15 @@ YAML::Node InheritedKeys(const YAML::Node& node, const ClusterConfig& source,
   return definition;
 }
 
+/// Keeps the data of a restored or cloned cluster from acting, and from overruling the request.
+void RestrainCopiedData(const ClusterPatch& patch, YAML::Node definition) {
+  definition["side_effects"] = false;
+  const ClusterPatch parameters = patch.value("parameters", ClusterPatch());
+  if (!parameters.is_object()) return;
+  for (const auto& [name, value] : parameters.items())
+    if (!value.is_null()) definition["override_persisted"].push_back(name);
+}
+
 /// Removes the inherited master key in favor of `wanted`. The access to Vault is kept for a key in
 /// Vault, because a request cannot specify it.
 void RemoveInheritedMasterKey(const ClusterPatch& wanted, const ClusterConfig& source,
@@ -159,6 +168,7 @@ StatusOr<ClusterDefinition> DefineCluster(const std::string& id, const DefinedCl
     const ClusterPatch patch = ParseJsonText<ClusterPatch>(overrides.config);
     const YAML::Node node = ClusterNodeOf(source);
     YAML::Node definition = InheritedKeys(node, source.config, overrides);
+    if (overrides.has_data) RestrainCopiedData(patch, definition);
     if (patch.contains("encryption"))
       RemoveInheritedMasterKey(patch["encryption"], source.config, definition);
     for (const auto& [key, value] : patch.items())

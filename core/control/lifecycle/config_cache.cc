@@ -72,6 +72,7 @@ ConfigJson ClusterConfigJson(const DefinedCluster& cluster) {
           {"data_api", config.data_api},
           {"local_write_forwarding", config.local_write_forwarding},
           {"global_write_forwarding", config.global_write_forwarding},
+          {"side_effects", config.side_effects},
           {"engine_mode", ToString(config.engine_mode)},
           {"cloudwatch",
            {{"logs", config.cloudwatch.logs},

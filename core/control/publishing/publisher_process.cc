@@ -35,7 +35,8 @@ PublisherProcess::PublisherProcess(const Dependencies& dependencies, const std::
     : with_(dependencies),
       program_(program_dir + "/" + kName),
       history_socket_(std::move(history_socket)),
-      settings_{with_.config.aws, with_.config.cloudwatch, with_.config.event_subscriptions},
+      settings_{with_.config.aws, with_.config.cloudwatch, with_.config.event_subscriptions,
+                with_.config.side_effects},
       configured_(!ConfiguredChannels(with_.config).empty()),
       since_us_(with_.clock.WallMicros()) {}
 
@@ -54,9 +55,10 @@ void PublisherProcess::Poll(bool paused) {
 void PublisherProcess::NoticeChangedSettings() {
   const ClusterConfig& config = with_.config;
   if (settings_.aws == config.aws && settings_.cloudwatch == config.cloudwatch &&
-      settings_.subscriptions == config.event_subscriptions)
+      settings_.subscriptions == config.event_subscriptions &&
+      settings_.side_effects == config.side_effects)
     return;
-  settings_ = {config.aws, config.cloudwatch, config.event_subscriptions};
+  settings_ = {config.aws, config.cloudwatch, config.event_subscriptions, config.side_effects};
   configured_ = !ConfiguredChannels(config).empty();
   // A channel that an earlier change has added keeps its start until a process has seen it.
   if (!std::exchange(settings_pending_, true)) since_us_ = with_.clock.WallMicros();

@@ -70,6 +70,7 @@ class PublisherProcess {
     AwsConfig aws;
     CloudWatchConfig cloudwatch;
     std::vector<EventSubscriptionConfig> subscriptions;
+    bool side_effects = true;
   };
 
   bool HasWorkWhilePaused() const;

@@ -36,7 +36,7 @@ std::vector<ChannelSpec> ConfiguredChannels(const ClusterConfig& config) {
     channels.push_back(
         {ChannelKind::kMetrics, "", "metrics", cloudwatch.metrics_namespace, "minutes"});
   for (const EventSubscriptionConfig& subscription : config.event_subscriptions)
-    if (subscription.enabled)
+    if (subscription.enabled && config.side_effects)
       channels.push_back({ChannelKind::kEvents, subscription.name, "events/" + subscription.name,
                           subscription.url.empty() ? subscription.function : "webhook", "events"});
   return channels;

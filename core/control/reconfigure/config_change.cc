@@ -212,6 +212,7 @@ void CompareAccess(const ClusterConfig& running, const ClusterConfig& wanted,
   describe("local write forwarding", running.local_write_forwarding, wanted.local_write_forwarding);
   describe("global write forwarding", running.global_write_forwarding,
            wanted.global_write_forwarding);
+  describe("side effects", running.side_effects, wanted.side_effects);
 }
 
 void CompareWriters(const ClusterConfig& running, const ClusterConfig& wanted,

@@ -292,6 +292,7 @@ void Reconfigurer::CommitChange(const PreparedChange& prepared, const ChangeCall
   config_.data_api = prepared.wanted.data_api;
   config_.local_write_forwarding = prepared.wanted.local_write_forwarding;
   config_.global_write_forwarding = prepared.wanted.global_write_forwarding;
+  config_.side_effects = prepared.wanted.side_effects;
   config_.engine_mode = prepared.wanted.engine_mode;
   config_.upgrade = prepared.wanted.upgrade;
   // A host that leaves is still needed while its instances are being removed.

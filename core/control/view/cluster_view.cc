@@ -116,6 +116,8 @@ Health ClusterView::CheckProcesses() const {
   if (sources_.nodes != nullptr) sources_.nodes->Report(&health);
   ReportReplication(sources_.supervisor.replicator().health(), &health);
   sources_.supervisor.read_servers().AddWarnings(&health.warnings);
+  if (!sources_.config.side_effects)
+    health.warnings.push_back(PausedSideEffectsText(sources_.config.id));
   // The cluster serves its clients without a backup, so these are not reasons for degradation.
   for (auto& [kind, text] : DescribeBackup().Warnings()) health.warnings.push_back(std::move(text));
   return health;

@@ -44,18 +44,19 @@ int64_t NextEventTime(Server& server) {
 StatusOr<std::string> DescribeScheduledEvents(Server& server) {
   if (!server.instance().is_writer()) return Unavailable("this instance is not the writer");
   try {
+    const bool allowed = server.instance().AllowsSideEffects();
     const bool enabled = server.globals().Get(vars::EventScheduler()).integer == kEventSchedulerOn;
-    const int64_t next_us = enabled ? NextEventTime(server) : 0;
+    const int64_t next_us = allowed && enabled ? NextEventTime(server) : 0;
     // An event that starts meanwhile is either still due in the catalog or running by now.
     size_t sessions = 0;
     server.connections().ForEachSession([&sessions](Session&, bool) { ++sessions; });
     const size_t running = sessions - std::min(sessions, server.connections().connection_count());
-    return FormatJson(
-        nlohmann::json{{"ok", true},
-                       {"next_us", next_us},
-                       {"running", running},
-                       {"is_replica", server.replica().status().receiver.running},
-                       {"has_pending_calls", server.durable_calls().has_pending_calls()}});
+    return FormatJson(nlohmann::json{
+        {"ok", true},
+        {"next_us", next_us},
+        {"running", running},
+        {"is_replica", server.replica().status().receiver.running},
+        {"has_pending_calls", allowed && server.durable_calls().has_pending_calls()}});
   } catch (const SqlError& error) {
     // Any error means that the catalog is unreadable, because none is specific to a client.
     return Unavailable("cannot read the scheduled events: {}", error.message());

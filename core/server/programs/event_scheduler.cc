@@ -76,6 +76,7 @@ void EventScheduler::Loop() {
     lock.Unlock();
     const bool runs = server_.instance().is_writer() && !server_.instance().fenced() &&
                       !server_.instance().backtracking() &&
+                      server_.instance().AllowsSideEffects() &&
                       server_.globals().Get(vars::EventScheduler()).integer == kSchedulerOn;
     if (runs) {
       try {

@@ -1,5 +1,5 @@
 // EventScheduler runs the events defined with CREATE EVENT. It is active only on the writer, and
-// only while the event_scheduler variable is ON.
+// only while the event_scheduler variable is ON and the cluster allows side effects.
 //
 // One thread finds the events that are due. Each execution gets its own thread and session, and has
 // the privileges of the event's definer. As in MySQL, an event starts on schedule even if its

@@ -132,7 +132,7 @@ bool DurableCallSender::CanSend() const {
   if (stopping_ || !instance_.is_writer() || instance_.fenced() || instance_.backtracking())
     return false;
   const storage::VolumeWriter* const writer = instance_.transactions()->writer();
-  return writer != nullptr && writer->writable();
+  return writer != nullptr && writer->writable() && instance_.AllowsSideEffects();
 }
 
 void DurableCallSender::FindQueues() {

@@ -73,6 +73,21 @@ void ApplyPersisted(GlobalVariables& globals, const txn::PersistedVariable& vari
   globals.Assign(index, std::move(value));
 }
 
+/// Removes and returns the values that the command which restored or cloned the cluster overrides.
+std::vector<txn::PersistedVariable> TakeOverridden(const Instance& instance,
+                                                   std::vector<txn::PersistedVariable>* variables) {
+  const auto applies = [&](const txn::PersistedVariable& variable) {
+    return variable.volume == instance.volume() ||
+           std::ranges::none_of(instance.cluster().override_persisted, [&](const auto& name) {
+             return FindVariable(name) == FindVariable(variable.name);
+           });
+  };
+  const auto overridden = std::stable_partition(variables->begin(), variables->end(), applies);
+  std::vector<txn::PersistedVariable> taken(overridden, variables->end());
+  variables->erase(overridden, variables->end());
+  return taken;
+}
+
 }  // namespace
 
 bool IsPersistable(const VariableDef& def) {
@@ -84,14 +99,16 @@ void PersistedVariables::Load() {
   MutexLock lock(mutex_);
   try {
     auto now = txn::ReadPersistedVariables(*instance_.transactions());
+    const auto overridden = TakeOverridden(instance_, &now);
     for (const txn::PersistedVariable& variable : now) {
       const bool known = std::find(cached_.begin(), cached_.end(), variable) != cached_.end();
       if (!known) ApplyPersisted(globals_, variable);
     }
     cached_ = std::move(now);
+    if (instance_.is_writer()) txn::RemovePersistedVariables(*instance_.transactions(), overridden);
   } catch (const SqlError& error) {
     // Any error is logged: the instance must start even if the volume cannot be read yet.
-    log::Warning("persisted variables cannot be read: {}", error.message());
+    log::Warning("persisted variables cannot be loaded: {}", error.message());
   }
 }
 
@@ -104,6 +121,7 @@ void PersistedVariables::Persist(Session& session, VariableIndex index,
   variable.user = session.user();
   variable.host = session.host();
   variable.set_us = clock_.WallMicros();
+  variable.volume = instance_.volume();
   txn::WritePersistedVariable(*instance_.transactions(), variable);
   MutexLock lock(mutex_);
   std::erase_if(cached_, [&](const auto& cached) { return cached.name == variable.name; });

@@ -32,7 +32,8 @@ class PersistedVariables {
       : clock_(clock), instance_(instance), globals_(globals) {}
 
   /// Applies the values that have been persisted since the last call to the globals. Unknown
-  /// variables, invalid values and read errors are logged and skipped.
+  /// variables, invalid values and read errors are logged and skipped. Inherited values of
+  /// ClusterConfig::override_persisted are skipped too, and the writer removes them.
   void Load();
   /// Stores the value durably in the volume, without changing the global variable. Throws SqlError
   /// if the write fails (see core/txn/catalog/persisted_variables.h).

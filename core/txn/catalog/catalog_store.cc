@@ -191,6 +191,7 @@ std::string EncodePersisted(const PersistedVariable& variable) {
   for (const std::string* text : {&variable.value, &variable.user, &variable.host}) {
     PutLengthPrefixed(&out, *text);
   }
+  PutFixed(&out, variable.volume);
   return out;
 }
 
@@ -367,6 +368,7 @@ std::vector<PersistedVariable> CatalogReader::PersistedVariables() {
     for (std::string* text : {&variable.value, &variable.user, &variable.host}) {
       *text = in.LengthPrefixed();
     }
+    if (!in.empty()) variable.volume = in.Fixed<Uuid>();
     if (!known || !in.ok() || key.size() <= prefix.size()) ThrowBadDefinition(key);
     variable.name = key.substr(prefix.size(), key.size() - prefix.size() - 1);
     out.push_back(std::move(variable));

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/uuid.h"
+
 namespace sixfold::txn {
 
 class TransactionManager;
@@ -18,6 +20,7 @@ struct PersistedVariable {
   std::string value;       // The value as SHOW VARIABLES prints it.
   std::string user, host;  // The account that set the variable.
   int64_t set_us = 0;      // The time of the change, in microseconds since 1970.
+  Uuid volume;             // The volume in which it was set. Older releases left it nil.
 
   bool operator==(const PersistedVariable&) const = default;
 };

@@ -173,6 +173,9 @@ class DurableCallsAndClusterOperations(DurableCallTest):
         run(self.db, f"DELETE FROM {CALLS}")
         self.service.handler = echo
         query_at(address, "SET sixfold_lambda_async_mode = DURABLE", "INSERT INTO d.t VALUES (2)")
+        self.assertEqual(query_at(address, "DO SLEEP(1)", f"SELECT COUNT(*) FROM {CALLS}"), ((2,),))
+        self.assertNotIn(2, self.ids())
+        self.shared.ctl("cluster", "modify", clone, "--side-effects")
         eventually(lambda: query_at(address, f"SELECT call_id, state FROM {CALLS}") == ((call_id, "HELD"),), what="the clone's own call")
         self.assertIn(2, self.ids())
         self.service.requests.clear()

@@ -26,10 +26,11 @@ function changeAccess() {
     fields: [{ name: "iam", label: "Accept IAM authentication tokens", checkbox: true, value: config.iam_authentication },
       { name: "data", label: "Execute statements from the Data API", checkbox: true, value: config.data_api },
       { name: "local", label: "Forward writes from the readers to the writer", checkbox: true, value: config.local_write_forwarding },
-      { name: "global", label: "Forward writes to the primary cluster of the global database", checkbox: true, value: config.global_write_forwarding }],
-    act: ({ iam, data, local, global }) => callOwner("PUT", url`/v1/clusters/${clusterId}`, {
+      { name: "global", label: "Forward writes to the primary cluster of the global database", checkbox: true, value: config.global_write_forwarding },
+      { name: "effects", label: "Run scheduled events, durable Lambda calls and event subscriptions", checkbox: true, value: config.side_effects }],
+    act: ({ iam, data, local, global, effects }) => callOwner("PUT", url`/v1/clusters/${clusterId}`, {
       config: {
-        iam_authentication: Boolean(iam), data_api: Boolean(data),
+        iam_authentication: Boolean(iam), data_api: Boolean(data), side_effects: Boolean(effects),
         local_write_forwarding: Boolean(local), global_write_forwarding: Boolean(global),
       },
     }),
@@ -75,6 +76,7 @@ export function showSettings() {
   show($("security"), definitionList([["Master user", config.master_user], ["IAM authentication", onOrOff(config.iam_authentication)],
     ["Data API", onOrOff(config.data_api)], ["Deletion protection", onOrOff(isProtected)],
     ["Local write forwarding", onOrOff(config.local_write_forwarding)], ["Global write forwarding", onOrOff(config.global_write_forwarding)],
+    ["Side effects", config.side_effects ? "on" : "paused"],
     ["Engine mode", config.engine_mode], ["Encryption at rest", encryptionText(state.status.encryption)]]));
   show($("security-actions"), actionButton("Reset the master password…", "admin", resetPassword), actionButton("Change the access…", "admin", changeAccess));
   showTags();
