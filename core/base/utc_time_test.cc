@@ -21,6 +21,22 @@ TEST(UtcTime, RejectsEverythingElse) {
     EXPECT_EQ(ParseUtcTime(text).status().code(), StatusCode::kInvalidArgument) << text;
 }
 
+TEST(UtcTime, ParsesRelativeTimes) {
+  const auto seconds_ago = [](const char* text) {
+    return (kFirstOfMarchUs - ParseAbsoluteOrRelativeTime(text, kFirstOfMarchUs).value()) /
+           1'000'000;
+  };
+  EXPECT_EQ(seconds_ago("now"), 0);
+  EXPECT_EQ(seconds_ago("1 second ago"), 1);
+  EXPECT_EQ(seconds_ago("10 minutes ago"), 600);
+  EXPECT_EQ(seconds_ago("1h30m ago"), 5'400);
+  EXPECT_EQ(seconds_ago("2 days 5 secs ago"), 172'805);
+  EXPECT_EQ(seconds_ago("2026-03-01 14:29:00"), 60);
+  for (const char* text : {" ago", "10 ago", "minutes ago", "10 minutes", "-1 hour ago",
+                           "1.5 hours ago", "1 month ago", "5 ms ago", "99999 days ago"})
+    EXPECT_FALSE(ParseAbsoluteOrRelativeTime(text, kFirstOfMarchUs).ok()) << text;
+}
+
 TEST(UtcTime, FormatsInUtc) {
   EXPECT_EQ(FormatUtcTime(kFirstOfMarchUs), "2026-03-01T14:30:00Z");
   EXPECT_EQ(FormatUtcTime(kFirstOfMarchUs + 1), "2026-03-01T14:30:00.000001Z");

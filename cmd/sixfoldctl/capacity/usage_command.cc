@@ -7,6 +7,7 @@
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
+#include "core/base/clock.h"
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 
@@ -19,7 +20,7 @@ constexpr size_t kDateLength = std::string_view("2026-03-01").size();
 Status AddTimeParameter(std::string_view name, const std::string& text,
                         std::vector<std::string>* parameters) {
   if (text.empty()) return OkStatus();
-  auto time_us = ParseUtcTime(text);
+  auto time_us = ParseAbsoluteOrRelativeTime(text, SystemClock().WallMicros());
   if (text.size() == kDateLength)
     if (const auto midnight = ParseUtcTime(text + " 00:00:00"); midnight.ok()) time_us = midnight;
   if (!time_us.ok()) return WithContext(time_us.status(), fmt::format("--{}", name));

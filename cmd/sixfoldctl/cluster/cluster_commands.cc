@@ -162,7 +162,7 @@ void ClusterCommands::AddRestoreOptions() {
   restore_->add_option("--snapshot", snapshot_, "Restore this snapshot")->type_name("NAME");
   restore_
       ->add_option("--time", time_,
-                   "Restore to this time, such as 2026-03-01T14:30:00Z (default zone: UTC)")
+                   R"(Restore to this time, such as "10 minutes ago" or 2026-03-01T14:30:00Z)")
       ->type_name("TIMESTAMP");
   restore_->add_flag("--latest", latest_, "Restore to the latest restorable time");
   restore_

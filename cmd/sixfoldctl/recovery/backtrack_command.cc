@@ -9,6 +9,7 @@
 #include "cmd/sixfoldctl/command/follow_operation.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
+#include "core/base/clock.h"
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 
@@ -86,7 +87,7 @@ BacktrackCommand::BacktrackCommand(CLI::App& app)
       list_(command_->add_subcommand("list", "Show the window and list the past backtracks")),
       show_(*command_, {"backtrack", "/v1/backtracks", "/backtrack/history", "id"}) {
   CLI::Option* const to = command_->add_option(
-      "--to", to_, "Rewind to this time, such as 2026-03-01T14:30:00Z (default zone: UTC)");
+      "--to", to_, R"(Rewind to this time, such as "10 minutes ago" or 2026-03-01T14:30:00Z)");
   to->type_name("TIMESTAMP");
   command_->add_flag("--yes", confirmed_, "Do not ask for confirmation")->needs(to);
   AddNoWaitFlag(*command_, no_wait_);
@@ -97,7 +98,7 @@ int BacktrackCommand::Run(const Invocation& call) {
     return ReportFailure("backtrack: --to cannot be combined with list or show");
   if (show_.parsed()) return show_.Run(call);
   if (command_->count("--to") == 0) return ShowBacktracks(call.cluster, call.as_json);
-  const StatusOr<int64_t> target_us = ParseUtcTime(to_);
+  const StatusOr<int64_t> target_us = ParseAbsoluteOrRelativeTime(to_, SystemClock().WallMicros());
   if (!target_us.ok()) return ReportFailure(MessageOf(target_us.status()));
   const std::string to = FormatUtcTime(*target_us);
   if (const Status confirmed = confirmed_ ? OkStatus() : ConfirmBacktrack(call.cluster, to);

@@ -39,6 +39,7 @@ class Restore(IntegrationTest):
             self.assertIn("exactly one", self.refusal(cluster, "restore", new, "--latest", "--snapshot", "first"))
             self.assertIn("invalid timestamp", self.refusal(cluster, "restore", new, "--time", "yesterday"))
             self.assertIn("restorable", self.refusal(cluster, "restore", new, "--time", "2001-01-01 00:00:00"))
+            self.assertIn("restorable", self.refusal(cluster, "restore", new, "--time", "2 days ago"))
             self.assertIn("does not exist", self.refusal(cluster, "restore", new, "--snapshot", "unknown"))
             self.assertIn("already exists", self.refusal(cluster, "restore", cluster.id, "--latest"))
             self.assertEqual(remains_of(cluster.directory, new), [])

@@ -15,7 +15,7 @@ void SendBacktrackStatus(const ApiReply& reply, const BacktrackStatus& status, u
 void RequestBacktracks(Exchange& call) {
   std::optional<int64_t> target_us;
   if (const auto to = QueryText(call, "to")) {
-    const StatusOr<int64_t> parsed = ParseUtcTime(*to);
+    const StatusOr<int64_t> parsed = ParseAbsoluteOrRelativeTime(*to, call.clock.WallMicros());
     if (!parsed.ok()) return SendError(call.reply, parsed.status());
     target_us = *parsed;
   }
@@ -40,7 +40,8 @@ void ListBacktracks(Exchange& call) {
 void StartBacktrack(Exchange& call) {
   if (!call.body.contains("to"))
     return SendError(call.reply, InvalidArgument("\"to\", the time to backtrack to, is required"));
-  const StatusOr<int64_t> target_us = ParseUtcTime(call.body["to"].get<std::string>());
+  const StatusOr<int64_t> target_us =
+      ParseAbsoluteOrRelativeTime(call.body["to"].get<std::string>(), call.clock.WallMicros());
   if (!target_us.ok()) return SendError(call.reply, target_us.status());
   call.features.backtracks->Start(
       *target_us, [reply = call.reply](const auto& operation) { SendOperation(reply, operation); });

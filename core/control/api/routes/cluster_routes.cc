@@ -45,7 +45,8 @@ void RestoreCluster(Exchange& call) {
                      .backup_source = call.body.value("backup_source", "")};
   if (call.body.contains("snapshot")) point.snapshot = call.body["snapshot"].get<std::string>();
   if (call.body.contains("time")) {
-    const auto time_us = ParseUtcTime(call.body["time"].get<std::string>());
+    const auto time_us =
+        ParseAbsoluteOrRelativeTime(call.body["time"].get<std::string>(), call.clock.WallMicros());
     if (!time_us.ok()) return SendError(call.reply, time_us.status());
     point.time_us = *time_us;
   }
