@@ -91,10 +91,12 @@ class BacktrackDriverTest : public testing::Test {
     return prefixes;
   }
   /// Starts a window, drops a table in it, and returns a time at which the table existed.
-  int64_t DropTableInWindow() {
+  int64_t DropTableInWindow(int large_rows = 0) {
     Promote(kHourUs);
     Settle();
     Put("table/1", "row");
+    for (int n = 0; n < large_rows; ++n)
+      Put(fmt::format("table/large/{}", n), std::string(10'000, 'x'));
     const int64_t time_us = Instant();
     Commit({.dropped_prefixes = {"table/"}});
     Settle();
@@ -177,8 +179,19 @@ TEST_F(BacktrackDriverTest, RefusedMarkerLetsTransactionsContinue) {
   EXPECT_EQ(Put("row", "x"), CommitOutcome::kDurable);
 }
 
-TEST_F(BacktrackDriverTest, LowDiskShortensTheWindowUntilTheDropIsPurged) {
+TEST_F(BacktrackDriverTest, LowDiskKeepsAWindowThatHoldsLittleSpace) {
   DropTableInWindow();
+  for (const uint64_t room_bytes : {100 << 20, 0}) {
+    room_bytes_ = room_bytes;
+    clock_.ahead_us += 10'000'000;
+    Settle();
+    EXPECT_THAT(DeferredPrefixes(), ElementsAre("table/"));
+    EXPECT_FALSE(WasWindowShortened(*View()).value());
+  }
+}
+
+TEST_F(BacktrackDriverTest, LowDiskShortensTheWindowUntilTheDropIsPurged) {
+  DropTableInWindow(/*large_rows=*/120);
   room_bytes_ = 1 << 20;
   clock_.ahead_us = 10'000'000;
   Settle();

@@ -20,6 +20,8 @@ constexpr size_t kMaxPurgesPerCommit = 1'000;
 constexpr double kShortenedShareOfLimit = 0.8;
 constexpr double kShareReleasedOnLowDisk = 0.75;
 constexpr uint64_t kLowRoomBytes = 128 << 20;
+constexpr uint64_t kMinUsefulBytes = 256 << 10;  // Freeing less would not let a full copy resume.
+constexpr uint64_t kStoredRowOverheadBytes = 32;
 constexpr int64_t kUndoProtectionUs = 3'600'000'000;
 
 StatusOr<std::optional<WindowFloor>> ReadStoredFloor(ReadView& view) {
@@ -53,6 +55,24 @@ Status PurgeDeferredDrops(ReadView& view, Lsn floor, SystemCommit& commit) {
     if (++purged == kMaxPurgesPerCommit) break;
   }
   return OkStatus();
+}
+
+/// Returns true if the rows of the deferred drops take at least `bytes`. It reads no more than
+/// that.
+StatusOr<bool> DroppedRowsReach(ReadView& view, uint64_t bytes) {
+  ASSIGN_OR_RETURN(const std::vector<DeferredDrop> drops, ReadDeferredDrops(view));
+  uint64_t counted = 0;
+  for (const DeferredDrop& drop : drops) {
+    const std::string end = KeyAfterPrefix(drop.prefix);
+    const auto cursor = view.NewCursor(drop.prefix, end);
+    RETURN_IF_ERROR(cursor->SeekForward(drop.prefix));
+    while (cursor->Valid()) {
+      counted += cursor->row().key.size() + cursor->row().value.size() + kStoredRowOverheadBytes;
+      if (counted >= bytes) return true;
+      RETURN_IF_ERROR(cursor->Next());
+    }
+  }
+  return false;
 }
 
 }  // namespace
@@ -123,7 +143,7 @@ StatusOr<Lsn> WindowKeeper::AdvanceFloor(ReadView& view, const WindowFloor& stor
 
 StatusOr<std::optional<WindowKeeper::Cutoff>> WindowKeeper::DueCutoff(ReadView& view,
                                                                       int64_t earliest_us) {
-  ASSIGN_OR_RETURN(const double share, ShareToRelease());
+  ASSIGN_OR_RETURN(const double share, ShareToRelease(view));
   const int64_t now_us = clock_.WallMicros();
   const int64_t expired_us = now_us - static_cast<int64_t>(options_.window_us);
   if (share > 0) {
@@ -138,7 +158,7 @@ StatusOr<std::optional<WindowKeeper::Cutoff>> WindowKeeper::DueCutoff(ReadView& 
 
 StatusOr<int64_t> WindowKeeper::ShorteningLimit(ReadView& view, int64_t earliest_us) const {
   int64_t limit_us = INT64_MAX;
-  if (room_bytes() < kLowRoomBytes) return limit_us;
+  if (holds_needed_space_) return limit_us;
   ASSIGN_OR_RETURN(const BacktrackHistory backtracks, ReadBacktrackHistory(view));
   const int64_t recent_us = clock_.WallMicros() - kUndoProtectionUs;
   for (const BacktrackRecord& record : backtracks.records) {
@@ -153,19 +173,27 @@ Status WindowKeeper::RecordShortening(ReadView& view, const Cutoff& cutoff, Syst
   if (was_shortened && !cutoff.shortens) commit.Delete(kWindowShortenedKey);
   if (was_shortened || !cutoff.shortens) return OkStatus();
   commit.Put(kWindowShortenedKey, {});
-  log::Warning(
-      "shortening the backtrack window to begin at {}, because {}", FormatUtcTime(cutoff.time_us),
-      room_bytes() < kLowRoomBytes ? "too few copies have disk space; see `sixfoldctl disk list`"
+  log::Warning("shortening the backtrack window to begin at {}, because {}",
+               FormatUtcTime(cutoff.time_us),
+               holds_needed_space_ ? "too few copies have disk space; see `sixfoldctl disk list`"
                                    : "it exceeds backtrack_bytes_max");
   return OkStatus();
 }
 
-StatusOr<double> WindowKeeper::ShareToRelease() {
+StatusOr<bool> WindowKeeper::HoldsNeededSpace(ReadView& view, uint64_t version_bytes) const {
+  const uint64_t useful_bytes = std::max(room_bytes(), kMinUsefulBytes);
+  if (useful_bytes >= kLowRoomBytes) return false;
+  if (version_bytes >= useful_bytes) return true;
+  return DroppedRowsReach(view, useful_bytes - version_bytes);
+}
+
+StatusOr<double> WindowKeeper::ShareToRelease(ReadView& view) {
   const uint64_t now_ns = clock_.MonotonicNanos();
   if (now_ns < next_space_check_ns_) return 0.0;
   next_space_check_ns_ = now_ns + check_interval_us() * 1000 / 2;
-  if (room_bytes() < kLowRoomBytes) return kShareReleasedOnLowDisk;
   ASSIGN_OR_RETURN(const uint64_t bytes, history_->Bytes());
+  ASSIGN_OR_RETURN(holds_needed_space_, HoldsNeededSpace(view, bytes));
+  if (holds_needed_space_) return kShareReleasedOnLowDisk;
   const uint64_t previous = std::exchange(measured_bytes_, bytes);
   // Only checkpoints remove versions, so wait until the last shortening has had its full effect.
   if (bytes <= options_.bytes_max || bytes == shortened_at_bytes_ || bytes < previous) return 0.0;

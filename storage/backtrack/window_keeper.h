@@ -5,8 +5,8 @@
 //   expired part of the commit time index. It does so only if rows have changed above the floor,
 //   so an idle volume stays idle.
 // - It shortens the window when its row versions exceed their limit, or when so many disks run low
-//   that the write quorum is at risk. For an hour after a backtrack, the limit does not remove the
-//   state that undoes it.
+//   that the write quorum is at risk and the window holds more space than they have left. For an
+//   hour after a backtrack, the limit does not remove the state that undoes it.
 // - It purges deferred drops (deferring_writer.h) by logging their prefixes as dropped.
 //
 // Invariant: a prefix is purged only if the floor has reached the LSN of its deferred drop, or if
@@ -67,7 +67,9 @@ class WindowKeeper {
   StatusOr<int64_t> ShorteningLimit(ReadView& view, int64_t earliest_us) const;
   Status RecordShortening(ReadView& view, const Cutoff& cutoff, SystemCommit& commit);
   /// Returns the share of the window, from 0 to 1, that must be given up now for lack of space.
-  StatusOr<double> ShareToRelease();
+  StatusOr<double> ShareToRelease(ReadView& view);
+  /// Returns true if the disks are low, and giving up the window would at least double their room.
+  StatusOr<bool> HoldsNeededSpace(ReadView& view, uint64_t version_bytes) const;
   StatusOr<bool> HaveRowsChanged(Lsn since, Lsn now);
   uint64_t step_us() const;
 
@@ -75,6 +77,7 @@ class WindowKeeper {
   VolumeHistory* const history_;
   const WindowOptions options_;
   uint64_t next_space_check_ns_ = 0;
+  bool holds_needed_space_ = false;  // The result of HoldsNeededSpace() at the last check.
   uint64_t measured_bytes_ = 0;      // The size of the window at the last check.
   uint64_t shortened_at_bytes_ = 0;  // Its size when it was last shortened.
 };
