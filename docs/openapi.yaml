@@ -3233,7 +3233,12 @@ components:
         stored_bytes: {type: integer, format: int64}
         uploaded_lsn: {type: integer, format: int64}
         exporting: {type: boolean, description: True while the rows are being exported.}
-        shortened: {type: boolean, description: True if `max_disk_percent` has shortened the restorable period.}
+        shortened: {type: boolean, description: True if some times were given up for lack of space.}
+        exceeds_share: {type: boolean, description: True if the backup exceeds `max_disk_percent`.}
+        low_on_space: {type: boolean, description: True if the backup has used three quarters of the space that it can get.}
+        lost_old_point: {type: boolean, description: True if a lack of space has left no restorable time that is an hour old.}
+        scrubbed_us: {type: integer, format: int64, description: When all objects had last been read.}
+        damage: {type: string, description: "A damaged or missing object that the backup needs, or an empty string."}
         shares_disk: {type: boolean, description: True if the backup is on a file system that also holds the data.}
         gap_us: {type: integer, format: int64, description: When the newest gap in the retention period was detected.}
         error: {type: string, description: The reason why the backup is not advancing.}

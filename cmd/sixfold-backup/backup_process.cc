@@ -23,19 +23,25 @@ constexpr uint64_t kStatusIntervalUs = 500'000;
 constexpr uint64_t kFinalUploadUs = 5'000'000;
 constexpr uint64_t kDamageCheckIntervalMs = 3'000;
 constexpr uint64_t kClockSettleMs = 3'600'000;
-/// A backup that shares its disk leaves this part of it free for the database.
+/// A backup directory leaves this part of its disk free.
 constexpr uint64_t kFreeDiskDivisor = 20;
 constexpr uint64_t kMaxFreeDiskBytes = uint64_t{8} << 30;
-/// At least this many log objects fit into a limited location, so that one cannot fill it.
-constexpr uint64_t kMinLogObjects = 10;
+/// A copy needs this much free space for commits and checkpoints, in addition to a log segment.
+constexpr uint64_t kFreeBytesPerCopy = 256 << 20;
+/// The backup leaves at most this part of a small disk to the copies.
+constexpr uint64_t kFreeForCopiesDivisor = 4;
+/// At least this many log objects fit on the disk, so that one cannot fill it.
+constexpr uint64_t kMinLogObjects = 40;
+constexpr uint64_t kMinLogObjectBytes = 64 << 10;
 
 /// Returns the space of the file system on which `directory` is, or will be, created.
-std::filesystem::space_info SpaceAt(const std::filesystem::path& directory) {
-  std::error_code error;
-  const auto space = std::filesystem::space(directory, error);
-  if (!error) return space;
-  const auto parent = std::filesystem::space(directory.parent_path(), error);
-  return error ? std::filesystem::space_info{0, 0, 0} : parent;
+std::optional<std::filesystem::space_info> SpaceAt(const std::filesystem::path& directory) {
+  for (const std::filesystem::path& path : {directory, directory.parent_path()}) {
+    std::error_code error;
+    const auto space = std::filesystem::space(path, error);
+    if (!error && space.capacity != 0) return space;
+  }
+  return std::nullopt;
 }
 
 /// Returns true if the backup is a directory on the file system of `data_dir` or of a local mount.
@@ -55,18 +61,31 @@ bool SharesDiskWithData(const ClusterConfig& cluster) {
          });
 }
 
-void LimitDiskUsage(const BackupConfig& config, BackupOptions* options) {
-  if (config.max_disk_percent == 0) return;
-  const std::filesystem::path directory = config.url.substr(std::strlen("file://"));
-  options->limit_bytes = SpaceAt(directory).capacity / 100 * config.max_disk_percent;
-  options->log_object_bytes =
-      std::clamp<uint64_t>(options->limit_bytes / kMinLogObjects, 1, options->log_object_bytes);
-  options->available_bytes = [directory] {
-    const auto space = SpaceAt(directory);
-    const uint64_t reserve =
-        std::min<uint64_t>(space.capacity / kFreeDiskDivisor, kMaxFreeDiskBytes);
-    return space.available - std::min<uint64_t>(space.available, reserve);
-  };
+std::optional<BackupDisk> MeasureBackupDisk(const ClusterConfig& cluster,
+                                            const std::filesystem::path& directory) {
+  const auto space = SpaceAt(directory);
+  if (!space) return std::nullopt;
+  BackupDisk disk{space->available,
+                  std::min<uint64_t>(space->capacity / kFreeDiskDivisor, kMaxFreeDiskBytes)};
+  if (SharesDiskWithData(cluster)) {
+    const uint64_t for_copies = kCopies * (kFreeBytesPerCopy + cluster.settings.segment_bytes);
+    disk.reserve_bytes =
+        std::max(disk.reserve_bytes,
+                 std::min<uint64_t>(for_copies, space->capacity / kFreeForCopiesDivisor));
+  }
+  if (cluster.backup.max_disk_percent != 0)
+    disk.share_bytes = space->capacity / 100 * cluster.backup.max_disk_percent;
+  return disk;
+}
+
+void LimitDiskUsage(const ClusterConfig& cluster, BackupOptions* options) {
+  if (!cluster.backup.url.starts_with("file://")) return;
+  const std::filesystem::path directory = cluster.backup.url.substr(std::strlen("file://"));
+  options->measure_disk = [&cluster, directory] { return MeasureBackupDisk(cluster, directory); };
+  if (const auto space = SpaceAt(directory)) {
+    options->log_object_bytes = std::clamp<uint64_t>(space->capacity / kMinLogObjects,
+                                                     kMinLogObjectBytes, options->log_object_bytes);
+  }
 }
 
 BackupOptions BackupOptionsOf(const ClusterConfig& cluster) {
@@ -80,10 +99,13 @@ BackupOptions BackupOptionsOf(const ClusterConfig& cluster) {
   options.request_checkpoint = [&cluster] { RequestCheckpoint(cluster); };
   options.damage_check_interval_ms = kDamageCheckIntervalMs;
   options.clock_settle_ms = kClockSettleMs;
+  options.scrub_interval_ms = cluster.settings.scrub_interval_ms;
+  options.scrub_bytes_per_s = cluster.settings.scrub_bytes_per_s;
+  const Json previous = ReadBackupStatusFile(cluster);
+  options.previous_scrub_us = static_cast<int64_t>(NumberOf(previous, "scrubbed_us"));
   // On several hosts, the previous process may have run elsewhere.
-  if (!cluster.is_multi_host())
-    options.previous_uploader = NumberOf(ReadBackupStatusFile(cluster), "uploader");
-  LimitDiskUsage(cluster.backup, &options);
+  if (!cluster.is_multi_host()) options.previous_uploader = NumberOf(previous, "uploader");
+  LimitDiskUsage(cluster, &options);
   return options;
 }
 
@@ -102,12 +124,18 @@ Json StatusJson(BackupStatus status, const std::string& url, int64_t now_us) {
   return {{"updated_us", now_us},
           {"url", url},
           {"intervals", IntervalsJson(timelines)},
-          {"earliest_restorable_us", timelines.empty() ? 0 : timelines.front().earliest_us},
-          {"latest_restorable_us", timelines.empty() ? 0 : timelines.back().latest_us},
+          {"earliest_restorable_us",
+           timelines.empty() ? 0 : timelines.front().Periods().front().from_us},
+          {"latest_restorable_us", timelines.empty() ? 0 : timelines.back().Periods().back().to_us},
           {"stored_bytes", status.stored_bytes},
           {"uploaded_lsn", status.uploaded_lsn.value()},
           {"exporting", status.exporting},
+          {"exceeds_share", status.exceeds_share},
+          {"low_on_space", status.low_on_space},
           {"shortened", status.shortened},
+          {"lost_old_point", status.lost_old_point},
+          {"scrubbed_us", status.scrubbed_us},
+          {"damage", MessageOf(status.damage)},
           {"gap_us", status.gap_us},
           {"confirmed_us", status.confirmed_us},
           {"displaced", status.displaced},
@@ -131,8 +159,6 @@ Status RunBackupProcess(const ClusterConfig& cluster) {
                    BackupLocation::Open(cluster.backup.url, cluster.aws, MasterKeysOf(cluster),
                                         UseOfOwnVolume(cluster)));
   ObjectStore* const store = &location.store();
-  // A disk that is not mounted has no size from which the limit could be computed.
-  if (cluster.backup.max_disk_percent != 0) RETURN_IF_ERROR(store->List(kHeadsPrefix).status());
   ASSIGN_OR_RETURN(const auto tls, LoadTlsIdentity(cluster));
   EventLoop loop;
   PosixNetwork network(loop, tls.get());

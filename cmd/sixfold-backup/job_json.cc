@@ -39,8 +39,8 @@ bool FlagOf(const Json& object, const char* key) {
 Json IntervalsJson(std::span<const Head> timelines) {
   Json intervals = Json::array();
   for (const Head& head : timelines) {
-    if (head.restorable())
-      intervals.push_back({{"from_us", head.earliest_us}, {"to_us", head.latest_us}});
+    for (const Period& period : head.Periods())
+      intervals.push_back({{"from_us", period.from_us}, {"to_us", period.to_us}});
   }
   return intervals;
 }

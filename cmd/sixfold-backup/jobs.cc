@@ -6,6 +6,7 @@
 #include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/random.h"
+#include "storage/backup/catalog/recovery_points.h"
 
 namespace sixfold::storage::backup {
 
@@ -116,14 +117,22 @@ std::string NewHoldName() {
   return "job-" + Uuid::Generate(random).ToString();
 }
 
-Status ReportIfDamaged(ObjectStore& store, const TimelineId& timeline, const Status& status) {
+Status ReportIfDamaged(ObjectStore& store, const Head& head, const Status& status) {
   if (!absl::IsDataLoss(status)) return status;
-  // If the report cannot be stored, the damage is still the more important error.
-  ReportDamage(store, timeline, status).IgnoreError();
+  // If a report cannot be stored, the damage is still the more important error.
+  auto index = TimelineIndex::Load(store, head.timeline);
+  if (!index.ok()) return status;
+  if (index->CheckObjects(head.last_manifest, head.last_log).ok()) {
+    ReportDamage(store, head.timeline, status).IgnoreError();
+  } else {  // A missing object has no mark, and any new mark makes the backup process look.
+    MarkDamaged(store, head.timeline.prefix() + head.last_manifest.ToString());
+  }
+  Head intact = head;
+  intact.SetDamage(FindDamage(*index, head).value_or(TimelineDamage()).gaps);
   return Corrupt(
-      "{}. An earlier time or snapshot may still be restorable. If the cluster is running, it now "
-      "starts a new full backup; see `sixfoldctl backup status`",
-      MessageOf(status));
+      "{}. The times that are not known to be affected are: {}. If the cluster is running, it now "
+      "takes a new export; see `sixfoldctl backup status`",
+      MessageOf(status), DescribePeriods({intact}));
 }
 
 std::string DerivedHeadWarning(const ObjectStore& store, const Head& head) {

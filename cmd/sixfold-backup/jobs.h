@@ -26,9 +26,9 @@ struct JobContext {
 /// Returns a name for a hold that no other job uses.
 std::string NewHoldName();
 
-/// Returns `status`. If it is DataLoss, the latest state of `timeline` cannot be restored. That is
+/// Returns `status`. If it is DataLoss, the latest state of `head` cannot be restored. That is
 /// then reported to the backup process, and the result also names the remedy.
-Status ReportIfDamaged(ObjectStore& store, const TimelineId& timeline, const Status& status);
+Status ReportIfDamaged(ObjectStore& store, const Head& head, const Status& status);
 
 /// Returns the warning about a head for which Head::derived() is true.
 std::string DerivedHeadWarning(const ObjectStore& store, const Head& head);

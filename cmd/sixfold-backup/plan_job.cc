@@ -71,7 +71,7 @@ class RestorePlanner {
   const std::vector<std::string>& warnings() const { return warnings_; }
 
  private:
-  StatusOr<RecoveryPoint> FindSnapshot() const;
+  StatusOr<RecoveryPoint> FindSnapshot();
   /// Makes the running volume the source, and waits for its backup to reach the requested time or
   /// the present. If the storage daemons are not running, the cluster becomes the source.
   Status CatchUpWithLiveVolume();
@@ -89,16 +89,19 @@ class RestorePlanner {
   std::vector<std::string> warnings_;
 };
 
-StatusOr<RecoveryPoint> RestorePlanner::FindSnapshot() const {
+StatusOr<RecoveryPoint> RestorePlanner::FindSnapshot() {
   ASSIGN_OR_RETURN(const Snapshot snapshot,
                    LoadSnapshot(job_.store, TextOf(job_.request, "snapshot")));
-  const RecoveryPoint& point = snapshot.point;
+  RecoveryPoint point = snapshot.point;
   if (!MatchesSource(point.timeline, source_)) {
     return InvalidArgument("snapshot {} belongs to cluster {}, not to {}; omit --source",
                            snapshot.name, point.timeline.cluster, source_);
   }
   ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(job_.store, point.timeline));
-  RETURN_IF_ERROR(index.ObjectsOf(point.manifest, point.last_log).status());
+  const Status damage = index.CheckObjects(point.manifest, point.last_log);
+  ASSIGN_OR_RETURN(point.manifest, index.FindIntactManifest(point.manifest, point.last_log));
+  if (point.manifest != snapshot.point.manifest)
+    warnings_.push_back(OlderExportWarning(damage, point.manifest));
   return point;
 }
 
@@ -146,6 +149,14 @@ StatusOr<std::vector<Head>> RestorePlanner::FindTimelines() {
     return InvalidArgument("{} holds several backups, so choose one with --source: {}",
                            job_.store.url(), DescribeVolumes(volumes));
   }
+  const TimelineId& newest = volumes.begin()->second.back().timeline;
+  for (const Head& head : heads) {
+    if (time_us_ || head.timeline.volume != newest.volume || head.timeline <= newest) continue;
+    if (const Gap* const gap = head.GapAt(head.latest_us)) {
+      warnings_.push_back(fmt::format("the later times up to {} cannot be restored, because {}",
+                                      FormatUtcTime(head.latest_us), DescribeCause(gap->cause)));
+    }
+  }
   HeadsByVolume others = SelectTimelines(heads, job_.cluster.id);
   others.erase(volumes.begin()->first);
   if (live_ && !others.empty()) {
@@ -158,12 +169,13 @@ StatusOr<std::vector<Head>> RestorePlanner::FindTimelines() {
 }
 
 StatusOr<RecoveryPoint> RestorePlanner::FindPointIn(const std::vector<Head>& heads) {
+  const auto warn = [this](std::string warning) { warnings_.push_back(std::move(warning)); };
   if (!time_us_) {
-    StatusOr<RecoveryPoint> latest = LatestPoint(job_.store, heads.back());
-    RETURN_IF_ERROR(ReportIfDamaged(job_.store, heads.back().timeline, latest.status()));
+    StatusOr<RecoveryPoint> latest = LatestPoint(job_.store, heads.back(), warn);
+    RETURN_IF_ERROR(ReportIfDamaged(job_.store, heads.back(), latest.status()));
     return latest;
   }
-  ASSIGN_OR_RETURN(const RecoveryPoint point, PointAtTime(job_.store, heads, *time_us_));
+  ASSIGN_OR_RETURN(const RecoveryPoint point, PointAtTime(job_.store, heads, *time_us_, warn));
   const Head& head = *std::ranges::find(heads, point.timeline, &Head::timeline);
   ASSIGN_OR_RETURN(const std::string warning,
                    CheckCommitTimes(job_.store, head, point, job_.clock.WallMicros()));

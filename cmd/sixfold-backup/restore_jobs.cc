@@ -213,16 +213,18 @@ Status OnRestoreFailed(ObjectStore& store, const RecoveryPoint& point, const Sta
   if (!absl::IsDataLoss(error)) return error;
   const auto head = LoadHead(store, point.timeline);
   const bool affects_latest = head.ok() && *head && (*head)->last_manifest == point.manifest;
-  return affects_latest ? ReportIfDamaged(store, point.timeline, error) : error;
+  return affects_latest ? ReportIfDamaged(store, **head, error) : error;
 }
 
 /// Builds the base stores of a group. It may remove copies that the storage daemons are to build.
 Status RestoreGroup(const JobContext& job, const RecoveryPoint& point, const Placement& placement,
-                    EventLoop& loop, const ProgressCallback& progress, CopyGroup* group) {
+                    EventLoop& loop, const ProgressCallback& progress, const WarningCallback& warn,
+                    CopyGroup* group) {
   const bool spread = placement.version != 0;
   const RestoreOptions options{.group_bytes = job.cluster.settings.group_bytes,
                                .keys = group->keys,
-                               .placement = spread ? placement.Encode() : ""};
+                               .placement = spread ? placement.Encode() : "",
+                               .warn = warn};
   const auto restored = RestoreBase(job.store, point, group->copies[0].base, options, progress);
   if (!restored.ok()) return OnRestoreFailed(job.store, point, restored.status());
   const BaseStore& first = **restored;
@@ -269,14 +271,16 @@ StatusOr<Json> RestoreJob(const JobContext& job) {
 
   const StatusOr<Placement> placement = PlanPlacement(job, point, *volume, progress);
   if (!placement.ok()) return OnRestoreFailed(job.store, point, placement.status());
+  Json result = Json::object();
+  const auto warn = [&result](const std::string& warning) { result["warning"] = warning; };
   for (CopyGroup& group : GroupByKeys(std::move(copies), *placement)) {
     const ProgressCallback of_group =
         placement->version == 0 ? progress : NamingNode(group.copies[0].node.name, progress);
-    RETURN_IF_ERROR(RestoreGroup(job, point, *placement, loop, of_group, &group));
+    RETURN_IF_ERROR(RestoreGroup(job, point, *placement, loop, of_group, warn, &group));
     for (const NewCopy& copy : group.copies)
       RETURN_IF_ERROR(SeedNewCopy(disk, job.cluster.id, copy, point));
   }
-  return Json::object();
+  return result;
 }
 
 StatusOr<Json> UnpackSnapshotJob(const JobContext& job) {
@@ -305,7 +309,7 @@ StatusOr<Json> VerifyJob(const JobContext& job) {
   ASSIGN_OR_RETURN(const auto volume, LiveVolume::Connect(job.cluster));
   ASSIGN_OR_RETURN(Head head, volume->WaitForSurveyedCommits(job.store, job.progress));
   const StatusOr<RecoveryPoint> latest = LatestPoint(job.store, head);
-  RETURN_IF_ERROR(ReportIfDamaged(job.store, head.timeline, latest.status()));
+  RETURN_IF_ERROR(ReportIfDamaged(job.store, head, latest.status()));
   Hold hold(job.store, job.clock, NewHoldName(), *latest);
   const ProgressCallback progress = RenewingHold(hold, job.progress);
 
@@ -319,7 +323,7 @@ StatusOr<Json> VerifyJob(const JobContext& job) {
   for (const VolumeHashes& part : live) {
     RETURN_IF_ERROR(RemoveDirectoryTree(scratch));
     const auto restored = RestoreAndCompare(job.store, head, part, live.size(), scratch, progress);
-    RETURN_IF_ERROR(ReportIfDamaged(job.store, head.timeline, restored.status()));
+    RETURN_IF_ERROR(ReportIfDamaged(job.store, head, restored.status()));
     bytes += *restored;
     ranges += part.ranges.size();
   }

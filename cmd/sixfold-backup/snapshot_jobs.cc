@@ -1,5 +1,7 @@
 // Implements the jobs that list, create, copy and delete the contents of a backup location.
+#include <chrono>
 #include <nlohmann/json.hpp>
+#include <thread>
 
 #include "cmd/sixfold-backup/jobs.h"
 #include "cmd/sixfold-backup/live_volume.h"
@@ -9,10 +11,13 @@
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/catalog/snapshot_store.h"
 #include "storage/backup/restore/backup_check.h"
+#include "storage/backup/restore/row_sizes.h"
 
 namespace sixfold::storage::backup {
 
 namespace {
+
+constexpr std::chrono::milliseconds kBacktrackPollInterval{500};
 
 /// Deletes the data keys of the volumes under `path` that have no objects left.
 Status DeleteUnusedKeys(EncryptedStore& store, const std::string& path) {
@@ -44,6 +49,57 @@ StatusOr<Json> CreateWithAttributes(const JobContext& job, EncryptedStore& store
   return DescribeSnapshot(store, *created);
 }
 
+/// Returns a head that ends with the current state of the volume, after waiting for the end of a
+/// backtrack. Sets `*survey_us` to the time of that state.
+StatusOr<Head> WaitForCompleteState(const JobContext& job, int64_t* survey_us) {
+  while (true) {
+    ASSIGN_OR_RETURN(const auto volume, LiveVolume::Connect(job.cluster));
+    *survey_us = volume->survey().time_us;
+    ASSIGN_OR_RETURN(Head head, volume->WaitForSurveyedCommits(job.store, job.progress));
+    const Gap* const gap = head.GapAt(head.latest_us);
+    if (gap == nullptr) return head;
+    if (gap->cause != Gap::Cause::kBacktrack) {
+      return FailedPrecondition(
+          "the current state could not be restored, because {}; try again when `sixfoldctl backup "
+          "status` shows that the present is restorable",
+          DescribeCause(gap->cause));
+    }
+    // The wait ends with the backtrack, or when the operation is cancelled.
+    RETURN_IF_ERROR(job.progress("waiting for the backtrack to finish", 0, 0));
+    std::this_thread::sleep_for(kBacktrackPollInterval);
+  }
+}
+
+/// Returns the latest point with the size of its rows, which takes reading its log.
+StatusOr<RecoveryPoint> MeasureLatestPoint(const JobContext& job, const Head& head) {
+  ASSIGN_OR_RETURN(RecoveryPoint point, LatestPoint(job.store, head));
+  if (FlagOf(job.request, "check_objects"))
+    RETURN_IF_ERROR(CheckObjectsOf(job.store, point, job.progress));
+  ASSIGN_OR_RETURN(const RowSizes sizes, EstimateRowSizes(job.store, point, job.progress));
+  uint64_t row_bytes = 0;
+  for (const auto& [key, bytes] : sizes) row_bytes += bytes;
+  point.bytes = CopyBytesOfRows(row_bytes);
+  return point;
+}
+
+/// Returns the messages about the snapshots that known damage has made unrestorable.
+StatusOr<std::vector<std::string>> DescribeDamagedSnapshots(
+    ObjectStore& store, const std::vector<Snapshot>& snapshots) {
+  std::map<TimelineId, bool> has_marks;
+  std::vector<std::string> messages;
+  for (const Snapshot& snapshot : snapshots) {
+    const TimelineId& timeline = snapshot.point.timeline;
+    if (!has_marks.contains(timeline)) {
+      ASSIGN_OR_RETURN(const auto marks,
+                       store.List(timeline.prefix() + std::string(kDamageMarkPrefix)));
+      has_marks[timeline] = !marks.empty();
+    }
+    const Status status = has_marks[timeline] ? CheckSnapshotObjects(store, snapshot) : OkStatus();
+    if (absl::IsDataLoss(status)) messages.emplace_back(MessageOf(status));
+  }
+  return messages;
+}
+
 }  // namespace
 
 StatusOr<Json> ListBackupsJob(const JobContext& job) {
@@ -65,6 +121,8 @@ StatusOr<Json> ListBackupsJob(const JobContext& job) {
     ASSIGN_OR_RETURN(result["snapshots"].emplace_back(), DescribeSnapshot(job.store, snapshot));
   }
   for (const Status& damage : listing.damaged) result["damaged"].push_back(MessageOf(damage));
+  ASSIGN_OR_RETURN(const auto unrestorable, DescribeDamagedSnapshots(job.store, listing.snapshots));
+  for (const std::string& message : unrestorable) result["damaged"].push_back(message);
   for (const Head& head : heads) {
     if (head.derived()) result["damaged"].push_back(DerivedHeadWarning(job.store, head));
   }
@@ -76,17 +134,12 @@ StatusOr<Json> CreateSnapshotJob(const JobContext& job) {
   ASSIGN_OR_RETURN(const auto repeated,
                    FindRepeatedSnapshot(job.store, snapshot.name, snapshot.token));
   if (repeated) return DescribeSnapshot(job.store, *repeated);
-  ASSIGN_OR_RETURN(const auto volume, LiveVolume::Connect(job.cluster));
-  const Survey& survey = volume->survey();
-  ASSIGN_OR_RETURN(const Head head, volume->WaitForSurveyedCommits(job.store, job.progress));
-  const StatusOr<RecoveryPoint> latest = LatestPoint(job.store, head);
-  RETURN_IF_ERROR(ReportIfDamaged(job.store, head.timeline, latest.status()));
-  snapshot.point = *latest;
-  if (FlagOf(job.request, "check_objects")) {
-    const Status intact = CheckObjectsOf(job.store, snapshot.point, job.progress);
-    RETURN_IF_ERROR(ReportIfDamaged(job.store, head.timeline, intact));
-  }
-  snapshot.point.time_us = std::max(snapshot.point.time_us, survey.time_us);
+  int64_t survey_us = 0;
+  ASSIGN_OR_RETURN(const Head head, WaitForCompleteState(job, &survey_us));
+  const StatusOr<RecoveryPoint> point = MeasureLatestPoint(job, head);
+  RETURN_IF_ERROR(ReportIfDamaged(job.store, head, point.status()));
+  snapshot.point = *point;
+  snapshot.point.time_us = std::max(snapshot.point.time_us, survey_us);
   return CreateWithAttributes(job, job.store, snapshot, AttributesOfCluster(job.cluster), [&] {
     return CreateSnapshotOfRetainedPoint(job.store, job.clock, NewHoldName(), snapshot);
   });

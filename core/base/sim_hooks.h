@@ -14,7 +14,6 @@
 #pragma once
 
 #if defined(SIXFOLD_SIM)
-
 #include <functional>
 #include <string>
 
@@ -37,6 +36,8 @@ enum class Canary {
   kReplayStartsLate,       // A restore omits the commits between the chunks of an export.
   kSnapshotExpires,        // Retention deletes objects that a snapshot needs.
   kOwnershipIgnored,       // A backup process writes after another one has taken over.
+  kDamageAdvertised,       // A backup advertises times whose objects it knows to be damaged.
+  kOldPointReleased,       // A backup that lacks space gives up its oldest point first.
   kAnnulmentLost,          // Parts of a large transaction outlive the epoch that began it.
   kAppliedAhead,           // A copy applies records that it does not know to be durable.
   kHistoryLost,            // A checkpoint drops row versions that registered snapshots need.
@@ -91,7 +92,6 @@ class CommitWatch {
   virtual bool After(const std::string& directory) = 0;
 };
 inline CommitWatch* commit_watch = nullptr;
-
 inline std::function<bool(const std::string& path)> is_disk_full;
 
 }  // namespace sixfold::sim

@@ -118,7 +118,28 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "cluster {{ $labels.cluster }}: the backup covers less than its retention period"
-          description: "It has reached backup.max_disk_percent. See docs/how-to/backups.md."
+          description: "Some times were given up for lack of space. See docs/how-to/backups.md."
+
+      - alert: SixfoldBackupLowOnSpace
+        expr: sixfold_backup_low_on_space == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: the disk of the backup is nearly full"
+          description: "Its history will be thinned out. Free disk space, delete snapshots or set backup.url."
+
+      - alert: SixfoldBackupLostOldPoint
+        expr: sixfold_backup_lost_old_point == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: the backup has lost its oldest restorable time"
+          description: "It cannot undo a change that is an hour old. Give it more space."
+
+      - alert: SixfoldBackupDamaged
+        expr: sixfold_backup_damaged == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: the backup is damaged"
+          description: "Run `sixfoldctl backup status` to see the object and the restorable periods."
 
       - alert: SixfoldNoBackup
         expr: sixfold_backup_enabled == 0

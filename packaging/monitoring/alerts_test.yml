@@ -125,6 +125,9 @@ tests:
       - {series: 'sixfold_backup_clock_ahead_seconds{cluster="demo"}', values: '0x120'}
       - {series: 'sixfold_backup_gap{cluster="demo"}', values: '0x120'}
       - {series: 'sixfold_backup_window_shortened{cluster="demo"}', values: '0x120'}
+      - {series: 'sixfold_backup_low_on_space{cluster="demo"}', values: '0x120'}
+      - {series: 'sixfold_backup_lost_old_point{cluster="demo"}', values: '0x120'}
+      - {series: 'sixfold_backup_damaged{cluster="demo"}', values: '0x120'}
       - {series: 'sixfold_backup_verification_failed{cluster="demo"}', values: '0x120'}
       - {series: 'sixfold_backup_verify_interval_seconds{cluster="demo"}', values: '3600x120'}
       - {series: 'sixfold_backup_verification_timestamp_seconds{cluster="demo"}', values: '0x59 3600x60'}
@@ -137,6 +140,9 @@ tests:
       - {eval_time: 2h, alertname: SixfoldBackupClockAhead, exp_alerts: []}
       - {eval_time: 2h, alertname: SixfoldBackupGap, exp_alerts: []}
       - {eval_time: 2h, alertname: SixfoldBackupWindowShortened, exp_alerts: []}
+      - {eval_time: 2h, alertname: SixfoldBackupLowOnSpace, exp_alerts: []}
+      - {eval_time: 2h, alertname: SixfoldBackupLostOldPoint, exp_alerts: []}
+      - {eval_time: 2h, alertname: SixfoldBackupDamaged, exp_alerts: []}
       - {eval_time: 2h, alertname: SixfoldNoBackup, exp_alerts: []}
       - {eval_time: 2h, alertname: SixfoldBackupSharesDisk, exp_alerts: []}
 
@@ -151,6 +157,9 @@ tests:
       - {series: 'sixfold_backup_clock_ahead_seconds{cluster="demo"}', values: '600x120'}
       - {series: 'sixfold_backup_gap{cluster="demo"}', values: '1x120'}
       - {series: 'sixfold_backup_window_shortened{cluster="demo"}', values: '1x120'}
+      - {series: 'sixfold_backup_low_on_space{cluster="demo"}', values: '1x120'}
+      - {series: 'sixfold_backup_lost_old_point{cluster="demo"}', values: '1x120'}
+      - {series: 'sixfold_backup_damaged{cluster="demo"}', values: '1x120'}
       - {series: 'sixfold_backup_verification_failed{cluster="demo"}', values: '1x120'}
       - {series: 'sixfold_backup_verify_interval_seconds{cluster="demo"}', values: '600x120'}
       - {series: 'sixfold_backup_verification_timestamp_seconds{cluster="demo"}', values: '0x120'}
@@ -210,7 +219,28 @@ tests:
           - exp_labels: {severity: warning, cluster: demo}
             exp_annotations:
               summary: "cluster demo: the backup covers less than its retention period"
-              description: "It has reached backup.max_disk_percent. See docs/how-to/backups.md."
+              description: "Some times were given up for lack of space. See docs/how-to/backups.md."
+      - eval_time: 2h
+        alertname: SixfoldBackupLowOnSpace
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: demo}
+            exp_annotations:
+              summary: "cluster demo: the disk of the backup is nearly full"
+              description: "Its history will be thinned out. Free disk space, delete snapshots or set backup.url."
+      - eval_time: 2h
+        alertname: SixfoldBackupLostOldPoint
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: demo}
+            exp_annotations:
+              summary: "cluster demo: the backup has lost its oldest restorable time"
+              description: "It cannot undo a change that is an hour old. Give it more space."
+      - eval_time: 2h
+        alertname: SixfoldBackupDamaged
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: demo}
+            exp_annotations:
+              summary: "cluster demo: the backup is damaged"
+              description: "Run `sixfoldctl backup status` to see the object and the restorable periods."
       - eval_time: 2h
         alertname: SixfoldNoBackup
         exp_alerts:

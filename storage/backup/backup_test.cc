@@ -17,6 +17,7 @@
 #include "storage/backup/restore/restored_placement.h"
 #include "storage/backup/source/volume_source.h"
 #include "storage/backup/upload/log_buffer.h"
+#include "storage/backup/upload/marker_gaps.h"
 #include "storage/backup/upload/retention.h"
 #include "storage/copy/transfer/base_compare.h"
 #include "storage/log/segment_log.h"
@@ -84,6 +85,7 @@ class BackupTest : public testing::Test {
     tail_.Chain(&header);
     const AlignedBuffer batch = builder.Finish(&header);
     tail_ = {header.end_lsn, header.epoch, header.first_lsn, header.checksum};
+    ASSERT_TRUE(RecordMarkerGaps(*BatchView::Parse(batch.view()), &head_).ok());
     ASSERT_TRUE(buffer_.Append(*BatchView::Parse(batch.view())).ok());
   }
   void Put(std::string_view key, std::string_view value) {
@@ -174,6 +176,27 @@ class BackupTest : public testing::Test {
     return early;
   }
 
+  /// Stores `count` log objects of incompressible rows, and then an export of the last row.
+  void StoreLogAndExport(int count) {
+    std::string value(1'000, '\0');
+    for (int i = 0; i < count; ++i) {
+      for (char& byte : value) byte = static_cast<char>(SystemRandom().Next64());
+      Put("a", value);
+      Upload();
+    }
+    Put("a", "small");
+    Upload();
+    StoreExport({{StoreChunk({{"a", "small"}}, "")}}, head_.last_log.from);
+    Put("a", "small");
+    Upload();
+  }
+
+  std::string FullName(const auto& name) const { return head_.timeline.prefix() + name.ToString(); }
+  std::string LastChunk() {
+    return FullName(
+        LoadObject<ExportManifest>(store_, FullName(head_.last_manifest))->chunks[0].object);
+  }
+
   MapStore store_;
   Head head_;
   LogTail tail_;
@@ -207,6 +230,7 @@ TEST(BackupBarrierTest, IsTheEndOfTheThirdShortestReliableLog) {
 
 TEST_F(BackupTest, APartialRestoreReadsOnlyTheChunksOfItsKeys) {
   StoreEmptyExport();
+  store_.objects.erase(FullName(head_.last_manifest));  // It would make up for a missing chunk.
   Put("a", "1");
   Put("k", "1");
   Put("m", "1");
@@ -294,15 +318,78 @@ TEST_F(BackupTest, RestoresALargeTransactionWholeOrNotAtAll) {
   EXPECT_EQ(*RestoreTo(time_us_), (Rows{{"a", "1"}, {"b", "1"}}));
 }
 
-TEST_F(BackupTest, RefusesAPointInsideABacktrack) {
+TEST_F(BackupTest, AdvertisesNoPointInsideABacktrack) {
   StoreEmptyExport();
+  Put("a", "before");
+  const int64_t before_us = time_us_;
   Put(kBacktrackMarkerKey, "target");
+  Commit(
+      {{MutationKind::kPut, kBacktrackMarkerKey, "progress"}, {MutationKind::kPut, "a", "after"}});
   Upload();
-  EXPECT_TRUE(absl::IsFailedPrecondition(RestoreTo(time_us_).status()));
+  EXPECT_THAT(RestoreTo(time_us_).status().ToString(), HasSubstr("a backtrack was in progress"));
+  std::string warning;
+  const RecoveryPoint latest = *LatestPoint(store_, head_, [&](auto text) { warning = text; });
+  EXPECT_EQ(*Restore(store_, latest), (Rows{{"a", "before"}}));
+  EXPECT_THAT(warning, HasSubstr("a backtrack was in progress"));
+
+  Commit({{MutationKind::kDelete, kBacktrackMarkerKey, ""}});
+  Upload();
+  EXPECT_THAT(
+      LoadHead(store_, head_.timeline).value()->Periods(),
+      testing::ElementsAre(Period{head_.earliest_us, before_us}, Period{time_us_, time_us_}));
+  EXPECT_EQ(*RestoreTo(time_us_), (Rows{{"a", "after"}}));
+
+  head_.gaps.clear();  // An older release has not recorded the backtrack.
+  StoreHead();
+  EXPECT_TRUE(absl::IsFailedPrecondition(RestoreTo(time_us_ - 1).status()));
+}
+
+TEST_F(BackupTest, FallsBackToAnOlderExport) {
+  StoreTwoExports();
+  const RecoveryPoint planned = *LatestPoint(store_, head_);
+  for (const std::string& name : {LastChunk(), FullName(head_.last_manifest)}) {
+    const std::string intact = store_.objects[name];
+    store_.objects[name].back() ^= 1;
+    EXPECT_EQ(*Restore(store_, planned), (Rows{{"a", "3"}}));
+    // That restore has marked the object, so later points avoid it.
+    std::string warning;
+    EXPECT_LT(LatestPoint(store_, head_, [&](auto text) { warning = text; })->manifest,
+              planned.manifest);
+    EXPECT_THAT(warning, HasSubstr(name));
+    store_.objects[name] = intact;
+    EXPECT_EQ(LatestPoint(store_, head_)->manifest, planned.manifest);
+  }
+}
+
+TEST_F(BackupTest, FindsTheTimesThatDamageAffects) {
+  StoreEmptyExport();
+  Put("a", "1");
+  Upload();
+  const int64_t intact_us = time_us_;
+  Put("a", "2");
+  const std::string damaged = Upload();
+  Put("a", "3");
+  Upload();
+  StoreLogAndExport(1);
+  const auto gaps = [&] {
+    TimelineIndex index = *TimelineIndex::Load(store_, head_.timeline);
+    return FindDamage(index, head_)->gaps;
+  };
+  EXPECT_THAT(gaps(), testing::IsEmpty());
+  store_.objects.erase(damaged);
+  EXPECT_THAT(gaps(), testing::ElementsAre(
+                          Gap{Gap::Cause::kDamaged, intact_us, head_.last_manifest.time_us}));
+  store_.objects.erase(LastChunk());
+  head_.SetDamage(gaps());
+  EXPECT_THAT(head_.Periods(), testing::ElementsAre(Period{head_.earliest_us, intact_us}));
 }
 
 TEST_F(BackupTest, NamesEachMissingOrDamagedObject) {
   StoreTwoExports();
+  // No older export is left to make up for the damage.
+  head_.earliest_us = head_.last_manifest.time_us;
+  StoreHead();
+  ASSERT_TRUE(GarbageCollector(store_, SystemClock(), "demo/").Collect(0).ok());
   Put("b", "1");
   Upload();
   Put("b", "2");
@@ -447,7 +534,8 @@ TEST_F(BackupTest, RetentionFollowsAStepOfTheClockOnlyIfItLasts) {
   const auto expires_after_30_ms = [&](int64_t step_us) {
     clock.monotonic_ms += 30;
     clock.wall_us += 30'000 + step_us;
-    return retention.Run(&head_, clock.wall_us)->earliest_us > head_.earliest_us;
+    return retention.Run({head_, head_, Shortage::kOrdinary, clock.wall_us})->current->earliest_us >
+           head_.earliest_us;
   };
   constexpr int64_t kStepUs = 9'000'000;
   for (int i = 0; i < 4; ++i) {
@@ -459,18 +547,76 @@ TEST_F(BackupTest, RetentionFollowsAStepOfTheClockOnlyIfItLasts) {
   EXPECT_TRUE(expires_after_30_ms(0));
 }
 
-TEST_F(BackupTest, RetentionGivesUpTheOldestExportWhenSpaceIsLow) {
-  StoreTwoExports();
-  BackupOptions options{.cluster_id = "demo", .retention_us = 1'000};
-  SpaceLimitedStore limited(store_, options);
-  const SteppedClock clock;
-  Retention retention(clock, options, limited, head_.timeline.volume);
-  EXPECT_LT(retention.Run(&head_, time_us_)->earliest_us, head_.earliest_us);
-  options.limit_bytes = 100;
-  const RetentionResult result = *retention.Run(&head_, time_us_);
-  EXPECT_TRUE(result.shortened);
-  EXPECT_EQ(result.earliest_us, head_.last_manifest.time_us);
-  EXPECT_TRUE(absl::IsResourceExhausted(limited.Put("volumes/more", "x")));
+/// Runs retention passes on a disk whose free space the test sets.
+class BackupSpaceTest : public BackupTest {
+ protected:
+  /// Runs one pass, stores its head, and deletes what that has released.
+  RetentionResult RunPass(Shortage shortage = Shortage::kOrdinary) {
+    Retention retention(clock_, options_, limited_, head_.timeline.volume);
+    const RetentionResult result = retention.Run({head_, head_, shortage, time_us_}).value();
+    head_ = *result.current;
+    StoreHead();
+    EXPECT_TRUE(GarbageCollector(store_, clock_, "demo/").Collect(0).ok());
+    for (const Period& period : head_.Periods()) {
+      for (int64_t time_us = period.from_us; time_us <= period.to_us; ++time_us)
+        EXPECT_EQ(PointAtTime(store_, {head_}, time_us).status(), OkStatus()) << time_us;
+    }
+    return result;
+  }
+
+  BackupDisk disk_;
+  const BackupOptions options_{.cluster_id = "demo", .measure_disk = [this] { return disk_; }};
+  const SteppedClock clock_{};
+  SpaceLimitedStore limited_{store_, options_};
+};
+
+TEST_F(BackupSpaceTest, TheShareIsExceededWhileTheDiskHasRoom) {
+  StoreEmptyExport();
+  StoreLogAndExport(20);
+  disk_ = {.free_bytes = 1'000'000, .reserve_bytes = 100'000, .share_bytes = 1'000};
+  EXPECT_FALSE(RunPass().frees_space);
+  EXPECT_TRUE(limited_.last_space().exceeds_share);
+  EXPECT_THAT(head_.gaps, testing::IsEmpty());
+  EXPECT_TRUE(limited_.Put(FullName(ChunkName{1, 1}), "rows").ok());
+  disk_.free_bytes = disk_.reserve_bytes;
+  EXPECT_TRUE(absl::IsResourceExhausted(limited_.Put(FullName(ChunkName{1, 2}), "rows")));
+}
+
+TEST_F(BackupSpaceTest, TheEndOfAnOldLogGoesFirstAndTheOldestPointLast) {
+  StoreEmptyExport();
+  Put("a", "before the error");
+  Upload();
+  const int64_t before_us = time_us_;
+  StoreLogAndExport(20);
+  const int64_t earliest_us = head_.earliest_us;
+  EXPECT_TRUE(RunPass().frees_space);
+  EXPECT_EQ(head_.Periods().size(), 2u);
+  EXPECT_EQ(*RestoreTo(before_us), (Rows{{"a", "before the error"}}));
+
+  for (int i = 0; i < 3; ++i) StoreLogAndExport(2);
+  for (int pass = 0; pass < 50 && RunPass().frees_space;) ++pass;
+  // The oldest point needs the next log object, which also has the time before the error.
+  EXPECT_THAT(head_.Periods(),
+              testing::ElementsAre(Period{earliest_us, before_us},
+                                   Period{head_.last_manifest.time_us, head_.latest_us}));
+  EXPECT_FALSE(limited_.Put(FullName(ChunkName{1, 1}), "rows").ok());
+  EXPECT_FALSE(RunPass().frees_space);
+  EXPECT_TRUE(RunPass(Shortage::kOldPoint).frees_space);
+  EXPECT_EQ(head_.Periods().size(), 1u);
+}
+
+TEST_F(BackupSpaceTest, NothingIsReleasedUnlessThatFreesNeededSpace) {
+  StoreEmptyExport();
+  StoreLogAndExport(20);
+  disk_.reserve_bytes = 1'000'000;  // Another program has filled the disk.
+  EXPECT_FALSE(RunPass().frees_space);
+
+  disk_.reserve_bytes = 0;
+  const int64_t last_us = head_.last_manifest.time_us - 1;
+  const Snapshot snapshot{.name = "all", .point = *PointAtTime(store_, {head_}, last_us)};
+  ASSERT_TRUE(CreateSnapshot(store_, snapshot).ok());
+  EXPECT_FALSE(RunPass().frees_space);
+  EXPECT_THAT(head_.gaps, testing::IsEmpty());
 }
 
 }  // namespace

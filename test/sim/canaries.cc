@@ -26,6 +26,8 @@ constexpr std::array<std::string_view, static_cast<size_t>(Canary::kCount)> kNam
     "replay-starts-late",
     "snapshot-expires",
     "ownership-ignored",
+    "damage-advertised",
+    "old-point-released",
     "annulment-lost",
     "applied-ahead",
     "history-lost",

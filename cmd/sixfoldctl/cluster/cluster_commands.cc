@@ -62,10 +62,11 @@ std::string CopiedClusterText(const std::string& result) {
 }
 
 std::string RestoredClusterText(const std::string& result) {
-  const Json plan = ParseJsonText<Json>(result).at("origin_parameters").at("plan");
+  const Json json = ParseJsonText<Json>(result);
+  const Json& plan = json.at("origin_parameters").at("plan");
   return fmt::format("restored the data of cluster {} as of {}{}\n{}", plan.value("cluster", ""),
-                     FormatUtcTime(plan.value("time_us", int64_t{0})), WarningLines(plan),
-                     CopiedClusterText(result));
+                     FormatUtcTime(plan.value("time_us", int64_t{0})),
+                     WarningLines(plan) + WarningLines(json), CopiedClusterText(result));
 }
 
 std::string ModifiedClusterText(const Json& response, std::optional<bool> deletion_protection) {

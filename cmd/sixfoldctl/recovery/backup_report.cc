@@ -17,8 +17,7 @@ StatusOr<BackupStatus> BackupStatusIn(const std::string& response) {
 }
 
 std::string RestorableTimesText(const BackupStatus& status) {
-  if (status.intervals.empty())
-    return "no time can be restored until the first full export has finished";
+  if (status.intervals.empty()) return "no time can be restored until a full export has finished";
   return fmt::format(
       "restorable from {} to {} ({:.1f} s ago){}", FormatUtcTime(status.earliest_restorable_us()),
       FormatUtcTime(status.latest_restorable_us()), static_cast<double>(status.lag_us) / 1e6,
@@ -87,6 +86,8 @@ void PrintBackupDetails(const std::string& response) {
   const StatusOr<BackupStatus> status = BackupStatusIn(response);
   if (!status.ok()) return fmt::print("{}\n", MessageOf(status.status()));
   fmt::print("{}\n", SummarizeBackup(*status));
+  if (status->scrubbed_us != 0)
+    fmt::print("  all objects were last checked at {}\n", FormatUtcSeconds(status->scrubbed_us));
   for (const auto& [kind, text] : status->Warnings()) fmt::print("warning: {}\n", text);
   if (status->intervals.size() < 2) return;
   ReportRows rows{{"EARLIEST RESTORABLE", "LATEST RESTORABLE"}};

@@ -36,8 +36,19 @@ void AddBackupMetrics(const BackupStatus& status, MetricsText* text) {
   add("sixfold_backup_gap", "1 if the retention period contains a gap, otherwise 0.", enabled,
       status.gap_us != 0);
   add("sixfold_backup_window_shortened",
-      "1 if max_disk_percent has shortened the restorable period, otherwise 0.", enabled,
-      status.shortened);
+      "1 if some times were given up for lack of space, otherwise 0.", enabled, status.shortened);
+  add("sixfold_backup_exceeds_share", "1 if the backup exceeds max_disk_percent, otherwise 0.",
+      enabled, status.exceeds_share);
+  add("sixfold_backup_low_on_space", "1 if the disk of the backup is nearly full, otherwise 0.",
+      enabled, status.low_on_space);
+  add("sixfold_backup_lost_old_point",
+      "1 if a lack of space has left no restorable time that is an hour old, otherwise 0.", enabled,
+      status.lost_old_point);
+  add("sixfold_backup_damaged", "1 if the backup needs a damaged or missing object, otherwise 0.",
+      enabled, !status.damage.empty());
+  add("sixfold_backup_scrub_timestamp_seconds",
+      "Last time at which all objects had been read, as Unix time.", status.scrubbed_us != 0,
+      seconds(status.scrubbed_us));
   add("sixfold_BackupRetentionPeriodStorageUsed", "Size of the continuous backup, in bytes.",
       enabled, static_cast<double>(status.stored_bytes));
   add("sixfold_backup_verify_interval_seconds", "Time between scheduled verifications, in seconds.",

@@ -41,6 +41,11 @@ BackupStatus BackupStatusFromJson(const BackupJson& json) {
   read("uploaded_lsn", status.uploaded_lsn);
   read("exporting", status.exporting);
   read("shortened", status.shortened);
+  read("exceeds_share", status.exceeds_share);
+  read("low_on_space", status.low_on_space);
+  read("lost_old_point", status.lost_old_point);
+  read("scrubbed_us", status.scrubbed_us);
+  read("damage", status.damage);
   read("shares_disk", status.shares_disk);
   read("gap_us", status.gap_us);
   read("confirmed_us", status.confirmed_us);
@@ -91,10 +96,27 @@ std::vector<std::pair<std::string, std::string>> BackupStatus::Warnings() const 
                           fmt::format("the backup has a gap, which was detected at {}; "
                                       "`sixfoldctl backup status` lists the restorable periods",
                                       FormatUtcSeconds(gap_us)));
+  if (!damage.empty())
+    warnings.emplace_back("damage", fmt::format("the backup is damaged: {}; check its storage. "
+                                                "`sixfoldctl backup status` lists the periods that "
+                                                "can be restored",
+                                                damage));
+  if (exceeds_share)
+    warnings.emplace_back("share",
+                          "the backup exceeds backup.max_disk_percent, and keeps all its history "
+                          "only while the disk has room; raise the limit or set backup.url");
+  if (low_on_space)
+    warnings.emplace_back("space",
+                          "the disk of the backup is nearly full, so its history will be thinned "
+                          "out; free disk space, delete snapshots or set backup.url");
   if (shortened)
     warnings.emplace_back("window",
-                          "the backup covers less than retention_days because it has reached "
-                          "backup.max_disk_percent; raise the limit or set backup.url");
+                          "the backup has given up some times for lack of space; `sixfoldctl "
+                          "backup status` lists the restorable periods");
+  if (lost_old_point)
+    warnings.emplace_back("old point",
+                          "the backup has lost its oldest restorable time for lack of space, and "
+                          "cannot undo a change that is an hour old; give it more space");
   if (verification && !verification->error.empty())
     warnings.emplace_back(
         "verification",
@@ -119,6 +141,11 @@ std::string EncodeBackupStatus(const BackupStatus& status) {
                   {"uploaded_lsn", status.uploaded_lsn},
                   {"exporting", status.exporting},
                   {"shortened", status.shortened},
+                  {"exceeds_share", status.exceeds_share},
+                  {"low_on_space", status.low_on_space},
+                  {"lost_old_point", status.lost_old_point},
+                  {"scrubbed_us", status.scrubbed_us},
+                  {"damage", status.damage},
                   {"shares_disk", status.shares_disk},
                   {"gap_us", status.gap_us},
                   {"confirmed_us", status.confirmed_us},

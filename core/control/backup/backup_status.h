@@ -46,10 +46,15 @@ struct BackupStatus {
   uint64_t stored_bytes = 0;
   uint64_t uploaded_lsn = 0;
   bool exporting = false;
+  bool exceeds_share = false;
+  bool low_on_space = false;
   bool shortened = false;
+  bool lost_old_point = false;
   bool shares_disk = false;
   int64_t gap_us = 0;
   int64_t confirmed_us = 0;
+  int64_t scrubbed_us = 0;
+  std::string damage;
   std::string error;
 
   int64_t lag_us = 0;  // The age of the latest restorable time, or 0 if there is none.

@@ -92,7 +92,8 @@ StatusOr<bool> ClusterReconciler::Prepare(const ClusterRecord& record, const Vol
   }
   step_ = origin.start({record, cluster, RuntimeConfigFile(dependencies_.owner, record.id),
                         [this](const OperationProgress& progress) { progress_ = progress; },
-                        [this](const Status& status) { preparation_ = status; }});
+                        [this](const Status& status) { preparation_ = status; },
+                        [this](const std::string& warning) { step_warning_ = warning; }});
   return false;
 }
 
@@ -154,8 +155,10 @@ StatusOr<ClusterConfig> ClusterReconciler::EnsureConfigFile(const ClusterRecord&
 }
 
 void ClusterReconciler::MarkPrepared(const ClusterRecord& record) {
-  const auto mark = [host = dependencies_.owner.this_host](ClusterRecord& current) {
+  const auto mark = [host = dependencies_.owner.this_host,
+                     warning = step_warning_](ClusterRecord& current) {
     current.prepared_hosts.insert(host);
+    if (!warning.empty()) current.origin_warning = warning;
     return OkStatus();
   };
   updater_.Update(ChangeRecord(record.id, volume_, mark), nullptr);

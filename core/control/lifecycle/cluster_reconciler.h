@@ -83,6 +83,7 @@ class ClusterReconciler {
   std::optional<Status> preparation_;  // The outcome of the directories and the volume step.
   std::unique_ptr<VolumeStep> step_;
   OperationProgress progress_;
+  std::string step_warning_;
   std::unique_ptr<ClusterRemoval> removal_;
   std::string problem_;  // The most recent failure, which has been logged.
   uint64_t retry_ms_ = 0;

@@ -34,6 +34,7 @@ StatusOr<ClusterRecord> ClusterFromJson(const std::string& id, const nlohmann::j
   json.at("has_run").get_to(record.has_run);
   json.at("reports").get_to(record.reports);
   json.at("prepared_hosts").get_to(record.prepared_hosts);
+  record.origin_warning = json.value("origin_warning", "");
   return record;
 }
 
@@ -55,15 +56,23 @@ void ClusterRecord::Enter(ClusterState next, const std::string& by_operation) {
 std::string EncodeClusterRecords(const ClusterRecords& records) {
   nlohmann::json json = nlohmann::json::object();
   for (const auto& [id, record] : records)
-    json[id] = {
-        {"volume", record.volume},           {"source", record.source},
-        {"origin", record.origin},           {"origin_parameters", record.origin_parameters},
-        {"created_us", record.created_us},   {"deletion_protection", record.deletion_protection},
-        {"definition", record.definition},   {"addresses", record.addresses},
-        {"first_port", record.first_port},   {"state", ToString(record.state)},
-        {"operation", record.operation},     {"has_run", record.has_run},
-        {"reports", record.reports},         {"prepared_hosts", record.prepared_hosts},
-        {"clone_group", record.clone_group}, {"node_shares", record.node_shares}};
+    json[id] = {{"volume", record.volume},
+                {"source", record.source},
+                {"origin", record.origin},
+                {"origin_parameters", record.origin_parameters},
+                {"created_us", record.created_us},
+                {"deletion_protection", record.deletion_protection},
+                {"definition", record.definition},
+                {"addresses", record.addresses},
+                {"first_port", record.first_port},
+                {"state", ToString(record.state)},
+                {"operation", record.operation},
+                {"has_run", record.has_run},
+                {"reports", record.reports},
+                {"prepared_hosts", record.prepared_hosts},
+                {"clone_group", record.clone_group},
+                {"node_shares", record.node_shares},
+                {"origin_warning", record.origin_warning}};
   return FormatJsonLossy(json);
 }
 

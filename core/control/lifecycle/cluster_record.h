@@ -58,6 +58,7 @@ struct ClusterRecord {
   std::map<std::string, std::string> reports;
   /// The hosts that have created their directories. Only these may start processes.
   std::set<std::string> prepared_hosts;
+  std::string origin_warning;  // The warning of a host's volume step, if there was one.
 
   /// Changes the state and forgets the reports about the previous one.
   void Enter(ClusterState next, const std::string& by_operation);

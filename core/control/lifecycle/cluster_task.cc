@@ -133,7 +133,9 @@ std::string ClusterTask::Parameter(const std::string& key) const {
 }
 
 void ClusterTask::FinishWithSummary(const ClusterRecord& record) {
-  const std::string details = Parameter("origin_parameters");
+  std::string details = Parameter("origin_parameters");
+  if (!details.empty() && !record.origin_warning.empty())
+    details += R"(,"warnings":)" + FormatJsonLossy(nlohmann::json::array({record.origin_warning}));
   context_.Finish(fmt::format(R"({{"cluster":{}{}}})", SummarizeCluster(clusters_, record),
                               details.empty() ? "" : R"(,"origin_parameters":)" + details));
 }

@@ -20,7 +20,11 @@ class RestoreStep final : public VolumeStep {
  public:
   RestoreStep(EventLoop& loop, JobSpec spec, const VolumeStepArguments& arguments)
       : job_(loop, std::move(spec), arguments.on_progress,
-             [done = arguments.done](const StatusOr<std::string>& result) {
+             [done = arguments.done,
+              warn = arguments.on_warning](const StatusOr<std::string>& result) {
+               const auto json = TryParseJsonText(result.value_or(""));
+               if (json.contains("warning") && json["warning"].is_string() && warn != nullptr)
+                 warn(json["warning"].get<std::string>());
                done(result.status());
              }) {}
 

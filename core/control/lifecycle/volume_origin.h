@@ -33,6 +33,8 @@ struct VolumeStepArguments {
   std::function<void(const OperationProgress& progress)> on_progress;
   /// Receives the outcome, at most once. The step may call it before it has been returned.
   StatusCallback done;
+  /// Receives something that the operator must know about a successful step. It may be null.
+  std::function<void(const std::string& warning)> on_warning;
 };
 
 struct VolumeOrigin {

@@ -35,6 +35,8 @@ std::string BackupSettingsChecksum(const ClusterConfig& config) {
                   config.backup.retention_days, config.backup.max_disk_percent,
                   config.settings.backup_interval_ms, config.settings.backup_export_interval_s,
                   endpoint, aws.region, aws.access_key, aws.secret_key) +
+      fmt::format("\n{}\n{}", config.settings.scrub_interval_ms,
+                  config.settings.scrub_bytes_per_s) +
       MasterKeySettings(config)));
 }
 

@@ -22,6 +22,7 @@ struct CollectionResult {
   uint64_t stored_bytes = 0;    // The size of the objects that remain.
   uint64_t pending_bytes = 0;   // The part of them that only waits for the grace period.
   uint64_t snapshot_bytes = 0;  // The part of them that snapshots and holds need.
+  std::vector<Snapshot> roots;  // The snapshots and holds of the location.
 };
 
 class GarbageCollector {

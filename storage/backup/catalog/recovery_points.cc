@@ -6,7 +6,9 @@
 
 #include "core/base/check.h"
 #include "core/base/log.h"
+#include "core/base/sim_hooks.h"
 #include "core/base/utc_time.h"
+#include "storage/backup/catalog/needed_objects.h"
 
 namespace sixfold::storage::backup {
 
@@ -42,14 +44,13 @@ StatusOr<RecoveryPoint> MakePoint(TimelineIndex& index, const Head& head,
                                   int64_t time_us) {
   CHECK_GE(lsn, manifest.lsn);
   RecoveryPoint point{head.timeline, manifest, last_log, lsn, Epoch(), time_us};
-  RETURN_IF_ERROR(index.ObjectsOf(manifest, last_log).status());
+  RETURN_IF_ERROR(index.CheckObjects(manifest, last_log));
   ASSIGN_OR_RETURN(const LogObject object, index.LoadLog(last_log));
   ASSIGN_OR_RETURN(const auto batches, ParseBatches(object.batches));
   point.epoch = batches.back().header().epoch;
-  // LMDB adds about a quarter to the rows. The log may insert rows or only update them, so its
-  // compressed size stands for the growth.
+  // The log may insert rows or only update them, so its compressed size stands for the growth.
   ASSIGN_OR_RETURN(const ExportManifest contents, index.LoadManifest(manifest));
-  point.bytes = contents.Bytes() + contents.Bytes() / 4;
+  point.bytes = CopyBytesOfRows(contents.Bytes());
   for (const auto& [name, bytes] : index.log()) {
     if (name.to > manifest.lsn && name.from < lsn) point.bytes += bytes;
   }
@@ -73,20 +74,67 @@ StatusOr<LogName> FindLogObject(TimelineIndex& index, const Head& head,
   return first == chain.end() ? last : *first;
 }
 
-StatusOr<RecoveryPoint> PointInTimeline(ObjectStore& store, const Head& head, int64_t time_us) {
+/// Calls `attempt` with the retained manifests that satisfy `eligible`, newest first, until it does
+/// not fail with DataLoss. Otherwise returns the first error, or `none` if no manifest is eligible.
+template <typename T>
+StatusOr<T> WithIntactExport(const TimelineIndex& index, const Head& head, Status none,
+                             const std::function<bool(const ManifestName&)>& eligible,
+                             const std::function<StatusOr<T>(const ManifestName&)>& attempt,
+                             const WarningCallback& warn = nullptr) {
+  const std::vector<ExportSpan> spans = RetainedSpans(index, head);
+  Status damage;
+  for (auto span = spans.rbegin(); span != spans.rend(); ++span) {
+    if (!eligible(span->manifest)) continue;
+    // The log between the two exports may have been released, and is then about to be deleted.
+    if (!damage.ok() && !span->Reaches(*std::prev(span))) break;
+    StatusOr<T> result = attempt(span->manifest);
+    if (result.ok() && !damage.ok() && warn != nullptr)
+      warn(OlderExportWarning(damage, span->manifest));
+    if (!absl::IsDataLoss(result.status())) return result;
+    damage.Update(result.status());
+  }
+  return damage.ok() ? none : damage;
+}
+
+using ManifestAndLog = std::pair<ManifestName, LogName>;
+
+/// Returns the manifest and the last log object for a time, after checking the objects between.
+StatusOr<ManifestAndLog> FindObjectsAtTime(TimelineIndex& index, const Head& head, int64_t time_us,
+                                           const WarningCallback& warn = nullptr) {
+  const auto reaches = [&](const LogName& name) { return name.last_commit_us >= time_us; };
+  return WithIntactExport<ManifestAndLog>(
+      index, head,
+      Corrupt("the manifest for {} is missing from {}manifests", FormatUtcTime(time_us),
+              head.timeline.prefix()),
+      [&](const ManifestName& manifest) { return manifest.time_us <= time_us; },
+      [&](const ManifestName& manifest) -> StatusOr<ManifestAndLog> {
+        ASSIGN_OR_RETURN(const LogName last_log, FindLogObject(index, head, manifest, reaches));
+        RETURN_IF_ERROR(index.CheckObjects(manifest, last_log));
+        return ManifestAndLog(manifest, last_log);
+      },
+      warn);
+}
+
+StatusOr<RecoveryPoint> PointInTimeline(ObjectStore& store, const Head& head, int64_t time_us,
+                                        const WarningCallback& warn) {
   ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store, head.timeline));
-  ManifestName manifest;
-  for (const ManifestName& each : RetainedManifests(index, head)) {
-    if (each.time_us <= time_us) manifest = each;
-  }
-  if (manifest.empty()) {
-    return Corrupt("the manifest for {} is missing from {}/{}manifests", FormatUtcTime(time_us),
-                   store.url(), head.timeline.prefix());
-  }
-  const auto reaches = [&](const LogName& name) { return name.last_commit_us > time_us; };
-  ASSIGN_OR_RETURN(const LogName last_log, FindLogObject(index, head, manifest, reaches));
+  ASSIGN_OR_RETURN(const ManifestAndLog objects, FindObjectsAtTime(index, head, time_us, warn));
+  const auto& [manifest, last_log] = objects;
   ASSIGN_OR_RETURN(const Lsn lsn, LsnAtTime(index, last_log, time_us));
   return MakePoint(index, head, manifest, last_log, std::max(lsn, manifest.lsn), time_us);
+}
+
+/// Returns the last time of `times` that can be restored, or the time before them. The end of
+/// `times` cannot be restored. All of them have the same exports, so the restorable ones are first.
+StatusOr<int64_t> LastIntactTime(TimelineIndex& index, const Head& head, const Period& times) {
+  int64_t intact_us = times.from_us - 1;
+  for (int64_t damaged_us = times.to_us; damaged_us - intact_us > 1;) {
+    const int64_t middle_us = intact_us + (damaged_us - intact_us) / 2;
+    const Status status = FindObjectsAtTime(index, head, middle_us).status();
+    if (!absl::IsDataLoss(status)) RETURN_IF_ERROR(status);
+    (status.ok() ? intact_us : damaged_us) = middle_us;
+  }
+  return intact_us;
 }
 
 }  // namespace
@@ -151,63 +199,117 @@ StatusOr<std::vector<Head>> DeriveMissingHeads(ObjectStore& store,
 std::string DescribePeriods(const std::vector<Head>& heads) {
   std::vector<std::string> periods;
   for (const Head& head : heads) {
-    if (head.restorable())
-      periods.push_back(FormatUtcTime(head.earliest_us) + " to " + FormatUtcTime(head.latest_us));
+    for (const Period& period : head.Periods())
+      periods.push_back(FormatUtcTime(period.from_us) + " to " + FormatUtcTime(period.to_us));
   }
   return periods.empty() ? "none" : fmt::format("{}", fmt::join(periods, ", "));
 }
 
-std::vector<ManifestName> RetainedManifests(const TimelineIndex& index, const Head& head) {
-  std::set<ManifestName> all;
-  for (const auto& [name, bytes] : index.manifests()) all.insert(name);
-  if (!head.last_manifest.empty()) all.insert(head.last_manifest);
-  std::vector<ManifestName> retained;
-  for (const ManifestName& name : all) {
-    if (name.time_us <= head.earliest_us && name <= head.last_manifest) retained.clear();
-    retained.push_back(name);
+std::string OlderExportWarning(const Status& damage, const ManifestName& used) {
+  return fmt::format("{}; the same data is restored from the export of {} and more log instead",
+                     MessageOf(damage), FormatUtcTime(used.time_us));
+}
+
+std::string_view DescribeCause(Gap::Cause cause) {
+  switch (cause) {
+    case Gap::Cause::kBacktrack:
+      return "a backtrack was in progress";
+    case Gap::Cause::kSeeding:
+      return "the cluster was copying the rows of its global database's primary";
+    case Gap::Cause::kReleased:
+      return "that part of the backup was deleted for lack of space";
+    case Gap::Cause::kDamaged:
+      return "an object of the backup is damaged or missing";
   }
-  return retained;
+  return "a newer release has excluded that time";
+}
+
+StatusOr<TimelineDamage> FindDamage(TimelineIndex& index, const Head& head) {
+  TimelineDamage damage;
+  const std::vector<Period> retained = head.RetainedPeriods();
+  if (head.last_manifest.empty() || retained.empty() || SIM_BROKEN(kDamageAdvertised))
+    return damage;
+  std::vector<ExportSpan> spans = RetainedSpans(index, head);
+  // The times before the first span have lost their manifest.
+  const int64_t first_us = spans.empty() ? Gap::kNoEnd : spans.front().times.from_us;
+  if (retained.front().from_us < first_us)
+    spans.push_back({.times = {retained.front().from_us, first_us - 1}, .next_us = first_us});
+  for (const ExportSpan& span : spans) {
+    if (span.manifest > head.last_manifest) continue;
+    const Period times{span.times.from_us,
+                       std::clamp(head.latest_us, span.times.from_us, span.times.to_us)};
+    const Status status = FindObjectsAtTime(index, head, times.to_us).status();
+    if (status.ok()) continue;
+    if (!absl::IsDataLoss(status)) return status;
+    ASSIGN_OR_RETURN(const int64_t intact_us, LastIntactTime(index, head, times));
+    damage.gaps.push_back({Gap::Cause::kDamaged, intact_us, span.next_us});
+    damage.error.Update(status);
+  }
+  return damage;
 }
 
 StatusOr<bool> IsRetained(ObjectStore& store, const RecoveryPoint& point) {
   ASSIGN_OR_RETURN(const auto head, LoadHead(store, point.timeline));
   if (!head) return false;
-  if (point.manifest == head->last_manifest) return true;
+  if (point.manifest == head->last_manifest && !head->closed()) return true;
   ASSIGN_OR_RETURN(const TimelineIndex index, TimelineIndex::Load(store, point.timeline));
-  const std::vector<ManifestName> retained = RetainedManifests(index, *head);
-  return std::ranges::find(retained, point.manifest) != retained.end();
+  // The point may have an older export than usual, and then needs the log of the later ones too.
+  const std::vector<ExportSpan> spans = RetainedSpans(index, *head);
+  auto span = std::ranges::find(spans, point.manifest, &ExportSpan::manifest);
+  if (span == spans.end()) return false;
+  while (std::next(span) != spans.end() && span->Reaches(*std::next(span))) ++span;
+  return std::min(point.time_us, head->latest_us) <= span->times.to_us;
 }
 
 StatusOr<RecoveryPoint> PointAtTime(ObjectStore& store, const std::vector<Head>& heads,
-                                    int64_t time_us) {
+                                    int64_t time_us, const WarningCallback& warn) {
+  std::string reason;
   for (auto head = heads.rbegin(); head != heads.rend(); ++head) {
-    if (head->restorable() && head->earliest_us <= time_us && time_us <= head->latest_us)
-      return PointInTimeline(store, *head, time_us);
+    if (head->last_manifest.empty() || time_us < head->earliest_us || time_us > head->latest_us)
+      continue;
+    const Gap* const gap = head->GapAt(time_us);
+    if (gap == nullptr) return PointInTimeline(store, *head, time_us, warn);
+    reason = fmt::format(", because {}", DescribeCause(gap->cause));
   }
   return MakeStatus(StatusCode::kOutOfRange,
-                    "the backup in {} cannot restore {}; the restorable times are: {}", store.url(),
-                    FormatUtcTime(time_us), DescribePeriods(heads));
+                    "the backup in {} cannot restore {}{}; the restorable times are: {}",
+                    store.url(), FormatUtcTime(time_us), reason, DescribePeriods(heads));
 }
 
-StatusOr<RecoveryPoint> LatestPoint(ObjectStore& store, const Head& head) {
+StatusOr<RecoveryPoint> LatestPoint(ObjectStore& store, const Head& head,
+                                    const WarningCallback& warn) {
   CHECK(head.restorable());
+  if (const int64_t last_us = head.Periods().back().to_us; last_us < head.latest_us) {
+    if (warn != nullptr) {
+      warn(fmt::format("the times from {} to {} cannot be restored, because {}",
+                       FormatUtcTime(last_us + 1), FormatUtcTime(head.latest_us),
+                       DescribeCause(head.GapAt(last_us + 1)->cause)));
+    }
+    return PointInTimeline(store, head, last_us, warn);
+  }
   ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store, head.timeline));
-  return MakePoint(index, head, head.last_manifest, head.last_log,
-                   std::max(head.last_log.to, head.last_manifest.lsn), head.latest_us);
+  return WithIntactExport<RecoveryPoint>(
+      index, head, MissingObject(store, head.timeline.prefix() + head.last_manifest.ToString()),
+      [&](const ManifestName& manifest) { return manifest <= head.last_manifest; },
+      [&](const ManifestName& manifest) {
+        return MakePoint(index, head, manifest, head.last_log,
+                         std::max(head.last_log.to, manifest.lsn), head.latest_us);
+      },
+      warn);
 }
 
 StatusOr<RecoveryPoint> PointAtLsn(ObjectStore& store, const Head& head, Lsn lsn) {
   CHECK_LE(lsn, head.last_log.to);
   ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store, head.timeline));
-  ManifestName manifest;
-  for (const ManifestName& each : RetainedManifests(index, head)) {
-    if (each.lsn <= lsn) manifest = each;
-  }
-  if (manifest.empty())
-    return MakeStatus(StatusCode::kOutOfRange, "the backup has no export at or below LSN {}", lsn);
   const auto reaches = [&](const LogName& name) { return name.to >= lsn; };
-  ASSIGN_OR_RETURN(const LogName last_log, FindLogObject(index, head, manifest, reaches));
-  return MakePoint(index, head, manifest, last_log, lsn, head.latest_us);
+  return WithIntactExport<RecoveryPoint>(
+      index, head,
+      MakeStatus(StatusCode::kOutOfRange, "the backup has no export at or below LSN {}", lsn),
+      [&](const ManifestName& manifest) { return manifest.lsn <= lsn; },
+      [&](const ManifestName& manifest) -> StatusOr<RecoveryPoint> {
+        ASSIGN_OR_RETURN(const LogName last_log, FindLogObject(index, head, manifest, reaches));
+        return MakePoint(index, head, manifest, last_log, lsn, head.latest_us);
+      });
 }
 
 }  // namespace sixfold::storage::backup

@@ -1,6 +1,6 @@
 // Finds the timelines in a backup location, and turns a time or an LSN into a recovery point.
 //
-// These functions only read. They block, and are thread-safe.
+// These functions write nothing but damage marks. They block, and are thread-safe.
 #pragma once
 
 #include <string>
@@ -29,21 +29,36 @@ StatusOr<std::vector<Head>> DeriveMissingHeads(ObjectStore& store,
 /// Returns the restorable periods for a message, such as "<time> to <time>", or "none".
 std::string DescribePeriods(const std::vector<Head>& heads);
 
-/// Returns the point that contains exactly the commits with a commit time of at most `time_us`.
-/// Fails with OutOfRange if none of the timelines can restore that time, and with DataLoss if an
-/// object that it needs is missing.
-StatusOr<RecoveryPoint> PointAtTime(ObjectStore& store, const std::vector<Head>& heads,
-                                    int64_t time_us);
+/// Receives the text of something that the operator must know. It may be null.
+using WarningCallback = std::function<void(std::string warning)>;
 
-/// Returns the point at the end of a restorable timeline.
-StatusOr<RecoveryPoint> LatestPoint(ObjectStore& store, const Head& head);
+/// Returns the warning that an older export replaces one that has `damage`.
+std::string OlderExportWarning(const Status& damage, const ManifestName& used);
+/// Explains why a gap cannot be restored, as in "a backtrack was in progress".
+std::string_view DescribeCause(Gap::Cause cause);
+
+/// Returns the point that contains exactly the commits with a commit time of at most `time_us`. If
+/// the newest export before that time is known to be damaged, the point has an older one. Fails
+/// with OutOfRange if none of the timelines can restore that time, and with DataLoss if an object
+/// that it needs is missing or damaged.
+StatusOr<RecoveryPoint> PointAtTime(ObjectStore& store, const std::vector<Head>& heads,
+                                    int64_t time_us, const WarningCallback& warn = nullptr);
+
+/// Returns the point at the end of the last restorable period of a timeline, which must have one.
+StatusOr<RecoveryPoint> LatestPoint(ObjectStore& store, const Head& head,
+                                    const WarningCallback& warn = nullptr);
 
 /// Returns the point at `lsn`, which must not be above the end of the timeline's log. Its time is
 /// an upper bound. Fails with OutOfRange if all exports of the timeline are newer.
 StatusOr<RecoveryPoint> PointAtLsn(ObjectStore& store, const Head& head, Lsn lsn);
 
-/// Returns the manifests that the timeline's restorable period needs, oldest first.
-std::vector<ManifestName> RetainedManifests(const TimelineIndex& index, const Head& head);
+struct TimelineDamage {
+  std::vector<Gap> gaps;
+  Status error;  // The cause of the first gap.
+};
+/// Returns the retained times of `head` that no export can restore, because objects are missing or
+/// known to be damaged.
+StatusOr<TimelineDamage> FindDamage(TimelineIndex& index, const Head& head);
 
 /// Returns true if the restorable period in the stored head still needs the objects of `point`. A
 /// hold or a snapshot that was stored before this call then protects all of them.

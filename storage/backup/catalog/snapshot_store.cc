@@ -99,6 +99,13 @@ StatusOr<Snapshot> CreateSnapshotOfRetainedPoint(ObjectStore& store, const Clock
       snapshot.name, store.url());
 }
 
+Status CheckSnapshotObjects(ObjectStore& store, const Snapshot& snapshot) {
+  const RecoveryPoint& point = snapshot.point;
+  ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store, point.timeline));
+  return WithContext(index.FindIntactManifest(point.manifest, point.last_log).status(),
+                     fmt::format("snapshot {} cannot be restored", snapshot.name));
+}
+
 Status CopyObjects(ObjectStore& from, ObjectStore& to, const RecoveryPoint& point,
                    const ProgressCallback& progress) {
   ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(from, point.timeline));
@@ -110,7 +117,7 @@ Status CopyObjects(ObjectStore& from, ObjectStore& to, const RecoveryPoint& poin
     Status present = LoadBody(to, names[i]).status();
     if (present.ok()) continue;
     if (!absl::IsDataLoss(present)) return present;
-    ASSIGN_OR_RETURN(const std::string body, LoadBody(from, names[i]));
+    ASSIGN_OR_RETURN(const std::string body, LoadBodyOrMark(from, names[i]));
     RETURN_IF_ERROR(to.Put(names[i], SealObject(names[i], body)));
   }
   return OkStatus();

@@ -45,6 +45,10 @@ StatusOr<Snapshot> CreateSnapshotOfRetainedPoint(ObjectStore& store, const Clock
                                                  const std::string& hold_name,
                                                  const Snapshot& snapshot);
 
+/// Returns DataLoss, naming the snapshot and an object, if no export can restore the snapshot
+/// because objects are missing or known to be damaged.
+Status CheckSnapshotObjects(ObjectStore& store, const Snapshot& snapshot);
+
 /// Copies the objects of `point` that `to` lacks, verifying each of them.
 Status CopyObjects(ObjectStore& from, ObjectStore& to, const RecoveryPoint& point,
                    const ProgressCallback& progress);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/bytes.h"
+#include "core/base/check.h"
 #include "storage/log/system_keys.h"
 
 namespace sixfold::storage::backup {
@@ -49,6 +50,18 @@ bool CoversAllKeys(const ExportManifest& manifest) {
     if (manifest.chunks[i].end <= manifest.BeginOf(i)) return false;
   }
   return true;
+}
+
+/// Removes the times of `gap` from ascending periods.
+void SubtractGap(const Gap& gap, std::vector<Period>* periods) {
+  std::vector<Period> rest;
+  for (const Period& period : *periods) {
+    if (period.from_us <= gap.after_us)
+      rest.push_back({period.from_us, std::min(period.to_us, gap.after_us)});
+    if (gap.before_us != Gap::kNoEnd && gap.before_us <= period.to_us)
+      rest.push_back({std::max(period.from_us, gap.before_us), period.to_us});
+  }
+  *periods = std::move(rest);
 }
 
 }  // namespace
@@ -157,6 +170,57 @@ StatusOr<ExportManifest> ExportManifest::Decode(std::string_view body) {
   return manifest;
 }
 
+std::vector<Period> Head::Periods() const {
+  if (last_manifest.empty() || earliest_us > latest_us) return {};
+  std::vector<Period> periods = {{earliest_us, latest_us}};
+  for (const Gap& gap : gaps) SubtractGap(gap, &periods);
+  return periods;
+}
+
+std::vector<Period> Head::RetainedPeriods() const {
+  std::vector<Period> periods = {{earliest_us, Gap::kNoEnd}};
+  for (const Gap& gap : gaps) {
+    if (gap.cause == Gap::Cause::kReleased) SubtractGap(gap, &periods);
+  }
+  return periods;
+}
+
+const Gap* Head::GapAt(int64_t time_us) const {
+  const Gap* found = nullptr;
+  for (const Gap& gap : gaps) {
+    if (gap.Contains(time_us) && (found == nullptr || gap.cause == Gap::Cause::kReleased))
+      found = &gap;
+  }
+  return found;
+}
+
+void Head::AddGap(Gap gap) {
+  CHECK_LT(gap.after_us, gap.before_us);
+  const auto overlaps = [added = gap](const Gap& other) {
+    return other.cause == added.cause && other.after_us < added.before_us &&
+           added.after_us < other.before_us;
+  };
+  for (const Gap& other : gaps) {
+    if (!overlaps(other)) continue;
+    gap.after_us = std::min(gap.after_us, other.after_us);
+    gap.before_us = std::max(gap.before_us, other.before_us);
+  }
+  std::erase_if(gaps, overlaps);
+  const auto key = [](const Gap& each) { return std::pair(each.after_us, each.cause); };
+  gaps.insert(std::ranges::upper_bound(gaps, key(gap), {}, key), gap);
+}
+
+void Head::SetDamage(const std::vector<Gap>& damage) {
+  std::erase_if(gaps, [](const Gap& gap) { return gap.cause == Gap::Cause::kDamaged; });
+  for (const Gap& gap : damage) AddGap(gap);
+}
+
+bool Head::closed() const {
+  return std::ranges::any_of(gaps, [](const Gap& gap) {
+    return gap.cause == Gap::Cause::kReleased && gap.before_us == Gap::kNoEnd;
+  });
+}
+
 std::string Head::Encode() const {
   std::string body;
   PutLengthPrefixed(&body, timeline.path());
@@ -167,6 +231,11 @@ std::string Head::Encode() const {
   PutFixed(&body, earliest_us);
   PutFixed(&body, latest_us);
   PutFixed(&body, uploader);
+  for (const Gap& gap : gaps) {
+    PutFixed(&body, static_cast<uint8_t>(gap.cause));
+    PutFixed(&body, gap.after_us);
+    PutFixed(&body, gap.before_us);
+  }
   return body;
 }
 
@@ -181,6 +250,12 @@ StatusOr<Head> Head::Decode(std::string_view body) {
   head.earliest_us = reader.Fixed<int64_t>();
   head.latest_us = reader.Fixed<int64_t>();
   head.uploader = reader.Fixed<uint64_t>();
+  while (reader.ok() && !reader.empty()) {
+    const Gap gap{Gap::Cause{reader.Fixed<uint8_t>()}, reader.Fixed<int64_t>(),
+                  reader.Fixed<int64_t>()};
+    if (gap.after_us >= gap.before_us) return Corrupt("one of its gaps is malformed");
+    head.gaps.push_back(gap);
+  }
   RETURN_IF_ERROR(CheckFullyRead(reader));
   return head;
 }

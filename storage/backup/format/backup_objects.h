@@ -64,6 +64,33 @@ struct ExportManifest {
   static StatusOr<ExportManifest> Decode(std::string_view body);
 };
 
+/// A range of times, which includes both ends.
+struct Period {
+  int64_t from_us = 0;
+  int64_t to_us = 0;
+
+  bool operator==(const Period&) const = default;
+};
+
+/// A range of times within a timeline that cannot be restored. It includes neither end.
+struct Gap {
+  /// The values are stored in heads.
+  enum class Cause : uint8_t {
+    kBacktrack = 1,  // Only some of the rows were rewound.
+    kSeeding = 2,    // A secondary cluster had only some of the rows of its primary.
+    kReleased = 3,   // The objects were given up for lack of space.
+    kDamaged = 4,    // An object is damaged or missing. A repair ends such a gap.
+  };
+  static constexpr int64_t kNoEnd = INT64_MAX;
+
+  Cause cause = Cause::kReleased;
+  int64_t after_us = 0;
+  int64_t before_us = kNoEnd;
+
+  bool Contains(int64_t time_us) const { return after_us < time_us && time_us < before_us; }
+  bool operator==(const Gap&) const = default;
+};
+
 /// The extent of a timeline. It is the only object that is ever replaced, and it is written after
 /// the objects that it names.
 struct Head {
@@ -78,8 +105,21 @@ struct Head {
   /// The log holds every commit that was acknowledged before this time.
   int64_t latest_us = 0;
   uint64_t uploader = 0;  // The random ID of the process that maintains the timeline; 0 if unknown.
+  std::vector<Gap> gaps;  // Those with the same cause do not overlap.
 
-  bool restorable() const { return !last_manifest.empty() && earliest_us <= latest_us; }
+  /// Returns the times that can be restored, in ascending order.
+  std::vector<Period> Periods() const;
+  bool restorable() const { return !Periods().empty(); }
+  /// Returns the times whose objects must be kept, which include the future unless closed().
+  std::vector<Period> RetainedPeriods() const;
+  /// Returns a gap that contains the time, preferably a released one, or null.
+  const Gap* GapAt(int64_t time_us) const;
+  /// Adds a gap, and merges it with those of the same cause that it overlaps.
+  void AddGap(Gap gap);
+  /// Replaces the gaps that have the cause kDamaged.
+  void SetDamage(const std::vector<Gap>& damage);
+  /// Returns true if the end of the timeline has been released, so that it cannot be continued.
+  bool closed() const;
   /// Returns true if this head replaces one that is damaged or missing (recovery_points.h).
   bool derived() const { return complete_from == kMaxLsn; }
 
@@ -87,6 +127,9 @@ struct Head {
   static StatusOr<Head> Decode(std::string_view body);
   bool operator==(const Head&) const = default;
 };
+
+/// Returns the disk space that a copy needs for these rows. LMDB adds about a quarter.
+inline uint64_t CopyBytesOfRows(uint64_t row_bytes) { return row_bytes + row_bytes / 4; }
 
 /// Identifies a state of a volume, and the objects from which it can be restored.
 struct RecoveryPoint {

@@ -62,6 +62,25 @@ std::optional<std::string> ParseVolumePath(std::string_view text) {
   return VolumePath(parts[0], *volume);
 }
 
+std::string_view NameInTimeline(std::string_view name) {
+  if (!name.starts_with(kVolumesPrefix)) return {};
+  const auto timeline = TimelineId::Parse(name.substr(std::string_view(kVolumesPrefix).size()));
+  if (!timeline || !name.starts_with(timeline->prefix())) return {};
+  return name.substr(timeline->prefix().size());
+}
+
+std::string DamageMarkOf(std::string_view name) {
+  const std::string_view relative = NameInTimeline(name);
+  if (relative.empty()) return "";
+  return std::string(name).insert(name.size() - relative.size(), kDamageMarkPrefix);
+}
+
+std::string ObjectOfDamageMark(std::string_view mark) {
+  const std::string_view relative = NameInTimeline(mark);
+  if (!relative.starts_with(kDamageMarkPrefix)) return "";
+  return std::string(mark).erase(mark.size() - relative.size(), kDamageMarkPrefix.size());
+}
+
 std::optional<LogName> LogName::Parse(std::string_view name) {
   const auto numbers = ParseNameNumbers<3>(name, "log/");
   if (!numbers || (*numbers)[0] >= (*numbers)[1]) return std::nullopt;

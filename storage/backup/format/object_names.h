@@ -6,6 +6,7 @@
 //   volumes/<timeline>/chunks/<time>-<nonce>               the rows of a key range
 //   volumes/<timeline>/manifests/<time>-<log from>-<lsn>   a list of chunks that covers all keys
 //   volumes/<timeline>/damage                              the error of a failed verification
+//   volumes/<timeline>/damaged/<name>                      the object <name> could not be read
 //   volumes/<timeline>/clock/<clock time>-<commit time>    commits were dated in the future
 //   snapshots/<name>                                       a manual snapshot
 //   holds/<name>                                           a snapshot that protects a running job
@@ -54,10 +55,20 @@ std::string VolumePath(std::string_view cluster, const Uuid& volume);
 /// Returns the VolumePath() at the start of `text`.
 std::optional<std::string> ParseVolumePath(std::string_view text);
 
+/// Returns the part of a full name that follows TimelineId::prefix(), or an empty string if the
+/// object belongs to no timeline.
+std::string_view NameInTimeline(std::string_view name);
+/// These two functions convert between the full names of an object of a timeline and of its damage
+/// mark. They return an empty string for any other name.
+std::string DamageMarkOf(std::string_view name);
+std::string ObjectOfDamageMark(std::string_view mark);
+
 // The following names are relative to TimelineId::prefix().
 
 /// Names the object with which a verification tells the backup process to start a new timeline.
 inline constexpr char kDamageReportName[] = "damage";
+/// Precedes the name of an object in the name of its damage mark, which is an empty object.
+inline constexpr std::string_view kDamageMarkPrefix = "damaged/";
 
 /// Names the object that holds the batches in (from, to].
 struct LogName {

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "core/base/check.h"
+#include "storage/backup/catalog/needed_objects.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/catalog/snapshot_store.h"
 #include "storage/copy/transfer/base_compare.h"
@@ -13,14 +14,13 @@ namespace {
 
 Status AddObjectsOfPeriod(ObjectStore& store, const Head& head, std::set<std::string>* names) {
   ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store, head.timeline));
-  const std::vector<ManifestName> manifests = RetainedManifests(index, head);
-  if (manifests.front().time_us > head.earliest_us) {
-    return Corrupt("the oldest manifest is missing from {}/{}manifests", store.url(),
-                   head.timeline.prefix());
-  }
-  for (const ManifestName& manifest : manifests) {
-    if (manifest > head.last_manifest) break;
-    ASSIGN_OR_RETURN(const auto objects, index.ObjectsOf(manifest, head.last_log));
+  ASSIGN_OR_RETURN(const TimelineDamage damage, FindDamage(index, head));
+  RETURN_IF_ERROR(damage.error);
+  for (const ExportSpan& span : RetainedSpans(index, head)) {
+    if (span.manifest > head.last_manifest) break;
+    const LogName last_log =
+        FindLogAtTime(index, span.manifest, span.times.to_us).value_or(head.last_log);
+    ASSIGN_OR_RETURN(const auto objects, index.ObjectsOf(span.manifest, last_log));
     names->insert(objects.begin(), objects.end());
   }
   return OkStatus();
@@ -29,11 +29,6 @@ Status AddObjectsOfPeriod(ObjectStore& store, const Head& head, std::set<std::st
 StatusOr<std::set<std::string>> NeededObjectNames(ObjectStore& store, const std::string& cluster,
                                                   const Uuid& volume) {
   std::set<std::string> names;
-  ASSIGN_OR_RETURN(const auto heads, LoadHeads(store, VolumePath(cluster, volume)));
-  for (const Head& head : heads) {
-    names.insert(head.timeline.head_name());
-    if (head.restorable()) RETURN_IF_ERROR(AddObjectsOfPeriod(store, head, &names));
-  }
   ASSIGN_OR_RETURN(const SnapshotListing listing, ListSnapshots(store, kSnapshotsPrefix));
   if (!listing.damaged.empty()) return listing.damaged.front();
   for (const Snapshot& snapshot : listing.snapshots) {
@@ -42,6 +37,11 @@ StatusOr<std::set<std::string>> NeededObjectNames(ObjectStore& store, const std:
     ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store, point.timeline));
     ASSIGN_OR_RETURN(const auto objects, index.ObjectsOf(point.manifest, point.last_log));
     names.insert(objects.begin(), objects.end());
+  }
+  ASSIGN_OR_RETURN(const auto heads, LoadHeads(store, VolumePath(cluster, volume)));
+  for (const Head& head : heads) {
+    names.insert(head.timeline.head_name());
+    RETURN_IF_ERROR(AddObjectsOfPeriod(store, head, &names));
   }
   return names;
 }
@@ -71,7 +71,7 @@ Status CheckObjectsOf(ObjectStore& store, const RecoveryPoint& point,
   ASSIGN_OR_RETURN(const auto names, index.ObjectsOf(point.manifest, point.last_log));
   for (size_t i = 0; i < names.size(); ++i) {
     RETURN_IF_ERROR(progress("checking objects", i, names.size()));
-    RETURN_IF_ERROR(LoadBody(store, names[i]).status());
+    RETURN_IF_ERROR(LoadBodyOrMark(store, names[i]).status());
   }
   return OkStatus();
 }
@@ -83,7 +83,7 @@ Status CheckAllObjects(ObjectStore& store, const std::string& cluster, const Uui
   size_t done = 0;
   for (const std::string& name : names) {
     RETURN_IF_ERROR(progress("checking objects", done++, names.size()));
-    Status intact = LoadBody(store, name).status();
+    Status intact = LoadBodyOrMark(store, name).status();
     if (!absl::IsDataLoss(intact)) {
       RETURN_IF_ERROR(intact);
       continue;

@@ -71,19 +71,15 @@ Status LoadChunks(const TimelineIndex& index, const ExportManifest& manifest, Ba
   return OkStatus();
 }
 
-}  // namespace
-
-StatusOr<std::unique_ptr<BaseStore>> RestoreBase(ObjectStore& store, const RecoveryPoint& point,
-                                                 BaseOptions base_options,
-                                                 const RestoreOptions& options,
-                                                 const ProgressCallback& progress) {
-  ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store, point.timeline));
+StatusOr<std::unique_ptr<BaseStore>> RestoreFromExport(ObjectStore& store, TimelineIndex& index,
+                                                       const RecoveryPoint& point,
+                                                       const BaseOptions& base_options,
+                                                       const RestoreOptions& options,
+                                                       const ProgressCallback& progress) {
   ASSIGN_OR_RETURN(const ExportManifest manifest, index.LoadManifest(point.manifest));
   if (point.lsn < manifest.HighestLsn())
     return InvalidArgument("cannot restore LSN {} from a newer export", point.lsn);
   ASSIGN_OR_RETURN(const auto chain, index.LogChain(point.manifest.log_from, point.last_log));
-
-  base_options.split_keys = ChooseSplitKeys(manifest, options);
   ASSIGN_OR_RETURN(std::unique_ptr<BaseStore> base, BaseStore::Open(base_options));
   if (base->applied_lsn() != Lsn())
     return FailedPrecondition("cannot restore into {}: it holds data", base_options.directory);
@@ -100,6 +96,29 @@ StatusOr<std::unique_ptr<BaseStore>> RestoreBase(ObjectStore& store, const Recov
   }
   RETURN_IF_ERROR(replay.Finish());
   return base;
+}
+
+}  // namespace
+
+StatusOr<std::unique_ptr<BaseStore>> RestoreBase(ObjectStore& store, const RecoveryPoint& point,
+                                                 BaseOptions base_options,
+                                                 const RestoreOptions& options,
+                                                 const ProgressCallback& progress) {
+  ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store, point.timeline));
+  // The groups follow the planned export, so that they do not depend on which host meets damage.
+  const StatusOr<ExportManifest> planned = index.LoadManifest(point.manifest);
+  if (!absl::IsDataLoss(planned.status())) RETURN_IF_ERROR(planned.status());
+  if (planned.ok()) base_options.split_keys = ChooseSplitKeys(*planned, options);
+  for (RecoveryPoint attempt = point;;) {
+    auto base = RestoreFromExport(store, index, attempt, base_options, options, progress);
+    if (!absl::IsDataLoss(base.status())) return base;
+    ASSIGN_OR_RETURN(const ManifestName older,
+                     index.FindIntactManifest(attempt.manifest, point.last_log));
+    if (older == attempt.manifest) return base;  // The error is not that of a single object.
+    if (options.warn != nullptr) options.warn(OlderExportWarning(base.status(), older));
+    RETURN_IF_ERROR(BaseStore::Wipe(base_options.directory));
+    attempt.manifest = older;
+  }
 }
 
 Status CheckRowsComplete(const BaseStore& base) {

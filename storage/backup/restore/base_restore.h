@@ -6,7 +6,7 @@
 
 #include <memory>
 
-#include "storage/backup/catalog/timeline_index.h"
+#include "storage/backup/catalog/recovery_points.h"
 #include "storage/copy/base_store.h"
 
 namespace sixfold::storage::backup {
@@ -18,11 +18,13 @@ struct RestoreOptions {
   KeySet keys = KeySet::All();
   /// The value of the placement row, if the new volume is spread over several storage nodes.
   std::string placement;
+  WarningCallback warn;  // It is told if an older export replaces a damaged one.
 };
 
 /// Builds a durable base store whose applied LSN is that of `point`. `base.directory` must not
-/// exist. Fails with DataLoss, naming the object, if one is missing or damaged. After a failure,
-/// the caller must delete the directory.
+/// exist. If the point's export is damaged, it starts again from an older one. Fails with DataLoss,
+/// naming a missing or damaged object, if no export is left. After a failure, the caller must
+/// delete the directory.
 StatusOr<std::unique_ptr<BaseStore>> RestoreBase(ObjectStore& store, const RecoveryPoint& point,
                                                  BaseOptions base, const RestoreOptions& options,
                                                  const ProgressCallback& progress);

@@ -94,7 +94,7 @@ StatusOr<RowSizes> EstimateRowSizes(ObjectStore& store, const RecoveryPoint& poi
   ASSIGN_OR_RETURN(const auto chain, index.LogChain(point.manifest.log_from, point.last_log));
   RowSampler sampler(manifest, point);
   for (size_t i = 0; i < chain.size(); ++i) {
-    RETURN_IF_ERROR(progress("dividing the rows among the storage nodes", i, chain.size()));
+    RETURN_IF_ERROR(progress("measuring the rows", i, chain.size()));
     ASSIGN_OR_RETURN(const LogObject object, index.LoadLog(chain[i]));
     RETURN_IF_ERROR(sampler.AddLog(object));
   }

@@ -9,6 +9,14 @@
 
 namespace sixfold::storage::backup {
 
+/// Describes the disk of a backup directory at one moment.
+struct BackupDisk {
+  uint64_t free_bytes = 0;
+  uint64_t reserve_bytes = 0;  // The free space that the backup must leave to others.
+  /// The soft limit of the location's size. Beyond it, the backup leaves twice the reserve.
+  uint64_t share_bytes = UINT64_MAX;
+};
+
 struct BackupOptions {
   std::string cluster_id;
   std::vector<std::string> storage_addresses;  // One for each AZ.
@@ -46,11 +54,16 @@ struct BackupOptions {
   uint64_t damage_check_interval_ms = 0;
   /// Replaces `retention_interval_ms` while the location is nearly full.
   uint64_t low_space_interval_ms = 1'000;
+  /// When space is short, the newest restorable point of at least this age is given up last.
+  int64_t old_point_age_us = 3'600'000'000;
 
-  /// The size that the whole location should stay within, or 0 if there is no limit.
-  uint64_t limit_bytes = 0;
-  /// Returns how many more bytes the location's disk can take. It may be null. Any thread.
-  std::function<uint64_t()> available_bytes;
+  uint64_t scrub_interval_ms = 0;  // The time between two readings of all objects; 0 for never.
+  uint64_t scrub_bytes_per_s = 16 << 20;
+  int64_t previous_scrub_us = 0;  // The time at which an earlier process finished one, or 0.
+
+  /// Returns the state of the location's disk, or nullopt if that is unknown. It is null if the
+  /// space is unlimited. Any thread.
+  std::function<std::optional<BackupDisk>()> measure_disk;
   /// Asks the storage daemons for a checkpoint, so that an export can replace the log. It may be
   /// null.
   std::function<void()> request_checkpoint;

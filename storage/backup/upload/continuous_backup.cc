@@ -12,6 +12,9 @@ constexpr uint64_t kBackupTickUs = 25'000;
 constexpr uint64_t kIdleBackupTickUs = 250'000;
 constexpr uint64_t kRetentionRetryFactor = 5;  // A multiple of BackupOptions::retry_delay_ms.
 
+/// Returns true if a timeline of this size leaves enough of the limit for its log.
+bool FitsWithLog(uint64_t bytes, uint64_t limit_bytes) { return bytes <= limit_bytes / 10 * 6; }
+
 }  // namespace
 
 ContinuousBackup::ContinuousBackup(const Dependencies& dependencies, BackupOptions options)
@@ -22,6 +25,7 @@ ContinuousBackup::ContinuousBackup(const Dependencies& dependencies, BackupOptio
       bulk_worker_(with_.make_worker()),
       source_(with_.network, with_.clock, options_.cluster_id, options_.storage_addresses),
       uploader_(with_.clock, with_.random, options_, source_, store_, *log_worker_),
+      scrubber_(with_.clock, with_.random, options_, store_, *bulk_worker_),
       jobs_(*bulk_worker_) {
   ScheduleTick();
 }
@@ -44,9 +48,10 @@ void ContinuousBackup::Tick() {
   if (exporter_ != nullptr && (head == nullptr || head->timeline != exporter_->timeline()))
     exporter_.reset();
   if (head != nullptr) TickExport(*head);
-  if (head != nullptr && head->restorable()) TickDamageCheck(*head);
+  if (head != nullptr && !head->last_manifest.empty()) TickDamageCheck(*head);
+  if (exporter_ == nullptr) store_.ForgetRefusedChunk();
   TickRetention();
-  store_.set_reserves_for_export(!ExportWaitsForLog() || exporter_->measures_only());
+  store_.set_log_limit(CurrentLogLimit());
   if (flushed_ != nullptr && uploader_.confirmed_ns() > flush_ns_)
     std::exchange(flushed_, nullptr)();
 }
@@ -55,36 +60,67 @@ bool ContinuousBackup::ExportWaitsForLog() const {
   return exporter_ != nullptr && exporter_->covers_all_keys() && !exporter_->result();
 }
 
+LogLimit ContinuousBackup::CurrentLogLimit() const {
+  if (uploader_.head() == nullptr) return LogLimit::kFirstObject;
+  const bool completes_export = ExportWaitsForLog() && !exporter_->measures_only();
+  return completes_export ? LogLimit::kAllRoom : LogLimit::kLeaveExportReserve;
+}
+
+/// The data may have grown by as much as the log has since the exported checkpoint.
+bool ContinuousBackup::MeasuredExportFits() const {
+  const uint64_t growth = std::max(uploader_.volume_end(), shortage_.lsn) - shortage_.lsn;
+  return FitsWithLog(shortage_.bytes + growth, store_.last_space().limit_bytes());
+}
+
 /// A new timeline starts at the last checkpoint, so it needs space only for one export.
-bool ContinuousBackup::MustStartOver(const RetentionResult& result) {
+bool ContinuousBackup::ExportNeedsMoreSpace(const RetentionResult& result) {
   if (exporter_ == nullptr) return false;
-  const bool stuck = store_.limit_bytes() == options_.limit_bytes && !result.shortened &&
-                     !result.frees_space && store_.used_bytes() >= pass_.used_bytes;
-  if (exporter_->measures_only() &&
-      (!stuck || exporter_->idle_ms() >= options_.retention_interval_ms)) {
-    exporter_.reset();
+  const LocationSpace space = store_.last_space();
+  const uint64_t wanted = std::max(exporter_->measured_bytes(), store_.refused_bytes());
+  const bool stuck = !result.frees_space && space.used_bytes >= pass_.used_bytes &&
+                     space.room_bytes < static_cast<int64_t>(wanted);
+  if (!stuck) {
+    exporter_->ResumeStoring();
     return false;
   }
-  if (!stuck) return false;
+  const bool measures = exporter_->measures_only();
   if (absl::IsResourceExhausted(exporter_->error())) exporter_->MeasureOnly();
-  if (!ExportWaitsForLog() || !(exporter_->measures_only() || store_.exhausted())) return false;
-  const uint64_t bytes = result.pinned_bytes + exporter_->stored_bytes();
-  if (IsLowOnSpace(bytes, options_.limit_bytes)) return false;
-  // The data may have grown by as much as the log has since the exported checkpoint.
-  const Lsn exported = exporter_->lowest_lsn();
-  const uint64_t growth = std::max(uploader_.volume_end(), exported) - exported;
-  if (!IsLowOnSpace(bytes + growth, options_.limit_bytes)) return true;
-  exporter_.reset();
+  if (!ExportWaitsForLog() || !(measures || store_.refuses_log())) return false;
+  shortage_.bytes = result.pinned_bytes + exporter_->stored_bytes();
+  shortage_.lsn = exporter_->lowest_lsn();
+  if (MeasuredExportFits()) return true;
+  // A later checkpoint may have grown less than its log, or the operator may have deleted rows.
+  if (FitsWithLog(shortage_.bytes, space.limit_bytes()) ||
+      exporter_->idle_ms() >= options_.retention_interval_ms)
+    exporter_.reset();
   return false;
+}
+
+void ContinuousBackup::Escalate(const Head& head, const RetentionResult& result) {
+  const uint64_t log_bytes =
+      std::max(exporter_->highest_lsn(), head.last_log.to) - head.last_log.to;
+  const uint64_t missing_bytes =
+      std::max(exporter_->measured_bytes() + log_bytes, store_.refused_bytes());
+  const int64_t possible_room =
+      store_.last_space().room_bytes + static_cast<int64_t>(result.releasable_bytes);
+  if (shortage_.level == Shortage::kOrdinary &&
+      possible_room >= static_cast<int64_t>(missing_bytes)) {
+    shortage_.level = Shortage::kOldPoint;
+    return exporter_->ResumeStoring();
+  }
+  shortage_.level = Shortage::kLastExport;
+  uploader_.Abandon(head.timeline, ResourceExhausted("{} has no space for the log", store_.url()));
 }
 
 bool ContinuousBackup::IsExportDue(const Head& head) const {
   const ManifestName& last = head.last_manifest;
   if (last.empty()) return true;
+  const bool examined = pass_.examined == std::pair(head.timeline, last);
+  if (examined && !pass_.result.export_damage.ok()) return true;
   if (uploader_.checkpoint_lsn() <= last.lsn) return false;  // It would hold the same rows.
   const int64_t age_ms = (with_.clock.WallMicros() - last.time_us) / 1000;
   if (age_ms >= static_cast<int64_t>(options_.export_interval_ms)) return true;
-  if (pass_.examined != std::pair(head.timeline, last)) return false;
+  if (!examined) return false;
   return pass_.result.wants_export ||
          uploader_.checkpoint_lsn() - last.lsn >=
              std::max(options_.export_log_bytes, pass_.result.export_bytes);
@@ -93,7 +129,8 @@ bool ContinuousBackup::IsExportDue(const Head& head) const {
 void ContinuousBackup::TickExport(const Head& head) {
   if (exporter_ == nullptr) {
     if (!IsExportDue(head)) return;
-    const bool urgent = head.last_manifest.empty() || pass_.result.wants_export;
+    const bool urgent =
+        head.last_manifest.empty() || pass_.result.wants_export || !pass_.result.export_damage.ok();
     exporter_ =
         std::make_unique<RowExporter>(RowExporter::Dependencies{with_.clock, with_.random, options_,
                                                                 source_, store_, *bulk_worker_},
@@ -103,19 +140,23 @@ void ContinuousBackup::TickExport(const Head& head) {
     return uploader_.Abandon(head.timeline, exporter_->error());
   exporter_->Tick(head);
   if (!exporter_->result()) return;
-  if (head.last_manifest == *exporter_->result()) return exporter_.reset();
-  uploader_.AddManifest(head.timeline, *exporter_->result());
+  if (head.last_manifest != *exporter_->result())
+    return uploader_.AddManifest(head.timeline, *exporter_->result());
+  exporter_.reset();
+  shortage_.level = Shortage::kOrdinary;
 }
 
 void ContinuousBackup::TickDamageCheck(const Head& head) {
   if (head.timeline != damage_.timeline) damage_.error = OkStatus();
+  scrubber_.Tick(source_.volume());
+  damage_.suspected |= scrubber_.TakeFoundDamage();
   if (options_.damage_check_interval_ms == 0 ||
       with_.clock.MonotonicMillis() < damage_.next_check_ms)
     return;
   damage_.next_check_ms = UINT64_MAX;
-  jobs_.Run([&store = store_, id = head.timeline] { return ShowsSignsOfDamage(store, id); },
-            [this](bool suspected) {
-              damage_.suspected |= suspected;
+  jobs_.Run([&store = store_, id = head.timeline] { return ListSignsOfDamage(store, id); },
+            [this](StatusOr<std::set<std::string>> signs) {
+              if (signs.ok()) damage_.suspected |= *signs != std::exchange(damage_.signs, *signs);
               damage_.next_check_ms =
                   with_.clock.MonotonicMillis() + options_.damage_check_interval_ms;
             });
@@ -130,21 +171,22 @@ void ContinuousBackup::TickRetention() {
   if (pass_.finished_ms) {
     const uint64_t idle_ms = with_.clock.MonotonicMillis() - *pass_.finished_ms;
     if (!pass_.error.ok() && idle_ms < kRetentionRetryFactor * options_.retry_delay_ms) return;
+    const bool watches_space = store_.last_space().watched() || store_.refused_bytes() != 0;
     const bool due = !pass_.error.ok() || current != pass_.examined || damage_.suspected ||
                      idle_ms >= options_.retention_interval_ms ||
-                     (idle_ms >= options_.low_space_interval_ms &&
-                      IsSpaceWatched(store_.used_bytes(), store_.limit_bytes()));
+                     (idle_ms >= options_.low_space_interval_ms && watches_space);
     if (!due) return;
   }
   if (retention_ == nullptr)
     retention_ = std::make_unique<Retention>(with_.clock, options_, store_, source_.volume());
+  if (!MeasuredExportFits()) shortage_.level = Shortage::kOrdinary;
   pass_.running = true;
   damage_.suspected = false;
   pass_.used_bytes = store_.used_bytes();
   jobs_.Run(
-      [retention = retention_.get(), head, now_us = with_.clock.WallMicros()] {
-        return retention->Run(head ? &*head : nullptr, now_us);
-      },
+      [retention = retention_.get(),
+       request = RetentionRequest{head, uploader_.Claim(), shortage_.level,
+                                  with_.clock.WallMicros()}] { return retention->Run(request); },
       [this, head, current](StatusOr<RetentionResult> result) {
         pass_.running = false;
         pass_.finished_ms = with_.clock.MonotonicMillis();
@@ -159,25 +201,13 @@ void ContinuousBackup::TickRetention() {
 
 void ContinuousBackup::OnRetention(const std::optional<Head>& head, RetentionResult result) {
   pass_.written_bytes = store_.written_bytes();
-  if (head && MustStartOver(result)) {
-    uploader_.Discard(head->timeline,
-                      ResourceExhausted("{} has no space for the log", store_.url()));
-    result.shortened = true;
-  }
-  if (result.shortened) {
-    if (pass_.shortened_us == 0) {
-      log::Warning(
-          "{} is nearly full, so the backup no longer covers the retention period; raise "
-          "backup.max_disk_percent or set backup.url",
-          store_.url());
-    }
-    pass_.shortened_us = with_.clock.WallMicros();
-  }
-  if (head) uploader_.ExpireBefore(head->timeline, result.earliest_us);
-  if (head && !result.damage.ok()) {
-    uploader_.Abandon(head->timeline, result.damage);
+  if (head && ExportNeedsMoreSpace(result)) Escalate(*head, result);
+  if (result.current) uploader_.ApplyRetention(*result.current);
+  if (head && !result.timeline_damage.ok()) {
+    uploader_.Abandon(head->timeline, result.timeline_damage);
     damage_.timeline = head->timeline;
-    damage_.error = Corrupt("{}; a new full backup is being taken", MessageOf(result.damage));
+    damage_.error =
+        Corrupt("{}; a new full backup is being taken", MessageOf(result.timeline_damage));
   }
   if (result.wants_export && exporter_ == nullptr && options_.request_checkpoint != nullptr)
     options_.request_checkpoint();
@@ -191,22 +221,46 @@ void ContinuousBackup::Flush(std::function<void()> done) {
   ScheduleTick();
 }
 
+void ContinuousBackup::DescribeReleases(const std::vector<Head>& heads,
+                                        BackupStatus* status) const {
+  const int64_t now_us = with_.clock.WallMicros();
+  bool lost_start = false, is_first = true;
+  for (const Head& head : heads) {
+    if (head.last_manifest.empty()) continue;
+    for (const Gap& gap : head.gaps) {
+      if (gap.cause != Gap::Cause::kReleased || gap.after_us >= head.latest_us) continue;
+      status->shortened |= std::min(gap.before_us, head.latest_us) > now_us - options_.retention_us;
+      lost_start |= is_first && gap.Contains(head.earliest_us);
+    }
+    is_first = false;
+  }
+  status->lost_old_point =
+      lost_start && status->shortened &&
+      (status->timelines.empty() ||
+       status->timelines.front().Periods().front().from_us > now_us - options_.old_point_age_us);
+}
+
 BackupStatus ContinuousBackup::status() const {
   BackupStatus status;
   const Head* const head =
       uploader_.head() != nullptr ? uploader_.head() : uploader_.foreign_head();
-  for (const Head& earlier : pass_.result.earlier_timelines) {
-    if (pass_.result.lost_timelines.contains(earlier.timeline)) continue;
-    if (earlier.restorable() && (head == nullptr || earlier.timeline != head->timeline))
-      status.timelines.push_back(earlier);
+  std::vector<Head> heads = pass_.result.earlier_timelines;
+  if (head != nullptr) {
+    std::erase_if(heads, [head](const Head& each) { return each.timeline == head->timeline; });
+    heads.push_back(*head);
   }
-  if (head != nullptr && head->restorable()) status.timelines.push_back(*head);
+  std::ranges::copy_if(heads, std::back_inserter(status.timelines), &Head::restorable);
+  DescribeReleases(heads, &status);
+  status.exceeds_share = store_.last_space().exceeds_share;
+  status.low_on_space = store_.last_space().low();
+  status.scrubbed_us = scrubber_.finished_us();
+  status.damage = pass_.result.period_damage;
+  status.damage.Update(scrubber_.snapshot_damage());
+  status.damage.Update(pass_.result.export_damage);
   if (head != nullptr) status.uploaded_lsn = head->last_log.to;
   status.stored_bytes = pass_.result.volume_bytes + store_.written_bytes() - pass_.written_bytes;
   status.exporting = exporter_ != nullptr;
   const int64_t cutoff_us = with_.clock.WallMicros() - options_.retention_us;
-  status.shortened = pass_.shortened_us > std::max<int64_t>(cutoff_us, 0) &&
-                     (status.timelines.empty() || status.timelines[0].earliest_us > cutoff_us);
   if (uploader_.gap_us() > cutoff_us) status.gap_us = uploader_.gap_us();
   const uint64_t unconfirmed_ns = with_.clock.MonotonicNanos() - uploader_.confirmed_ns();
   status.confirmed_us = with_.clock.WallMicros() - static_cast<int64_t>(unconfirmed_ns / 1000);

@@ -1,18 +1,21 @@
 // The continuous backup of one volume. It creates the parts and drives them from one timer:
 //
-//   VolumeSource  reads log and rows from the storage daemons
-//   LogUploader   stores the log, and the head that advertises the restorable period
-//   RowExporter   stores the rows from time to time, so that older log can expire
-//   Retention     shortens the period and deletes unneeded objects
+//   VolumeSource    reads log and rows from the storage daemons
+//   LogUploader     stores the log, and the head that advertises the restorable period
+//   RowExporter     stores the rows from time to time, so that older log can expire
+//   Retention       shortens the periods and deletes unneeded objects
+//   BackupScrubber  reads the stored objects in order to find damage
 //
 // The log has a background worker of its own, so that a long export does not delay it. Everything
 // else runs on the thread of the event loop. The backup may be destroyed or crash at any time.
 #pragma once
 
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "core/base/runtime/task_loop.h"
+#include "storage/backup/upload/backup_scrubber.h"
 #include "storage/backup/upload/log_uploader.h"
 #include "storage/backup/upload/retention.h"
 #include "storage/backup/upload/row_exporter.h"
@@ -25,7 +28,12 @@ struct BackupStatus {
   uint64_t stored_bytes = 0;
   Lsn uploaded_lsn;
   bool exporting = false;
+  bool exceeds_share = false;
+  bool low_on_space = false;
   bool shortened = false;
+  bool lost_old_point = false;
+  int64_t scrubbed_us = 0;
+  Status damage;
   int64_t gap_us = 0;
   int64_t confirmed_us = 0;
   uint64_t uploader = 0;   // The ID in the head that this process has stored, or 0.
@@ -59,14 +67,21 @@ class ContinuousBackup {
   void ScheduleTick();
   void Tick();
   bool ExportWaitsForLog() const;
-  /// Returns true if the export cannot finish within the space limit, but a new timeline could.
-  /// To find that out, it may make the export only measure its size.
-  bool MustStartOver(const RetentionResult& result);
+  LogLimit CurrentLogLimit() const;
+  /// Returns true if a timeline would fit that starts with the export which was last measured.
+  bool MeasuredExportFits() const;
+  /// Returns true if the export cannot finish within the space limit, but could if more history
+  /// were given up. To find that out, it may make the export only measure its size.
+  bool ExportNeedsMoreSpace(const RetentionResult& result);
+  /// Lets retention give up the old point, or else starts a new timeline.
+  void Escalate(const Head& head, const RetentionResult& result);
   bool IsExportDue(const Head& head) const;
   void TickExport(const Head& head);
   void TickDamageCheck(const Head& head);
   void TickRetention();
   void OnRetention(const std::optional<Head>& head, RetentionResult result);
+  /// Sets the members of `status` that describe the history which a lack of space has cost.
+  void DescribeReleases(const std::vector<Head>& heads, BackupStatus* status) const;
 
   const Dependencies with_;
   const BackupOptions options_;
@@ -78,6 +93,7 @@ class ContinuousBackup {
   VolumeSource source_;
   LogUploader uploader_;
   std::unique_ptr<RowExporter> exporter_;
+  BackupScrubber scrubber_;
 
   /// The schedule of the retention passes, and the outcome of the last one.
   struct RetentionState {
@@ -87,16 +103,24 @@ class ContinuousBackup {
     std::pair<TimelineId, ManifestName> examined;
     uint64_t used_bytes = 0;     // SpaceLimitedStore::used_bytes() before the pass.
     uint64_t written_bytes = 0;  // SpaceLimitedStore::written_bytes() after the pass.
-    int64_t shortened_us = 0;    // The last time at which a pass gave up restorable times.
     RetentionResult result;
     Status error;
   } pass_;
 
+  /// The export that last lacked space.
+  struct ShortageState {
+    /// It lasts until an export has finished, or until the measured one would no longer fit.
+    Shortage level = Shortage::kOrdinary;
+    uint64_t bytes = 0;  // The size of the location with only that export.
+    Lsn lsn;             // The LSN of its oldest chunk.
+  } shortage_;
+
   struct DamageState {
     uint64_t next_check_ms = 0;
-    bool suspected = false;  // True if the next retention pass should start at once.
-    TimelineId timeline;     // The timeline to which `error` refers.
-    Status error;            // It is cleared when a later timeline is restorable.
+    std::set<std::string> signs;  // The result of ListSignsOfDamage() at the last check.
+    bool suspected = false;       // True if the next retention pass should start at once.
+    TimelineId timeline;          // The timeline to which `error` refers.
+    Status error;                 // It is cleared when a later timeline is restorable.
   } damage_;
 
   uint64_t flush_ns_ = 0;

@@ -7,6 +7,7 @@
 #include "storage/backup/catalog/clock_jumps.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/upload/head_ownership.h"
+#include "storage/backup/upload/marker_gaps.h"
 
 namespace sixfold::storage::backup {
 
@@ -42,6 +43,12 @@ void LogUploader::Tick() {
   next_round_ms_ = now_ms + options_.upload_interval_ms;
   if (standby_) return WatchHead();
   resumed_ ? StartRound() : Resume();
+}
+
+std::optional<Head> LogUploader::Claim() const {
+  if (!resumed_) return std::nullopt;
+  const uint64_t number = next_head_.timeline.number + (buffer_ ? 0 : 1);
+  return Head{.timeline = {options_.cluster_id, source_.volume(), number}, .uploader = id_};
 }
 
 void LogUploader::Fail(const Status& error) {
@@ -93,6 +100,7 @@ void LogUploader::Resume() {
     RETURN_IF_ERROR(CheckWriteWindow(clock, options, read_ms));
     RETURN_IF_ERROR(StoreObject(store, head.timeline.head_name(), head));
     if (head.derived()) return Resumed{head, Corrupt("its head is damaged")};
+    if (head.closed()) return Resumed{head, ResourceExhausted("its log was given up")};
     const auto last =
         LoadObject<LogObject>(store, head.timeline.prefix() + head.last_log.ToString());
     if (absl::IsDataLoss(last.status())) return Resumed{head, last.status()};
@@ -127,22 +135,7 @@ void LogUploader::OnResumed(Resumed&& resumed) {
   StartRound();
 }
 
-void LogUploader::DeleteHead() {
-  const auto remove = [&store = store_, &clock = clock_, &options = options_,
-                       head = next_head_]() -> Status {
-    RETURN_IF_ERROR(CheckOwnership(store, clock, options, head));
-    return store.Delete(head.timeline.head_name());
-  };
-  jobs_.Run(remove, [this](Status removed) {
-    if (absl::IsAborted(removed)) return StandBy(removed);
-    if (!removed.ok()) return Fail(removed);
-    discards_ = false;
-    StartRound();
-  });
-}
-
 void LogUploader::StartRound() {
-  if (discards_) return DeleteHead();
   if (!abandon_reason_.ok()) EndTimeline(std::exchange(abandon_reason_, OkStatus()));
   fruitless_fetches_ = 0;
   survey_ns_ = clock_.MonotonicNanos();
@@ -197,7 +190,6 @@ void LogUploader::EndTimeline(const Status& reason) {
 }
 
 void LogUploader::ForgetTimeline() {
-  discards_ = false;
   buffer_.reset();
   pending_.reset();
   stored_head_.reset();
@@ -258,6 +250,7 @@ Status LogUploader::AppendFetched(std::string_view bytes) {
       EndTimeline(broken);
       return broken;
     }
+    RETURN_IF_ERROR(RecordMarkerGaps(batch, &next_head_));
     RETURN_IF_ERROR(buffer_->Append(batch));
   }
   return OkStatus();
@@ -341,16 +334,17 @@ void LogUploader::AddManifest(const TimelineId& timeline, const ManifestName& ma
   UploadSoon();
 }
 
-void LogUploader::ExpireBefore(const TimelineId& timeline, int64_t time_us) {
-  if (!buffer_ || timeline != next_head_.timeline || time_us <= next_head_.earliest_us) return;
-  next_head_.earliest_us = time_us;
-  UploadSoon();
-}
-
-void LogUploader::Discard(const TimelineId& timeline, const Status& reason) {
-  if (!buffer_ || timeline != next_head_.timeline) return;
-  abandon_reason_ = reason;
-  discards_ = true;
+void LogUploader::ApplyRetention(const Head& retained) {
+  if (!buffer_ || retained.timeline != next_head_.timeline) return;
+  Head head = next_head_;
+  head.earliest_us = std::max(head.earliest_us, retained.earliest_us);
+  head.SetDamage({});
+  // Released times never come back, even if the pass began before they were released.
+  for (const Gap& gap : retained.gaps) {
+    if (gap.cause == Gap::Cause::kReleased || gap.cause == Gap::Cause::kDamaged) head.AddGap(gap);
+  }
+  std::erase_if(head.gaps, [&](const Gap& gap) { return gap.before_us <= head.earliest_us; });
+  if (head != std::exchange(next_head_, head)) UploadSoon();
 }
 
 void LogUploader::Abandon(const TimelineId& timeline, const Status& reason) {

@@ -52,6 +52,9 @@ class LogUploader {
   const Head* foreign_head() const {
     return standby_ && standby_->head ? &*standby_->head : nullptr;
   }
+  /// Returns a head with this process's ID for CheckOwnership(), unless it has not taken over. No
+  /// timeline before that of the result will be continued.
+  std::optional<Head> Claim() const;
   bool stands_by() const { return standby_.has_value(); }
   /// Returns true if this process stands by and has seen the other one write.
   bool is_displaced() const { return standby_ && standby_->saw_write; }
@@ -72,16 +75,14 @@ class LogUploader {
   /// Starts the next round without waiting for the upload interval.
   void UploadSoon() { next_round_ms_ = 0; }
 
-  // The next four functions have no effect if `timeline` is no longer the current one.
+  // The next three functions have no effect if `timeline` is no longer the current one.
 
   /// Records a stored manifest in the next head.
   void AddManifest(const TimelineId& timeline, const ManifestName& manifest);
-  /// Shortens the restorable period in the next head.
-  void ExpireBefore(const TimelineId& timeline, int64_t time_us);
-  /// Ends the timeline, because one of its objects is missing or damaged.
+  /// Copies the earliest time, the released times and the damaged times into the next head.
+  void ApplyRetention(const Head& retained);
+  /// Ends the timeline, because its log is damaged or has no space.
   void Abandon(const TimelineId& timeline, const Status& reason);
-  /// Ends the timeline and deletes its head, so that its space is freed for the next one.
-  void Discard(const TimelineId& timeline, const Status& reason);
 
  private:
   struct Resumed;
@@ -101,7 +102,6 @@ class LogUploader {
   void Resume();
   void OnResumed(Resumed&& resumed);
   void StartRound();
-  void DeleteHead();
   void OnSurvey(Survey survey);
   Status StartTimeline();
   void EndTimeline(const Status& reason);
@@ -113,7 +113,7 @@ class LogUploader {
   /// Returns the head that this round stores.
   Head HeadOfRound() const;
   void Upload();
-  /// Publishes a new export or a shorter period, which lets retention free space for the log.
+  /// Publishes a new export or released times, which lets retention free space for the log.
   void StoreHeadWithoutLog(const Status& no_space);
   void OnUploaded(const Head& head);
   void Fail(const Status& error);
@@ -141,7 +141,6 @@ class LogUploader {
   int fruitless_fetches_ = 0;                  // In this round.
   std::optional<uint64_t> stuck_since_ms_;     // Set while no copy has the next batch.
   Status abandon_reason_;                      // Not OK if the next round must end the timeline.
-  bool discards_ = false;                      // True if it must also delete the head.
   std::optional<LogBuffer> buffer_;            // Absent between two timelines.
   std::shared_ptr<const PendingLog> pending_;  // Taken from the buffer, but not stored yet.
   Head next_head_;

@@ -1,6 +1,9 @@
 #include "storage/backup/upload/retention.h"
 
+#include <deque>
+
 #include "storage/backup/catalog/recovery_points.h"
+#include "storage/backup/upload/head_ownership.h"
 
 namespace sixfold::storage::backup {
 
@@ -8,6 +11,13 @@ namespace {
 
 /// A new export is worth its cost if the log that it replaces takes this share of the limit.
 constexpr uint64_t kReplacedLogDivisor = 10;
+/// History is released when the room falls below the first share of the limit, until it reaches the
+/// second one.
+constexpr uint64_t kMinRoomPercent = 10;
+constexpr uint64_t kRestoredRoomPercent = 15;
+/// If another program has taken the disk's reserve, history is released only if all of it would
+/// give back this share of what is missing.
+constexpr int64_t kUsefulReleaseDivisor = 4;
 
 uint64_t LogBytesAfter(const TimelineIndex& index, Lsn lsn) {
   uint64_t bytes = 0;
@@ -24,49 +34,46 @@ uint64_t StoredBytesOf(const TimelineIndex& index, const ExportManifest& manifes
   return bytes;
 }
 
+/// Returns the bytes to release. `pending_bytes` will be free soon in any case.
+uint64_t BytesToRelease(const LocationSpace& space, uint64_t pending_bytes,
+                        uint64_t refused_bytes) {
+  const uint64_t lowest = space.limit_bytes() / 100 * kMinRoomPercent;
+  const int64_t room = space.room_bytes + static_cast<int64_t>(pending_bytes);
+  if (room >= static_cast<int64_t>(std::max(lowest, refused_bytes))) return 0;
+  const uint64_t wanted = std::max(space.limit_bytes() / 100 * kRestoredRoomPercent, refused_bytes);
+  return static_cast<uint64_t>(static_cast<int64_t>(wanted) - room);
+}
+
 }  // namespace
 
-StatusOr<RetentionResult> Retention::Run(const Head* current, int64_t now_us) {
+StatusOr<RetentionResult> Retention::Run(const RetentionRequest& request) {
   RetentionResult result;
-  const int64_t cutoff_us = expiry_clock_.TimeAt(now_us) - options_.retention_us;
-  RETURN_IF_ERROR(ExpireTimelines(current, cutoff_us, &result));
-  RETURN_IF_ERROR(MeasureLocation());
-  result.low_on_space = IsLowOnSpace(store_.used_bytes(), store_.limit_bytes());
-  const uint64_t grace_ms =
-      result.low_on_space ? options_.low_space_interval_ms : options_.retention_interval_ms;
-  ASSIGN_OR_RETURN(const CollectionResult collected, collector_.Collect(grace_ms));
-  result.volume_bytes = collected.stored_bytes;
-  result.frees_space = collected.pending_bytes > 0;
-  if (result.low_on_space) RETURN_IF_ERROR(MeasureLocation());
-  const uint64_t releasable_bytes = collected.stored_bytes - collected.snapshot_bytes;
-  result.pinned_bytes = store_.used_bytes() - std::min(store_.used_bytes(), releasable_bytes);
-  if (current == nullptr || current->last_manifest.empty()) return result;
+  const int64_t cutoff_us = expiry_clock_.TimeAt(request.now_us) - options_.retention_us;
+  ASSIGN_OR_RETURN(result.earlier_timelines, ExpireTimelines(request, cutoff_us));
+  ASSIGN_OR_RETURN(const CollectionResult collected, Collect(&result));
+  if (!request.claim) return result;
 
-  result.earliest_us = std::min(cutoff_us, current->latest_us);
-  ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store_, current->timeline));
-  result.damage = index.ObjectsOf(current->last_manifest, current->last_log).status();
-  if (result.damage.ok()) result.damage = index.ReportedDamage();
-  if (absl::IsDataLoss(result.damage)) return result;
-  RETURN_IF_ERROR(result.damage);
-  ASSIGN_OR_RETURN(const ExportManifest manifest, index.LoadManifest(current->last_manifest));
-  result.export_bytes = manifest.Bytes();
-  const uint64_t used_bytes = store_.used_bytes();
-  const uint64_t needed_bytes = used_bytes - std::min(used_bytes, collected.pending_bytes);
-  const uint64_t limit_bytes = store_.limit_bytes();
-  const bool low_on_space = IsLowOnSpace(needed_bytes, limit_bytes);
-  if (low_on_space) RETURN_IF_ERROR(ReleaseSpace(*current, index, &result));
-  // The next export is at most about as large as the last one and the log after it.
-  const uint64_t log_bytes = LogBytesAfter(index, current->last_manifest.lsn);
-  const bool outgrows =
-      low_on_space || IsSpaceWatched(StoredBytesOf(index, manifest) + log_bytes, limit_bytes);
-  result.wants_export =
-      !result.shortened &&
-      (store_.refuses_log() || (outgrows && log_bytes > limit_bytes / kReplacedLogDivisor));
+  std::vector<Head> heads = result.earlier_timelines;
+  if (request.current && !request.current->last_manifest.empty()) {
+    Head& current = heads.emplace_back(*request.current);
+    current.earliest_us = std::max(current.earliest_us, std::min(cutoff_us, current.latest_us));
+  }
+  std::deque<TimelineIndex> indexes;
+  Timelines timelines;
+  for (Head& head : heads) {
+    ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store_, head.timeline));
+    const bool ended = head.timeline < request.claim->timeline;
+    timelines.push_back({std::move(head), &indexes.emplace_back(std::move(index)), ended});
+    if (!ended) RETURN_IF_ERROR(ExamineCurrent(timelines.back(), &result));
+  }
+  RETURN_IF_ERROR(ReleaseSpace(request, collected, &timelines, &result));
+  RETURN_IF_ERROR(RecordGaps(*request.claim, timelines, &result));
+  result.wants_export |= store_.refuses_log() && !result.frees_space;
   return result;
 }
 
 Status Retention::MeasureLocation() {
-  if (options_.limit_bytes == 0) return OkStatus();
+  if (options_.measure_disk == nullptr) return OkStatus();
   const uint64_t written = store_.written_bytes();
   ASSIGN_OR_RETURN(const auto objects, store_.List(""));
   uint64_t bytes = 0;
@@ -75,38 +82,111 @@ Status Retention::MeasureLocation() {
   return OkStatus();
 }
 
-Status Retention::ExpireTimelines(const Head* current, int64_t cutoff_us, RetentionResult* result) {
+StatusOr<std::vector<Head>> Retention::ExpireTimelines(const RetentionRequest& request,
+                                                       int64_t cutoff_us) {
   ASSIGN_OR_RETURN(const auto heads, LoadHeads(store_, path_));
+  const bool superseded = request.current && request.current->restorable();
+  std::vector<Head> earlier;
   for (const Head& head : heads) {
-    if (current != nullptr && head.timeline >= current->timeline) break;
-    const bool superseded = current != nullptr && current->restorable();
+    if (request.claim && head.timeline >= request.claim->timeline) break;
     if (superseded && (head.latest_us < cutoff_us || head.last_manifest.empty())) {
       RETURN_IF_ERROR(store_.Delete(head.timeline.head_name()));
     } else {
-      result->earlier_timelines.push_back(head);
-      if (options_.damage_check_interval_ms == 0) continue;
-      ASSIGN_OR_RETURN(const bool lost, HasLostAllManifests(store_, head));
-      if (lost) result->lost_timelines.insert(head.timeline);
+      earlier.push_back(head);
     }
   }
+  return earlier;
+}
+
+StatusOr<CollectionResult> Retention::Collect(RetentionResult* result) {
+  RETURN_IF_ERROR(MeasureLocation());
+  const bool low = store_.MeasureSpace().low() || store_.refused_bytes() != 0;
+  ASSIGN_OR_RETURN(
+      CollectionResult collected,
+      collector_.Collect(low ? options_.low_space_interval_ms : options_.retention_interval_ms));
+  if (store_.last_space().watched()) RETURN_IF_ERROR(MeasureLocation());
+  const uint64_t used_bytes = store_.MeasureSpace().used_bytes;
+  result->volume_bytes = collected.stored_bytes;
+  result->frees_space = collected.pending_bytes > 0;
+  result->pinned_bytes =
+      used_bytes - std::min(used_bytes, collected.stored_bytes - collected.snapshot_bytes);
+  return collected;
+}
+
+Status Retention::ExamineCurrent(HistoryThinner::Timeline& timeline, RetentionResult* result) {
+  const Head& head = timeline.head;
+  TimelineIndex& index = *timeline.index;
+  const auto intact = index.FindIntactManifest(head.last_manifest, head.last_log);
+  if (!absl::IsDataLoss(intact.status())) RETURN_IF_ERROR(intact.status());
+  timeline.kept_from = intact.value_or(head.last_manifest);
+  result->timeline_damage = index.LogChain(head.last_manifest.log_from, head.last_log).status();
+  if (result->timeline_damage.ok()) result->timeline_damage = index.ReportedDamage();
+  if (absl::IsDataLoss(result->timeline_damage)) return OkStatus();
+  RETURN_IF_ERROR(result->timeline_damage);
+  result->export_damage = index.CheckObjects(head.last_manifest, head.last_log);
+  if (absl::IsDataLoss(result->export_damage)) return OkStatus();
+  RETURN_IF_ERROR(result->export_damage);
+
+  ASSIGN_OR_RETURN(const ExportManifest manifest, index.LoadManifest(head.last_manifest));
+  result->export_bytes = manifest.Bytes();
+  // The next export is at most about as large as the last one and the log after it.
+  const uint64_t log_bytes = LogBytesAfter(index, head.last_manifest.lsn);
+  const LocationSpace space = store_.last_space();
+  const bool outgrows =
+      space.low() || StoredBytesOf(index, manifest) + log_bytes > space.limit_bytes() / 3;
+  result->wants_export = outgrows && log_bytes > space.limit_bytes() / kReplacedLogDivisor;
   return OkStatus();
 }
 
-Status Retention::ReleaseSpace(const Head& current, const TimelineIndex& index,
-                               RetentionResult* result) {
-  std::vector<Head>& earlier = result->earlier_timelines;
-  if (!earlier.empty() && current.restorable()) {
-    RETURN_IF_ERROR(store_.Delete(earlier.front().timeline.head_name()));
-    earlier.erase(earlier.begin());
-    result->shortened = true;
+Status Retention::ReleaseSpace(const RetentionRequest& request, const CollectionResult& collected,
+                               Timelines* timelines, RetentionResult* result) {
+  const LocationSpace space = store_.MeasureSpace();
+  uint64_t refused_bytes = store_.refused_bytes();
+  store_.set_releasable_bytes(collected.pending_bytes);
+  if (!space.watched() && refused_bytes == 0) return OkStatus();
+  // Until the current timeline has an export, the last one before it holds the latest state.
+  const auto newest = std::find_if(timelines->rbegin(), timelines->rend(), [](const auto& each) {
+    return !each.ended || each.head.restorable();
+  });
+  if (newest != timelines->rend() && newest->ended && request.shortage != Shortage::kLastExport)
+    newest->kept_from = newest->head.last_manifest;
+  HistoryThinner thinner(*timelines, collected.roots, request.now_us - options_.old_point_age_us);
+  ASSIGN_OR_RETURN(result->releasable_bytes, thinner.ReleasableBytes());
+  store_.set_releasable_bytes(collected.pending_bytes + result->releasable_bytes);
+
+  const int64_t room = space.room_bytes + static_cast<int64_t>(collected.pending_bytes);
+  // Nothing is released for an object that would not fit even then.
+  if (room + static_cast<int64_t>(result->releasable_bytes) < static_cast<int64_t>(refused_bytes))
+    refused_bytes = 0;
+  const uint64_t bytes = BytesToRelease(space, collected.pending_bytes, refused_bytes);
+  if (bytes == 0 || static_cast<int64_t>(result->releasable_bytes) < -room / kUsefulReleaseDivisor)
     return OkStatus();
+  ASSIGN_OR_RETURN(uint64_t freed, thinner.Release(bytes, /*including_old_point=*/false));
+  // The old point goes only for the reserve, or for an export that is known to fit without it.
+  const uint64_t required = request.shortage == Shortage::kOrdinary ? 0 : refused_bytes;
+  if (freed == 0 && room < static_cast<int64_t>(required)) {
+    ASSIGN_OR_RETURN(freed, thinner.Release(bytes, /*including_old_point=*/true));
   }
-  const std::vector<ManifestName> manifests = RetainedManifests(index, current);
-  if (manifests.size() > 1 && manifests[1] <= current.last_manifest) {
-    // The log normally passes the export's time within a round, but not if it has no space left.
-    if (manifests[1].time_us > current.latest_us && !store_.refuses_log()) return OkStatus();
-    result->earliest_us = std::max(result->earliest_us, manifests[1].time_us);
-    result->shortened = true;
+  result->frees_space |= freed > 0;
+  *timelines = thinner.timelines();
+  return OkStatus();
+}
+
+Status Retention::RecordGaps(const Head& claim, Timelines& timelines, RetentionResult* result) {
+  for (size_t i = 0; i < timelines.size(); ++i) {
+    Head& head = timelines[i].head;
+    ASSIGN_OR_RETURN(const TimelineDamage damage, FindDamage(*timelines[i].index, head));
+    head.SetDamage(damage.gaps);
+    result->period_damage.Update(damage.error);
+    if (!timelines[i].ended) {
+      result->current = head;
+    } else if (head != result->earlier_timelines[i]) {
+      const Status owned = CheckOwnership(store_, clock_, options_, claim);
+      if (absl::IsAborted(owned)) continue;  // The uploader notices that too, and stands by.
+      RETURN_IF_ERROR(owned);
+      RETURN_IF_ERROR(StoreObject(store_, head.timeline.head_name(), head));
+      result->earlier_timelines[i] = head;
+    }
   }
   return OkStatus();
 }

@@ -18,19 +18,26 @@ constexpr size_t kExpectedRefusals = 60;
 constexpr int64_t kRecentCommitUs = 10'000'000;
 constexpr uint64_t kPauseFactorDuringWrites = 4;
 
-/// Returns the manifest of `head` with only those chunks marked reusable whose objects exist, or a
-/// manifest without rows if there is none.
+/// Returns the manifest of `head` with only those chunks marked reusable whose objects are intact,
+/// or a manifest without rows if there is none.
 StatusOr<ExportManifest> LoadReusableChunks(ObjectStore& store, const Head& head) {
   const ExportManifest nothing{.chunks = {{}}};
   if (head.last_manifest.empty()) return nothing;
-  ASSIGN_OR_RETURN(const TimelineIndex index, TimelineIndex::Load(store, head.timeline));
+  ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store, head.timeline));
   StatusOr<ExportManifest> manifest = index.LoadManifest(head.last_manifest);
   if (absl::IsDataLoss(manifest.status())) return nothing;
   RETURN_IF_ERROR(manifest.status());
   for (ExportManifest::Chunk& chunk : manifest->chunks) {
-    if (!index.chunks().contains(chunk.object)) chunk.lsn = Lsn();
+    if (chunk.object.empty()) continue;
+    const Status intact = index.CheckChunk(chunk.object);
+    if (!absl::IsDataLoss(intact)) RETURN_IF_ERROR(intact);
+    if (!intact.ok()) chunk.lsn = Lsn();
   }
   return manifest;
+}
+
+bool IsLostChunk(const ExportManifest::Chunk& chunk) {
+  return chunk.lsn == Lsn() && !chunk.object.empty();
 }
 
 /// Returns the LSN from which a restore must read the log to get all commits above `lsn`.
@@ -55,10 +62,22 @@ void RowExporter::UpdateNodes() {
     with_.source.SetAdditionalNodes(with_.options.list_additional_nodes());
 }
 
+void RowExporter::MeasureOnly() {
+  resumes_ = false;
+  if (!measures_only()) before_measuring_.emplace(manifest_.chunks.size(), stored_bytes_);
+}
+
 void RowExporter::Tick(const Head& head) {
   const uint64_t now_ms = with_.clock.MonotonicMillis();
   if (busy_ || result_ || now_ms < next_step_ms_) return;
-  if (covers_all_keys() && (measures_only_ || head.last_log.to < manifest_.HighestLsn())) return;
+  if (std::exchange(resumes_, false)) {
+    manifest_.chunks.resize(before_measuring_->first);
+    stored_bytes_ = before_measuring_->second;
+    measured_bytes_ = 0;
+    before_measuring_.reset();
+    error_ = OkStatus();
+  }
+  if (covers_all_keys() && (measures_only() || head.last_log.to < manifest_.HighestLsn())) return;
   busy_ = true;
   step_started_ms_ = now_ms;
   const bool clients_write =
@@ -107,6 +126,7 @@ Compare RowExporter::NextRange() const {
   for (uint64_t bytes = chunks[last].bytes; last + 1 < chunks.size(); ++last) {
     bytes += chunks[last + 1].bytes;
     if (bytes > with_.options.chunk_bytes / 2) break;
+    if (IsLostChunk(chunks[last]) || IsLostChunk(chunks[last + 1])) break;  // It may be repaired.
   }
   range.end = chunks[last].end;
   return range;
@@ -139,10 +159,11 @@ void RowExporter::OnHashed(size_t daemon, const Compare& range, const CompareRep
   ExportManifest::Chunk chunk{.end = reply.end, .lsn = reply.at, .hash = copy->hash};
   const size_t index = previous_->IndexOf(range.begin);
   const ExportManifest::Chunk& old = previous_->chunks[index];
-  if (old.lsn != Lsn() && previous_->BeginOf(index) == range.begin && old.end == chunk.end &&
-      old.hash == chunk.hash) {
+  const bool unchanged =
+      previous_->BeginOf(index) == range.begin && old.end == chunk.end && old.hash == chunk.hash;
+  if (unchanged) chunk.object = old.object;
+  if (unchanged && old.lsn != Lsn()) {
     chunk.bytes = old.bytes;
-    chunk.object = old.object;
     stored_bytes_ += old.bytes;
     return AddChunk(std::move(chunk));
   }
@@ -156,21 +177,30 @@ void RowExporter::OnHashed(size_t daemon, const Compare& range, const CompareRep
 void RowExporter::StoreChunk(ExportManifest::Chunk chunk, std::string rows) {
   chunk.bytes = rows.size();
   // The garbage collector keeps the chunks that are not older than the last manifest.
-  chunk.object = {std::max(with_.clock.WallMicros(), start_.last_manifest.time_us),
-                  with_.random.Next64()};
+  const bool repairs = !chunk.object.empty();
+  if (!repairs) {
+    chunk.object = {std::max(with_.clock.WallMicros(), start_.last_manifest.time_us),
+                    with_.random.Next64()};
+  }
   const auto store = [&store = with_.store, name = timeline().prefix() + chunk.object.ToString(),
-                      hash = chunk.hash, measures_only = measures_only_,
+                      hash = chunk.hash, measures_only = measures_only(), repairs,
                       rows = std::make_shared<std::string>(std::move(rows))]() -> StatusOr<size_t> {
     const StatusOr<uint64_t> actual = HashOfChunk(*rows);
     if (!actual.ok() || *actual != hash)
       return Unavailable("the rows from a storage daemon do not match their hash");
     const std::string object = SealObject(name, *rows);
-    if (!measures_only) RETURN_IF_ERROR(store.Put(name, object));
+    if (measures_only) return object.size();
+    RETURN_IF_ERROR(store.Put(name, object));
+    if (repairs) {
+      log::Info("repaired backup object {}/{}", store.url(), name);
+      store.Delete(DamageMarkOf(name)).IgnoreError();  // A mark of an intact object has no effect.
+    }
     return object.size();
   };
   jobs_.Run(store, [this, chunk](StatusOr<size_t> bytes) {
     if (!bytes.ok()) return Fail(bytes.status());
     stored_bytes_ += *bytes;
+    if (measures_only()) measured_bytes_ += *bytes;
     AddChunk(chunk);
   });
 }
@@ -178,8 +208,8 @@ void RowExporter::StoreChunk(ExportManifest::Chunk chunk, std::string rows) {
 void RowExporter::AddChunk(ExportManifest::Chunk chunk) {
   manifest_.chunks.push_back(std::move(chunk));
   failures_ = nodes_asked_ = 0;
-  if (!measures_only_) error_ = OkStatus();
-  if (measures_only_ && covers_all_keys())
+  if (!measures_only()) error_ = OkStatus();
+  if (measures_only() && covers_all_keys())
     log::Warning("an export of {} MiB does not fit in {}", stored_bytes_ >> 20, with_.store.url());
   busy_ = false;
   const uint64_t now_ms = with_.clock.MonotonicMillis();

@@ -2,9 +2,10 @@
 //
 // For each key range, a storage daemon first hashes the rows in both of its copies. If the range is
 // unchanged since the previous export, its chunk is reused. Otherwise the rows are fetched, checked
-// against that hash, and uploaded. Each range is read at the LSN of the daemon's last checkpoint,
-// so no read transaction lasts longer than one chunk. If the volume is spread over several storage
-// nodes, they are asked in turn until one holds the start of the range.
+// against that hash, and uploaded. If the unchanged range's chunk is damaged, the upload replaces
+// it, which also repairs the earlier exports. Each range is read at the LSN of the daemon's last
+// checkpoint, so no read transaction lasts longer than one chunk. If the volume is spread over
+// several storage nodes, they are asked in turn until one holds the start of the range.
 //
 // Invariants:
 // 1. Every chunk's LSN is at least the timeline's `complete_from` and the previous manifest's LSN,
@@ -53,13 +54,18 @@ class RowExporter {
     return !manifest_.chunks.empty() && manifest_.chunks.back().end.empty();
   }
 
-  /// Stops storing chunks, but goes on to determine stored_bytes(). The export never finishes.
-  void MeasureOnly() { measures_only_ = true; }
-  bool measures_only() const { return measures_only_; }
+  /// Stops storing chunks, but goes on to determine stored_bytes(). The export cannot finish until
+  /// ResumeStoring() is called.
+  void MeasureOnly();
+  void ResumeStoring() { resumes_ = measures_only(); }
+  bool measures_only() const { return before_measuring_.has_value(); }
+  /// Returns the part of stored_bytes() that was only measured.
+  uint64_t measured_bytes() const { return measured_bytes_; }
   /// Returns an upper bound of the space that the chunks so far take in a store of their own.
   uint64_t stored_bytes() const { return stored_bytes_; }
-  /// Returns the LSN of the oldest chunk. There must be one.
+  /// These two functions return the LSNs of the oldest and the newest chunk. There must be one.
   Lsn lowest_lsn() const { return manifest_.LowestLsn(); }
+  Lsn highest_lsn() const { return manifest_.HighestLsn(); }
   /// Returns the time since the last step began.
   uint64_t idle_ms() const { return with_.clock.MonotonicMillis() - step_started_ms_; }
 
@@ -69,6 +75,7 @@ class RowExporter {
   Compare NextRange() const;
   void HashNextRange();
   void OnHashed(size_t daemon, const Compare& range, const CompareReply& reply);
+  /// Stores the rows under a new name, unless `chunk` names a damaged object.
   void StoreChunk(ExportManifest::Chunk chunk, std::string rows);
   void AddChunk(ExportManifest::Chunk chunk);
   void StoreManifest(const Head& head);
@@ -87,8 +94,11 @@ class RowExporter {
   bool busy_ = false;
   uint64_t step_started_ms_ = 0;
   uint64_t next_step_ms_ = 0;
-  bool measures_only_ = false;
+  /// The number of chunks and their stored_bytes() when MeasureOnly() was called.
+  std::optional<std::pair<size_t, uint64_t>> before_measuring_;
+  bool resumes_ = false;  // True if the next step must return to that state.
   uint64_t stored_bytes_ = 0;
+  uint64_t measured_bytes_ = 0;
   size_t failures_ = 0;     // Consecutive failures. Each one moves on to another daemon.
   size_t last_daemon_ = 0;  // The daemon that provided the last range of a spread volume.
   size_t nodes_asked_ = 0;  // The daemons that have refused the next range in this round.

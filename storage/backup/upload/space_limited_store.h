@@ -1,13 +1,45 @@
-// Wraps an object store and refuses writes that would exceed the backup's space limit or fill its
-// disk. Heads are exempt, because retention must be able to shorten them. Thread-safe.
+// Wraps an object store, and refuses the log objects and chunks for which its disk has no room
+// (BackupDisk). Other objects are small, and retention needs to write them in order to free space.
+// Thread-safe.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 
 #include "storage/backup/format/object_codec.h"
 #include "storage/backup/upload/backup_options.h"
 
 namespace sixfold::storage::backup {
+
+/// The space of a location at one moment.
+struct LocationSpace {
+  static constexpr int64_t kUnlimitedRoom = INT64_MAX / 16;
+
+  uint64_t used_bytes = 0;
+  /// The bytes that may still be added. It is negative if the disk lacks some of its reserve.
+  int64_t room_bytes = kUnlimitedRoom;
+  bool exceeds_share = false;
+
+  /// Returns the size that the location may reach.
+  uint64_t limit_bytes() const {
+    return static_cast<uint64_t>(
+        std::max<int64_t>(0, static_cast<int64_t>(used_bytes) + room_bytes));
+  }
+  /// Returns true if the location could soon be unable to hold a second export.
+  bool watched() const { return used_bytes > limit_bytes() / 3; }
+  bool low() const { return used_bytes > limit_bytes() / 4 * 3; }
+};
+
+/// Selects the space that log objects may use.
+enum class LogLimit {
+  /// They leave a quarter of the limit, not counting releasable history. That keeps a fast writer
+  /// from filling the location before the export that makes its log obsolete is stored.
+  kLeaveExportReserve,
+  kAllRoom,
+  /// An object may exceed the room if there is any. A timeline needs its first object in order to
+  /// start the export that replaces the earlier ones.
+  kFirstObject,
+};
 
 class SpaceLimitedStore final : public ObjectStore {
  public:
@@ -26,31 +58,40 @@ class SpaceLimitedStore final : public ObjectStore {
   }
   Status Delete(const std::string& name) override { return store_.Delete(name); }
 
-  /// Returns the bytes of all objects, other than heads, that were written through this store.
+  /// Returns the bytes of the log objects and chunks that were written through this store.
   uint64_t written_bytes() const { return written_bytes_; }
   /// Returns the size of the location: the last measurement plus the bytes written since.
   uint64_t used_bytes() const { return offset_bytes_ + written_bytes_; }
   /// Records that the location had `bytes` when written_bytes() was `written`.
   void SetMeasured(uint64_t bytes, uint64_t written) { offset_bytes_ = bytes - written; }
+  /// Measures the disk, which may block.
+  LocationSpace MeasureSpace();
+  /// Returns the result of the last measurement, adjusted for the writes since.
+  LocationSpace last_space() const;
 
-  /// Returns the size that the location may reach, or UINT64_MAX.
-  uint64_t limit_bytes() const;
   /// Returns true if the last log object was refused for lack of space.
-  bool refuses_log() const { return refuses_log_; }
-  /// Returns true if it was refused even without the reserve, although the disk has space.
-  bool exhausted() const { return exhausted_; }
-  /// Sets whether the last quarter of the space is closed to log objects. The reserve keeps a fast
-  /// writer from filling the location before the export that makes its log obsolete is stored.
-  void set_reserves_for_export(bool reserves) { reserves_ = reserves; }
+  bool refuses_log() const { return refused_log_bytes_ != 0; }
+  /// Returns the size of the last log object or the last chunk if it was refused, and otherwise 0.
+  uint64_t refused_bytes() const {
+    return std::max(refused_log_bytes_.load(), refused_chunk_bytes_.load());
+  }
+  void ForgetRefusedChunk() { refused_chunk_bytes_ = 0; }
+
+  void set_log_limit(LogLimit limit) { log_limit_ = limit; }
+  void set_releasable_bytes(uint64_t bytes) { releasable_bytes_ = bytes; }
 
  private:
   ObjectStore& store_;
   const BackupOptions& options_;
   std::atomic<uint64_t> written_bytes_ = 0;
   std::atomic<uint64_t> offset_bytes_ = 0;  // Modulo 2^64.
-  std::atomic<bool> reserves_ = true;
-  std::atomic<bool> exhausted_ = false;
-  std::atomic<bool> refuses_log_ = false;
+  /// The sum of the used bytes and the room at the last measurement.
+  std::atomic<int64_t> limit_bytes_ = LocationSpace::kUnlimitedRoom;
+  std::atomic<uint64_t> share_bytes_ = UINT64_MAX;
+  std::atomic<uint64_t> releasable_bytes_ = 0;
+  std::atomic<LogLimit> log_limit_ = LogLimit::kLeaveExportReserve;
+  std::atomic<uint64_t> refused_log_bytes_ = 0;
+  std::atomic<uint64_t> refused_chunk_bytes_ = 0;
 };
 
 }  // namespace sixfold::storage::backup

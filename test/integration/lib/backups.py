@@ -1,6 +1,7 @@
 """Inspects the backup of a running cluster, and gives it data and small disks to work with."""
 import base64
 import contextlib
+import datetime
 import json
 import os
 import pathlib
@@ -22,6 +23,10 @@ def one_instance(config):
 
 def now_us():
     return time.time_ns() // 1000
+
+
+def timestamp(us):
+    return (datetime.datetime(1970, 1, 1) + datetime.timedelta(microseconds=us)).isoformat() + "Z"
 
 
 def backup_status(cluster):

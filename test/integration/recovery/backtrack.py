@@ -7,7 +7,9 @@ import threading
 
 import pymysql
 
+from lib.backups import FREQUENT_UPLOADS, one_instance, wait_until_backed_up
 from lib.cluster import eventually
+from lib.runtime_clusters import address_of, query_at
 from lib.test_case import IntegrationTest, check
 from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
 
@@ -252,6 +254,37 @@ class Backtrack(IntegrationTest):
                 self.assertEqual(cluster.query("SELECT SUM(n) FROM shop.big", timeout_s=60), ((MANY_ROWS,),))
             self.assertLessEqual(watcher.sums, {MANY_ROWS, 2 * MANY_ROWS})
             self.assertEqual([entry["state"] for entry in backtrack_status(cluster)["history"]], ["cancelled", "succeeded"])
+
+    def test_the_backup_offers_no_state_from_within_a_backtrack(self):
+        with self.cluster(settings={**WINDOW, **FREQUENT_UPLOADS, "hang_after_ms": 60000}, change=one_instance) as cluster:
+            def restored_sum(name, *options):
+                output = cluster.ctl("restore", f"{cluster.id}-{name}", *options).stdout
+                return query_at(address_of(cluster, f"{cluster.id}-{name}"), "SELECT SUM(n) FROM shop.big")[0][0], output
+
+            time = create_many_rows(cluster)
+            writer = cluster.pids()[cluster.writer()]
+            operation, paused = self.stall_backtrack(cluster, time)
+            os.kill(writer, signal.SIGSTOP)
+            for pid in paused:
+                os.kill(pid, signal.SIGCONT)
+            snapshot = cluster.ctl("snapshot", "create", "waiting", "--no-wait").stdout.strip()
+
+            def snapshot_waits():
+                # The backup reads a batch only after the writer has run long enough to declare it durable.
+                os.kill(writer, signal.SIGCONT)
+                os.kill(writer, signal.SIGSTOP)
+                return "waiting for the backtrack" in cluster.ctl("operation", "show", snapshot).stdout
+
+            eventually(snapshot_waits, 60, "the snapshot to wait")
+            total, output = restored_sum("latest", "--latest")
+            self.assertEqual(total, 2 * MANY_ROWS)
+            self.assertIn("because a backtrack was in progress", output)
+
+            os.kill(writer, signal.SIGCONT)
+            for each in (operation, snapshot):
+                cluster.ctl("operation", "wait", each)
+            self.assertEqual(restored_sum("snapshot", "--snapshot", "waiting")[0], MANY_ROWS)
+            self.assertEqual(len(wait_until_backed_up(cluster)["intervals"]), 2)
 
     def test_three_hosts_with_a_reader_that_misses_the_backtrack(self):
         if reason := three_hosts_skip_reason():

@@ -5,12 +5,14 @@ Commits must continue in every case. The status must name the problem, and the b
 import contextlib
 import json
 import os
+import shutil
 import signal
 import socket
 
 from lib.backups import (FREQUENT_UPLOADS, backup_metrics, backup_status, create_filler_table, fill_disk, now_us, one_instance, small_disk,
-                         snapshot_names, wait_for_backup, wait_until_backed_up, write_filler)
+                         snapshot_names, timestamp, wait_for_backup, wait_until_backed_up, write_filler)
 from lib.cluster import eventually
+from lib.runtime_clusters import address_of, query_at
 from lib.services.minio import Minio
 from lib.test_case import IntegrationTest, slow
 
@@ -78,6 +80,14 @@ class BackupFaults(IntegrationTest):
         self.assertEqual(len(wait_until_backed_up(cluster, timeout_s=90)["intervals"]), intervals)
         cluster.ctl("backup", "verify")
         self.assertEqual(backup_metrics(cluster)["failing"], 0)
+
+    def restored_rows(self, cluster, *options):
+        """Returns the number of rows that a restore yields, and the output of the command."""
+        new = cluster.id + "-new"
+        output = cluster.ctl("restore", new, *options).stdout
+        (rows,), = query_at(address_of(cluster, new), "SELECT COUNT(*) FROM filler.t")
+        cluster.ctl("cluster", "delete", new, "--skip-final-snapshot")
+        return rows, output
 
     def test_an_unreachable_bucket_delays_the_backup(self):
         with Minio() as minio, self.backup_cluster({"url": minio.url}, aws=minio.aws) as cluster:
@@ -161,8 +171,11 @@ class BackupFaults(IntegrationTest):
             cluster.allow_error(r"(verify-backup|copy-snapshot)\) failed")
             root = cluster.directory / "var/backup"
             timeline, = root.glob("volumes/*/*/*")
-            for kind in ("chunks", "log", "manifests"):
-                path = max(timeline.glob(f"{kind}/*"), key=lambda path: path.stat().st_size)
+            paths = {kind: max(timeline.glob(f"{kind}/*"), key=lambda path: path.stat().st_size) for kind in ("chunks", "log", "manifests")}
+            # The backup cannot repair a chunk whose rows have changed.
+            cluster.query("DELETE FROM filler.t")
+            cluster.ctl("compare")
+            for kind, path in paths.items():
                 whole, name = path.read_bytes(), str(path.relative_to(root))
                 middle = len(whole) // 2
                 for fault, content in (("flipped", whole[:middle] + bytes([whole[middle] ^ 1]) + whole[middle + 1:]),
@@ -173,6 +186,7 @@ class BackupFaults(IntegrationTest):
                             path.write_bytes(content)
                         verified = cluster.ctl("backup", "verify", check=False)
                         copied = cluster.ctl("snapshot", "copy", "all", "copy", "--to", str(cluster.directory / f"{kind}-{fault}"), check=False)
+                        listed = cluster.ctl("snapshot", "list").stdout
                         path.write_bytes(whole)
                         # A missing log object is identified by the LSN at which it starts.
                         expected = name if (kind, fault) != ("log", "missing") else name[:name.index("/log/") + 25]
@@ -180,29 +194,99 @@ class BackupFaults(IntegrationTest):
                             self.assertEqual(done.returncode, 1, done.stdout)
                             self.assertIn(expected, done.stderr)
                         self.assertIn(expected, "".join(cluster.status()["health"]["warnings"]))
-                        # The first fault starts a new full backup.
-                        wait_for_backup(cluster, lambda status: status["state"] == "ok" and status["gap_us"], "a new export")
+                        self.assertIn("snapshot all cannot be restored", listed)
+                        wait_until_backed_up(cluster)
             self.assertEqual(backup_metrics(cluster)["verification_failed"], 1)
             cluster.ctl("backup", "verify")
             self.assertEqual(backup_metrics(cluster)["verification_failed"], 0)
+            self.assertNotIn("cannot be restored", cluster.ctl("snapshot", "list").stdout)
 
-    def test_the_disk_share_shortens_the_window(self):
-        limit_bytes = 8 << 20
-        with small_disk("80m") as disk, self.backup_cluster({"url": f"{disk}/backup", "max_disk_percent": 10}) as cluster:
+    def test_a_failed_verification_makes_the_backup_take_a_new_export(self):
+        with self.backup_cluster({"enabled": False}) as cluster:
+            self.prepare_with_chunks(cluster)
+            chunk = next((cluster.directory / "var/backup").glob("volumes/*/*/*/chunks/*"))
+            whole = chunk.read_bytes()
+            chunk.write_bytes(whole[:-1])
+            cluster.allow_error(r"verify-backup\) failed")
+            self.assertIn(chunk.name, cluster.ctl("backup", "verify", check=False).stderr)
+            failed_us = now_us()
+            status = wait_for_backup(cluster, lambda status: status["damage"] and status["latest_restorable_us"] > failed_us and
+                                     len(list(chunk.parent.parent.glob("manifests/*"))) == 2, "a new export")
+            self.assertIn(chunk.name, status["damage"])
+            self.assertIn("backup: ok, but the last verification FAILED", cluster.ctl("backup", "status").stdout)
+            chunk.write_bytes(whole)  # A verification also reads the objects of the earlier period.
+            cluster.ctl("backup", "verify")
+
+    def test_the_scrub_repairs_a_chunk_or_withdraws_its_times(self):
+        with self.backup_cluster({"enabled": False}, {"scrub_interval_ms": 1000}) as cluster:
+            create_filler_table(cluster)
+            write_filler(cluster, 0.25)
+            cluster.ctl("compare")
+            cluster.rewrite(lambda config: config.update(backup={"enabled": True}))
+            cluster.ctl("apply")
+            earliest_us = wait_until_backed_up(cluster)["earliest_restorable_us"]
+            chunk, = (cluster.directory / "var/backup").glob("volumes/*/*/*/chunks/*")
+            whole = chunk.read_bytes()
+            chunk.write_bytes(whole[:-1])
+            eventually(lambda: chunk.read_bytes() == whole, 60, "the repair")
+            wait_for_backup(cluster, lambda status: not status["damage"] and status["earliest_restorable_us"] == earliest_us and
+                            status["scrubbed_us"], "the repaired times")
+
+            write_filler(cluster, 0.25)
+            cluster.ctl("compare")
+            changed_us = wait_until_backed_up(cluster)["latest_restorable_us"]
+            chunk.write_bytes(whole[:-1])
+            status = wait_for_backup(cluster, lambda status: status["earliest_restorable_us"] > changed_us, "only the times after a new export")
+            self.assertIn(chunk.name, status["damage"])
+            self.assertIn("is damaged or missing", cluster.ctl("restore", "new", "--time", timestamp(changed_us), check=False).stderr)
+            self.assertEqual(self.restored_rows(cluster, "--latest")[0], 2)
+
+    def test_a_restore_falls_back_to_an_older_export(self):
+        with self.backup_cluster({}, {"backup_export_interval_s": 1}) as cluster:
+            self.prepare(cluster)
+            cluster.ctl("compare")
+            root, copy = cluster.directory / "var/backup", cluster.directory / "copy"
+            eventually(lambda: len(list(root.glob("volumes/*/*/*/manifests/*"))) > 1, 30, "an export with rows")
+            wait_until_backed_up(cluster)
+            cluster.stop()
+            shutil.copytree(root, copy)
+            cluster.start()
+            chunk = max(copy.glob("volumes/*/*/*/chunks/*"))
+            chunk.write_bytes(chunk.read_bytes()[:-1])
+            # The first restore meets the damage while it loads the rows, and the second knows of it.
+            for _ in range(2):
+                rows, output = self.restored_rows(cluster, "--latest", "--from", str(copy))
+                self.assertEqual(rows, 1)
+                self.assertRegex(output, f"warning: .*{chunk.name}.*from the export of")
+
+    def test_an_update_that_exceeds_the_disk_share_destroys_no_earlier_state(self):
+        with small_disk("80m") as disk, self.backup_cluster({"url": f"{disk}/backup", "max_disk_percent": 2}) as cluster:
+            before_us = self.prepare(cluster)["latest_restorable_us"]
+            write_filler(cluster, 8)
+            wait_until_backed_up(cluster)
+            status = wait_for_backup(cluster, lambda status: status["exceeds_share"], "the warning")
+            self.assertEqual((len(status["intervals"]), status["shortened"], status["low_on_space"]), (1, False, False))
+            self.assertIn("max_disk_percent", "".join(cluster.status()["health"]["warnings"]))
+            self.assertEqual(self.restored_rows(cluster, "--time", timestamp(before_us))[0], 1)
+
+    def test_a_nearly_full_disk_thins_out_the_history_and_keeps_its_old_end(self):
+        with small_disk("8m") as disk, self.backup_cluster({"url": f"{disk}/backup"}) as cluster:
             earliest_us = self.prepare(cluster)["earliest_restorable_us"]
             for _ in range(12):
                 write_filler(cluster, 1, replace=True)
                 status = wait_until_backed_up(cluster, timeout_s=90)
-                self.assertLessEqual(used_bytes(disk), limit_bytes)
-            self.assertTrue(status["shortened"] and status["earliest_restorable_us"] > earliest_us, json.dumps(status))
-            self.assertIn("max_disk_percent", "".join(cluster.status()["health"]["warnings"]))
+                self.assertLessEqual(used_bytes(disk), 0.96 * (8 << 20))
+            self.assertEqual((status["earliest_restorable_us"], status["shortened"], status["lost_old_point"], status["gap_us"]),
+                             (earliest_us, True, False, 0), json.dumps(status))
+            self.assertIn("nearly full", cluster.ctl("events").stdout)
             self.assertEqual(backup_metrics(cluster)["window_shortened"], 1)
-            self.check_recovery(cluster)
+            released = timestamp(status["intervals"][0]["to_us"] + 1)
+            self.assertIn("for lack of space", cluster.ctl("restore", "new", "--time", released, check=False).stderr)
+            cluster.ctl("backup", "verify")
 
-    def test_a_burst_of_writes_neither_exceeds_the_disk_share_nor_stops_the_backup(self):
-        limit_bytes = 16 << 20
-        with small_disk("160m") as disk, self.backup_cluster({"url": f"{disk}/backup", "max_disk_percent": 10}) as cluster:
-            self.prepare(cluster)
+    def test_a_burst_of_writes_neither_fills_the_disk_nor_stops_the_backup(self):
+        with small_disk("16m") as disk, self.backup_cluster({"url": f"{disk}/backup"}) as cluster:
+            earliest_us = self.prepare(cluster)["earliest_restorable_us"]
             sizes = []
             for _ in range(40):
                 write_filler(cluster, 1, replace=True)
@@ -212,33 +296,28 @@ class BackupFaults(IntegrationTest):
             def caught_up(status):
                 sizes.append(used_bytes(disk))
                 return (status["latest_restorable_us"] or 0) >= written_us
-            wait_for_backup(cluster, caught_up, "the backup to catch up", timeout_s=120)
-            self.assertLessEqual(max(sizes), limit_bytes)
+            self.assertEqual(wait_for_backup(cluster, caught_up, "the backup to catch up", timeout_s=120)["earliest_restorable_us"], earliest_us)
+            self.assertLessEqual(max(sizes), 0.96 * (16 << 20))
 
-    def test_the_backup_starts_over_only_if_the_data_fits_the_disk_share(self):
-        with small_disk("100m") as disk, self.backup_cluster({"url": f"{disk}/backup", "max_disk_percent": 10}) as cluster:
+    def test_the_backup_starts_over_only_if_the_data_fits_the_disk(self):
+        with small_disk("11m") as disk, self.backup_cluster({"url": f"{disk}/backup"}) as cluster:
             self.prepare(cluster)
             for _ in range(3):
                 cluster.query("TRUNCATE filler.t")
                 write_filler(cluster, 4)
-                earliest_us = wait_until_backed_up(cluster, timeout_s=90)["earliest_restorable_us"]
+                wait_until_backed_up(cluster, timeout_s=90)
             cluster.query("INSERT INTO filler.t SELECT NULL, AES_ENCRYPT(bytes, n) FROM filler.t, "
                           "(SELECT 1 n UNION SELECT 2 UNION SELECT 3) copies")
             log = cluster.directory / "var/log/backup.log"
             eventually(lambda: "export of 16 MiB does not fit" in log.read_text(), 60, "the export to be measured")
-            self.assertEqual(backup_status(cluster)["state"], "failing")
-            self.assertGreaterEqual(backup_status(cluster)["earliest_restorable_us"], earliest_us)
+            status = backup_status(cluster)
+            self.assertEqual(status["state"], "failing")
+            self.assertEqual(self.restored_rows(cluster, "--time", timestamp(status["latest_restorable_us"]))[0], 16)
 
-    def test_a_failed_verification_makes_the_backup_start_over(self):
-        with self.backup_cluster({"enabled": False}) as cluster:
-            self.prepare_with_chunks(cluster)
-            chunk = next((cluster.directory / "var/backup").glob("volumes/**/chunks/*"))
-            whole = chunk.read_bytes()
-            chunk.write_bytes(whole[:-1])
-            cluster.allow_error(r"verify-backup\) failed")
-            self.assertIn(chunk.name, cluster.ctl("backup", "verify", check=False).stderr)
-            wait_for_backup(cluster, lambda status: len(status["intervals"]) == 2 and status["gap_us"], "a new export")
-            self.assertIn(chunk.name, (cluster.directory / "var/log/backup.log").read_text())
-            self.assertIn("backup: ok, but the last verification FAILED", cluster.ctl("backup", "status").stdout)
-            chunk.write_bytes(whole)  # A verification also reads the objects of the earlier period.
-            self.check_recovery(cluster, intervals=2)
+    def test_a_snapshot_has_the_size_of_its_rows(self):
+        with self.backup_cluster({}) as cluster:
+            create_filler_table(cluster)
+            for _ in range(8):
+                cluster.query("INSERT INTO filler.t VALUES (NULL, REPEAT('x', 1 << 20))")
+            size = json.loads(cluster.ctl("snapshot", "create", "s", "--json").stdout)["result"]["bytes"]
+            self.assertTrue(8 << 20 <= size <= 12 << 20, size)

@@ -76,7 +76,8 @@ class BackupSupervision(IntegrationTest):
             self.assertEqual(cluster.status()["health"]["warnings"], [])
             hour_ago_us = now_us() - 3600_000_000
             intervals = [{"from_us": 1_000_000, "to_us": 2_000_000}, {"from_us": 3_000_000, "to_us": hour_ago_us}]
-            override = {"intervals": intervals, "gap_us": 3_000_000, "shortened": True, "shares_disk": True}
+            override = {"intervals": intervals, "gap_us": 3_000_000, "shortened": True, "shares_disk": True, "exceeds_share": True,
+                        "low_on_space": True, "lost_old_point": True, "damage": "a chunk is missing"}
             (cluster.run / "backup.override").write_text(json.dumps(override))
             wait_for_backup(cluster, lambda status: status["state"] == "lagging", "the lag")
             self.assertRegex(cluster.ctl("status").stdout, r"warning: the backup is 36\d\d s behind")
@@ -89,14 +90,16 @@ class BackupSupervision(IntegrationTest):
             cluster.start()
             wait_for_backup(cluster, lambda status: status["state"] == "failing", "the error")
             self.assertTrue(cluster.status()["health"]["ok"])
-            problems = ("not advancing: the bucket is full", "has a gap", "max_disk_percent", "runs no jobs")
+            problems = ("not advancing: the bucket is full", "has a gap", "max_disk_percent", "runs no jobs", "nearly full",
+                        "given up some times", "lost its oldest restorable time", "a chunk is missing")
             for command in (["status"], ["backup", "status"]):
                 text = cluster.ctl(*command).stdout
                 for expected in (*problems, "shares a disk with the data", "restorable from 1970-01-01T00:00:01Z", "verification: FAILED"):
                     self.assertIn(expected, text)
             eventually(lambda: all(problem in cluster.ctl("events").stdout for problem in problems), 10, "the events")
             metrics = backup_metrics(cluster)
-            for name in ("failing", "gap", "window_shortened", "shares_disk", "verification_failed", "earliest_restorable_timestamp_seconds"):
+            for name in ("failing", "gap", "window_shortened", "shares_disk", "verification_failed", "earliest_restorable_timestamp_seconds",
+                         "exceeds_share", "low_on_space", "lost_old_point", "damaged"):
                 self.assertEqual(metrics[name], 1, name)
             self.assertAlmostEqual(metrics["latest_restorable_timestamp_seconds"], hour_ago_us / 1e6, places=3)
             self.assertGreaterEqual(metrics["lag_seconds"], 3600)

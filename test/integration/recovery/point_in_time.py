@@ -5,17 +5,16 @@ Each restored state is checked against the history that the clients have seen.
 import collections
 import contextlib
 import dataclasses
-import datetime
 import itertools
 import json
 import os
 import random
 import signal
 import threading
-import time
 
 import pymysql
 
+from lib.backups import now_us, timestamp
 from lib.cluster import eventually
 from lib.services.minio import Minio
 from lib.test_case import IntegrationTest
@@ -23,14 +22,6 @@ from lib.test_case import IntegrationTest
 ACCOUNTS = 50
 OPENING_BALANCE = 1000
 RESTORES = 20
-
-
-def now_us():
-    return time.time_ns() // 1000
-
-
-def timestamp(us):
-    return (datetime.datetime(1970, 1, 1) + datetime.timedelta(microseconds=us)).isoformat() + "Z"
 
 
 @dataclasses.dataclass

@@ -127,4 +127,44 @@ void ResumeSupersededBackup(Harness& harness) {
   backup.Finish();
 }
 
+void BackUpSlowWriter(ClusterOptions& options) {
+  RetainLogOnlyForBackup(options);
+  options.workload.think_ns = 200 * kMs;
+  options.workload.large_bytes = 1 << 10;
+}
+
+void DamageBackupObjects(Harness& harness) {
+  SimBackup backup(harness, LongRetention());
+  if (!RunBackupFor(harness, backup, 2 * kSecond)) return;
+  backup.Damage(backup.ObjectsIn("chunks/").back());
+  for (const std::string_view directory : {"log/", "manifests/"}) {
+    const std::vector<std::string> names = backup.ObjectsIn(directory);
+    backup.Damage(names[names.size() / 2]);
+  }
+  if (backup.AwaitDamageHandled() && backup.AwaitCatchUp()) backup.Finish();
+}
+
+void FillBackupDisk(Harness& harness) {
+  backup::BackupOptions options = LongRetention();
+  options.low_space_interval_ms = options.retention_interval_ms;
+  SimBackup backup(harness, options);
+  backup.StopOperator();  // Its snapshots could fill the disk.
+  constexpr uint64_t kCapacity = 96 << 10;
+  backup.SetCapacity(kCapacity);
+  if (!RunBackupFor(harness, backup, kSecond)) return;
+  const int64_t oldest_us = backup.oracle().Heads().front().earliest_us;
+  Oracle& oracle = harness.cluster().oracle();
+  for (int i = 0; i < 60; ++i) {
+    if (!RunBackupFor(harness, backup, kSecond / 2)) return;
+    // Heads and manifests are not limited.
+    if (backup.store().Bytes() > kCapacity + kCapacity / 20)
+      oracle.Fail("the backup fills its disk");
+  }
+  const std::vector<backup::Period> periods = backup.oracle().Heads().front().Periods();
+  if (periods.empty() || periods.front().from_us != oldest_us)
+    oracle.Fail("the backup has given up its oldest point");
+  if (periods.size() < 2) oracle.Fail("the backup has not thinned out its history");
+  backup.Finish();
+}
+
 }  // namespace sixfold::sim

@@ -7,6 +7,8 @@ namespace sixfold::sim {
 
 /// Checkpoints and recycles the log often, so that only the backup's pin retains it.
 void RetainLogOnlyForBackup(ClusterOptions& options);
+/// Also slows the writer down, so that a small disk holds the log of several seconds.
+void BackUpSlowWriter(ClusterOptions& options);
 /// Also limits the retained log to less than a second of commits.
 void RetainLittleLogForBackup(ClusterOptions& options);
 
@@ -20,5 +22,9 @@ void BackUpToSlowStore(Harness& harness);
 void ExpireAroundSnapshot(Harness& harness);
 /// Resumes a suspended backup process after its successor has deleted all that it knew of.
 void ResumeSupersededBackup(Harness& harness);
+/// Damages a chunk, a log object and a manifest. The backup must find them without being asked.
+void DamageBackupObjects(Harness& harness);
+/// Lets the backup outgrow its disk. It must stay within the disk and keep its oldest point.
+void FillBackupDisk(Harness& harness);
 
 }  // namespace sixfold::sim

@@ -31,7 +31,8 @@ BackupOperator::BackupOperator(SimCluster& cluster, SimObjectStore& store, Backu
 void BackupOperator::ScheduleJob() {
   const auto job = [this] {
     const Status status = RunRandomJob();
-    if (!status.ok() && !absl::IsUnavailable(status))
+    const bool met_damage = absl::IsDataLoss(status) && oracle_.has_damage();
+    if (!status.ok() && !absl::IsUnavailable(status) && !met_damage)
       cluster_.oracle().Fail("a backup job failed: " + ToString(status));
   };
   const auto done = [this] {
@@ -61,11 +62,14 @@ StatusOr<backup::Head> BackupOperator::ChooseHead() {
 
 Status BackupOperator::RestoreRandomTime() {
   ASSIGN_OR_RETURN(const backup::Head head, ChooseHead());
-  // The earliest time is the one that retention is about to remove.
-  const uint64_t period_us =
-      process_.random().Uniform(3) == 0 ? 0 : head.latest_us - head.earliest_us;
+  const std::vector<backup::Period> periods = head.Periods();
+  const backup::Period& period = periods[process_.random().Uniform(periods.size())];
+  // The ends of a period are the times that retention is about to remove.
+  const auto length_us = static_cast<uint64_t>(period.to_us - period.from_us);
+  const uint64_t offsets_us[] = {0, length_us, process_.random().Uniform(length_us + 1),
+                                 process_.random().Uniform(length_us + 1)};
   const int64_t time_us =
-      head.earliest_us + static_cast<int64_t>(process_.random().Uniform(period_us + 1));
+      period.from_us + static_cast<int64_t>(offsets_us[process_.random().Uniform(4)]);
   const auto point = backup::PointAtTime(store_, {head}, time_us);
   if (!point.ok()) return IgnoreExpiry(point.status());  // BackupOracle checks that it was expiry.
   const std::string name = fmt::format("restore-{}", jobs_);

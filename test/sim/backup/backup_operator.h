@@ -2,7 +2,7 @@
 // jobs use the faulty object store and race with retention, as those of sixfold-backup do.
 //
 // A job may fail because the store is unavailable, or because its time has expired before its hold
-// was stored. Any other failure fails the history.
+// was stored, or because an object was damaged on purpose. Any other failure fails the history.
 #pragma once
 
 #include <string>

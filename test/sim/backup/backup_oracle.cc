@@ -55,18 +55,37 @@ bool BackupOracle::IsAdvertised(const RecoveryPoint& point) {
   return advertised;
 }
 
-void BackupOracle::CheckStore() {
+bool BackupOracle::AdvertisesOnlyIntactTimes() {
   for (const backup::Head& head : Heads()) {
-    if (!head.restorable()) continue;
-    const uint64_t period_us = static_cast<uint64_t>(head.latest_us - head.earliest_us);
+    const auto index = backup::TimelineIndex::Load(store_, head.timeline).value();
+    std::vector<int64_t> times_us;
+    for (const auto& [name, bytes] : index.log()) times_us.push_back(name.last_commit_us);
+    for (const auto& [name, bytes] : index.manifests()) times_us.push_back(name.time_us);
+    for (const backup::Period& period : head.Periods())
+      times_us.insert(times_us.end(), {period.from_us, period.to_us});
+    for (const int64_t time_us : times_us) {
+      if (absl::IsDataLoss(backup::PointAtTime(store_, {head}, time_us).status())) return false;
+    }
+  }
+  return true;
+}
+
+void BackupOracle::CheckStore() {
+  if (awaits_repair_) return;
+  for (const backup::Head& head : Heads()) {
+    const std::vector<backup::Period> periods = head.Periods();
+    if (periods.empty()) continue;
+    const backup::Period& period = periods[process_.random().Uniform(periods.size())];
+    const auto length_us = static_cast<uint64_t>(period.to_us - period.from_us);
     const int64_t between_us =
-        head.earliest_us + static_cast<int64_t>(process_.random().Uniform(period_us + 1));
-    for (const int64_t time_us : {head.earliest_us, between_us}) {
+        period.from_us + static_cast<int64_t>(process_.random().Uniform(length_us + 1));
+    for (const int64_t time_us : {periods.front().from_us, between_us, period.to_us}) {
       CheckPoint("the advertised time " + FormatUtcTime(time_us),
                  backup::PointAtTime(store_, {head}, time_us));
     }
     CheckPoint("the latest advertised time", backup::LatestPoint(store_, head));
   }
+  if (has_damage_) return;  // Nothing can replace a damaged object of a snapshot.
   const auto listing = backup::ListSnapshots(store_, backup::kSnapshotsPrefix).value();
   for (const backup::Snapshot& snapshot : listing.snapshots) {
     const RecoveryPoint& point = snapshot.point;

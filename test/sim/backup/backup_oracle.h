@@ -2,7 +2,7 @@
 //
 // Invariants:
 // 1. At every moment, each time that a stored head advertises and each snapshot has all its
-// objects.
+//    objects. After an object was damaged, this holds again once the backup has had time to notice.
 // 2. A restored base store is the oracle's view at the LSN of its recovery point, without the rows
 //    of dropped tables.
 // 3. The point for a time contains every commit that was acknowledged before that time, and no
@@ -28,6 +28,13 @@ class BackupOracle {
 
   /// Records that a clock outside the cluster is wrong.
   void RecordWrongClock() { clocks_are_right_ = false; }
+
+  /// Records that an object is damaged, which suspends the checks of the store.
+  void RecordDamage() { has_damage_ = awaits_repair_ = true; }
+  void ResumeChecks() { awaits_repair_ = false; }
+  bool has_damage() const { return has_damage_; }
+  /// Returns true if all objects of every advertised time are intact, as far as the backup knows.
+  bool AdvertisesOnlyIntactTimes();
 
   /// Returns the heads that the store holds now.
   std::vector<storage::backup::Head> Heads();
@@ -58,6 +65,8 @@ class BackupOracle {
   SimProcess process_;
   std::map<int64_t, Sample> samples_;  // By wall-clock time.
   bool clocks_are_right_ = true;
+  bool has_damage_ = false;
+  bool awaits_repair_ = false;
   uint64_t restores_ = 0;
   uint64_t next_directory_ = 0;
   TaskLoop::Timer sample_timer_;

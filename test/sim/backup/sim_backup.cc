@@ -1,5 +1,8 @@
 #include "test/sim/backup/sim_backup.h"
 
+#include <algorithm>
+#include <set>
+
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/catalog/snapshot_store.h"
 #include "storage/backup/upload/continuous_backup.h"
@@ -12,6 +15,8 @@ namespace {
 
 constexpr uint64_t kBackupCatchUpNs = 60 * kSecond;
 constexpr uint64_t kBackupPollNs = 50 * kMs;
+constexpr uint64_t kScrubIntervalMs = 2'000;
+constexpr uint64_t kDamageHandledNs = 20 * kSecond;
 constexpr uint64_t kMinGracePeriodMs = 4 * SimObjectStore::kMaxDelayNs / kMs;
 
 }  // namespace
@@ -53,7 +58,7 @@ backup::BackupOptions SimBackup::RandomOptions(Random& random) {
   options.retention_us = 300'000 + static_cast<int64_t>(random.Uniform(3'000'000));
   options.retention_interval_ms = kMinGracePeriodMs + random.Uniform(300);
   options.low_space_interval_ms = kMinGracePeriodMs;
-  if (random.Uniform(4) == 0) options.limit_bytes = uint64_t{256 << 10} << random.Uniform(3);
+  options.old_point_age_us = static_cast<int64_t>(random.Uniform(2'000'000));
   return options;
 }
 
@@ -66,6 +71,11 @@ SimBackup::SimBackup(Harness& harness, backup::BackupOptions options)
   const storage::VolumeOptions volume = harness.cluster().VolumeOptionsOf(0);
   options_.cluster_id = volume.cluster_id;
   options_.storage_addresses = volume.storage_sockets;
+  options_.measure_disk = [this]() -> std::optional<backup::BackupDisk> {
+    if (capacity_bytes_ == 0) return std::nullopt;
+    return backup::BackupDisk{capacity_bytes_ - std::min(capacity_bytes_, store_.Bytes())};
+  };
+  options_.scrub_interval_ms = kScrubIntervalMs;
   Start(0);
   operator_.emplace(harness.cluster(), store_, oracle_);
 }
@@ -99,13 +109,58 @@ void SimBackup::Pause(size_t n, uint64_t for_ns) {
   });
 }
 
+std::vector<std::string> SimBackup::ObjectsIn(std::string_view directory) {
+  std::vector<std::string> names;
+  for (const cloud::ObjectInfo& object : std::vector(store_.List(backup::kVolumesPrefix).value())) {
+    if (backup::NameInTimeline(object.name).starts_with(directory)) names.push_back(object.name);
+  }
+  return names;
+}
+
+void SimBackup::Damage(const std::string& name) {
+  if (!backup::LoadBody(store_, name).ok()) return;
+  harness_.world().Trace("damaging backup object " + name);
+  oracle_.RecordDamage();
+  store_.Corrupt(name);
+  damaged_.push_back(name);
+}
+
+bool SimBackup::AwaitDamageHandled() {
+  const auto is_found = [this](const std::string& name) {
+    return !store_.Contains(name) || store_.Contains(backup::DamageMarkOf(name)) ||
+           backup::LoadBody(store_, name).ok();
+  };
+  if (!harness_.WaitUntil(kDamageHandledNs, "the backup did not find a damaged object",
+                          [&] { return std::ranges::all_of(damaged_, is_found); }))
+    return false;
+  // An export that began before may still reuse a damaged chunk, so the state must last.
+  uint64_t next_poll_ns = 0, good_polls = 0;
+  const bool handled =
+      harness_.WaitUntil(kDamageHandledNs, "the backup advertises damaged times", [&] {
+        if (harness_.world().now_ns() < next_poll_ns) return false;
+        next_poll_ns = harness_.world().now_ns() + kSecond / 2;
+        good_polls = oracle_.AdvertisesOnlyIntactTimes() ? good_polls + 1 : 0;
+        return good_polls == 5;
+      });
+  damaged_.clear();
+  oracle_.ResumeChecks();
+  return handled;
+}
+
 // ---- Random faults ----
 
 void SimBackup::InjectRandomFaults() {
+  SimWorld& world = harness_.world();
+  if (world.Chance(4)) SetCapacity(uint64_t{256 << 10} << world.random().Uniform(3));
+  damages_objects_ = world.Chance(4);
+  ScheduleFault();
+}
+
+void SimBackup::ScheduleFault() {
   RunAfter(harness_.world().Between(100, 1'200) * kMs, [this] {
     if (harness_.cluster().faults_stopped()) return;
     harness_.world().Chance(2) ? InjectProcessFault() : InjectStoreFault();
-    InjectRandomFaults();
+    ScheduleFault();
   });
 }
 
@@ -139,6 +194,12 @@ void SimBackup::InjectProcessFault() {
 void SimBackup::InjectStoreFault() {
   SimWorld& world = harness_.world();
   SimObjectStore::Faults& faults = store_.faults();
+  if (damages_objects_ && world.Chance(2)) {
+    constexpr std::string_view kDirectories[] = {"log/", "chunks/", "manifests/"};
+    const std::vector<std::string> names = ObjectsIn(kDirectories[world.random().Uniform(3)]);
+    if (!names.empty()) Damage(names[world.random().Uniform(names.size())]);
+    return;
+  }
   if (world.Chance(4)) {
     world.Trace("the object store is unreachable");
     faults.unreachable = true;
@@ -161,7 +222,9 @@ bool SimBackup::AwaitCatchUp() {
     if (harness_.world().now_ns() < next_poll_ns) return false;
     next_poll_ns = harness_.world().now_ns() + kBackupPollNs;
     const std::vector<backup::Head> heads = oracle_.Heads();
-    return !heads.empty() && heads.back().restorable() && heads.back().last_log.to >= acknowledged;
+    return !heads.empty() && heads.back().restorable() &&
+           heads.back().GapAt(heads.back().latest_us) == nullptr &&
+           heads.back().last_log.to >= acknowledged;
   });
 }
 
@@ -170,7 +233,7 @@ void SimBackup::Finish() {
   if (harness_.cluster().oracle().failed()) return;
   harness_.EndFaults();
   store_.faults() = {};
-  RestoreEverything();
+  if (damaged_.empty()) RestoreEverything();
   // Snapshots may fill a location that has a limit.
   for (const cloud::ObjectInfo& object : std::vector(store_.List("").value())) {
     if (object.name.starts_with(backup::kSnapshotsPrefix) ||
@@ -178,19 +241,23 @@ void SimBackup::Finish() {
       store_.Delete(object.name).IgnoreError();
   }
   if (processes_[1] == nullptr) Start(0);
+  if (!damaged_.empty() && AwaitCatchUp() && AwaitDamageHandled()) RestoreEverything();
   if (AwaitCatchUp()) ExpectRestorable(backup::LatestPoint(store_, oracle_.Heads().back()), false);
   for (size_t n = 0; n < processes_.size(); ++n) Stop(n);
 }
 
 void SimBackup::RestoreEverything() {
   for (const backup::Head& head : oracle_.Heads()) {
-    if (!head.restorable()) continue;
-    for (const int64_t time_us : {head.earliest_us, head.latest_us})
-      ExpectRestorable(backup::PointAtTime(store_, {head}, time_us), true);
+    for (const backup::Period& period : head.Periods()) {
+      for (const int64_t time_us : std::set{period.from_us, period.to_us})
+        ExpectRestorable(backup::PointAtTime(store_, {head}, time_us), true);
+    }
   }
   const auto listing = backup::ListSnapshots(store_, backup::kSnapshotsPrefix).value();
-  for (const backup::Snapshot& snapshot : listing.snapshots)
-    ExpectRestorable(snapshot.point, false);
+  for (const backup::Snapshot& snapshot : listing.snapshots) {
+    if (!oracle_.has_damage() || backup::CheckSnapshotObjects(store_, snapshot).ok())
+      ExpectRestorable(snapshot.point, false);
+  }
 }
 
 void SimBackup::ExpectRestorable(const StatusOr<backup::RecoveryPoint>& point, bool is_exact_time) {

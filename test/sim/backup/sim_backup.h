@@ -34,6 +34,17 @@ class SimBackup {
   void Stop(size_t n);
   /// Suspends backup process `n` for `for_ns`.
   void Pause(size_t n, uint64_t for_ns);
+  /// Ends the random restores and snapshots.
+  void StopOperator() { operator_.reset(); }
+  /// Limits the size of the store's disk. It has no limit before.
+  void SetCapacity(uint64_t bytes) { capacity_bytes_ = bytes; }
+  /// Returns the names of the stored objects in a directory of the timelines, such as "chunks".
+  std::vector<std::string> ObjectsIn(std::string_view directory);
+  /// Corrupts an object, unless it is damaged already.
+  void Damage(const std::string& name);
+  /// Waits until the backup has found all damage and advertises no time that it affects. Returns
+  /// false if the history has failed.
+  bool AwaitDamageHandled();
   /// Injects faults into the backup processes and the object store, until the cluster's faults end.
   void InjectRandomFaults();
 
@@ -53,6 +64,7 @@ class SimBackup {
   /// Runs `callback` after `delay_ns`, unless this object has been destroyed.
   void RunAfter(uint64_t delay_ns, std::function<void()> callback);
   SimHost& machine(size_t n) { return harness_.cluster().backup_machine(n); }
+  void ScheduleFault();
   void InjectProcessFault();
   void InjectStoreFault();
   void RestoreEverything();
@@ -65,6 +77,9 @@ class SimBackup {
   std::array<std::unique_ptr<Process>, 2> processes_;  // Null while one is not running.
   std::optional<BackupOperator> operator_;
   bool jumps_clocks_ = false;
+  bool damages_objects_ = false;
+  uint64_t capacity_bytes_ = 0;
+  std::vector<std::string> damaged_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

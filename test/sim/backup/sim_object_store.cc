@@ -11,6 +11,12 @@ bool SimObjectStore::is_exact() const {
   return inspecting_ || BlockingWorker::Current() == nullptr;
 }
 
+uint64_t SimObjectStore::Bytes() const {
+  uint64_t bytes = 0;
+  for (const auto& [name, object] : objects_) bytes += object.bytes.size();
+  return bytes;
+}
+
 void SimObjectStore::Inspect(const std::function<void()>& check) {
   const bool before = std::exchange(inspecting_, true);
   check();

@@ -35,6 +35,10 @@ class SimObjectStore final : public cloud::ObjectStore {
 
   Faults& faults() { return faults_; }
   bool Contains(const std::string& name) const { return objects_.contains(name); }
+  /// Returns the total size of the objects.
+  uint64_t Bytes() const;
+  /// Changes one bit of an object, which must exist.
+  void Corrupt(const std::string& name) { objects_.at(name).bytes.back() ^= 1; }
   /// Returns the number of objects that were deleted.
   uint64_t deletions() const { return deletions_; }
 

@@ -56,6 +56,8 @@ constexpr std::array kCases = {
          Canary::kSnapshotExpires},
     Case{"backup-two-processes", RetainLogOnlyForBackup, ResumeSupersededBackup,
          Canary::kOwnershipIgnored},
+    Case{"backup-damage", RetainLogOnlyForBackup, DamageBackupObjects, Canary::kDamageAdvertised},
+    Case{"backup-full-disk", BackUpSlowWriter, FillBackupDisk, Canary::kOldPointReleased},
     Case{"two-candidates", UseLongTimeouts, PromoteTwoAtOnce, Canary::kEpochPromisedTwice},
     Case{"new-copy-promised-to-loser", UseLongTimeouts, PromiseANewCopyToALoser},
     Case{"writer-lease", UseWriterLease, IsolateWriterWithLease},

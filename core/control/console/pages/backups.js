@@ -24,7 +24,11 @@ function backupWarnings(backup) {
     backup.state === "lagging" && `The backup is ${Math.round(backup.lag_us / kSecondUs)} s behind.`,
     backup.ahead_us && `Commit times are ahead of the clock, so new commits cannot be restored by time until ${utcText(backup.latest_restorable_us)}.`,
     backup.gap_us && `The backup has a gap, which was detected at ${utcText(backup.gap_us)}. Times in the gap cannot be restored.`,
-    backup.shortened && "The backup covers less than its retention period, because it has reached max_disk_percent.",
+    backup.damage && `The backup is damaged: ${backup.damage}`,
+    backup.exceeds_share && "The backup exceeds max_disk_percent, and keeps all its history only while the disk has room.",
+    backup.low_on_space && "The disk of the backup is nearly full, so its history will be thinned out.",
+    backup.shortened && "The backup has given up some times for lack of space.",
+    backup.lost_old_point && "The backup has lost its oldest restorable time for lack of space, and cannot undo a change that is an hour old.",
     backup.verification?.ok === false && `The verification of the backup failed: ${backup.verification.error}`,
     backup.shares_disk && "The backup shares a disk with the data and would be lost with it. Set backup.url to a location on another disk.",
   ].filter(Boolean);
