@@ -30,6 +30,9 @@ inline constexpr size_t kMaxControlLine = 1 << 20;
 /// The error with which an instance answers `promote` while an earlier request is still running.
 /// sixfoldd recognizes this text and keeps waiting for the same candidate.
 inline constexpr char kPromotionInProgress[] = "a promotion is already in progress";
+/// The error for a `promote` whose sender did not know the newest epoch. sixfoldd also recognizes
+/// this text, and asks again unless it finds the writer of that epoch.
+inline constexpr char kPromotionOutdated[] = "the volume has a newer epoch than the request";
 
 /// Sends the reply to one request. Call it once, from any thread, with one line of JSON without the
 /// newline. Until it is called, later replies on the same connection are held back.

@@ -370,7 +370,11 @@ void Election::Promote(const std::string& id) {
   promotion_retried_ = promotion_retried_ && candidate_ == id;
   candidate_ = id;
   phase_ = Phase::kPromoting;
-  call_ = Find(id)->SendRequest(R"({"cmd":"promote"})", config_.settings.promote_timeout_ms,
+  Epoch newest = topology_.epoch;
+  for (const Instance* const instance : instances_) {
+    if (instance->page()) newest = std::max(newest, Epoch(instance->page()->epoch));
+  }
+  call_ = Find(id)->SendRequest(PromoteRequest(newest), config_.settings.promote_timeout_ms,
                                 [this, id](StatusOr<std::string> reply) { OnPromoted(id, reply); });
 }
 
@@ -384,7 +388,8 @@ void Election::OnPromoted(const std::string& id, const StatusOr<std::string>& re
   // Without a quorum of copies no candidate can open the volume, and a second candidate would only
   // compete with the first. So the current one continues. If it hangs, CheckCandidate() kills it.
   if (why.code() == StatusCode::kDeadlineExceeded ||
-      MessageOf(why).find(topology::kPromotionInProgress) != std::string_view::npos)
+      MessageOf(why).find(topology::kPromotionInProgress) != std::string_view::npos ||
+      MessageOf(why) == topology::kPromotionOutdated)
     return RetryPromotionLater(id, why);
   PromotionFailed(id, why);
 }
@@ -411,7 +416,11 @@ void Election::PromotionFailed(const std::string& id, const Status& why) {
   if (lost_ms_ == 0) lost_ms_ = now_ms;
   not_before_ms_ = now_ms + kRetryPromotionMs;
   if (planned_reply_ && id == planned_target_)
-    FinishPlannedFailover(WithContext(why, "cannot promote " + id));
+    FinishPlannedFailover(MakeStatus(
+        why.code(),
+        "cannot promote {}: {}. The previous writer has stepped down, and the cluster is choosing "
+        "another one; see `sixfoldctl status`",
+        id, MessageOf(why)));
 }
 
 void Election::SetWriter(const std::string& id, Epoch epoch) {
@@ -456,7 +465,8 @@ void Election::Failover(const std::string& to, uint64_t drain_timeout_ms, Reply 
   if (!target)
     return reply(FailedPrecondition("cannot fail over: no reader is ready to be promoted"));
   if (!Find(*target)->ready())
-    return reply(FailedPrecondition("cannot fail over: instance {} is not ready", *target));
+    return reply(FailedPrecondition(
+        "cannot fail over: instance {} is not ready; see `sixfoldctl status`", *target));
   if (const auto best = Choose(topology_.writer);
       best && AcceptsWrites(config_, *Find(*best)) && !AcceptsWrites(config_, *Find(*target)))
     return reply(FailedPrecondition(

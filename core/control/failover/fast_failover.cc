@@ -132,7 +132,7 @@ void FastFailover::Promote(Instance& target) {
       store_.record().writer, replaced_epoch_.value(), config_.settings.writer_silence_ms,
       target.id());
   promotion_ = target.SendRequest(
-      R"({"cmd":"promote"})", config_.settings.promote_timeout_ms,
+      PromoteRequest(replaced_epoch_), config_.settings.promote_timeout_ms,
       [id = target.id()](const StatusOr<std::string>& reply) {
         if (const StatusOr<Epoch> epoch = PromotedEpoch(reply); !epoch.ok())
           log::Warning("{} could not be promoted: {}", id, MessageOf(epoch.status()));

@@ -42,7 +42,7 @@ class ReportedInstance final : public Instance {
   uint64_t restarts() const override { return 0; }
   uint64_t seen_ms() const override { return seen_ms_; }
   Call SendRequest(std::string_view request, uint64_t, Call::Done) override {
-    promotions_ += request == R"({"cmd":"promote"})";
+    promotions_ += request.starts_with(R"({"cmd":"promote",)");
     return {};
   }
   void Kill() override {}

@@ -6,6 +6,10 @@
 
 namespace sixfold::control {
 
+std::string PromoteRequest(Epoch newest) {
+  return fmt::format(R"({{"cmd":"promote","after_epoch":{}}})", newest.value());
+}
+
 StatusOr<Epoch> PromotedEpoch(const StatusOr<std::string>& reply) {
   if (!reply.ok()) return reply.status();
   const auto json = TryParseJsonText(*reply);

@@ -1,4 +1,4 @@
-// Interprets an instance's reply to the control request `promote`.
+// Encodes the control request `promote`, and interprets an instance's reply to it.
 #pragma once
 
 #include <string>
@@ -7,6 +7,9 @@
 #include "core/base/status.h"
 
 namespace sixfold::control {
+
+/// Returns the request to replace the writer of `newest`, the highest epoch that the sender knows.
+std::string PromoteRequest(Epoch newest);
 
 /// Returns the epoch in a reply to `promote`, or the reason why the promotion failed.
 StatusOr<Epoch> PromotedEpoch(const StatusOr<std::string>& reply);

@@ -206,7 +206,11 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
       server_.capacity().Follow(parsed.at("acu").get<double>());
       return FormatJson(json{{"ok", true}});
     }));
-  if (command == "promote") return Promote(std::move(reply));
+  if (command == "promote") {
+    const json epoch = parsed.value("after_epoch", json());
+    return Promote(epoch.is_number_unsigned() ? epoch.get<uint64_t>() : UINT64_MAX,
+                   std::move(reply));
+  }
   if (command == "demote" || command == "shutdown") return EndProcess(std::move(reply));
   if (command == "load") {
     const json after = parsed.value("after", json(0));
@@ -390,8 +394,14 @@ std::string ControlRequests::Configure(const std::string& request) {
   return FormatJson(json{{"ok", true}, {"pending", server_.variables().parameters().Pending()}});
 }
 
-void ControlRequests::Promote(Reply reply) {
+void ControlRequests::Promote(uint64_t after_epoch, Reply reply) {
   if (promoting_) return reply(Failure(topology::kPromotionInProgress));
+  // A request may have waited in a stalled host while another instance became the writer.
+  if (const Instance& instance = server_.instance();
+      !instance.is_writer() && instance.Progress().epoch.value() > after_epoch) {
+    log::Info("ignoring an outdated promotion, which was meant to follow epoch {}", after_epoch);
+    return reply(Failure(topology::kPromotionOutdated));
+  }
   promotion_.Join();
   promoting_ = true;
   promotion_ = BackgroundThread([this, reply = std::move(reply)] {

@@ -15,7 +15,8 @@
 //                     See admin_commands.h.
 //   backtrack, cancel_backtrack, backtracks
 //                     See backtrack/backtrack_requests.h.
-//   promote           Opens the volume for writing, then returns the new "epoch".
+//   promote           Opens the volume for writing, then returns the new "epoch". It is refused if
+//                     the volume's epoch is above "after_epoch".
 //   demote, shutdown  Hands off the clients, replies, and ends the process. After "demote", the
 //                     supervisor restarts it as a reader.
 //   drain             Drains connections. Replies once the process can end without disturbing
@@ -28,6 +29,7 @@
 // background threads.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string>
 
@@ -58,7 +60,7 @@ class ControlRequests {
   void RunInBackground(std::function<void()> job);
   std::string ShowParameters() const;
   std::string Configure(const std::string& request);
-  void Promote(Reply reply);
+  void Promote(uint64_t after_epoch, Reply reply);
   void EndProcess(Reply reply);
 
   Server& server_;

@@ -221,6 +221,29 @@ class ThreeHostFailover(IntegrationTest):
                 cluster.wait()
                 eventually(lambda target=target: observer.writer() == target, 30, f"{target} to be the writer")
 
+    def test_a_promotion_that_waited_in_a_stalled_host_does_not_replace_a_later_writer(self):
+        with self.hosts() as cluster:
+            leader = cluster.hosts[cluster.hosts["host-a"].leader()]
+            stalled, _ = cluster.others(leader)
+            instance_on = {host: instance for instance, host in cluster.instance_hosts.items()}
+            leader.ctl("failover", "--to", instance_on[leader.name])
+            cluster.wait()
+            stalled.daemon.send_signal(signal.SIGSTOP)
+            try:
+                refusal = leader.ctl("failover", "--to", instance_on[stalled.name], check=False).stderr
+                self.assertIn("The previous writer has stepped down", refusal)
+                writer = eventually(lambda: cluster.query("SELECT @@aurora_server_id", leader)[0][0], 60, "another writer")
+                session = cluster.connect(leader)
+                cluster.query("CREATE DATABASE later", leader)
+                port = 3310 + int(instance_on[stalled.name][-1])
+                eventually(lambda: cluster.query("SHOW DATABASES LIKE 'later'", stalled, port), 30, "the instance to follow the new writer")
+            finally:
+                stalled.daemon.send_signal(signal.SIGCONT)
+            eventually(lambda: any("outdated promotion" in log.read_text() for log in stalled.logs()), 30, "the refusal")
+            cluster.wait()
+            session.ping(reconnect=False)
+            self.assertEqual(leader.writer(), writer)
+
     def test_the_maintenance_window_covers_all_hosts(self):
         """The leader restarts all instances. The writer, which runs on another host, is restarted last."""
         with self.hosts(change=lambda c: c.update(maintenance_window=current_maintenance_window())) as cluster:
