@@ -453,8 +453,11 @@ void ClusterControl::CreateLifecycle(const ControlOptions& options) {
   });
   metering_->Start(*runtime_clusters_);
   api_->features().metering = metering_.get();
-  parameter_groups_ = std::make_unique<ParameterGroups>(*runtime_clusters_, *peers_);
-  peer_requests_->AddCommand(ParameterGroups::kPeerCommand,
+  parameter_groups_ = std::make_unique<ParameterGroups>(*runtime_clusters_);
+  resources_->set_announce([this](const std::function<void()>& done) {
+    peers_->Announce(fmt::format(R"({{"cmd":"{}"}})", ResourceStore::kPeerCommand), done);
+  });
+  peer_requests_->AddCommand(ResourceStore::kPeerCommand,
                              [this](const nlohmann::json&, const Call::Done& answer) {
                                resources_->Refresh(ReplyOnSuccess(answer, "{}"));
                              });

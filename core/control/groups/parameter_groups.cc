@@ -4,7 +4,6 @@
 
 #include "core/control/events/event_history.h"
 #include "core/control/groups/group_users.h"
-#include "core/control/hosts/peer_hosts.h"
 #include "core/control/lifecycle/runtime_clusters.h"
 
 namespace sixfold::control {
@@ -51,9 +50,8 @@ struct ParameterGroups::Request {
   std::vector<ParameterChange> changed = {};
 };
 
-ParameterGroups::ParameterGroups(RuntimeClusters& clusters, PeerHosts& peers)
+ParameterGroups::ParameterGroups(RuntimeClusters& clusters)
     : clusters_(clusters),
-      peers_(peers),
       store_(clusters.resources()),
       engine_(clusters.loop(), clusters.owner(), clusters.program_dir()) {}
 
@@ -141,9 +139,8 @@ void ParameterGroups::Complete(const Request& request, const Status& stored) con
                              : fmt::format("changed: {} is reset", change.name));
   const ChangeSummary summary =
       SummaryOfGroupChange(request.changed, *request.engine, request.warnings);
-  const auto finish = [done = request.done, summary] { done(summary); };
-  if (request.source || request.changed.empty()) return AnnounceChange(finish);
-  AnnounceChange([this, finish] { DeliverParametersToAll(clusters_, finish); });
+  if (request.source || request.changed.empty()) return request.done(summary);
+  DeliverParametersToAll(clusters_, [done = request.done, summary] { done(summary); });
 }
 
 void ParameterGroups::Delete(const ParameterGroupId& id, const StatusCallback& done) {
@@ -157,14 +154,9 @@ void ParameterGroups::Delete(const ParameterGroupId& id, const StatusCallback& d
     return WithContext(users.problem, "cannot tell whether the group is in use");
   };
   store_.Update(id.Kind(), erase, [this, id, done](const Status& status) {
-    if (!status.ok()) return done(status);
-    RecordEvent(id, EventCategory::kDeletion, "deleted");
-    AnnounceChange([done] { done(OkStatus()); });
+    if (status.ok()) RecordEvent(id, EventCategory::kDeletion, "deleted");
+    done(status);
   });
-}
-
-void ParameterGroups::AnnounceChange(const std::function<void()>& done) const {
-  peers_.Announce(fmt::format(R"({{"cmd":"{}"}})", kPeerCommand), done);
 }
 
 void ParameterGroups::RecordEvent(const ParameterGroupId& id, EventCategory category,

@@ -8,14 +8,9 @@
 //   AlreadyExists       The name of a new group is taken.
 //   FailedPrecondition  The group to delete is in use, or the store is full.
 //
-// A host checks references to a group against its own copy of the groups. A change therefore asks
-// the other hosts to read it before it completes. A host that does not answer finds it at its next
-// poll of etcd.
-//
 // All methods run on the event loop's thread.
 #pragma once
 
-#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -29,7 +24,6 @@
 
 namespace sixfold::control {
 
-class PeerHosts;
 class RuntimeClusters;
 
 struct ParameterGroupDescription {
@@ -43,11 +37,8 @@ class ParameterGroups {
  public:
   using Descriptions = std::vector<ParameterGroupDescription>;
 
-  /// The command that makes another host refresh its ResourceStore.
-  static constexpr char kPeerCommand[] = "read_resources";
-
-  /// The arguments must outlive the object.
-  ParameterGroups(RuntimeClusters& clusters, PeerHosts& peers);
+  /// `clusters` must outlive the object.
+  explicit ParameterGroups(RuntimeClusters& clusters);
 
   /// Describes one group, or all groups of both types if `only` is empty.
   void Describe(const std::optional<ParameterGroupId>& only,
@@ -71,12 +62,10 @@ class ParameterGroups {
   void Validate(const std::shared_ptr<Request>& request);
   Status Apply(Request& request, Resources& records) const;
   void Complete(const Request& request, const Status& stored) const;
-  void AnnounceChange(const std::function<void()>& done) const;
   void RecordEvent(const ParameterGroupId& id, EventCategory category,
                    const std::string& what) const;
 
   RuntimeClusters& clusters_;
-  PeerHosts& peers_;
   ResourceStore& store_;
   EngineParameters engine_;
 };

@@ -25,7 +25,7 @@ size_t StoredAnnotationBytes(const nlohmann::ordered_json& document) {
 
 ResourceStore::ResourceStore(EventLoop& loop, const ClusterConfig& owner, ControlState& state)
     : document_(StoredDocument::Open(loop, owner, state,
-                                     {"resources", "the records that belong to no cluster",
+                                     {"resources", "the parameter groups, keys and secrets",
                                       [this](const std::string& text) { return Load(text); }})) {}
 
 const Resources& ResourceStore::List(const std::string& kind) const {
@@ -70,14 +70,21 @@ void ResourceStore::Delete(const std::string& kind, const std::string& name, Sta
 
 void ResourceStore::Update(const std::string& kind,
                            std::function<Status(Resources& records)> change, StatusCallback done) {
+  const auto writes = std::make_shared<bool>(false);
   document_->Update(
-      [this, kind, change = std::move(change)]() -> StatusOr<std::optional<StoredDocument::Write>> {
+      [this, kind, writes,
+       change = std::move(change)]() -> StatusOr<std::optional<StoredDocument::Write>> {
         Kinds changed = kinds_;
         RETURN_IF_ERROR(change(changed[kind]));
         if (changed[kind].empty()) changed.erase(kind);
+        *writes |= changed != kinds_;
         return WriteOf(std::move(changed));
       },
-      std::move(done));
+      [this, writes, done = std::move(done)](const Status& status) {
+        if (done == nullptr) return;
+        if (!status.ok() || !*writes || announce_ == nullptr) return done(status);
+        announce_([done] { done(OkStatus()); });
+      });
 }
 
 StatusOr<std::optional<StoredDocument::Write>> ResourceStore::WriteOf(Kinds changed) {

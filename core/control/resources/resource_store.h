@@ -5,6 +5,10 @@
 // meant for a few hundred small records. It does not encrypt them. A change is durable when its
 // callback receives OK. After Unavailable, it may or may not have been stored.
 //
+// Each host reads its own copy of the records. A change therefore asks the other hosts to refresh
+// theirs before it completes. A host that does not answer finds the change at its next poll of
+// etcd.
+//
 // All methods run on the event loop's thread. Callbacks run later, possibly after the run-time
 // cluster that passed them has been destroyed.
 #pragma once
@@ -27,6 +31,11 @@ class ResourceStore {
   /// The limit for all records together. etcd refuses much larger values.
   static constexpr size_t kMaxBytes = 1 << 20;
 
+  /// The command that makes another host call Refresh().
+  static constexpr char kPeerCommand[] = "read_resources";
+  /// Sends kPeerCommand to the other hosts, and runs `done` when it has waited for them.
+  using Announce = std::function<void(const std::function<void()>& done)>;
+
   /// `loop` and `state` must outlive the object. `owner` is the file-defined cluster.
   ResourceStore(EventLoop& loop, const ClusterConfig& owner, ControlState& state);
 
@@ -42,6 +51,7 @@ class ResourceStore {
   /// Adds a function that runs whenever the records have changed. It must stay valid for as long as
   /// the event loop runs; a part of a run-time cluster polls version() instead.
   void OnChange(std::function<void()> callback) { on_change_.push_back(std::move(callback)); }
+  void set_announce(Announce announce) { announce_ = std::move(announce); }
 
   /// Runs `done` when List() contains every change that any host has completed so far.
   void Refresh(StatusCallback done);
@@ -71,6 +81,7 @@ class ResourceStore {
   Kinds kinds_;
   const Resources none_;
   std::vector<std::function<void()>> on_change_;
+  Announce announce_;  // It may be null.
   const std::unique_ptr<StoredDocument> document_;
 };
 

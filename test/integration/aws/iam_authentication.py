@@ -264,3 +264,11 @@ class OnThreeHosts(AwsTest):
             eventually(lambda: logins() == {True}, 60, "logins through every proxy")
             second.ctl("key", "revoke", key["access_key"])
             eventually(lambda: logins() == {False}, 60, "the revocation on every host")
+
+            # Each host also polls etcd, so one attempt could succeed by chance.
+            for _ in range(5):
+                key = json.loads(first.ctl("key", "create", "--db-user", "jane", "--json").stdout)["key"]
+                token = make_token(second.address, 3306, key=key)
+                self.assertTrue(logs_in(second.address, 3306, token))
+                second.ctl("key", "revoke", key["access_key"])
+                self.assertFalse(logs_in(first.address, 3306, make_token(first.address, 3306, key=key)))
