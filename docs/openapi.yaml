@@ -2823,7 +2823,7 @@ components:
         `master_password`, `parameters`, `parameter_group`, `tags`, `annotations`, `serverless`, `iam_authentication`,
         `data_api`, `local_write_forwarding`, `global_write_forwarding`, `side_effects`, `engine_mode`,
         `cloudwatch`, `upgrade`, `maintenance_window`, `auto_scaling`, `settings`, `backup` (`retention_days` and
-        `verify_interval_s`), `instances` and `endpoints`. `port` and `allow` apply to all TCP endpoints.
+        `verify_interval_s`; for a new cluster also `enabled`), `instances` and `endpoints`. `port` and `allow` apply to all TCP endpoints.
 
         For a new cluster, `instances` and `endpoints` are lists, whose endpoints have no `listen`. An empty cluster also
         accepts `master_user`, `master_auth_plugin` and `database_name`; a restore or a clone accepts neither these nor

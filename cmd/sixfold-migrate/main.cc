@@ -1,5 +1,6 @@
-// sixfold-migrate carries out `sixfoldctl migrate`, which starts it with a request on standard
-// input. It is a separate program so that sixfoldctl itself needs no MySQL client library.
+// sixfold-migrate carries out `sixfoldctl migrate` and `restore-table`, which start it with a
+// request on standard input. It is a separate program so that sixfoldctl itself needs no MySQL
+// client library.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -8,6 +9,7 @@
 #include <iterator>
 
 #include "core/migrate/migration.h"
+#include "core/migrate/table_restore.h"
 #include "core/release/release.h"
 
 namespace sixfold::migrate {
@@ -18,13 +20,14 @@ std::string RunMigration(const Request& request) {
   Report report(request.as_json);
   std::string failure;
   try {
-    Migration(request, report).Run();
+    request.restore ? TableRestore(request, report).Run() : Migration(request, report).Run();
   } catch (const MigrationError& error) {
     failure = error.what();
     const bool interrupted = error.number() != 0 && !error.is_refusal();
-    if (interrupted) failure += "\nRun the same command again to continue.";
+    if (interrupted && !request.restore) failure += "\nRun the same command again to continue.";
   }
-  report.Finish(failure);
+  // A successful check is only the first step of restore-table.
+  if (!request.restore || !request.check || !failure.empty()) report.Finish(failure);
   return failure;
 }
 
@@ -37,12 +40,15 @@ int main(int argc, char** argv) {
   CLI11_PARSE(app, argc, argv);
   std::signal(SIGPIPE, SIG_IGN);
   std::string failure;
+  const char* command = "migrate";
   try {
-    const std::string request(std::istreambuf_iterator<char>(std::cin), {});
-    failure = sixfold::migrate::RunMigration(sixfold::migrate::ParseRequest(request));
+    const std::string text(std::istreambuf_iterator<char>(std::cin), {});
+    const auto request = sixfold::migrate::ParseRequest(text);
+    if (request.restore) command = "restore-table";
+    failure = sixfold::migrate::RunMigration(request);
   } catch (const std::exception& error) {
     failure = error.what();
   }
-  if (!failure.empty()) fmt::print(stderr, "sixfoldctl migrate: {}\n", failure);
+  if (!failure.empty()) fmt::print(stderr, "sixfoldctl {}: {}\n", command, failure);
   return failure.empty() ? 0 : 1;
 }

@@ -30,6 +30,7 @@
 #include "cmd/sixfoldctl/recovery/backtrack_command.h"
 #include "cmd/sixfoldctl/recovery/backup_commands.h"
 #include "cmd/sixfoldctl/recovery/operation_commands.h"
+#include "cmd/sixfoldctl/recovery/restore_table_command.h"
 #include "cmd/sixfoldctl/storage/copy_commands.h"
 #include "cmd/sixfoldctl/storage/disk_commands.h"
 #include "cmd/sixfoldctl/storage/encryption_commands.h"
@@ -68,6 +69,7 @@ std::vector<std::unique_ptr<Command>> AddAllCommands(CLI::App& app) {
   commands.push_back(std::make_unique<PublishingCommand>(app));
   commands.push_back(std::make_unique<BackupCommands>(app));
   commands.push_back(std::make_unique<BacktrackCommand>(app));
+  commands.push_back(std::make_unique<RestoreTableCommand>(app));
   commands.push_back(std::make_unique<OperationCommands>(app));
   commands.push_back(std::make_unique<DiskCommands>(app));
   commands.push_back(std::make_unique<NodeCommands>(app));

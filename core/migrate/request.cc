@@ -64,12 +64,25 @@ ServerAddress SourceOfRequest(const nlohmann::json& json) {
   return source;
 }
 
-ServerAddress TargetOfRequest(const nlohmann::json& json) {
-  ServerAddress target{.user = json.at("target_user"), .password = json.at("target_password")};
-  ParseHostAndPort(json.at("target").get<std::string>(), &target);
-  if (target.host == "0.0.0.0") target.host = "127.0.0.1";
-  if (target.host == "::") target.host = "::1";
-  return target;
+/// Returns the endpoint of a Sixfold cluster, whose members in the request begin with `key`.
+ServerAddress ClusterOfRequest(const nlohmann::json& json, const std::string& key) {
+  ServerAddress cluster{.user = json.at(key + "_user"), .password = json.at(key + "_password")};
+  ParseHostAndPort(json.at(key).get<std::string>(), &cluster);
+  if (cluster.host == "0.0.0.0") cluster.host = "127.0.0.1";
+  if (cluster.host == "::") cluster.host = "::1";
+  return cluster;
+}
+
+Request ParseRestoreRequest(const nlohmann::json& json) {
+  const nlohmann::json& names = json.at("restore");
+  const bool check = !json.contains("source");
+  return {
+      .restore = TableRestoreRequest{names.at("schema"), names.at("table"), names.at("new_schema"),
+                                     names.at("new_table"), names.at("staging_schema")},
+      .source = check ? ServerAddress() : ClusterOfRequest(json, "source"),
+      .target = ClusterOfRequest(json, "target"),
+      .check = check,
+      .as_json = json.at("json")};
 }
 
 }  // namespace
@@ -93,8 +106,9 @@ ServerAddress ParseSourceUrl(std::string_view url) {
 Request ParseRequest(const std::string& text) {
   try {
     const auto json = ParseJsonText(text);
+    if (json.contains("restore")) return ParseRestoreRequest(json);
     return {.source = SourceOfRequest(json),
-            .target = TargetOfRequest(json),
+            .target = ClusterOfRequest(json, "target"),
             .databases = json.at("databases"),
             .threads = std::clamp(json.at("threads").get<int>(), 1, kMaxThreads),
             .chunk_rows = json.at("chunk_rows"),

@@ -1,8 +1,9 @@
-// Defines what `sixfoldctl migrate` asks of sixfold-migrate. The request arrives as JSON on
-// standard input, so that the passwords are never on a command line, in the environment or on a
-// disk.
+// Defines what `sixfoldctl migrate` and `sixfoldctl restore-table` ask of sixfold-migrate. The
+// request arrives as JSON on standard input, so that the passwords are never on a command line, in
+// the environment or on a disk.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 
@@ -13,7 +14,19 @@ namespace sixfold::migrate {
 /// The largest number of threads. Each has one connection to the source and one to the cluster.
 inline constexpr int kMaxThreads = 64;
 
+/// Describes what `sixfoldctl restore-table` copies from a temporary cluster.
+struct TableRestoreRequest {
+  std::string schema;
+  std::string table;  // Empty for the whole database.
+  std::string new_schema;
+  std::string new_table;
+  std::string staging_schema;  // A database that neither cluster has.
+};
+
 struct Request {
+  /// If this is set, only `source`, `target`, `check` and `as_json` apply, and `check` needs no
+  /// source.
+  std::optional<TableRestoreRequest> restore;
   ServerAddress source;
   ServerAddress target;
   std::set<std::string> databases;  // Empty for all user databases.

@@ -5,19 +5,14 @@
 // replication never does. Events are created disabled, and are enabled by the cutover.
 #pragma once
 
-#include <functional>
-#include <map>
 #include <string>
 
-#include "core/migrate/source_server.h"
+#include "core/migrate/definition_writer.h"
 #include "core/migrate/state.h"
 
 namespace sixfold::migrate {
 
-/// Maps objects that cannot be created to the reasons.
-using ObjectProblems = std::map<ObjectName, std::string>;
-
-class SchemaWriter {
+class SchemaWriter final : public DefinitionWriter {
  public:
   /// Opens a connection of its own. `state` must outlive the object.
   SchemaWriter(const ServerAddress& target, const SourceServer& source, MigrationState& state);
@@ -29,14 +24,6 @@ class SchemaWriter {
   /// Creates the databases and tables. Of what an earlier run has left, keeps only the tables whose
   /// definitions are unchanged.
   void CreateTables(const Definitions& definitions);
-  /// Creates the programs of the given kinds, and returns those that the cluster refuses. Failed
-  /// ones are retried as long as any succeeds, which resolves the dependencies between views.
-  /// `before_retry` may be null.
-  ObjectProblems CreatePrograms(const Definitions& definitions, const std::set<std::string>& kinds,
-                                const std::function<void()>& before_retry = nullptr);
-
-  /// Raises the AUTO_INCREMENT counters, so that the keys of deleted rows are not used again.
-  void RaiseCounters(const Definitions& definitions);
   /// Enables the events that are enabled on the source. Returns their number.
   int EnableEvents(Connection& source, const Definitions& definitions);
 
@@ -46,9 +33,7 @@ class SchemaWriter {
   void CreateDatabase(const std::string& name, const std::string& collation);
   /// Drops the programs and outdated tables of a database. Returns the remaining tables.
   std::set<ObjectName> DropOutdated(const std::string& schema, const Definitions& definitions);
-  std::optional<MigrationError> CreateProgram(const Program& program);
 
-  Connection target_;
   MigrationState& state_;
 };
 

@@ -93,7 +93,7 @@ bool ReadUnderDefinition(Connection& source, const Table& table,
 
 Worker::Worker(const Request& request, int number)
     : source(request.source, Side::kSource), target(request.target, Side::kTarget) {
-  MigrationState::RegisterWorker(target, number);
+  if (!request.restore) MigrationState::RegisterWorker(target, number);
   target.Execute(
       "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', foreign_key_checks = 0, "
       "transaction_isolation = 'READ-COMMITTED'");

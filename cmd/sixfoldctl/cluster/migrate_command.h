@@ -1,5 +1,4 @@
-// `sixfoldctl migrate`: replaces sixfoldctl with sixfold-migrate, which does the work. The request
-// and its passwords reach that program in a file that exists only in memory.
+// `sixfoldctl migrate`: replaces sixfoldctl with sixfold-migrate, which does the work.
 #pragma once
 
 #include <CLI/CLI.hpp>

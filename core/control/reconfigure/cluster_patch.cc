@@ -125,7 +125,10 @@ Status CheckClusterPatch(const ClusterPatch& patch, PatchKeys also) {
 Status CheckNewClusterPatch(const ClusterPatch& patch) {
   std::vector<std::string_view> also(std::begin(kInitialDataKeys), std::end(kInitialDataKeys));
   also.push_back("encryption");
-  RETURN_IF_ERROR(CheckClusterPatch(patch, also));
+  // Only a new cluster can do without a backup, because it has none to lose.
+  ClusterPatch common = patch;
+  if (common.contains("backup") && common["backup"].is_object()) common["backup"].erase("enabled");
+  RETURN_IF_ERROR(CheckClusterPatch(common, also));
   if (!patch.contains("encryption")) return OkStatus();
   const ClusterPatch& encryption = patch["encryption"];
   RETURN_IF_ERROR(CheckPatchKeys("encryption", encryption, kMasterKeyPatchKeys));

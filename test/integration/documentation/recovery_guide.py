@@ -65,6 +65,7 @@ class RecoveryGuide(IntegrationTest):
             self.type("Set up the examples")
             self.type("Set up the examples")
             self.follow_as_of("Bring back rows with AS OF")
+            self.follow_restore_table("Restore one table or database")
             self.follow_backtrack("Rewind the cluster with a backtrack")
             self.follow_clone("Try a repair on a clone")
             self.follow_restore("Restore the backup")
@@ -77,6 +78,11 @@ class RecoveryGuide(IntegrationTest):
         self.assertEqual(self.orders(), ((1, 10), (4, 40)))
         self.assertIn("1\t10\n2\t20\n3\t30\n", self.type(heading))
         self.assertEqual(self.orders(), ORDERS)
+
+    def follow_restore_table(self, heading):
+        self.type(heading)
+        self.assertEqual(self.query("SHOW TABLES FROM store"), ())
+        self.assertIn(PRINTED_ORDERS, self.type(heading))
 
     def follow_backtrack(self, heading):
         self.type(heading)

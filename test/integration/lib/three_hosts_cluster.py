@@ -191,8 +191,10 @@ class Host:
 
     # Inspecting state.
 
-    def ctl(self, *arguments, check=True, timeout_s=90):
-        done = subprocess.run([self.cluster.build / "bin/sixfoldctl", "--config", self.config_path, *arguments],
+    def ctl(self, *arguments, check=True, timeout_s=90, uses_endpoints=False):
+        """Runs sixfoldctl. A command that connects to the endpoints must run in the host's network namespace."""
+        command = [self.cluster.build / "bin/sixfoldctl", "--config", self.config_path, *arguments]
+        done = subprocess.run(self.inside(*command) if uses_endpoints else command,
                               capture_output=True, text=True, timeout=timeout_s, cwd=self.directory)
         if check and done.returncode != 0:
             raise Failure(f"{self.name}: sixfoldctl {' '.join(arguments)}: {done.stderr.strip()}")
@@ -365,7 +367,7 @@ class ThreeHosts:
                 began, leads_others = None, False
                 lines = log.read_text(errors="replace").split("\n")
                 for line in lines:
-                    if f"cluster {self.id}-" in line:  # A run-time cluster elects its own leader.
+                    if f"cluster {self.id}-" in line or "cluster restore-" in line:  # A run-time cluster elects its own leader.
                         leads_others |= "this host is now the leader" in line
                     elif "this host is now the leader" in line:
                         began = log_timestamp(line)

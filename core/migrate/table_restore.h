@@ -1,0 +1,46 @@
+// Copies a table or a database from a temporary cluster that has an earlier state of the target.
+//
+// The temporary cluster is disposable, so the tables are moved to a staging database there, and
+// lose the constraints that their new names must not have. The copy then has the same names on both
+// sides, as in a migration. One RENAME TABLE finally moves all tables into place.
+//
+// Invariants:
+// 1. No existing table or row of the target is changed or replaced.
+// 2. The restored tables appear at once, with all their rows, or not at all.
+#pragma once
+
+#include "core/migrate/definition_writer.h"
+#include "core/migrate/report.h"
+#include "core/migrate/request.h"
+
+namespace sixfold::migrate {
+
+class TableRestore {
+ public:
+  /// `request.restore` must be set. The arguments must outlive the object.
+  TableRestore(const Request& request, Report& report);
+
+  /// Only checks that the new name is free if `request.check` is set. Throws MigrationError.
+  void Run();
+
+ private:
+  bool keeps_name() const;
+  void RequireFreeName();
+  /// Returns the definitions of what is restored, under the original names.
+  Definitions ReadOriginals(Connection& source) const;
+  /// Moves the tables to the staging database of the source, and returns their new definitions.
+  Definitions Stage(Connection& source, const Definitions& originals);
+  /// Drops the constraints that would bind other tables to a copy, or whose names are in use.
+  void DropConstraints(Connection& source, const ObjectName& table);
+  bool IsConstraintNameInUse(const std::string& type, const std::string& name);
+  uint64_t CopyRows(const Definitions& staged);
+  void MoveIntoPlace(const Definitions& staged);
+  void RestorePrograms(DefinitionWriter& writer, const Definitions& originals);
+
+  const Request& request_;
+  const TableRestoreRequest& names_;
+  Report& report_;
+  Connection target_;
+};
+
+}  // namespace sixfold::migrate
