@@ -28,7 +28,10 @@ def fixture_cluster(build):
     return cluster
 
 
+def checksum(rows):
+    return hashlib.sha256(repr(rows).encode()).hexdigest()
+
+
 def table_checksums(cluster, endpoint="main"):
     """Returns a hash of the result of each of QUERIES."""
-    return {name: hashlib.sha256(repr(cluster.query(sql, endpoint, timeout_s=60)).encode()).hexdigest()
-            for name, sql in QUERIES.items()}
+    return {name: checksum(cluster.query(sql, endpoint, timeout_s=60)) for name, sql in QUERIES.items()}
