@@ -116,7 +116,10 @@ void BacktrackTask::AwaitReaders() {
     const Instance* const instance = instances_.Find(id);
     return instance == nullptr || instance->unknown();
   });
-  if (unconfirmed_.empty() || clock_.MonotonicMillis() >= readers_deadline_ms_) {
+  const bool waits = clock_.MonotonicMillis() < readers_deadline_ms_;
+  // A restarted writer serves clients before the topology names it. Requests need that as well.
+  if (waits && election_.topology().writer.empty()) return StepLater();
+  if (unconfirmed_.empty() || !waits) {
     if (outcome_->cancelled) return context_.Finish(OperationCancelled());
     return context_.Finish(BacktrackEntryJson(*outcome_));
   }
