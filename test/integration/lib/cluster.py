@@ -46,10 +46,14 @@ def eventually(condition, timeout_s=20, what="the condition"):
         time.sleep(0.01)
 
 
-def remove_cluster_files(cluster_id, directory):
-    """Removes the shared memory and the directory of a stopped cluster. SIXFOLD_KEEP=1 preserves the directory."""
+def remove_shared_memory(cluster_id):
     for shared in pathlib.Path("/dev/shm").glob(f"sixfold-{cluster_id}-*"):
         shutil.rmtree(shared, ignore_errors=True)
+
+
+def remove_cluster_files(cluster_id, directory):
+    """Removes the shared memory and the directory of a stopped cluster. SIXFOLD_KEEP=1 preserves the directory."""
+    remove_shared_memory(cluster_id)
     if os.environ.get("SIXFOLD_KEEP"):
         print(f"preserved the test directory {directory}")
     else:
@@ -183,18 +187,26 @@ class Cluster:
         if self.daemon is not None and self.daemon.poll() is None:
             self.daemon.kill()
             self.daemon.wait()
-        # Find the orphans of a killed sixfoldd by the cluster's directory in their command lines.
+        killed = self.kill_processes(pids.values())
+        with contextlib.suppress(Failure):
+            eventually(lambda: not any(map(alive, killed)), 10)
+        self.remove_files()
+
+    def kill_processes(self, known_pids=()):
+        """Kills these processes and all that have the cluster's directory in their command lines. Returns their PIDs."""
+        pids = set(known_pids)
         for entry in pathlib.Path("/proc").iterdir():
             with contextlib.suppress(OSError, ValueError):
                 words = (entry / "cmdline").read_bytes().split(b"\0") if entry.name.isdigit() else []
                 ours = any(word.startswith(f"{self.directory}/".encode()) for word in words)
                 if ours and int(entry.name) != os.getpid():
-                    pids[entry.name] = int(entry.name)
-        for pid in pids.values():
+                    pids.add(int(entry.name))
+        for pid in pids:
             with contextlib.suppress(OSError):
                 os.kill(pid, signal.SIGKILL)
-        with contextlib.suppress(Failure):
-            eventually(lambda: not any(alive(pid) for pid in pids.values()), 10)
+        return pids
+
+    def remove_files(self):
         remove_cluster_files(self.id, self.directory)
 
     def rewrite(self, change):

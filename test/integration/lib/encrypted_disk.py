@@ -20,7 +20,7 @@ CLONE_NEWNS = 0x20000
 SYSTEM_PATH = os.environ.get("PATH", "") + ":/usr/sbin:/sbin"
 
 
-def _run(*command):
+def run_system_command(*command):
     subprocess.run([str(part) for part in command], check=True, capture_output=True, text=True, timeout=60, env={"PATH": SYSTEM_PATH})
 
 
@@ -34,7 +34,7 @@ def _enter_private_mount_namespace():
         raise MachineLimit("the kernel's ext4 does not support encryption")
     if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNS) != 0:
         raise MachineLimit(f"cannot create a mount namespace: {os.strerror(ctypes.get_errno())}")
-    _run("mount", "--make-rprivate", "/")
+    run_system_command("mount", "--make-rprivate", "/")
 
 
 def write_key_file(path):
@@ -60,7 +60,8 @@ class EncryptedDisk:
         self.key_file = write_key_file(self.directory / "master.key")
         with open(self.image, "wb") as image:
             image.truncate(megabytes << 20)
-        _run("mkfs.ext4", "-q", "-b", "4096", "-m", "0", "-E", "lazy_itable_init=1,lazy_journal_init=1", "-O", "encrypt" if encrypt else "^encrypt", self.image)
+        run_system_command("mkfs.ext4", "-q", "-b", "4096", "-m", "0", "-E", "lazy_itable_init=1,lazy_journal_init=1",
+                           "-O", "encrypt" if encrypt else "^encrypt", self.image)
         try:
             self.mount()
         except subprocess.CalledProcessError as error:
@@ -74,10 +75,10 @@ class EncryptedDisk:
         self.close()
 
     def mount(self):
-        _run("mount", "-o", "loop,noinit_itable", self.image, self.path)
+        run_system_command("mount", "-o", "loop,noinit_itable", self.image, self.path)
 
     def unmount(self):
-        _run("umount", self.path)
+        run_system_command("umount", self.path)
 
     def remount(self):
         """Makes the kernel forget the file system's keys and cached pages, as a reboot does."""
@@ -87,7 +88,7 @@ class EncryptedDisk:
     def find(self, *markers):
         """Returns those of the markers (str) that occur in the raw image, after flushing the file system."""
         if os.path.ismount(self.path):
-            _run("sync", "--file-system", self.path)
+            run_system_command("sync", "--file-system", self.path)
         found = set()
         with open(self.image, "rb") as image, mmap.mmap(image.fileno(), 0, prot=mmap.PROT_READ) as raw:
             for start, end in _allocated_ranges(image.fileno(), len(raw)):
@@ -96,7 +97,7 @@ class EncryptedDisk:
 
     def close(self):
         if os.path.ismount(self.path):
-            _run("umount", "--lazy", self.path)
+            run_system_command("umount", "--lazy", self.path)
         shutil.rmtree(self.directory)
 
 
