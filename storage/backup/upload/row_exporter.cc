@@ -217,9 +217,14 @@ void RowExporter::AddChunk(ExportManifest::Chunk chunk) {
 }
 
 void RowExporter::StoreManifest(const Head& head) {
-  // Every commit in a chunk precedes this time, even if the writer's clock is ahead of ours.
-  const int64_t time_us = std::max(
-      {with_.clock.WallMicros(), head.last_log.last_commit_us, start_.last_manifest.time_us + 1});
+  // No commit in a chunk follows this time, even if the writer's clock is ahead of ours. The first
+  // export of a volume also serves the times since the last commit, which no other export does.
+  const int64_t last_commit_us = head.last_log.last_commit_us;
+  const bool is_first = start_.last_manifest.empty() && head.gap_us == 0 && last_commit_us != 0;
+  const int64_t time_us =
+      is_first
+          ? last_commit_us
+          : std::max({with_.clock.WallMicros(), last_commit_us, start_.last_manifest.time_us + 1});
   const auto store = [&store = with_.store, &clock = with_.clock, &options = with_.options, head,
                       time_us, manifest = manifest_]() -> StatusOr<ManifestName> {
     ASSIGN_OR_RETURN(const Lsn log_from, FindReplayStart(store, head, manifest.LowestLsn()));

@@ -5,7 +5,7 @@ The backup location may hold the log of files that were put back, of a duplicate
 import datetime
 import shutil
 
-from lib.backups import FREQUENT_UPLOADS, backup_status, one_instance, wait_for_backup, wait_until_backed_up
+from lib.backups import FREQUENT_UPLOADS, backup_status, now_us, one_instance, timestamp, wait_for_backup, wait_until_backed_up
 from lib.runtime_clusters import address_of, query_at
 from lib.test_case import IntegrationTest, slow
 
@@ -107,6 +107,19 @@ class BackupIdentity(IntegrationTest):
             self.assertRegex(self.check_restore(cluster, ["--latest"], [1, 2]), f"warning: .*{volume}")
             head.unlink()
             self.assertRegex(self.check_restore(cluster, ["--latest", "--source", volume], [1]), f"warning: .*{head.name}")
+
+    def test_a_new_backup_reaches_back_to_the_last_commit(self):
+        cluster = self.backup_cluster()
+        cluster.rewrite(lambda config: config["backup"].update(enabled=False))
+        with cluster:
+            for statement in ("CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)"):
+                cluster.query(statement)
+            moment = timestamp(now_us())
+            cluster.rewrite(lambda config: config["backup"].update(enabled=True))
+            cluster.ctl("apply")
+            wait_until_backed_up(cluster)
+            insert(cluster, 2)
+            self.check_restore(cluster, ["--time", moment], [1])
 
     def test_a_deletion_keeps_the_cluster_unless_its_snapshots_are_safe(self):
         with self.backup_cluster() as cluster:
