@@ -48,6 +48,19 @@ StatusOr<Lsn> FindReplayStart(ObjectStore& store, const Head& head, Lsn lsn) {
   return std::max(first.replay_from, head.last_manifest.log_from);
 }
 
+/// Returns the first time that an export serves. The log of `head` must cover all its chunks. No
+/// commit in them follows this time, even if the writer's clock is ahead of ours.
+int64_t ManifestTime(const Head& head, const ManifestName& previous, int64_t now_us) {
+  const int64_t last_commit_us = head.last_log.last_commit_us;
+  // While the log lags, an export with the current time would not replace the previous one until
+  // the log had caught up, for which there may be no space.
+  if (!previous.empty())
+    return std::max({std::min(now_us, head.latest_us + 1), last_commit_us, previous.time_us + 1});
+  // The times since the last commit may belong to an earlier timeline, if there is one.
+  if (head.gap_us == 0 && last_commit_us != 0) return last_commit_us;
+  return std::max(now_us, last_commit_us);
+}
+
 }  // namespace
 
 RowExporter::RowExporter(const Dependencies& dependencies, const Head& head, bool throttled)
@@ -217,14 +230,7 @@ void RowExporter::AddChunk(ExportManifest::Chunk chunk) {
 }
 
 void RowExporter::StoreManifest(const Head& head) {
-  // No commit in a chunk follows this time, even if the writer's clock is ahead of ours. The first
-  // export of a volume also serves the times since the last commit, which no other export does.
-  const int64_t last_commit_us = head.last_log.last_commit_us;
-  const bool is_first = start_.last_manifest.empty() && head.gap_us == 0 && last_commit_us != 0;
-  const int64_t time_us =
-      is_first
-          ? last_commit_us
-          : std::max({with_.clock.WallMicros(), last_commit_us, start_.last_manifest.time_us + 1});
+  const int64_t time_us = ManifestTime(head, start_.last_manifest, with_.clock.WallMicros());
   const auto store = [&store = with_.store, &clock = with_.clock, &options = with_.options, head,
                       time_us, manifest = manifest_]() -> StatusOr<ManifestName> {
     ASSIGN_OR_RETURN(const Lsn log_from, FindReplayStart(store, head, manifest.LowestLsn()));
