@@ -601,6 +601,8 @@ TEST_F(BackupSpaceTest, TheEndOfAnOldLogGoesFirstAndTheOldestPointLast) {
                                    Period{head_.last_manifest.time_us, head_.latest_us}));
   EXPECT_FALSE(limited_.Put(FullName(ChunkName{1, 1}), "rows").ok());
   EXPECT_FALSE(RunPass().frees_space);
+  disk_.reserve_bytes = 1;  // The backup has exceeded its limit by a rounding error.
+  EXPECT_FALSE(RunPass().frees_space);
   EXPECT_TRUE(RunPass(Shortage::kOldPoint).frees_space);
   EXPECT_EQ(head_.Periods().size(), 1u);
 }

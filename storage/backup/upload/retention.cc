@@ -18,6 +18,9 @@ constexpr uint64_t kRestoredRoomPercent = 15;
 /// If another program has taken the disk's reserve, history is released only if all of it would
 /// give back this share of what is missing.
 constexpr int64_t kUsefulReleaseDivisor = 4;
+/// Heads and partly used blocks can take the backup slightly beyond its limit. Up to this share of
+/// the limit, that does not cost the old point.
+constexpr uint64_t kToleratedExcessDivisor = 50;
 
 uint64_t LogBytesAfter(const TimelineIndex& index, Lsn lsn) {
   uint64_t bytes = 0;
@@ -163,8 +166,11 @@ Status Retention::ReleaseSpace(const RetentionRequest& request, const Collection
     return OkStatus();
   ASSIGN_OR_RETURN(uint64_t freed, thinner.Release(bytes, /*including_old_point=*/false));
   // The old point goes only for the reserve, or for an export that is known to fit without it.
-  const uint64_t required = request.shortage == Shortage::kOrdinary ? 0 : refused_bytes;
-  if (freed == 0 && room < static_cast<int64_t>(required)) {
+  const int64_t required =
+      request.shortage == Shortage::kOrdinary || refused_bytes == 0
+          ? -static_cast<int64_t>(space.limit_bytes() / kToleratedExcessDivisor)
+          : static_cast<int64_t>(refused_bytes);
+  if (freed == 0 && room < required) {
     ASSIGN_OR_RETURN(freed, thinner.Release(bytes, /*including_old_point=*/true));
   }
   result->frees_space |= freed > 0;
