@@ -218,7 +218,8 @@ void Dispatcher::SetTopology(const topology::Topology& topology) {
   std::vector<uint64_t> cut;
   for (auto& [id, relay] : relays_)
     if (relay.to_writer && relay.instance != topology.writer) cut.push_back(id);
-  for (const uint64_t id : cut) CloseRelay(id);
+  for (const uint64_t id : cut)
+    relays_.at(id).relay->Finish(Unavailable("it is no longer the writer"));
   if (!cut.empty())
     log::Info("epoch {}: the writer is {}; closed {} relays to the former writer",
               topology.epoch.value(), topology.writer.empty() ? "not known" : topology.writer,

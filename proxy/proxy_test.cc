@@ -114,7 +114,8 @@ class FakeInstance {
       if (last_header.empty())
         last_header.assign(buffer, static_cast<size_t>(std::max<ssize_t>(count, 0)));
       relay_watch_.Cancel();
-      Greet(std::move(relayed_));
+      if (verdict != HandoffVerdict::kAccepted) return relayed_.Reset();
+      if (!unresponsive) Greet(std::move(relayed_));
     });
   }
 
@@ -328,6 +329,22 @@ TEST_F(ProxyTest, ARelayToADeadInstanceGoesElsewhere) {
   instances_["db-2"]->Close();
   Serve([&] {
     for (int i = 0; i < 5; ++i) EXPECT_EQ(ReadGreeting("demo-ro"), "db-3");
+  });
+}
+
+TEST_F(ProxyTest, ARelayedClientWithoutAGreetingGoesToTheNextWriter) {
+  config_.endpoints[0].handoff = false;
+  instances_["db-1"]->verdict = HandoffVerdict::kNotReady;
+  instances_["db-2"]->unresponsive = true;
+  Serve([&] {
+    const UniqueFd client = Connect("demo");
+    for (const char* next : {"db-2", "db-3"}) {
+      EXPECT_EQ(ReadSome(client.get(), 100), "nothing");
+      topology_.writer = next;
+      topology_.epoch = Epoch(topology_.epoch.value() + 1);
+      Publish();
+    }
+    EXPECT_EQ(ReadSome(client.get()), "db-3");
   });
 }
 

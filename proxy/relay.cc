@@ -13,6 +13,7 @@
 #include "core/base/net/tcp_options.h"
 #include "core/protocol/proxy_header.h"
 #include "core/topology/unix_socket.h"
+#include "proxy/endpoint.h"
 
 namespace sixfold::proxy {
 namespace {
@@ -42,15 +43,15 @@ StatusOr<UniqueFd> ConnectTcp(const std::string& address) {
   return fd;
 }
 
-std::string RelayHeader(const std::string& client_address) {
+std::string RelayHeader(const std::string& client_address, bool expects_writer) {
   const size_t colon = client_address.rfind(':');
-  if (colon == std::string::npos) return protocol::EncodeProxyHeader("", 0);
+  if (colon == std::string::npos) return protocol::EncodeProxyHeader("", 0, expects_writer);
   std::string host = client_address.substr(0, colon);
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
   uint16_t port = 0;
   std::from_chars(client_address.data() + colon + 1, client_address.data() + client_address.size(),
                   port);
-  return protocol::EncodeProxyHeader(host, port);
+  return protocol::EncodeProxyHeader(host, port, expects_writer);
 }
 
 }  // namespace
@@ -65,7 +66,8 @@ StatusOr<std::unique_ptr<Relay>> Relay::Start(EventLoop& loop, Client* client,
   }
   RETURN_IF_ERROR(relay->OpenPipe(&relay->up_, client->fd.get(), relay->backend_.get()));
   RETURN_IF_ERROR(relay->OpenPipe(&relay->down_, relay->backend_.get(), client->fd.get()));
-  relay->header_ = RelayHeader(client->address);
+  relay->header_ =
+      RelayHeader(client->address, client->endpoint->config.type == EndpointType::kCluster);
   relay->events_ = std::move(events);
   relay->client_ = std::move(*client);
   relay->Watch();
@@ -108,10 +110,6 @@ void Relay::OnReady() {
     greeting_timeout_.Cancel();
     events_.greeted();
   }
-  // An instance that closes before sending anything has refused the client, so another one may be
-  // tried.
-  if (down_.ended && down_.passed + down_.waiting == 0 && up_.passed + up_.waiting == 0)
-    return Finish(Unavailable("relay: the instance closed the connection"));
   if (up_.shut && down_.shut) return Finish(OkStatus());
   Watch();
 }
@@ -148,6 +146,10 @@ Status Relay::Pump(Direction* direction) {
     direction->waiting -= static_cast<size_t>(count);
     direction->passed += static_cast<uint64_t>(count);
   }
+  // An instance that closes before sending anything has refused the client, whose socket must stay
+  // open for another one.
+  if (down_.ended && down_.passed == 0)
+    return Unavailable("relay: the instance closed the connection");
   if (direction->ended && !direction->shut) {
     ::shutdown(direction->to, SHUT_WR);
     direction->shut = true;

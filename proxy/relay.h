@@ -40,6 +40,9 @@ class Relay {
   ~Relay();
   Relay(const Relay&) = delete;
 
+  /// Ends the relay. The event is `lost` if `status` is an error and no byte has moved.
+  void Finish(const Status& status);
+
  private:
   /// Holds the state of one direction. Bytes that were read but not yet written wait in the pipe.
   struct Direction {
@@ -64,7 +67,6 @@ class Relay {
   void Watch();
   /// Watches `fd` for `interest`, unless `*watched`, the current interest, is the same.
   void WatchOne(int fd, unsigned interest, unsigned* watched, EventLoop::Watch* watch);
-  void Finish(const Status& status);
 
   EventLoop& loop_;
   Client client_;

@@ -170,6 +170,17 @@ TEST(ExecuteRequest, QueryAttributesAreSkipped) {
   EXPECT_EQ(text, "SELECT 1");
 }
 
+TEST(ProxyHeader, SaysWhetherTheClientExpectsTheWriter) {
+  for (const char* address : {"10.0.0.1", "::1", ""}) {
+    for (const bool expects_writer : {false, true}) {
+      const auto header = ParseProxyHeader(EncodeProxyHeader(address, 0xE0, expects_writer));
+      ASSERT_TRUE(header.ok());
+      EXPECT_EQ(header->address, address);
+      EXPECT_EQ(header->expects_writer, expects_writer);
+    }
+  }
+}
+
 TEST(ProxyHeader, RoundTripsAndRefuses) {
   for (const char* address : {"10.1.2.3", "2001:db8::7"}) {
     const std::string bytes = EncodeProxyHeader(address, 4711) + "rest";

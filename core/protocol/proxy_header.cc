@@ -13,6 +13,8 @@ constexpr uint8_t kVersionLocal = 0x20;
 constexpr uint8_t kVersionProxy = 0x21;
 constexpr uint8_t kTcp4 = 0x11;
 constexpr uint8_t kTcp6 = 0x21;
+/// An empty TLV of the first type that the protocol reserves for applications.
+constexpr std::string_view kExpectsWriterTlv("\xE0\0\0", 3);
 
 uint16_t LoadBig16(std::string_view bytes) {
   return __builtin_bswap16(LoadFixed<uint16_t>(bytes.data()));
@@ -52,40 +54,37 @@ StatusOr<ProxyHeader> ParseProxyHeader(std::string_view bytes) {
   ProxyHeader header;
   header.local = version == kVersionLocal;
   header.header_bytes = kFixedBytes + length;
-  if (header.local) return header;
-  if (family == kTcp4) {
-    if (length < 12) return InvalidArgument("PROXY header: short IPv4 addresses");
-    header.address = AddressText(AF_INET, body);
-    header.port = LoadBig16(body.substr(8, 2));
-  } else if (family == kTcp6) {
-    if (length < 36) return InvalidArgument("PROXY header: short IPv6 addresses");
-    header.address = AddressText(AF_INET6, body);
-    header.port = LoadBig16(body.substr(32, 2));
+  size_t address_bytes = 0;
+  if (!header.local && (family == kTcp4 || family == kTcp6)) {
+    const size_t size = family == kTcp4 ? 4 : 16;
+    address_bytes = 2 * size + 4;
+    if (length < address_bytes) return InvalidArgument("PROXY header: short IP addresses");
+    header.address = AddressText(family == kTcp4 ? AF_INET : AF_INET6, body);
+    header.port = LoadBig16(body.substr(2 * size, 2));
   }
+  header.expects_writer = body.substr(address_bytes).starts_with(kExpectsWriterTlv);
   return header;
 }
 
-std::string EncodeProxyHeader(std::string_view address, uint16_t port) {
+std::string EncodeProxyHeader(std::string_view address, uint16_t port, bool expects_writer) {
   const std::string text(address);
-  std::string out(kProxySignature);
   char raw[16];
   const bool v4 = inet_pton(AF_INET, text.c_str(), raw) == 1;
   const bool v6 = !v4 && inet_pton(AF_INET6, text.c_str(), raw) == 1;
-  if (!v4 && !v6) {
-    out.push_back(static_cast<char>(kVersionLocal));
-    out.push_back(0);
-    PutBig16(&out, 0);
-    return out;
+  std::string body;
+  if (v4 || v6) {
+    const size_t size = v4 ? 4 : 16;
+    body.append(raw, size);
+    body.append(size, '\0');  // The destination address is not used.
+    PutBig16(&body, port);
+    PutBig16(&body, 0);
   }
-  const size_t size = v4 ? 4 : 16;
-  out.push_back(static_cast<char>(kVersionProxy));
-  out.push_back(static_cast<char>(v4 ? kTcp4 : kTcp6));
-  PutBig16(&out, static_cast<uint16_t>(2 * size + 4));
-  out.append(raw, size);
-  out.append(size, '\0');  // The destination address is not used.
-  PutBig16(&out, port);
-  PutBig16(&out, 0);
-  return out;
+  if (expects_writer) body += kExpectsWriterTlv;
+  std::string out(kProxySignature);
+  out.push_back(static_cast<char>(v4 || v6 ? kVersionProxy : kVersionLocal));
+  out.push_back(static_cast<char>(v4 ? kTcp4 : v6 ? kTcp6 : 0));
+  PutBig16(&out, static_cast<uint16_t>(body.size()));
+  return out + body;
 }
 
 }  // namespace sixfold::protocol

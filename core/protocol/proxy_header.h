@@ -15,7 +15,8 @@ struct ProxyHeader {
   bool local = false;   // True for a LOCAL header, which names no client.
   std::string address;  // The client's IP address; empty for other address families.
   uint16_t port = 0;
-  size_t header_bytes = 0;  // The header's length. The client's bytes follow it.
+  bool expects_writer = false;  // True for a client of a cluster endpoint.
+  size_t header_bytes = 0;      // The header's length. The client's bytes follow it.
 };
 
 /// The size of the largest header that is accepted.
@@ -29,6 +30,6 @@ bool StartsLikeProxyHeader(std::string_view bytes);
 StatusOr<ProxyHeader> ParseProxyHeader(std::string_view bytes);
 /// Returns the header for a client with an IPv4 or IPv6 `address` in text form. Returns a LOCAL
 /// header for any other address.
-std::string EncodeProxyHeader(std::string_view address, uint16_t port);
+std::string EncodeProxyHeader(std::string_view address, uint16_t port, bool expects_writer = false);
 
 }  // namespace sixfold::protocol

@@ -62,6 +62,13 @@ std::string_view DefaultAuthenticationPlugin(Server& server) {
   return kPlugins[server.variables().globals().Get(index).integer];
 }
 
+/// Limits the wait for a PROXY header, because other instances connect without one.
+constexpr uint64_t kProxyHeaderWaitUs = 200'000;
+
+bool AcceptsClientsAsWriter(Server& server) {
+  return server.instance().is_writer() && !server.state().shutting_down();
+}
+
 }  // namespace
 
 Connection::Connection(Server& server, LoopSlot& slot, ConnectionId id, UniqueFd socket,
@@ -91,6 +98,16 @@ void Connection::Start() {
     phase_ = Phase::kForwarded;
     return ResumeReading();
   }
+  const bool is_from_other_host = origin_.accepts_proxy && !origin_.local_socket;
+  if (!is_from_other_host || AcceptsClientsAsWriter(server_)) return Greet();
+  // That host may have an outdated topology. Its proxy can take a client elsewhere only until the
+  // greeting, so the PROXY header is read first.
+  greeting_timer_ = slot_.events().After(kProxyHeaderWaitUs, [this] { Greet(); });
+  ResumeReading();
+}
+
+void Connection::Greet() {
+  greeting_timer_.Cancel();
   challenge_ = protocol::NewChallenge(&server_.random());
   protocol::Greeting greeting;
   greeting.server_version = kServerVersion;
@@ -175,6 +192,10 @@ bool Connection::TakeProxyHeader() {
     return false;
   }
   proxy_header_possible_ = false;
+  // A writer that has begun to shut down keeps the clients that it has greeted.
+  if (header->expects_writer &&
+      !(greeted() ? server_.instance().is_writer() : AcceptsClientsAsWriter(server_)))
+    closing_ = true;
   if (!header->address.empty()) {
     origin_.address = fmt::format("{}:{}", header->address, header->port);
     session_->security().set_client(
@@ -187,6 +208,7 @@ bool Connection::TakeProxyHeader() {
 void Connection::ScheduleIfPacketReady() {
   if (!TakeProxyHeader()) return;
   if (closing_) return Close();
+  if (!greeted()) Greet();
   if (!channel_.in().HasPacket()) return;
   responded_.store(true, std::memory_order_relaxed);
   queued_ = true;
@@ -383,6 +405,7 @@ void Connection::End() {
     server_.monitoring().audit_log().RecordConnection(*session_, "DISCONNECT", 0);
   readable_.Cancel();
   writable_.Cancel();
+  greeting_timer_.Cancel();
   dump_timer_.Cancel();
   reading_ = false;
   if (std::exchange(admitted_, false)) server_.connections().limit().Release();

@@ -3,6 +3,7 @@
 Each host is one AZ. Storage traffic uses mutual TLS, and etcd elects the leader. Hosts are killed, partitioned and
 slowed down under a write load. Every row is checked afterwards, and there must never be two leaders at once.
 """
+import concurrent.futures
 import contextlib
 import signal
 import socket
@@ -243,6 +244,34 @@ class ThreeHostFailover(IntegrationTest):
             cluster.wait()
             session.ping(reconnect=False)
             self.assertEqual(leader.writer(), writer)
+
+    def test_a_host_that_has_not_learned_of_a_failover_sends_no_client_to_the_former_writer(self):
+        with self.hosts() as cluster, concurrent.futures.ThreadPoolExecutor() as pool:
+            leader = cluster.hosts[cluster.hosts["host-a"].leader()]
+            outdated, third = cluster.others(leader)
+            instance_on = {host: instance for instance, host in cluster.instance_hosts.items()}
+            former = instance_on[leader.name]
+            leader.ctl("failover", "--to", former)
+            cluster.wait()
+            eventually(lambda: cluster.query("SELECT @@aurora_server_id", outdated) == ((former,),), 30, "the first writer")
+            port = 3310 + int(former[-1])
+
+            def connections(cursor):
+                cursor.execute("SHOW GLOBAL STATUS LIKE 'Connections'")
+                return int(cursor.fetchone()[1])
+
+            outdated.daemon.send_signal(signal.SIGSTOP)
+            try:
+                leader.ctl("failover", "--to", instance_on[third.name])
+                eventually(lambda: cluster.query("SELECT @@innodb_read_only", leader, port)[0][0], 60, "the former writer to be a reader")
+                with cluster.connect(leader, port) as session:
+                    before = connections(session.cursor())
+                    write = pool.submit(cluster.query, "CREATE DATABASE later", outdated)
+                    eventually(lambda: write.done() or connections(session.cursor()) > before + 1, 30, "the proxy to try it twice")
+            finally:
+                outdated.daemon.send_signal(signal.SIGCONT)
+            write.result()
+            self.assertEqual(cluster.query("SHOW DATABASES LIKE 'later'", third), (("later",),))
 
     def test_the_maintenance_window_covers_all_hosts(self):
         """The leader restarts all instances. The writer, which runs on another host, is restarted last."""
