@@ -16,8 +16,8 @@ namespace {
 constexpr uint64_t kForwardTimeoutMs = 60'000;
 constexpr uint64_t kRemoteRebootMs = 180'000;  // Longer than the other host's own timeout.
 
-StatusOr<FailoverResult> ParseFailoverReply(const std::string& leader,
-                                            const StatusOr<std::string>& reply) {
+StatusOr<FailoverResult> ParseFailoverReply(const StatusOr<std::string>& reply) {
+  if (IsAnswerOfHost(reply.status())) return reply.status();
   if (!reply.ok()) {
     return Unavailable(
         "the leader did not answer, so the failover may still happen; see `sixfoldctl status` "
@@ -25,8 +25,6 @@ StatusOr<FailoverResult> ParseFailoverReply(const std::string& leader,
         MessageOf(reply.status()));
   }
   Json json = TryParseJsonText(*reply);
-  if (json.is_object() && json["error"].is_string())
-    return Unavailable("host {}: {}", leader, json["error"].get<std::string>());
   if (!json.is_object() || !json["writer"].is_string() || !json["epoch"].is_number_unsigned())
     return Internal("the leader sent a malformed reply to a failover request: {}", *reply);
   return FailoverResult{json["writer"].get<std::string>(), json["epoch"].get<uint64_t>()};
@@ -34,10 +32,8 @@ StatusOr<FailoverResult> ParseFailoverReply(const std::string& leader,
 
 }  // namespace
 
-std::string EncodeFailoverReply(const StatusOr<FailoverResult>& result) {
-  if (!result.ok())
-    return FormatJson(Json{{"ok", false}, {"error", std::string(MessageOf(result.status()))}});
-  return FormatJson(Json{{"ok", true}, {"writer", result->writer}, {"epoch", result->epoch}});
+std::string EncodeFailoverReply(const FailoverResult& result) {
+  return FormatJson(Json{{"ok", true}, {"writer", result.writer}, {"epoch", result.epoch}});
 }
 
 FailoverCoordinator::FailoverCoordinator(EventLoop& loop, const Clock& clock,
@@ -78,9 +74,7 @@ void FailoverCoordinator::Failover(const std::string& target, uint64_t drain_tim
         Unavailable("cannot fail over: the cluster has no leader at the moment; try again"));
   const Json request{{"cmd", "failover"}, {"to", target}, {"drain_timeout_ms", drain_timeout_ms}};
   peers_.CallHost(leader, FormatJson(request), drain_timeout_ms + kForwardTimeoutMs,
-                  [leader, done](const StatusOr<std::string>& reply) {
-                    done(ParseFailoverReply(leader, reply));
-                  });
+                  [done](const StatusOr<std::string>& reply) { done(ParseFailoverReply(reply)); });
 }
 
 void FailoverCoordinator::FailoverLocally(const std::string& target, uint64_t drain_timeout_ms,

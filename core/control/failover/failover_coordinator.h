@@ -24,8 +24,7 @@ struct FailoverResult {
 };
 
 /// Returns the reply to another host's failover request (docs/internals/formats/host-links.md).
-/// A refusal is a reply as well, so that the other host can tell it from a lost request.
-std::string EncodeFailoverReply(const StatusOr<FailoverResult>& result);
+std::string EncodeFailoverReply(const FailoverResult& result);
 
 class FailoverCoordinator {
  public:

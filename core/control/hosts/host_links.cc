@@ -17,8 +17,11 @@ constexpr uint16_t kRequest = 1, kReply = 2;
 constexpr uint64_t kKeepConnectedUs = 50'000;
 constexpr uint64_t kReconnectMs = 100;
 constexpr uint64_t kReplyTimeoutMs = 2'000;
+constexpr char kAnsweredPayload[] = "sixfold/answered";
 
 }  // namespace
+
+bool IsAnswerOfHost(const Status& error) { return error.GetPayload(kAnsweredPayload).has_value(); }
 
 struct HostLinks::Peer : std::enable_shared_from_this<Peer> {
   HostConfig host;
@@ -160,8 +163,10 @@ void HostLinks::OnReply(Peer& peer, std::string_view body) {
   if (json.contains("reply") && json["reply"].is_string())
     return state->Finish(json["reply"].get<std::string>());
   const bool has_error = json.contains("error") && json["error"].is_string();
-  state->Finish(Unavailable("host {}: {}", peer.host.name,
-                            has_error ? json["error"].get<std::string>() : "malformed reply"));
+  Status error = Unavailable("host {}: {}", peer.host.name,
+                             has_error ? json["error"].get<std::string>() : "malformed reply");
+  if (has_error) error.SetPayload(kAnsweredPayload, {});
+  state->Finish(error);
 }
 
 void HostLinks::Accept(std::unique_ptr<Connection> connection) {

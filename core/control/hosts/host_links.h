@@ -20,6 +20,10 @@
 
 namespace sixfold::control {
 
+/// Returns true if the other host sent `error` as its answer to a request. After any other error,
+/// the request may still take effect.
+bool IsAnswerOfHost(const Status& error);
+
 class HostLinks {
  public:
   using Answer = std::function<void(StatusOr<std::string> reply)>;

@@ -105,9 +105,11 @@ HostReport PeerRequestHandler::MakeReport() const {
 
 void PeerRequestHandler::Failover(const std::string& target, uint64_t drain_timeout_ms,
                                   const Call::Done& answer) {
-  failover_.FailoverLocally(
-      target, drain_timeout_ms,
-      [answer](const StatusOr<FailoverResult>& result) { answer(EncodeFailoverReply(result)); });
+  failover_.FailoverLocally(target, drain_timeout_ms,
+                            [answer](const StatusOr<FailoverResult>& result) {
+                              if (!result.ok()) return answer(result.status());
+                              answer(EncodeFailoverReply(*result));
+                            });
 }
 
 void PeerRequestHandler::Reboot(const std::string& id, const std::string& turn,

@@ -245,6 +245,19 @@ class ThreeHostFailover(IntegrationTest):
             session.ping(reconnect=False)
             self.assertEqual(leader.writer(), writer)
 
+    def test_a_refused_failover_differs_from_an_unanswered_one(self):
+        with self.hosts() as cluster:
+            leader = cluster.hosts[cluster.hosts["host-a"].leader()]
+            follower = cluster.others(leader)[0]
+            self.assertEqual(follower.ctl("failover", "--to", "db-9", check=False).stderr, f"sixfoldctl: host {leader.name}: there is no instance db-9\n")
+            leader.daemon.send_signal(signal.SIGSTOP)
+            try:
+                self.assertIn("the leader did not answer", follower.ctl("failover", "--to", "db-9", check=False).stderr)
+            finally:
+                leader.kill()
+                leader.start()
+            cluster.wait()
+
     def test_a_host_that_has_not_learned_of_a_failover_sends_no_client_to_the_former_writer(self):
         with self.hosts() as cluster, concurrent.futures.ThreadPoolExecutor() as pool:
             leader = cluster.hosts[cluster.hosts["host-a"].leader()]
