@@ -4,6 +4,7 @@
 
 #include "core/rds/action/action.h"
 #include "core/rds/action/cluster_lookup.h"
+#include "core/rds/clusters/locked_cluster.h"
 #include "core/rds/protocol/pagination.h"
 
 namespace sixfold::rds {
@@ -11,6 +12,7 @@ namespace {
 
 constexpr ErrorCode kMaintainedResourceNotFound{"ResourceNotFoundFault", 404};
 constexpr char kUpgradeAction[] = "db-upgrade";
+constexpr char kResumeSideEffectsAction[] = "resume-side-effects";
 
 /// Returns the cluster with this ARN, or the cluster of the instance with this ARN.
 Json FindMaintainedCluster(const Call& call, const std::string& identifier) {
@@ -27,8 +29,12 @@ Json FindMaintainedCluster(const Call& call, const std::string& identifier) {
   }
 }
 
-/// Converts a response of /v1/upgrade. The list of actions is empty if nothing is pending.
-Json PendingActionsOf(const Call& call, const Json& upgrade) {
+bool HasPausedSideEffects(const Json& cluster) {
+  return !cluster.value(Json::json_pointer("/config/side_effects"), true);
+}
+
+/// `upgrade` is a response of /v1/upgrade. The list of actions is empty if nothing is pending.
+Json PendingActionsOf(const Call& call, const Json& cluster, const Json& upgrade) {
   Json actions = Json::array();
   if (upgrade.at("state") != "current") {
     const Json& installed = upgrade.at("installed");
@@ -42,6 +48,12 @@ Json PendingActionsOf(const Call& call, const Json& upgrade) {
           fmt::format("Upgrade to Sixfold {}{}{}",
                       installed.is_null() ? "(unknown version)" : installed.value("version", ""),
                       upgrade.at("problem") == "" ? "" : ": ", upgrade.value("problem", ""))}});
+  }
+  if (HasPausedSideEffects(cluster)) {
+    actions.push_back({{"Action", kResumeSideEffectsAction},
+                       {"Description",
+                        "Resume the scheduled events, durable Lambda calls and event "
+                        "subscriptions, which are paused"}});
   }
   return {{"ResourceIdentifier", call.account.ArnOf("cluster", upgrade.value("cluster", ""))},
           {"PendingMaintenanceActionDetails", List("PendingMaintenanceAction", actions)}};
@@ -71,7 +83,8 @@ Json DescribePendingMaintenanceActions(const Call& call) {
       continue;
     const std::string id = cluster.at("id");
     const Json upgrade = call.control.Send(id, {.path = "/v1/upgrade"});
-    if (upgrade.at("state") != "current") items[id] = PendingActionsOf(call, upgrade);
+    if (upgrade.at("state") != "current" || HasPausedSideEffects(cluster))
+      items[id] = PendingActionsOf(call, cluster, upgrade);
   }
   return Paginate(call.parameters, items, "PendingMaintenanceActions",
                   "ResourcePendingMaintenanceActions");
@@ -93,18 +106,23 @@ void CheckOptInMatchesPolicy(const std::string& opt_in, const Json& upgrade) {
 Json ApplyPendingMaintenanceAction(const Call& call) {
   const std::string opt_in = call.parameters.RequiredText("OptInType");
   const std::string action = call.parameters.RequiredText("ApplyAction");
-  const std::string id =
-      FindMaintainedCluster(call, call.parameters.RequiredText("ResourceIdentifier")).at("id");
+  Json cluster = FindMaintainedCluster(call, call.parameters.RequiredText("ResourceIdentifier"));
+  const std::string id = cluster.at("id");
   Json upgrade = call.control.Send(id, {.path = "/v1/upgrade"});
-  if (action != kUpgradeAction || upgrade.at("state") == "current")
+  if (action == kResumeSideEffectsAction && HasPausedSideEffects(cluster)) {
+    if (opt_in != "immediate")
+      throw AwsError(kInvalidParameterValue, "OptInType must be immediate for {}.", action);
+    LockedCluster(call, id).Modify({{"config", {{"side_effects", true}}}});
+    cluster = ReadCluster(call.control, id);
+  } else if (action != kUpgradeAction || upgrade.at("state") == "current") {
     throw AwsError(kInvalidParameterValue, "There is no pending {} action for DB cluster {}.",
                    action, id);
-  if (opt_in == "immediate") {
+  } else if (opt_in == "immediate") {
     upgrade = call.control.Send(id, {.method = "POST", .path = "/v1/upgrade"});
   } else {
     CheckOptInMatchesPolicy(opt_in, upgrade);
   }
-  return {{"ResourcePendingMaintenanceActions", PendingActionsOf(call, upgrade)}};
+  return {{"ResourcePendingMaintenanceActions", PendingActionsOf(call, cluster, upgrade)}};
 }
 
 }  // namespace

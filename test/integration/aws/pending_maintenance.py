@@ -1,4 +1,4 @@
-"""Tests the RDS actions for pending maintenance, which show and start an upgrade."""
+"""Tests the RDS actions for pending maintenance, which start an upgrade or resume side effects."""
 import tempfile
 
 from lib.aws import ACCOUNT, REGION, AwsTest
@@ -47,3 +47,24 @@ class PendingMaintenance(AwsTest):
             eventually(lambda: cluster.api("GET", "/v1/upgrade")[1]["state"] == "current", 180, "the upgrade")
             self.assertEqual(eventually(lambda: [pending()], 60, "the new RDS API process"), [[]])
             self.assertEqual(cluster.query("SELECT 1"), ((1,),))
+
+    def test_the_side_effects_of_a_clone_are_resumed(self):
+        with self.cluster(change=one_instance_with_manual_upgrades) as cluster:
+            rds, clone = cluster.client(), f"{cluster.id}-clone"
+            arn = rds.restore_db_cluster_to_point_in_time(DBClusterIdentifier=clone, SourceDBClusterIdentifier=cluster.id,
+                                                          RestoreType="copy-on-write", UseLatestRestorableTime=True)["DBCluster"]["DBClusterArn"]
+
+            def pending():
+                return [(each["ResourceIdentifier"], action["Action"]) for each in rds.describe_pending_maintenance_actions()["PendingMaintenanceActions"]
+                        for action in each["PendingMaintenanceActionDetails"]]
+
+            def apply(opt_in):
+                return rds.apply_pending_maintenance_action(ResourceIdentifier=arn, ApplyAction="resume-side-effects", OptInType=opt_in)
+
+            eventually(lambda: pending() == [(arn, "resume-side-effects")], 60, "the pending action")
+            with self.assertAwsError("InvalidParameterValue", "must be immediate"):
+                apply("next-maintenance")
+            self.assertEqual(apply("immediate")["ResourcePendingMaintenanceActions"]["PendingMaintenanceActionDetails"], [])
+            self.assertEqual((pending(), cluster.api("GET", f"/v1/clusters/{clone}")[1]["cluster"]["config"]["side_effects"]), ([], True))
+            with self.assertAwsError("InvalidParameterValue", "no pending resume-side-effects"):
+                apply("immediate")

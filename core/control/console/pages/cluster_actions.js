@@ -43,6 +43,14 @@ function protectCluster(id, enabled) {
   });
 }
 
+function resumeSideEffects(id) {
+  showDialog({
+    title: `Resume the side effects of ${id}?`, ok: "Resume",
+    text: "Scheduled events, durable Lambda calls and event subscriptions are paused. When you resume them, each overdue event runs immediately.",
+    act: () => callOwner("PUT", url`/v1/clusters/${id}`, { config: { side_effects: true } }),
+  });
+}
+
 function deleteCluster(id) {
   showDestructiveDialog(id, {
     title: `Delete ${id}?`, ok: "Delete",
@@ -58,12 +66,13 @@ function deleteCluster(id) {
 }
 
 /** Returns the buttons for an entry of GET /v1/clusters. `key` is given if they are part of a list. */
-export function clusterActions({ id, origin, state, deletion_protection: isProtected }, key) {
+export function clusterActions({ id, origin, state, config, deletion_protection: isProtected }, key) {
   const button = (label, act, obstacle) => actionButton(label, "admin", () => act(id), { key, obstacle });
   const clone = button("Clone…", cloneCluster, state !== "available" && "Only an available cluster can be cloned.");
-  if (origin === "file") return [clone];
+  const resume = state === "available" && config?.side_effects === false ? [button("Resume side effects…", resumeSideEffects)] : [];
+  if (origin === "file") return [...resume, clone];
   const busy = (state === "creating" || state === "deleting") && `The cluster is in the state ${state}.`;
-  return [clone, state === "stopped" ? button("Start…", startCluster) : button("Stop…", stopCluster, busy),
+  return [...resume, clone, state === "stopped" ? button("Start…", startCluster) : button("Stop…", stopCluster, busy),
     button(isProtected ? "Unprotect…" : "Protect…", () => protectCluster(id, !isProtected), busy),
     button("Delete…", deleteCluster, busy || (isProtected && "The cluster has deletion protection."))];
 }

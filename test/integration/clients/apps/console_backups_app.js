@@ -76,6 +76,10 @@ async function testRestoreAndClone() {
   await ui.visit("Databases");
   await ui.row("clusters", restored).getByText("available").waitFor();
   assert(await ui.button("Delete…", ui.row("clusters", restored)).isDisabled());
+  const resume = ui.button("Resume side effects…", ui.row("clusters", restored));
+  await resume.click();
+  await ui.confirm("Resume");
+  await resume.waitFor({ state: "hidden" });
 
   await ui.button("Clone…", ui.row("clusters", restored)).click();
   await ui.confirm("Clone", { "ID of the new cluster": clone });
