@@ -1542,6 +1542,34 @@ paths:
         "200": {$ref: "#/components/responses/Operation"}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/restore_table:
+    post:
+      tags: [operations]
+      operationId: restoreTable
+      summary: Bring back a table or a database of a running cluster
+      description: |
+        Exactly one of `snapshot` and `time` is required. Nothing is replaced. A wrong password and a new name that is in use
+        are refused before an operation starts. The result of the operation has the numbers `tables` and `rows`, the list
+        `warnings`, and `from`, which is `window` for the backtrack window or `backup`.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties:
+                cluster: {type: string, description: "This cluster or one of its run-time clusters. Default: this one."}
+                name: {type: string, description: "`DATABASE.TABLE` or `DATABASE`. Each part may be in backticks."}
+                new_name: {type: string, description: "A name of the same form. Default: `name`."}
+                snapshot: {type: string}
+                time: {type: string, description: "Such as `2026-03-01T14:30:00Z` or `10 minutes ago`."}
+                master_password: {type: string, description: "The current password of the master user. Default: the configured one."}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/clones:
     post:
       tags: [operations]

@@ -1,6 +1,6 @@
-// sixfold-migrate carries out `sixfoldctl migrate` and `restore-table`, which start it with a
-// request on standard input. It is a separate program so that sixfoldctl itself needs no MySQL
-// client library.
+// sixfold-migrate carries out `sixfoldctl migrate`, and the jobs with which sixfoldd restores a
+// table. It reads a request from standard input. It is a separate program so that those two need no
+// MySQL client library.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -26,8 +26,7 @@ std::string RunMigration(const Request& request) {
     const bool interrupted = error.number() != 0 && !error.is_refusal();
     if (interrupted && !request.restore) failure += "\nRun the same command again to continue.";
   }
-  // A successful check is only the first step of restore-table.
-  if (!request.restore || !request.check || !failure.empty()) report.Finish(failure);
+  request.restore ? report.FinishJob(failure) : report.Finish(failure);
   return failure;
 }
 

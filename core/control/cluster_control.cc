@@ -49,6 +49,7 @@
 #include "core/control/state/data_directory.h"
 #include "core/control/state/preflight.h"
 #include "core/control/supervisor/endpoint_sockets.h"
+#include "core/control/table_restore/table_restores.h"
 #include "core/control/upgrade/cluster_upgrade.h"
 #include "core/control/view/cluster_view.h"
 
@@ -447,6 +448,8 @@ void ClusterControl::CreateLifecycle(const ControlOptions& options) {
   lifecycle_ =
       std::make_unique<ClusterLifecycle>(*runtime_clusters_, *operations_, options.file_clusters);
   api_->features().lifecycle = lifecycle_.get();
+  table_restores_ = std::make_unique<TableRestores>(*lifecycle_, *operations_);
+  api_->features().table_restores = table_restores_.get();
   http_->ForwardTo([this](const std::string& id) -> const HttpServers* {
     const auto* const control = dynamic_cast<ClusterControl*>(runtime_clusters_->FindRunning(id));
     return control == nullptr ? nullptr : control->http_.get();

@@ -28,6 +28,7 @@
 //   pause/        PauseController: pauses an idle serverless cluster and resumes it
 //   view/         ClusterView, the read model, and MetricsExporter
 //   lifecycle/    RuntimeClusters and ClusterLifecycle: the clusters that commands create
+//   table_restore/  TableRestores: brings back a table from a temporary cluster
 //   gateway/      Gateway: requests and tunnels between regions
 //   global/       GlobalClusters and GlobalService: the global clusters and their local members
 //   metering/     Metering: usage and the history of metrics
@@ -107,6 +108,7 @@ class ReaderScaling;
 class Reconfigurer;
 class RuntimeClusters;
 class StorageDaemons;
+class TableRestores;
 class TopologyPublisher;
 class VolumeCreation;
 
@@ -151,7 +153,7 @@ class ClusterControl final : public ManagedCluster {
   void DeliverParameters(std::function<void()> done) override;
 
   const ClusterConfig& config() const override { return config_; }
-  const Backtracks& backtracks() const override { return *backtracks_; }
+  Backtracks& backtracks() override { return *backtracks_; }
   const ClusterView& view() const override { return *view_; }
   const Operations& operations() const override { return *operations_; }
   StorageDaemons& storage() override { return *storage_; }
@@ -242,6 +244,7 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<ClusterService> service_;
   std::unique_ptr<RuntimeClusters> runtime_clusters_;  // Null in a run-time cluster.
   std::unique_ptr<ClusterLifecycle> lifecycle_;        // Null in a run-time cluster.
+  std::unique_ptr<TableRestores> table_restores_;      // Null in a run-time cluster.
   std::unique_ptr<GlobalClusters> global_clusters_;    // Null in a run-time cluster.
   std::unique_ptr<GlobalService> global_service_;      // Null in a run-time cluster.
   std::unique_ptr<HostMembership> hosts_;  // Null on a single host and in a run-time cluster.

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/base/status.h"
 
 namespace sixfold::migrate {
 namespace {
@@ -16,6 +17,11 @@ constexpr char kEraseLine[] = "\r\033[K";
 
 nlohmann::ordered_json ChecksumJson(const TableChecksum& checksum) {
   return {{"rows", checksum.rows}, {"checksum", fmt::format("{:016x}", checksum.sum)}};
+}
+
+void PrintJobLine(const char* key, const nlohmann::ordered_json& value) {
+  fmt::print("{}\n", FormatJsonLossy(nlohmann::ordered_json{{key, value}}));
+  std::fflush(stdout);
 }
 
 }  // namespace
@@ -60,6 +66,14 @@ void Report::Finish(const std::string& failure) const {
   fmt::print("{}\n", FormatJsonLossy(result, 2));
 }
 
+void Report::FinishJob(const std::string& failure) const {
+  if (!failure.empty())
+    return PrintJobLine("error", {{"code", StatusCode::kFailedPrecondition}, {"message", failure}});
+  nlohmann::ordered_json result = counters_;
+  result["warnings"] = warnings_;
+  PrintJobLine("result", result);
+}
+
 ProgressMeter::ProgressMeter(std::string activity, uint64_t estimated_bytes)
     : activity_(std::move(activity)),
       estimated_bytes_(estimated_bytes),
@@ -86,6 +100,11 @@ void ProgressMeter::Show() {
   }
   fmt::print(stderr, "{}{}: {} rows, {:.0f} rows/s{}{}", on_terminal_ ? kEraseLine : "", activity_,
              rows_.load(), rows_ / elapsed_s, estimate, on_terminal_ ? "" : "\n");
+}
+
+void ProgressMeter::ShowAsJob() const {
+  PrintJobLine("progress",
+               {{"phase", "copying rows"}, {"done", bytes_.load()}, {"total", estimated_bytes_}});
 }
 
 double MonotonicSeconds() {

@@ -44,6 +44,8 @@ class Report {
   size_t error_count() const { return errors_.size(); }
   /// Prints the JSON result if one was requested. `failure` is empty if the command succeeded.
   void Finish(const std::string& failure) const;
+  /// Prints the result or the error as the last line of a job of sixfoldd.
+  void FinishJob(const std::string& failure) const;
 
  private:
   void AddFinding(const char* level, const std::string& text, std::vector<std::string>& findings);
@@ -67,6 +69,8 @@ class ProgressMeter {
   void Advance(uint64_t rows, uint64_t bytes) { rows_ += rows, bytes_ += bytes; }
   /// Prints the progress, if enough time has passed. Only one thread may call it.
   void Show();
+  /// Prints the progress as a line of a job of sixfoldd.
+  void ShowAsJob() const;
 
  private:
   const std::string activity_;

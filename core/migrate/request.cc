@@ -74,15 +74,12 @@ ServerAddress ClusterOfRequest(const nlohmann::json& json, const std::string& ke
 }
 
 Request ParseRestoreRequest(const nlohmann::json& json) {
-  const nlohmann::json& names = json.at("restore");
-  const bool check = !json.contains("source");
-  return {
-      .restore = TableRestoreRequest{names.at("schema"), names.at("table"), names.at("new_schema"),
-                                     names.at("new_table"), names.at("staging_schema")},
-      .source = check ? ServerAddress() : ClusterOfRequest(json, "source"),
-      .target = ClusterOfRequest(json, "target"),
-      .check = check,
-      .as_json = json.at("json")};
+  return {.restore = TableRestoreRequest{json.at("job"), json.at("schema"), json.at("table"),
+                                         json.at("new_schema"), json.at("new_table"),
+                                         json.at("staging_schema")},
+          .source = json.contains("source") ? ClusterOfRequest(json, "source") : ServerAddress(),
+          .target = ClusterOfRequest(json, "target"),
+          .as_json = true};
 }
 
 }  // namespace
@@ -106,7 +103,7 @@ ServerAddress ParseSourceUrl(std::string_view url) {
 Request ParseRequest(const std::string& text) {
   try {
     const auto json = ParseJsonText(text);
-    if (json.contains("restore")) return ParseRestoreRequest(json);
+    if (json.contains("job")) return ParseRestoreRequest(json);
     return {.source = SourceOfRequest(json),
             .target = ClusterOfRequest(json, "target"),
             .databases = json.at("databases"),

@@ -1,4 +1,4 @@
-// Defines what `sixfoldctl migrate` and `sixfoldctl restore-table` ask of sixfold-migrate. The
+// Defines what `sixfoldctl migrate` and the restore of a table ask of sixfold-migrate. The
 // request arrives as JSON on standard input, so that the passwords are never on a command line, in
 // the environment or on a disk.
 #pragma once
@@ -14,8 +14,9 @@ namespace sixfold::migrate {
 /// The largest number of threads. Each has one connection to the source and one to the cluster.
 inline constexpr int kMaxThreads = 64;
 
-/// Describes what `sixfoldctl restore-table` copies from a temporary cluster.
+/// Describes a job that sixfoldd runs to restore a table (docs/internals/formats/backup-jobs.md).
 struct TableRestoreRequest {
+  std::string job;  // "check", "copy" or "clean_up".
   std::string schema;
   std::string table;  // Empty for the whole database.
   std::string new_schema;
@@ -24,8 +25,7 @@ struct TableRestoreRequest {
 };
 
 struct Request {
-  /// If this is set, only `source`, `target`, `check` and `as_json` apply, and `check` needs no
-  /// source.
+  /// If this is set, only `source` and `target` apply.
   std::optional<TableRestoreRequest> restore;
   ServerAddress source;
   ServerAddress target;

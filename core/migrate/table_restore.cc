@@ -19,42 +19,58 @@ bool TableRestore::keeps_name() const {
 }
 
 void TableRestore::Run() {
-  RequireFreeName();
+  if (names_.job == "check") return CheckTarget();
+  if (names_.job == "copy") return Copy();
+  if (names_.job == "clean_up") return CleanUp();
+  throw MigrationError("unknown job " + names_.job);
+}
+
+void TableRestore::CheckTarget() {
+  if (IsSystemDatabase(names_.schema) || IsSystemDatabase(names_.new_schema))
+    throw MigrationError("the system databases cannot be restored; use `sixfoldctl restore`");
+  if (const auto object = FindObjectWithNewName()) {
+    throw MigrationError(object->Title() +
+                         " exists, and nothing is ever replaced; choose a new name (--as)");
+  }
   if (target_.QueryValue("SELECT @@local_infile") != "1")
     throw MigrationError("the cluster has local_infile turned off; turn it on for the restore");
-  if (request_.check) return;
+}
+
+void TableRestore::Copy() {
   Connection source(request_.source, Side::kSource);
+  const std::string staging = QuoteName(names_.staging_schema);
+  // An earlier attempt may have dropped triggers and constraints of the source.
+  if (source.TryQuery("SHOW CREATE DATABASE " + staging))
+    throw MigrationError("the copy was interrupted; start the restore again");
+  CheckTarget();
   const Definitions originals = ReadOriginals(source);
   const Definitions staged = Stage(source, originals);
   DefinitionWriter writer(request_.target, SourceServer::Read(source));
-  const std::string staging = QuoteName(names_.staging_schema);
   target_.Execute("CREATE DATABASE " + staging);
-  try {
-    for (const Table& table : staged.tables) writer.CreateTable(table);
-    const uint64_t rows = CopyRows(staged);
-    writer.RaiseCounters(staged);
-    MoveIntoPlace(staged);
-    report_.Count("tables", staged.tables.size());
-    report_.Count("rows", rows);
-    report_.Step(fmt::format("Restored {} rows into {}{}.", rows, QuoteName(names_.new_schema),
-                             names_.table.empty() ? "" : "." + QuoteName(names_.new_table)));
-  } catch (const MigrationError& error) {
-    throw MigrationError(fmt::format("{}. To remove the unfinished copy, run: DROP DATABASE {}",
-                                     error.what(), staging));
-  }
+  for (const Table& table : staged.tables) writer.CreateTable(table);
+  report_.Count("tables", staged.tables.size());
+  report_.Count("rows", CopyRows(staged));
+  writer.RaiseCounters(staged);
+  MoveIntoPlace(staged);
   target_.Execute("DROP DATABASE " + staging);
   RestorePrograms(writer, originals);
 }
 
-void TableRestore::RequireFreeName() {
-  if (IsSystemDatabase(names_.schema) || IsSystemDatabase(names_.new_schema))
-    throw MigrationError("the system databases cannot be restored; use `sixfoldctl restore`");
+void TableRestore::CleanUp() {
+  target_.Execute("DROP DATABASE IF EXISTS " + QuoteName(names_.staging_schema));
+  if (const auto object = FindObjectWithNewName()) {
+    report_.Warning(object->Title() +
+                    " exists now. If this restore created it, it has all its rows, but triggers, "
+                    "views and stored programs may be missing");
+  }
+}
+
+std::optional<ObjectName> TableRestore::FindObjectWithNewName() {
   for (const ObjectName& object : ListObjects(target_, names_.new_schema)) {
     const bool is_table = object.kind == "TABLE" || object.kind == "VIEW";
-    if (!names_.table.empty() && (!is_table || object.name != names_.new_table)) continue;
-    throw MigrationError(fmt::format(
-        "{} exists, and nothing is ever replaced; choose another name with --as", object.Title()));
+    if (names_.table.empty() || (is_table && object.name == names_.new_table)) return object;
   }
+  return std::nullopt;
 }
 
 Definitions TableRestore::ReadOriginals(Connection& source) const {

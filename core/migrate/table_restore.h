@@ -20,12 +20,16 @@ class TableRestore {
   /// `request.restore` must be set. The arguments must outlive the object.
   TableRestore(const Request& request, Report& report);
 
-  /// Only checks that the new name is free if `request.check` is set. Throws MigrationError.
+  /// Runs the job that the request names. Throws MigrationError.
   void Run();
 
  private:
   bool keeps_name() const;
-  void RequireFreeName();
+  void CheckTarget();
+  void Copy();
+  void CleanUp();
+  /// Returns an object of the target that has the new name or is in the new database.
+  std::optional<ObjectName> FindObjectWithNewName();
   /// Returns the definitions of what is restored, under the original names.
   Definitions ReadOriginals(Connection& source) const;
   /// Moves the tables to the staging database of the source, and returns their new definitions.

@@ -105,7 +105,8 @@ uint64_t EstimatedBytes(const TableList& tables) {
   return bytes;
 }
 
-Workers::Workers(const Request& request) : chunk_rows_(request.chunk_rows) {
+Workers::Workers(const Request& request)
+    : chunk_rows_(request.chunk_rows), is_job_(request.restore.has_value()) {
   for (int i = 0; i < request.threads; ++i)
     workers_.push_back(std::make_unique<Worker>(request, i));
 }
@@ -157,7 +158,7 @@ void Workers::Run(ProgressMeter& progress, const std::function<void(Worker&)>& b
   }
   for (const auto& thread : threads)
     while (thread.wait_for(std::chrono::milliseconds(100)) != std::future_status::ready)
-      progress.Show();
+      is_job_ ? progress.ShowAsJob() : progress.Show();
   if (first_error) std::rethrow_exception(first_error);
 }
 

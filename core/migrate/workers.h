@@ -57,6 +57,7 @@ class Workers {
   void Run(ProgressMeter& progress, const std::function<void(Worker&)>& body);
 
   const uint64_t chunk_rows_;
+  const bool is_job_;
   std::vector<std::unique_ptr<Worker>> workers_;
   std::atomic<bool> failed_ = false;
 };

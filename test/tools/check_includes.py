@@ -51,7 +51,7 @@ LAYERS = {
                    "forwarding multi_writer system_tables replica statements export",
     "core/control": "state events supervisor operations access health hosts resources failover reconfigure revisions disks scaling capacity monitor "
                     "enrollment nodes publishing credentials encryption backtrack backup pause upgrade view lifecycle "
-                    "gateway global metering groups service console api .",
+                    "table_restore gateway global metering groups service console api .",
     "core/rds": "protocol backend action groups secrets snapshots global clusters maintenance events metrics data_api sts server .",
     "storage/recent": "env trie legacy .",
     "storage/copy": "format checkpoint group split manifest . history transfer clone",

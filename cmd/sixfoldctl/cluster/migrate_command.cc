@@ -1,17 +1,39 @@
 #include "cmd/sixfoldctl/cluster/migrate_command.h"
 
 #include <openssl/evp.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
+#include <cstring>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfoldctl/command/migrate_program.h"
+#include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/base/json_text.h"
 #include "core/config/password_file.h"
 
 namespace sixfold::control {
+namespace {
+
+StatusOr<std::string> ClusterEndpointAddress(const ClusterConfig& cluster) {
+  ASSIGN_OR_RETURN(const Json status, RequestJson(cluster, "GET", "/v1/status"));
+  for (const Json& endpoint : status.at("endpoints"))
+    if (endpoint.at("type") == "cluster") return endpoint.value("address", "");
+  return NotFound("cluster {} has no cluster endpoint; add one with `sixfoldctl endpoint add`",
+                  cluster.id);
+}
+
+Status ReplaceStandardInput(const std::string& text) {
+  const int file = ::memfd_create("migration-request", MFD_CLOEXEC);
+  if (file < 0 ||
+      ::pwrite(file, text.data(), text.size(), 0) != static_cast<ssize_t>(text.size()) ||
+      ::dup2(file, STDIN_FILENO) < 0)
+    return ErrnoStatus(errno, "pass the request to sixfold-migrate");
+  return OkStatus();
+}
+
+}  // namespace
 
 MigrateCommand::MigrateCommand(CLI::App& app)
     : command_(app.add_subcommand(
@@ -94,13 +116,18 @@ StatusOr<std::string> MigrateCommand::BuildRequest(const Invocation& call) const
   Json request = {{"from", from_},
                   {"ssl_mode", ssl_mode_},
                   {"ssl_ca", ssl_ca_.empty() ? "" : std::filesystem::absolute(ssl_ca_).string()},
+                  {"target_user", call.cluster.master_user},
+                  {"target_password", call.cluster.master_password},
                   {"databases", databases_},
                   {"threads", threads_},
                   {"chunk_rows", chunk_rows_},
                   {"timeout_s", timeout_s_},
                   {"json", call.as_json}};
   for (const auto& [name, value] : flags_) request[name] = value;
-  RETURN_IF_ERROR(AddClusterLogin(call.cluster, master_password_file_, "target", request));
+  ASSIGN_OR_RETURN(request["target"], ClusterEndpointAddress(call.cluster));
+  if (!master_password_file_.empty()) {
+    ASSIGN_OR_RETURN(request["target_password"], ReadPasswordFile(master_password_file_));
+  }
   ASSIGN_OR_RETURN(request["password"], SourcePassword());
   return FormatJsonLossy(request);
 }
@@ -108,7 +135,13 @@ StatusOr<std::string> MigrateCommand::BuildRequest(const Invocation& call) const
 int MigrateCommand::Run(const Invocation& call) {
   const auto request = BuildRequest(call);
   if (!request.ok()) return ReportFailure(request.status());
-  return ExecMigrateProgram(*request);
+  if (const Status passed = ReplaceStandardInput(*request); !passed.ok())
+    return ReportFailure(passed);
+  std::error_code error;
+  const auto program =
+      std::filesystem::read_symlink("/proc/self/exe", error).replace_filename("sixfold-migrate");
+  ::execl(program.c_str(), program.c_str(), nullptr);
+  return ReportFailure(fmt::format("cannot run {}: {}", program.string(), std::strerror(errno)));
 }
 
 }  // namespace sixfold::control

@@ -1,4 +1,5 @@
-// `sixfoldctl migrate`: replaces sixfoldctl with sixfold-migrate, which does the work.
+// `sixfoldctl migrate`: replaces sixfoldctl with sixfold-migrate, which does the work. The request
+// and its passwords reach that program in a file that exists only in memory.
 #pragma once
 
 #include <CLI/CLI.hpp>

@@ -37,6 +37,7 @@ class EventHistory;
 class ParameterGroups;
 class ResourceStore;
 class Secrets;
+class TableRestores;
 
 /// Points to the services of the features that have routes of their own (api_exchange.h).
 struct ApiFeatures {
@@ -59,6 +60,7 @@ struct ApiFeatures {
   PublisherProcess* publisher = nullptr;
   HostService* hosts = nullptr;                 // Null on a single host and in a run-time cluster.
   ClusterLifecycle* lifecycle = nullptr;        // Null in a run-time cluster.
+  TableRestores* table_restores = nullptr;      // Null in a run-time cluster.
   GlobalService* global = nullptr;              // Null in a run-time cluster.
   ParameterGroups* parameter_groups = nullptr;  // Null in a run-time cluster.
 };

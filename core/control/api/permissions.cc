@@ -110,6 +110,7 @@ constexpr Permission kPermissions[] = {
     {kAdmin, "POST", "/v1/clusters/*/start"},
     {kAdmin, "POST", "/v1/clones"},
     {kAdmin, "POST", "/v1/restore"},
+    {kAdmin, "POST", "/v1/restore_table"},
     {kViewer, "GET", "/v1/global_clusters"},
     {kAdmin, "POST", "/v1/global_clusters"},
     {kViewer, "GET", "/v1/global_clusters/*"},

@@ -35,7 +35,7 @@ struct ClusterFacts {
 ClusterFacts CollectFacts(const RuntimeClusters& clusters, const std::string& id,
                           ClusterState state) {
   ClusterFacts facts{.described = clusters.DescribeConfig(id).value_or(nullptr), .state = state};
-  if (const ManagedCluster* const running = clusters.FindRunning(id)) {
+  if (ManagedCluster* const running = clusters.FindRunning(id)) {
     facts.running = running->view().Describe();
     facts.backtracking = !running->backtracks().CheckNoneInProgress().ok();
   }

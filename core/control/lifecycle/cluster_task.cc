@@ -113,13 +113,12 @@ std::string ClusterTask::Saved(const std::string& key) const {
   return found == checkpoint_.end() ? "" : found->second;
 }
 
-bool ClusterTask::Save(const std::string& key, const std::string& value) {
-  if (Saved(key) == value) return true;
-  auto changed = checkpoint_;
-  changed[key] = value;
-  const Status saved = context_.SaveCheckpoint(FormatJsonLossy(nlohmann::json(changed)));
+bool ClusterTask::Save(Values values) {
+  values.insert(checkpoint_.begin(), checkpoint_.end());
+  if (values == checkpoint_) return true;
+  const Status saved = context_.SaveCheckpoint(FormatJsonLossy(nlohmann::json(values)));
   if (saved.ok())
-    checkpoint_ = std::move(changed);
+    checkpoint_ = std::move(values);
   else
     ShowPhase(std::string(MessageOf(saved)));
   return saved.ok();

@@ -2,7 +2,7 @@
 // the cluster's record and waits for the reports of the hosts. It decides each step from the record
 // and its checkpoint alone, so it resumes after a crash at any point.
 //
-// The operation's parameters have the key "volume", which identifies the record.
+// The operation's parameter "volume" identifies the record. A task without it has no record.
 //
 // A task does not wait for a host that is unreachable. That host catches up when it returns.
 #pragma once
@@ -24,6 +24,8 @@ class ClusterTask : public OperationTask {
   void Cancel() final { Run(); }
 
  protected:
+  using Values = std::map<std::string, std::string>;
+
   /// Takes the next step. It is called every few milliseconds, but not while a change of the
   /// catalog is in progress. `record` is null if the catalog does not have it.
   virtual void Advance(const ClusterRecord* record) = 0;
@@ -47,7 +49,9 @@ class ClusterTask : public OperationTask {
   /// Returns a value of the checkpoint, or an empty string.
   std::string Saved(const std::string& key) const;
   /// Stores a value in the checkpoint. Returns false, and shows the error, if that fails.
-  bool Save(const std::string& key, const std::string& value);
+  bool Save(const std::string& key, const std::string& value) { return Save(Values{{key, value}}); }
+  /// Stores several values in one write.
+  bool Save(Values values);
   /// Returns a string parameter, or an empty string. Other values are returned as JSON.
   std::string Parameter(const std::string& key) const;
 
@@ -69,7 +73,7 @@ class ClusterTask : public OperationTask {
 
   const uint64_t created_ms_;
   CatalogUpdater updater_;
-  std::map<std::string, std::string> checkpoint_;
+  Values checkpoint_;
   EventLoop::Watch timer_;
 };
 

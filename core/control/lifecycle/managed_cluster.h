@@ -29,7 +29,7 @@ class ManagedCluster {
 
   /// Returns the configuration that was last applied.
   virtual const ClusterConfig& config() const = 0;
-  virtual const Backtracks& backtracks() const = 0;
+  virtual Backtracks& backtracks() = 0;
   virtual const ClusterView& view() const = 0;
   virtual const Operations& operations() const = 0;
   virtual Supervisor& supervisor() = 0;

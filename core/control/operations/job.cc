@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -25,11 +26,11 @@ constexpr size_t kMaxJobLineBytes = 64 << 20;
 constexpr int kCannotExecute = 127;
 
 /// Sets up the forked child and executes the program. Only async-signal-safe calls are allowed.
-[[noreturn]] void ExecuteJob(char* const* arguments, const char* lock_file, pid_t parent,
+[[noreturn]] void ExecuteJob(char* const* arguments, const char* lock_file, pid_t parent, int input,
                              int output, int log) {
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != parent) ::_exit(kCannotExecute);
   ::setsid();  // Ctrl-C in sixfoldd's terminal must not count as a crash of the job.
-  ::dup2(::open("/dev/null", O_RDONLY), 0);
+  ::dup2(input, 0);
   ::dup2(output, 1);
   ::dup2(log, 2);
   ::close_range(3, ~0u, 0);
@@ -89,6 +90,10 @@ Status Job::Spawn() {
   const UniqueFd log(
       ::open(spec_.log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
   if (!log.valid()) return ErrnoStatus(errno, "open log " + spec_.log_file);
+  const UniqueFd input(::memfd_create("job-input", MFD_CLOEXEC));
+  if (!input.valid() ||
+      ::pwrite(input.get(), spec_.input.data(), spec_.input.size(), 0) != std::ssize(spec_.input))
+    return ErrnoStatus(errno, "pass the input to " + spec_.arguments[0]);
   int ends[2];
   if (::pipe2(ends, O_CLOEXEC) != 0) return ErrnoStatus(errno, "create a pipe");
   output_.Reset(ends[0]);
@@ -101,7 +106,8 @@ Status Job::Spawn() {
 
   const pid_t parent = ::getpid(), pid = ForkChild();
   if (pid < 0) return ErrnoStatus(errno, "fork for " + spec_.arguments[0]);
-  if (pid == 0) ExecuteJob(arguments.data(), spec_.lock_file.c_str(), parent, ends[1], log.get());
+  if (pid == 0)
+    ExecuteJob(arguments.data(), spec_.lock_file.c_str(), parent, input.get(), ends[1], log.get());
   pid_ = pid;
   pidfd_.Reset(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
   if (pidfd_.valid()) return OkStatus();

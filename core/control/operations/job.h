@@ -29,6 +29,7 @@ struct JobSpec {
   std::string log_file;                // Standard error is appended here.
   std::string lock_file;               // Empty if attempts may overlap.
   uint64_t timeout_ms = 0;             // The limit for all attempts together; 0 means none.
+  std::string input = {};              // Standard input. Unlike the arguments, it may hold secrets.
 };
 
 class Job {

@@ -24,6 +24,8 @@ constexpr OperationWording kOperationWordings[] = {
      "DB cluster created as a clone."},
     {"restore", EventSource::kCluster, EventCategory::kRestoration, "Restoring the DB cluster.",
      "DB cluster restored from a backup."},
+    {"restore-table", EventSource::kCluster, EventCategory::kRestoration, "",
+     "Table or database restored."},
     {"delete_cluster", EventSource::kCluster, EventCategory::kDeletion, "", "DB cluster deleted."},
     {"backtrack", EventSource::kCluster, EventCategory::kBacktrack, "Backtracking the DB cluster.",
      "DB cluster backtracked."},

@@ -28,6 +28,10 @@ class MasterPasswordFile {
   static MasterPasswordFile OfNewVolume(const ClusterConfig& owner, const std::string& volume) {
     return MasterPasswordFile(owner.ControlDir() + "/master_password." + volume);
   }
+  /// Returns the file with the password with which the restore of a table logs in.
+  static MasterPasswordFile OfTableRestore(const ClusterConfig& owner, const std::string& suffix) {
+    return MasterPasswordFile(owner.ControlDir() + "/master_password.restore-" + suffix);
+  }
 
   /// Returns the password, or nothing if the file does not exist.
   std::optional<std::string> Read() const;

@@ -254,3 +254,4 @@ class ConsoleInBrowser(IntegrationTest):
             undo_time = cluster.api("GET", "/v1/backtracks")[1]["backtrack"]["history"][1]["undo_time"]
             self.assertEqual(cluster.query(f"SELECT id FROM d.t AS OF TIMESTAMP '{undo_time.replace('Z', '+00:00')}'"), ((1,),))
             self.assertEqual(cluster.query("SELECT id FROM d.t"), ((2,),))
+            self.assertEqual(cluster.query("SELECT id FROM d.earlier"), ((1,),))

@@ -69,7 +69,7 @@ class PausedRestores:
         self.gate, self.pid_file = cluster.directory / "pause", cluster.directory / "paused.pid"
         programs, real = cluster.directory / "bin", cluster.programs.resolve()
         programs.mkdir()
-        for name in ("sixfoldctl", "sixfold-proxy", "sixfold-storage", "sixfold-compute"):
+        for name in ("sixfoldctl", "sixfold-proxy", "sixfold-storage", "sixfold-compute", "sixfold-migrate"):
             (programs / name).symlink_to(real / name)
         shutil.copy2(real / "sixfoldd", programs)  # It looks for the other programs beside its own file.
         (programs / "sixfold-backup").write_text(f"""#!/bin/sh

@@ -191,10 +191,8 @@ class Host:
 
     # Inspecting state.
 
-    def ctl(self, *arguments, check=True, timeout_s=90, uses_endpoints=False):
-        """Runs sixfoldctl. A command that connects to the endpoints must run in the host's network namespace."""
-        command = [self.cluster.build / "bin/sixfoldctl", "--config", self.config_path, *arguments]
-        done = subprocess.run(self.inside(*command) if uses_endpoints else command,
+    def ctl(self, *arguments, check=True, timeout_s=90):
+        done = subprocess.run([self.cluster.build / "bin/sixfoldctl", "--config", self.config_path, *arguments],
                               capture_output=True, text=True, timeout=timeout_s, cwd=self.directory)
         if check and done.returncode != 0:
             raise Failure(f"{self.name}: sixfoldctl {' '.join(arguments)}: {done.stderr.strip()}")

@@ -1,8 +1,11 @@
-"""Tests `sixfoldctl restore-table` with the backtrack window and with the backup."""
-import json
+"""Tests `sixfoldctl restore-table` and its API with the backtrack window and with the backup."""
+import os
+import pathlib
+import signal
 
 from lib.backups import FREQUENT_UPLOADS, now_us, one_instance, timestamp, wait_until_backed_up
-from lib.runtime_clusters import listed
+from lib.cluster import eventually
+from lib.runtime_clusters import ClusterApi, PausedRestores, ctl_json, listed
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
 
@@ -36,9 +39,15 @@ def definitions(cluster):
     return [cluster.query(f"SHOW CREATE {what}") for what in ("DATABASE shop", "TABLE shop.orders", "VIEW shop.cheap")]
 
 
+def start_restore(cluster, time, new_name):
+    """Starts to restore the orders, and returns the ID of the operation."""
+    return cluster.ctl("restore-table", "shop.orders", "--time", time, "--as", new_name, "--no-wait").stdout.strip()
+
+
 class RestoreTable(IntegrationTest):
     def check_nothing_is_left(self, cluster):
         self.assertEqual((list(listed(cluster)), cluster.query("SHOW DATABASES LIKE 'sixfold_restore%'")), ([cluster.id], ()))
+        self.assertEqual(list(cluster.directory.glob("var/*/master_password.*")), [])
 
     def test_a_table_returns_from_the_window_under_either_name(self):
         def with_binary_log(config):
@@ -49,15 +58,15 @@ class RestoreTable(IntegrationTest):
             time, rows, before = create_shop(cluster), orders(cluster), definitions(cluster)
             cluster.query("UPDATE shop.orders SET price = 1")
             done = cluster.ctl("restore-table", "shop.orders", "--time", time, "--as", "shop.`orders.old`")
-            self.assertIn("from the backtrack window", done.stderr)
+            self.assertIn("from the backtrack window", done.stdout)
             for left_out in ("`positive`", "`buyer`", "trigger `shop`.`discount`"):
                 self.assertIn(left_out, done.stdout)
             self.assertEqual(orders(cluster, "shop.`orders.old`"), rows)
             self.assertEqual(cluster.query("SELECT SUM(price) FROM shop.orders"), ((2,),))
 
             cluster.query("DROP TABLE shop.orders")
-            result = json.loads(cluster.ctl("restore-table", "shop.orders", "--time", time, "--json").stdout)
-            self.assertEqual((result["ok"], result["rows"], result["warnings"]), (True, 2, []))
+            result = ctl_json(cluster, "restore-table", "shop.orders", "--time", time)["result"]
+            self.assertEqual(result, {"from": "window", "tables": 1, "rows": 2, "warnings": []})
             self.assertEqual((orders(cluster), definitions(cluster)), (rows, before))
             self.assertEqual(len(cluster.query("SHOW TRIGGERS FROM shop")), 1)
 
@@ -86,8 +95,9 @@ class RestoreTable(IntegrationTest):
         with self.cluster(settings=FREQUENT_UPLOADS, change=one_instance) as cluster:
             wait_until_backed_up(cluster)
             time = create_shop(cluster)
+            cluster.allow_error(r"\(restore-table\) failed")
             for arguments, expected in ((["shop.orders", "--time", time], "table `shop`.`orders` exists"),
-                                        (["shop", "--time", time], "choose another name with --as"),
+                                        (["shop", "--time", time], "choose a new name (--as)"),
                                         (["shop.orders", "--time", time, "--as", "old"], "same form"),
                                         (["a.b.c", "--time", time], "invalid name"),
                                         (["mysql.user", "--time", time], "system databases"),
@@ -100,13 +110,128 @@ class RestoreTable(IntegrationTest):
                 self.assertIn(expected, done.stderr)
             self.check_nothing_is_left(cluster)
 
+    def test_the_api_restores_from_a_time_with_read_only_and_another_password(self):
+        with self.cluster(settings=WINDOW, change=one_instance) as cluster:
+            api = ClusterApi(cluster)
+            create_shop(cluster)
+            cluster.query("SET PERSIST read_only = ON, PERSIST super_read_only = ON")
+            request = {"name": "shop.customers", "new_name": "shop.earlier", "time": timestamp(now_us())}
+            cluster.query("SET GLOBAL read_only = OFF")
+
+            def check_refusal(status, text, body):
+                refusal = api.request("POST", "/v1/restore_table", body)
+                self.assertEqual(refusal[0], status, refusal)
+                self.assertIn(text, refusal[1]["error"])
+
+            check_refusal(400, "either a time or a snapshot", {**request, "snapshot": "s"})
+            check_refusal(400, "string", {**request, "name": 1})
+            check_refusal(409, "is not running", {**request, "cluster": "missing"})
+            cluster.query("SET GLOBAL local_infile = OFF")
+            check_refusal(409, "local_infile turned off", request)
+            cluster.query("SET GLOBAL local_infile = ON")
+            password = "a later password"
+            api.call("PUT", "/v1/master_password", {"password": password})
+            check_refusal(409, "Access denied", request)
+            self.assertEqual(api.call("GET", "/v1/operations")["operations"], [])
+
+            api.run("POST", "/v1/restore_table", {**request, "master_password": password})
+            self.assertEqual(api.query(cluster.id, "SELECT * FROM shop.earlier", password=password), ((1,), (2,)))
+            self.assertNotIn(password, str(api.call("GET", "/v1/operations")) + "".join(log.read_text() for log in cluster.logs()))
+
+    def test_the_backup_is_used_if_the_window_fails(self):
+        with self.cluster(settings={**WINDOW, **FREQUENT_UPLOADS}, change=one_instance) as cluster:
+            wait_until_backed_up(cluster)
+            time, rows = create_shop(cluster), orders(cluster)
+            cluster.query("DROP TABLE shop.orders")
+            # The writer keeps its window until it is rebooted, but a clone has none.
+            cluster.rewrite(lambda config: config["settings"].update(backtrack_window_s=0))
+            cluster.ctl("apply")
+            done = cluster.ctl("restore-table", "shop.orders", "--time", time)
+            self.assertIn("from the backup\nwarning: the backtrack window could not be used", done.stdout)
+            self.assertEqual(orders(cluster), rows)
+            self.check_nothing_is_left(cluster)
+
+    def test_without_a_backup_the_refusal_of_the_window_is_reported(self):
+        with self.cluster(settings=WINDOW, change=lambda config: (one_instance(config), config.update(backup={"enabled": False}))) as cluster:
+            cluster.allow_error(r"\(restore-table\) failed")
+            create_shop(cluster)
+            self.assertIn("earliest", cluster.ctl("restore-table", "shop.other", "--time", "3 days ago", check=False).stderr)
+            self.check_nothing_is_left(cluster)
+
+    def test_the_creation_of_the_temporary_cluster_is_cancelled_or_resumed(self):
+        cluster = self.cluster(settings=FREQUENT_UPLOADS, change=one_instance)
+        restores = PausedRestores(cluster)
+        with cluster:
+            wait_until_backed_up(cluster)
+            time = create_shop(cluster)
+            operation = start_restore(cluster, time, "shop.earlier")
+            restores.wait_for_job()
+            self.assertIn("from the backup", ctl_json(cluster, "operation", "show", operation)["progress"]["phase"])
+            cluster.ctl("operation", "cancel", operation)
+            self.check_nothing_is_left(cluster)
+
+            operation = start_restore(cluster, time, "shop.earlier")
+            restores.wait_for_job()
+            cluster.kill_daemon()
+            restores.resume()
+            cluster.start()
+            cluster.ctl("operation", "wait", operation)
+            self.assertEqual(orders(cluster, "shop.earlier"), orders(cluster))
+            self.check_nothing_is_left(cluster)
+
+    @slow
+    def test_an_interrupted_copy_is_removed(self):
+        with self.cluster(settings=WINDOW, change=one_instance) as cluster:
+            cluster.allow_error(r"\(restore-table\) failed: the copy was interrupted")
+            create_shop(cluster)
+            for _ in range(16):
+                cluster.query("INSERT INTO shop.orders (price) SELECT 9 FROM shop.orders", timeout_s=120)
+            time = timestamp(now_us())
+
+            def start_and_freeze_copy():
+                operation = start_restore(cluster, time, "shop.earlier")
+                eventually(lambda: cluster.api("GET", f"/v1/operations/{operation}")[1]["operation"]["progress"]["phase"] == "copying rows", 90)
+                children = pathlib.Path(f"/proc/{cluster.daemon.pid}/task/{cluster.daemon.pid}/children").read_text().split()
+                job = next(pid for pid in children if os.readlink(f"/proc/{pid}/exe").endswith("sixfold-migrate"))
+                os.kill(int(job), signal.SIGSTOP)
+                self.assertEqual(len(cluster.query("SHOW DATABASES LIKE 'sixfold_restore%'")), 1)
+                return operation
+
+            cluster.ctl("operation", "cancel", start_and_freeze_copy())
+            self.check_nothing_is_left(cluster)
+            operation = start_and_freeze_copy()
+            cluster.kill_daemon()
+            cluster.start()
+            self.assertIn("start the restore again", cluster.ctl("operation", "wait", operation, check=False).stderr)
+            self.assertEqual(cluster.query("SHOW TABLES FROM shop LIKE 'earlier'"), ())
+            self.check_nothing_is_left(cluster)
+
+    @slow
+    def test_in_a_restored_cluster(self):
+        with self.cluster(settings={**WINDOW, **FREQUENT_UPLOADS}, change=one_instance) as cluster:
+            api, restored = ClusterApi(cluster), f"{cluster.id}-r"
+            create_shop(cluster)
+            cluster.ctl("restore", restored, "--latest")
+            api.query(restored, "INSERT INTO shop.customers VALUES (3)")
+            time = timestamp(now_us())
+            cluster.ctl("--cluster", restored, "snapshot", "create", "three")
+            api.query(restored, "DELETE FROM shop.customers WHERE id = 3")
+            for origin, point in (("window", ["--time", time]), ("backup", ["--snapshot", "three"])):
+                done = ctl_json(cluster, "--cluster", restored, "restore-table", "shop.customers", *point, "--as", f"earlier.from_{origin}")
+                self.assertEqual((done["result"]["from"], api.query(restored, f"SELECT * FROM earlier.from_{origin}")), (origin, ((1,), (2,), (3,))))
+            self.assertEqual((list(listed(cluster)), cluster.query("SHOW DATABASES LIKE 'earlier'")), ([cluster.id, restored], ()))
+
     @slow
     def test_on_three_hosts(self):
         if reason := three_hosts_skip_reason():
             self.skipTest(reason)
-        with ThreeHosts(self.build, settings=WINDOW) as cluster:
+        cluster = ThreeHosts(self.build, settings=WINDOW)
+        cluster.rewrite(lambda config: config.update(backup={"url": str(cluster.directory / "backup")}))
+        with cluster:
             time, rows = create_shop(cluster), orders(cluster)
-            cluster.query("DROP TABLE shop.orders")
             follower = cluster.others(cluster.host_of(cluster.hosts["host-a"].writer()))[0]
-            follower.ctl("restore-table", "shop.orders", "--time", time, timeout_s=240, uses_endpoints=True)
-            self.assertEqual((orders(cluster), list(listed(follower))), (rows, [cluster.id]))
+            follower.ctl("snapshot", "create", "complete")
+            for origin, point in (("window", ["--time", time]), ("backup", ["--snapshot", "complete"])):
+                cluster.query("DROP TABLE shop.orders")
+                done = ctl_json(follower, "restore-table", "shop.orders", *point)
+                self.assertEqual((done["result"]["from"], orders(cluster), list(listed(follower))), (origin, rows, [cluster.id]))

@@ -1,10 +1,12 @@
-// The routes that create, restore, clone, stop, start and delete run-time clusters.
+// The routes that create, restore, clone, stop, start and delete run-time clusters, and the one
+// that restores a table through such a cluster.
 #include "core/control/api/routes/cluster_routes.h"
 
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/lifecycle/cloned_volume.h"
+#include "core/control/table_restore/table_restores.h"
 
 namespace sixfold::control {
 namespace {
@@ -39,21 +41,40 @@ void CreateCluster(Exchange& call) {
     lifecycle->Create(NewClusterOf(call), kEmptyOrigin, "{}", OperationReply(call));
 }
 
-void RestoreCluster(Exchange& call) {
-  RestorePoint point{.latest = call.body.value("latest", false),
-                     .url = call.body.value("url", ""),
-                     .backup_source = call.body.value("backup_source", "")};
-  if (call.body.contains("snapshot")) point.snapshot = call.body["snapshot"].get<std::string>();
+/// Reads the body's members "snapshot" and "time".
+StatusOr<RestorePoint> RestorePointOf(const Exchange& call) {
+  RestorePoint point;
+  if (call.body.contains("snapshot")) point.snapshot = call.body.value("snapshot", "");
   if (call.body.contains("time")) {
-    const auto time_us =
-        ParseAbsoluteOrRelativeTime(call.body["time"].get<std::string>(), call.clock.WallMicros());
-    if (!time_us.ok()) return SendError(call.reply, time_us.status());
-    point.time_us = *time_us;
+    ASSIGN_OR_RETURN(point.time_us, ParseAbsoluteOrRelativeTime(call.body.value("time", ""),
+                                                                call.clock.WallMicros()));
   }
+  return point;
+}
+
+void RestoreCluster(Exchange& call) {
+  StatusOr<RestorePoint> point = RestorePointOf(call);
+  if (!point.ok()) return SendError(call.reply, point.status());
+  point->latest = call.body.value("latest", false);
+  point->url = call.body.value("url", "");
+  point->backup_source = call.body.value("backup_source", "");
   NewClusterRequest request = NewClusterOf(call);
   request.first_nodes_only = call.body.value("first_nodes_only", false);
   if (ClusterLifecycle* const lifecycle = LifecycleForCreation(call))
-    lifecycle->Restore(std::move(request), point, OperationReply(call));
+    lifecycle->Restore(std::move(request), *point, OperationReply(call));
+}
+
+void RestoreTable(Exchange& call) {
+  const StatusOr<RestorePoint> point = RestorePointOf(call);
+  if (!point.ok()) return SendError(call.reply, point.status());
+  RestoreTableRequest request{.cluster = call.body.value("cluster", ""),
+                              .name = call.body.value("name", ""),
+                              .new_name = call.body.value("new_name", ""),
+                              .point = *point};
+  if (call.body.contains("master_password"))
+    request.master_password = call.body.value("master_password", "");
+  if (LifecycleOrError(call) != nullptr)
+    call.features.table_restores->Start(request, OperationReply(call));
 }
 
 void CloneCluster(Exchange& call) {
@@ -107,6 +128,7 @@ constexpr RouteHandler kClusterRoutes[] = {
     {{"POST", "/v1/clusters/*/stop"}, StopRuntimeCluster},
     {{"POST", "/v1/clusters/*/start"}, StartRuntimeCluster},
     {{"POST", "/v1/restore"}, RestoreCluster},
+    {{"POST", "/v1/restore_table"}, RestoreTable},
     {{"POST", "/v1/clones"}, CloneCluster},
 };
 

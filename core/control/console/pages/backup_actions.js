@@ -67,6 +67,17 @@ export function restore(description, point) {
   });
 }
 
+export function restoreTable(description, point) {
+  showDialog({
+    title: `Restore a table from ${description}`, ok: "Restore the table",
+    text: `This copies a table or a database into cluster ${clusterId}, which keeps running. Nothing is replaced.`,
+    fields: [{ name: "name", label: "Table or database", required: true, placeholder: "shop.orders" },
+      { name: "new_name", label: "New name (default: the same)", placeholder: "shop.orders_old", hint: "The name must not be in use." },
+      { name: "master_password", label: "Master password (default: the configured one)", type: "password" }],
+    act: (values) => startOperation("POST", "/v1/restore_table", { ...values, ...point, cluster: clusterId }, callOwner),
+  });
+}
+
 export function backtrack(us) {
   showDestructiveDialog(clusterId, {
     title: `Backtrack to ${utcText(us)}?`, ok: "Backtrack",

@@ -4,7 +4,7 @@ import { call, hasRole, Polled } from "../shared/api.js";
 import { $, actionButton, actionsCell, definitionList, element, nowrapCell, show, showList } from "../shared/elements.js";
 import { bytes } from "../shared/format.js";
 import { state } from "../shared/state.js";
-import { backtrack, copySnapshot, createSnapshot, deleteSnapshot, exportSnapshot, restore, verifyBackup } from "./backup_actions.js";
+import { backtrack, copySnapshot, createSnapshot, deleteSnapshot, exportSnapshot, restore, restoreTable, verifyBackup } from "./backup_actions.js";
 import { finishedOperations, refreshOperations } from "./operations.js";
 import { formatTime, isoTime, kSecondUs, parseTime, Timeline, utcText } from "./timeline.js";
 
@@ -104,6 +104,8 @@ function showSelection(us) {
     `${utcText(us)}: ${noRestore || "This time can be restored."} ${noBacktrack || "The cluster can be backtracked to it."}`);
   show($("selection-actions"),
     actionButton("Restore this time…", "admin", () => restore(utcText(selectedTime()), { time: isoTime(selectedTime()) }), { obstacle: noRestore }),
+    actionButton("Restore a table…", "admin", () => restoreTable(utcText(selectedTime()), { time: isoTime(selectedTime()) }),
+      { obstacle: noBacktrack && noRestore }),
     actionButton("Backtrack to this time…", "admin", () => backtrack(selectedTime()), { obstacle: noBacktrack }));
 }
 
@@ -138,6 +140,7 @@ function showSnapshots() {
   showList($("snapshots"), snapshots, ["Snapshot", "Cluster", "Time (UTC)", "Size", "Actions"], newestFirst.map(({ name, ...snapshot }) => [
     name, nowrapCell(snapshot.cluster), nowrapCell(formatTime(snapshot.time_us)), nowrapCell(bytes(snapshot.bytes)),
     actionsCell(actionButton("Restore…", "admin", () => restore(`snapshot ${name}`, { snapshot: name }), { key: name }),
+      actionButton("Restore a table…", "admin", () => restoreTable(`snapshot ${name}`, { snapshot: name }), { key: name }),
       actionButton("Copy…", "admin", () => copySnapshot(name), { key: name }),
       actionButton("Export…", "admin", () => exportSnapshot(name), { key: name }),
       actionButton("Delete…", "admin", () => deleteSnapshot(name), { key: name })),

@@ -32,9 +32,14 @@ function operationName({ kind, parameters }) {
   return [kind.replace(/[-_]/g, " "), parameters.name ?? parameters.path].filter(Boolean).join(" ");
 }
 
+function resultText({ kind, parameters, result }) {
+  return [kind === "restore-table" && `Restored ${result.rows} rows into ${parameters.new_name}.`, result?.warning,
+    ...(result?.warnings ?? []).map((warning) => `Warning: ${warning}.`)].filter(Boolean).join(" ");
+}
+
 function progressCell(operation) {
   if (isFinished(operation))
-    return element("td", { class: operation.state === "failed" ? "text bad-text" : "text" }, operation.error?.message ?? operation.result?.warning ?? "");
+    return element("td", { class: operation.state === "failed" ? "text bad-text" : "text" }, operation.error?.message ?? resultText(operation));
   const { phase = "", done, total } = operation.progress;
   return element("td", { class: "text" }, element("progress", { "aria-label": "Progress", max: total || false, value: total ? done : false }),
     ` ${phase}`, total ? `: ${Math.floor(100 * Math.min(1, done / total))} %` : undefined);

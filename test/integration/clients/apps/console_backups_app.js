@@ -113,6 +113,13 @@ async function testBacktrack() {
   await ui.page.locator("#timeline .backtrack").nth(1).waitFor();
 }
 
+async function testTableRestore() {
+  await ui.button("Restore a table…", ui.page.locator("#selection-actions")).click();
+  await ui.refused("Restore the table", { "Table or database": "d.t" }, "nothing is ever replaced");
+  await ui.confirm("Restore the table", { "New name": "d.earlier" });
+  await ui.row("operations", "restore table d.t").getByText("Restored 1 rows into d.earlier.").waitFor();
+}
+
 /** The caller makes the restore of a cluster whose ID ends in "-x" hang. */
 async function testCancellation() {
   await ui.button("Restore…", ui.row("snapshots", "second")).click();
@@ -145,4 +152,4 @@ async function testGapAndMarkup() {
   assert(await ui.button("Restore this time…").isDisabled());
 }
 
-ui.run([testRoles, testSnapshots, testSelection, testRestoreAndClone, testBacktrack, testCancellation, testGapAndMarkup], [400, 409, 503]);
+ui.run([testRoles, testSnapshots, testSelection, testRestoreAndClone, testBacktrack, testTableRestore, testCancellation, testGapAndMarkup], [400, 409, 503]);
