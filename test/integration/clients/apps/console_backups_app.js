@@ -144,7 +144,7 @@ async function testGapAndMarkup() {
   });
   await ui.page.locator("#backup-warnings").getByText(markup).waitFor();
   assert.strictEqual(await ui.page.locator("img").count(), 0);
-  await ui.page.locator("#timeline .gap").waitFor();
+  await ui.page.locator("#timeline .gap").first().waitFor(); // The backtracks may have left further gaps.
   await ui.page.getByRole("slider").press("Home");
   await ui.page.getByRole("slider").press("Shift+ArrowRight");
   await ui.page.getByRole("slider").press("ArrowRight");
