@@ -1,12 +1,10 @@
 #include "cmd/sixfold-backup/backup_process.h"
 
-#include <sys/stat.h>
-
 #include <csignal>
-#include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "cmd/sixfold-backup/backup_disk.h"
 #include "cmd/sixfold-backup/backup_location.h"
 #include "cmd/sixfold-backup/job_json.h"
 #include "cmd/sixfold-backup/live_volume.h"
@@ -23,70 +21,6 @@ constexpr uint64_t kStatusIntervalUs = 500'000;
 constexpr uint64_t kFinalUploadUs = 5'000'000;
 constexpr uint64_t kDamageCheckIntervalMs = 3'000;
 constexpr uint64_t kClockSettleMs = 3'600'000;
-/// A backup directory leaves this part of its disk free.
-constexpr uint64_t kFreeDiskDivisor = 20;
-constexpr uint64_t kMaxFreeDiskBytes = uint64_t{8} << 30;
-/// A copy needs this much free space for commits and checkpoints, in addition to a log segment.
-constexpr uint64_t kFreeBytesPerCopy = 256 << 20;
-/// The backup leaves at most this part of a small disk to the copies.
-constexpr uint64_t kFreeForCopiesDivisor = 4;
-/// At least this many log objects fit on the disk, so that one cannot fill it.
-constexpr uint64_t kMinLogObjects = 40;
-constexpr uint64_t kMinLogObjectBytes = 64 << 10;
-
-/// Returns the space of the file system on which `directory` is, or will be, created.
-std::optional<std::filesystem::space_info> SpaceAt(const std::filesystem::path& directory) {
-  for (const std::filesystem::path& path : {directory, directory.parent_path()}) {
-    std::error_code error;
-    const auto space = std::filesystem::space(path, error);
-    if (!error && space.capacity != 0) return space;
-  }
-  return std::nullopt;
-}
-
-/// Returns true if the backup is a directory on the file system of `data_dir` or of a local mount.
-bool SharesDiskWithData(const ClusterConfig& cluster) {
-  if (!cluster.backup.url.starts_with("file://")) return false;
-  const std::filesystem::path directory = cluster.backup.url.substr(std::strlen("file://"));
-  struct stat backup;
-  if (::stat(directory.c_str(), &backup) != 0 &&
-      ::stat(directory.parent_path().c_str(), &backup) != 0)
-    return false;
-  const auto on_same_disk = [&](const std::string& path) {
-    struct stat data;
-    return ::stat(path.c_str(), &data) == 0 && data.st_dev == backup.st_dev;
-  };
-  return on_same_disk(cluster.data_dir) || std::ranges::any_of(cluster.azs, [&](const auto& az) {
-           return cluster.IsLocal(az) && std::ranges::any_of(az.mounts, on_same_disk);
-         });
-}
-
-std::optional<BackupDisk> MeasureBackupDisk(const ClusterConfig& cluster,
-                                            const std::filesystem::path& directory) {
-  const auto space = SpaceAt(directory);
-  if (!space) return std::nullopt;
-  BackupDisk disk{space->available,
-                  std::min<uint64_t>(space->capacity / kFreeDiskDivisor, kMaxFreeDiskBytes)};
-  if (SharesDiskWithData(cluster)) {
-    const uint64_t for_copies = kCopies * (kFreeBytesPerCopy + cluster.settings.segment_bytes);
-    disk.reserve_bytes =
-        std::max(disk.reserve_bytes,
-                 std::min<uint64_t>(for_copies, space->capacity / kFreeForCopiesDivisor));
-  }
-  if (cluster.backup.max_disk_percent != 0)
-    disk.share_bytes = space->capacity / 100 * cluster.backup.max_disk_percent;
-  return disk;
-}
-
-void LimitDiskUsage(const ClusterConfig& cluster, BackupOptions* options) {
-  if (!cluster.backup.url.starts_with("file://")) return;
-  const std::filesystem::path directory = cluster.backup.url.substr(std::strlen("file://"));
-  options->measure_disk = [&cluster, directory] { return MeasureBackupDisk(cluster, directory); };
-  if (const auto space = SpaceAt(directory)) {
-    options->log_object_bytes = std::clamp<uint64_t>(space->capacity / kMinLogObjects,
-                                                     kMinLogObjectBytes, options->log_object_bytes);
-  }
-}
 
 BackupOptions BackupOptionsOf(const ClusterConfig& cluster) {
   BackupOptions options;
@@ -105,7 +39,7 @@ BackupOptions BackupOptionsOf(const ClusterConfig& cluster) {
   options.previous_scrub_us = static_cast<int64_t>(NumberOf(previous, "scrubbed_us"));
   // On several hosts, the previous process may have run elsewhere.
   if (!cluster.is_multi_host()) options.previous_uploader = NumberOf(previous, "uploader");
-  LimitDiskUsage(cluster, &options);
+  LimitDiskUsage(cluster, cluster.backup.url, &options);
   return options;
 }
 
@@ -168,11 +102,11 @@ Status RunBackupProcess(const ClusterConfig& cluster) {
   const BackupOptions options = BackupOptionsOf(cluster);
   ContinuousBackup backup({loop, network, clock, random, *store, make_worker}, options);
   uint64_t uploader = options.previous_uploader.value_or(0);
-  bool shares_disk = SharesDiskWithData(cluster);
+  bool shares_disk = SharesDiskWithData(cluster, cluster.backup.url);
   const auto publish = [&] {
     const BackupStatus status = backup.status();
     // The directory's disk may not have been mounted at the start.
-    if (status.timelines.empty()) shares_disk = SharesDiskWithData(cluster);
+    if (status.timelines.empty()) shares_disk = SharesDiskWithData(cluster, cluster.backup.url);
     Json json = StatusJson(status, cluster.backup.url, clock.WallMicros());
     json["shares_disk"] = shares_disk;
     if (status.uploader != 0) uploader = status.uploader;

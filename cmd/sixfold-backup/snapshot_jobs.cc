@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
+#include "cmd/sixfold-backup/backup_disk.h"
 #include "cmd/sixfold-backup/jobs.h"
 #include "cmd/sixfold-backup/live_volume.h"
 #include "cmd/sixfold-backup/snapshot_attributes.h"
@@ -12,6 +13,7 @@
 #include "storage/backup/catalog/snapshot_store.h"
 #include "storage/backup/restore/backup_check.h"
 #include "storage/backup/restore/row_sizes.h"
+#include "storage/backup/upload/space_limited_store.h"
 
 namespace sixfold::storage::backup {
 
@@ -173,7 +175,11 @@ StatusOr<Json> CopySnapshotJob(const JobContext& job) {
     target_hold.Renew();
     return job.progress(phase, done, total);
   };
-  RETURN_IF_ERROR(CopyObjects(job.store, *to, snapshot.point, progress));
+  BackupOptions limits;
+  LimitDiskUsage(job.cluster, to->url(), &limits);
+  SpaceLimitedStore limited(*to, limits);
+  limited.set_log_limit(LogLimit::kAllRoom);
+  RETURN_IF_ERROR(CopyObjects(job.store, limited, snapshot.point, progress));
   return CreateWithAttributes(job, *to, snapshot, attributes,
                               [&] { return CreateSnapshot(*to, snapshot); });
 }

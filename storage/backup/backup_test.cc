@@ -551,9 +551,10 @@ TEST_F(BackupTest, RetentionFollowsAStepOfTheClockOnlyIfItLasts) {
 class BackupSpaceTest : public BackupTest {
  protected:
   /// Runs one pass, stores its head, and deletes what that has released.
-  RetentionResult RunPass(Shortage shortage = Shortage::kOrdinary) {
+  RetentionResult RunPass(Shortage shortage = Shortage::kOrdinary, uint64_t timeline_bytes = 0) {
     Retention retention(clock_, options_, limited_, head_.timeline.volume);
-    const RetentionResult result = retention.Run({head_, head_, shortage, time_us_}).value();
+    const RetentionResult result =
+        retention.Run({head_, head_, shortage, time_us_, timeline_bytes}).value();
     head_ = *result.current;
     StoreHead();
     EXPECT_TRUE(GarbageCollector(store_, clock_, "demo/").Collect(0).ok());
@@ -601,9 +602,10 @@ TEST_F(BackupSpaceTest, TheEndOfAnOldLogGoesFirstAndTheOldestPointLast) {
                                    Period{head_.last_manifest.time_us, head_.latest_us}));
   EXPECT_FALSE(limited_.Put(FullName(ChunkName{1, 1}), "rows").ok());
   EXPECT_FALSE(RunPass().frees_space);
-  disk_.reserve_bytes = 1;  // The backup has exceeded its limit by a rounding error.
+  disk_ = {.free_bytes = 8, .reserve_bytes = 8};  // Small objects have used up the margin.
   EXPECT_FALSE(RunPass().frees_space);
-  EXPECT_TRUE(RunPass(Shortage::kOldPoint).frees_space);
+  EXPECT_FALSE(RunPass(Shortage::kLastExport, 1).frees_space);  // It fits beside the old point.
+  EXPECT_TRUE(RunPass(Shortage::kOldPoint, limited_.used_bytes() / 10 * 6).frees_space);
   EXPECT_EQ(head_.Periods().size(), 1u);
 }
 

@@ -12,9 +12,6 @@ constexpr uint64_t kBackupTickUs = 25'000;
 constexpr uint64_t kIdleBackupTickUs = 250'000;
 constexpr uint64_t kRetentionRetryFactor = 5;  // A multiple of BackupOptions::retry_delay_ms.
 
-/// Returns true if a timeline of this size leaves enough of the limit for its log.
-bool FitsWithLog(uint64_t bytes, uint64_t limit_bytes) { return bytes <= limit_bytes / 10 * 6; }
-
 }  // namespace
 
 ContinuousBackup::ContinuousBackup(const Dependencies& dependencies, BackupOptions options)
@@ -61,15 +58,18 @@ bool ContinuousBackup::ExportWaitsForLog() const {
 }
 
 LogLimit ContinuousBackup::CurrentLogLimit() const {
-  if (uploader_.head() == nullptr) return LogLimit::kFirstObject;
-  const bool completes_export = ExportWaitsForLog() && !exporter_->measures_only();
+  const bool completes_export = ExportWaitsForLog() && !exporter_->measures_only() &&
+                                !exporter_->IsReachedBy(*uploader_.head());
   return completes_export ? LogLimit::kAllRoom : LogLimit::kLeaveExportReserve;
 }
 
 /// The data may have grown by as much as the log has since the exported checkpoint.
-bool ContinuousBackup::MeasuredExportFits() const {
-  const uint64_t growth = std::max(uploader_.volume_end(), shortage_.lsn) - shortage_.lsn;
-  return FitsWithLog(shortage_.bytes + growth, store_.last_space().limit_bytes());
+uint64_t ContinuousBackup::NewTimelineBytes() const {
+  return shortage_.bytes + (std::max(uploader_.volume_end(), shortage_.lsn) - shortage_.lsn);
+}
+
+bool ContinuousBackup::MeasuredExportFits(uint64_t other_bytes) const {
+  return FitsWithLog(NewTimelineBytes() + other_bytes, store_.last_space().limit_bytes());
 }
 
 /// A new timeline starts at the last checkpoint, so it needs space only for one export.
@@ -103,7 +103,7 @@ void ContinuousBackup::Escalate(const Head& head, const RetentionResult& result)
       std::max(exporter_->measured_bytes() + log_bytes, store_.refused_bytes());
   const int64_t possible_room =
       store_.last_space().room_bytes + static_cast<int64_t>(result.releasable_bytes);
-  if (shortage_.level == Shortage::kOrdinary &&
+  if (shortage_.level == Shortage::kOrdinary && !MeasuredExportFits(result.releasable_bytes) &&
       possible_room >= static_cast<int64_t>(missing_bytes)) {
     shortage_.level = Shortage::kOldPoint;
     return exporter_->ResumeStoring();
@@ -186,7 +186,9 @@ void ContinuousBackup::TickRetention() {
   jobs_.Run(
       [retention = retention_.get(),
        request = RetentionRequest{head, uploader_.Claim(), shortage_.level,
-                                  with_.clock.WallMicros()}] { return retention->Run(request); },
+                                  with_.clock.WallMicros(), NewTimelineBytes()}] {
+        return retention->Run(request);
+      },
       [this, head, current](StatusOr<RetentionResult> result) {
         pass_.running = false;
         pass_.finished_ms = with_.clock.MonotonicMillis();

@@ -68,12 +68,14 @@ class ContinuousBackup {
   void Tick();
   bool ExportWaitsForLog() const;
   LogLimit CurrentLogLimit() const;
-  /// Returns true if a timeline would fit that starts with the export which was last measured.
-  bool MeasuredExportFits() const;
+  /// Returns the size of the location with only a timeline that starts with the measured export.
+  uint64_t NewTimelineBytes() const;
+  /// Returns true if that timeline would fit beside `other_bytes`.
+  bool MeasuredExportFits(uint64_t other_bytes = 0) const;
   /// Returns true if the export cannot finish within the space limit, but could if more history
   /// were given up. To find that out, it may make the export only measure its size.
   bool ExportNeedsMoreSpace(const RetentionResult& result);
-  /// Lets retention give up the old point, or else starts a new timeline.
+  /// Starts a new timeline, unless the old point must go in any case and that alone is enough.
   void Escalate(const Head& head, const RetentionResult& result);
   bool IsExportDue(const Head& head) const;
   void TickExport(const Head& head);

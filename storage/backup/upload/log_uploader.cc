@@ -34,7 +34,7 @@ struct LogUploader::Resumed {
 
 void LogUploader::Tick() {
   const uint64_t now_ms = clock_.MonotonicMillis();
-  if (stored_head_ && now_ms >= next_pin_ms_) {
+  if (has_stored_log() && now_ms >= next_pin_ms_) {
     next_pin_ms_ = now_ms + kPinIntervalMs;
     source_.PinLog(stored_head_->last_log.to);
   }
@@ -100,7 +100,8 @@ void LogUploader::Resume() {
     RETURN_IF_ERROR(CheckWriteWindow(clock, options, read_ms));
     RETURN_IF_ERROR(StoreObject(store, head.timeline.head_name(), head));
     if (head.derived()) return Resumed{head, Corrupt("its head is damaged")};
-    if (head.closed()) return Resumed{head, ResourceExhausted("its log was given up")};
+    if (head.closed() || head.last_log.empty())
+      return Resumed{head, ResourceExhausted("its log was given up")};
     const auto last =
         LoadObject<LogObject>(store, head.timeline.prefix() + head.last_log.ToString());
     if (absl::IsDataLoss(last.status())) return Resumed{head, last.status()};
@@ -179,7 +180,7 @@ Status LogUploader::StartTimeline() {
 }
 
 void LogUploader::EndTimeline(const Status& reason) {
-  if (stored_head_) {
+  if (has_stored_log()) {
     next_head_.gap_us = clock_.WallMicros();
     log::Warning(
         "the backup has a gap after LSN {}: {}. A new export starts, and times between the two "
@@ -297,7 +298,7 @@ void LogUploader::Upload() {
 }
 
 void LogUploader::StoreHeadWithoutLog(const Status& no_space) {
-  if (!stored_head_ || next_head_ == *stored_head_) return Fail(no_space);
+  if (stored_head_ == next_head_) return Fail(no_space);
   const auto store = [&store = store_, &clock = clock_, &options = options_,
                       head = next_head_]() -> Status {
     RETURN_IF_ERROR(CheckOwnership(store, clock, options, head));
@@ -312,7 +313,7 @@ void LogUploader::StoreHeadWithoutLog(const Status& no_space) {
 
 void LogUploader::OnUploaded(const Head& head) {
   const bool progressed = std::exchange(pending_, nullptr) != nullptr;
-  if (!stored_head_) log::Info("started backup {}/{}", store_.url(), head.timeline.prefix());
+  if (!has_stored_log()) log::Info("started backup {}/{}", store_.url(), head.timeline.prefix());
   stored_head_ = head;
   next_head_.last_log = head.last_log;
   next_head_.latest_us = head.latest_us;

@@ -95,6 +95,7 @@ class LogUploader {
     bool saw_write = false;
   };
 
+  bool has_stored_log() const { return stored_head_ && !stored_head_->last_log.empty(); }
   void StandBy(const Status& reason);
   /// Reads the newest head, and ends the standby if that has stopped changing.
   void WatchHead();
@@ -113,7 +114,8 @@ class LogUploader {
   /// Returns the head that this round stores.
   Head HeadOfRound() const;
   void Upload();
-  /// Publishes a new export or released times, which lets retention free space for the log.
+  /// Publishes a new timeline, a new export or released times, each of which is a step toward
+  /// freeing space for the log.
   void StoreHeadWithoutLog(const Status& no_space);
   void OnUploaded(const Head& head);
   void Fail(const Status& error);

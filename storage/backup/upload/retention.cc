@@ -18,9 +18,6 @@ constexpr uint64_t kRestoredRoomPercent = 15;
 /// If another program has taken the disk's reserve, history is released only if all of it would
 /// give back this share of what is missing.
 constexpr int64_t kUsefulReleaseDivisor = 4;
-/// Heads and partly used blocks can take the backup slightly beyond its limit. Up to this share of
-/// the limit, that does not cost the old point.
-constexpr uint64_t kToleratedExcessDivisor = 50;
 
 uint64_t LogBytesAfter(const TimelineIndex& index, Lsn lsn) {
   uint64_t bytes = 0;
@@ -145,8 +142,10 @@ Status Retention::ReleaseSpace(const RetentionRequest& request, const Collection
                                Timelines* timelines, RetentionResult* result) {
   const LocationSpace space = store_.MeasureSpace();
   uint64_t refused_bytes = store_.refused_bytes();
-  store_.set_releasable_bytes(collected.pending_bytes);
-  if (!space.watched() && refused_bytes == 0) return OkStatus();
+  if (!space.watched() && refused_bytes == 0) {
+    store_.SetReleasable(collected.pending_bytes);
+    return OkStatus();
+  }
   // Until the current timeline has an export, the last one before it holds the latest state.
   const auto newest = std::find_if(timelines->rbegin(), timelines->rend(), [](const auto& each) {
     return !each.ended || each.head.restorable();
@@ -155,7 +154,7 @@ Status Retention::ReleaseSpace(const RetentionRequest& request, const Collection
     newest->kept_from = newest->head.last_manifest;
   HistoryThinner thinner(*timelines, collected.roots, request.now_us - options_.old_point_age_us);
   ASSIGN_OR_RETURN(result->releasable_bytes, thinner.ReleasableBytes());
-  store_.set_releasable_bytes(collected.pending_bytes + result->releasable_bytes);
+  store_.SetReleasable(collected.pending_bytes + result->releasable_bytes);
 
   const int64_t room = space.room_bytes + static_cast<int64_t>(collected.pending_bytes);
   // Nothing is released for an object that would not fit even then.
@@ -165,11 +164,13 @@ Status Retention::ReleaseSpace(const RetentionRequest& request, const Collection
   if (bytes == 0 || static_cast<int64_t>(result->releasable_bytes) < -room / kUsefulReleaseDivisor)
     return OkStatus();
   ASSIGN_OR_RETURN(uint64_t freed, thinner.Release(bytes, /*including_old_point=*/false));
-  // The old point goes only for the reserve, or for an export that is known to fit without it.
+  // If nothing was freed, the releasable bytes are those of the old point. It goes only for the
+  // reserve, or for an export that is known to fit without it but not beside it.
+  const bool blocks_export =
+      request.shortage != Shortage::kOrdinary && refused_bytes != 0 &&
+      !FitsWithLog(request.new_timeline_bytes + result->releasable_bytes, space.limit_bytes());
   const int64_t required =
-      request.shortage == Shortage::kOrdinary || refused_bytes == 0
-          ? -static_cast<int64_t>(space.limit_bytes() / kToleratedExcessDivisor)
-          : static_cast<int64_t>(refused_bytes);
+      blocks_export ? static_cast<int64_t>(refused_bytes) : -space.margin_bytes;
   if (freed == 0 && room < required) {
     ASSIGN_OR_RETURN(freed, thinner.Release(bytes, /*including_old_point=*/true));
   }

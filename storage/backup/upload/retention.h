@@ -18,10 +18,15 @@
 
 namespace sixfold::storage::backup {
 
+/// Returns true if exports of this size leave enough of the limit for the log.
+inline bool FitsWithLog(uint64_t bytes, uint64_t limit_bytes) {
+  return bytes <= limit_bytes / 10 * 6;
+}
+
 /// Says what a pass may give up beyond the ordinary history, because an export would then fit.
 enum class Shortage {
   kOrdinary,
-  kOldPoint,    // The old point (history_thinner.h).
+  kOldPoint,    // The old point (history_thinner.h), unless it fits beside a new timeline.
   kLastExport,  // Also the last export of a timeline that has ended, although it has no successor.
 };
 
@@ -30,6 +35,8 @@ struct RetentionRequest {
   std::optional<Head> claim;    // LogUploader::Claim(). Without it, no head is changed.
   Shortage shortage = Shortage::kOrdinary;
   int64_t now_us = 0;
+  /// The size that the location would have with only a new timeline. It is known in a shortage.
+  uint64_t new_timeline_bytes = 0;
 };
 
 struct RetentionResult {

@@ -90,7 +90,7 @@ void RowExporter::Tick(const Head& head) {
     before_measuring_.reset();
     error_ = OkStatus();
   }
-  if (covers_all_keys() && (measures_only() || head.last_log.to < manifest_.HighestLsn())) return;
+  if (covers_all_keys() && (measures_only() || !IsReachedBy(head))) return;
   busy_ = true;
   step_started_ms_ = now_ms;
   const bool clients_write =

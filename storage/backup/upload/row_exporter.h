@@ -53,6 +53,10 @@ class RowExporter {
   bool covers_all_keys() const {
     return !manifest_.chunks.empty() && manifest_.chunks.back().end.empty();
   }
+  /// Returns true if the log of `head` has reached all chunks. There must be one.
+  bool IsReachedBy(const Head& head) const {
+    return !head.last_log.empty() && head.last_log.to >= highest_lsn();
+  }
 
   /// Stops storing chunks, but goes on to determine stored_bytes(). The export cannot finish until
   /// ResumeStoring() is called.

@@ -2,7 +2,6 @@
 
 Commits must continue in every case. The status must name the problem, and the backup must recover by itself.
 """
-import contextlib
 import json
 import os
 import shutil
@@ -21,13 +20,8 @@ SHORT_LOG = {"segment_bytes": 1 << 20, "keep_log_bytes": 1 << 20, "retain_log_by
 
 
 def used_bytes(disk):
-    """Returns the size of the files under a directory in which files are being deleted."""
-    total = 0
-    for directory, _, names in os.walk(disk):
-        for name in names:
-            with contextlib.suppress(FileNotFoundError):
-                total += os.stat(os.path.join(directory, name)).st_size
-    return total
+    """Returns the allocated space of a file system. A sum of file sizes could count a file twice while it is renamed."""
+    return shutil.disk_usage(disk).used
 
 
 def earliest_log_lsn(cluster):
@@ -275,7 +269,7 @@ class BackupFaults(IntegrationTest):
             for _ in range(12):
                 write_filler(cluster, 1, replace=True)
                 status = wait_until_backed_up(cluster, timeout_s=90)
-                self.assertLessEqual(used_bytes(disk), 0.96 * (8 << 20))
+                self.assertLessEqual(used_bytes(disk), 0.95 * (8 << 20))
             self.assertEqual((status["earliest_restorable_us"], status["shortened"], status["lost_old_point"], status["gap_us"]),
                              (earliest_us, True, False, 0), json.dumps(status))
             self.assertIn("nearly full", cluster.ctl("events").stdout)
@@ -297,7 +291,38 @@ class BackupFaults(IntegrationTest):
                 sizes.append(used_bytes(disk))
                 return (status["latest_restorable_us"] or 0) >= written_us
             self.assertEqual(wait_for_backup(cluster, caught_up, "the backup to catch up", timeout_s=120)["earliest_restorable_us"], earliest_us)
-            self.assertLessEqual(max(sizes), 0.96 * (16 << 20))
+            self.assertLessEqual(max(sizes), 0.95 * (16 << 20))
+
+    def test_a_new_timeline_on_a_full_disk_leaves_the_reserve_and_the_old_point(self):
+        with small_disk("16m") as disk, self.backup_cluster({"url": f"{disk}/backup"}) as cluster:
+            create_filler_table(cluster)
+            write_filler(cluster, 4, replace=True)
+            earliest_us = wait_until_backed_up(cluster)["earliest_restorable_us"]
+            backup_pid = cluster.kill("backup", signal.SIGSTOP)
+            head, = disk.glob("backup/heads/*/*/*")
+            head.with_name(f"{int(head.name) + 1:020}").write_text("A timeline with a damaged head cannot be continued.")
+            # The room that remains is less than the first log object of the next timeline.
+            (disk / "ballast").write_bytes(bytes(int(0.95 * (16 << 20)) - used_bytes(disk) - (150 << 10)))
+            write_filler(cluster, 0.5, replace=True)
+            written_us = now_us()
+            os.kill(backup_pid, signal.SIGKILL)
+            sizes = []
+
+            def caught_up(status):
+                sizes.append(used_bytes(disk))
+                return status["latest_restorable_us"] >= written_us
+            self.assertEqual(wait_for_backup(cluster, caught_up, "a new timeline", timeout_s=120)["earliest_restorable_us"], earliest_us)
+            self.assertLessEqual(max(sizes), 0.95 * (16 << 20))
+            self.assertEqual(self.restored_rows(cluster, "--latest")[0], 1)
+
+    def test_a_copy_of_a_snapshot_leaves_the_reserve(self):
+        with small_disk("4m") as disk, self.backup_cluster({}) as cluster:
+            self.prepare(cluster)
+            cluster.ctl("snapshot", "create", "s")
+            (disk / "ballast").write_bytes(bytes((4 << 20) - (400 << 10)))
+            cluster.allow_error(r"copy-snapshot\) failed")
+            self.assertIn("has room for", cluster.ctl("snapshot", "copy", "s", "s", "--to", f"{disk}/copy", check=False).stderr)
+            self.assertLessEqual(used_bytes(disk), 0.95 * (4 << 20))
 
     def test_the_backup_starts_over_only_if_the_data_fits_the_disk(self):
         with small_disk("11m") as disk, self.backup_cluster({"url": f"{disk}/backup"}) as cluster:
@@ -310,8 +335,7 @@ class BackupFaults(IntegrationTest):
                           "(SELECT 1 n UNION SELECT 2 UNION SELECT 3) copies")
             log = cluster.directory / "var/log/backup.log"
             eventually(lambda: "export of 16 MiB does not fit" in log.read_text(), 60, "the export to be measured")
-            status = backup_status(cluster)
-            self.assertEqual(status["state"], "failing")
+            status = wait_for_backup(cluster, lambda status: status["state"] == "failing", "the error")
             self.assertEqual(self.restored_rows(cluster, "--time", timestamp(status["latest_restorable_us"]))[0], 16)
 
     def test_a_snapshot_has_the_size_of_its_rows(self):
