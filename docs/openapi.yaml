@@ -1049,6 +1049,19 @@ paths:
         "200": {$ref: "#/components/responses/Operation"}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/backup/claim:
+    post:
+      tags: [backups]
+      operationId: claimBackup
+      summary: Let this host continue the backup after the cluster's files were moved
+      description: The operation fails while another cluster is writing the backup. Its result has the key `url`.
+      x-role: admin
+      parameters:
+        - {$ref: "#/components/parameters/BackupLocation"}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/snapshots:
     get:
       tags: [backups]
@@ -3264,6 +3277,7 @@ components:
         shortened: {type: boolean, description: True if some times were given up for lack of space.}
         exceeds_share: {type: boolean, description: True if the backup exceeds `max_disk_percent`.}
         low_on_space: {type: boolean, description: True if the backup has used three quarters of the space that it can get.}
+        foreign: {type: boolean, description: True if the backup belongs to another copy of the cluster's files.}
         lost_old_point: {type: boolean, description: True if a lack of space has left no restorable time that is an hour old.}
         scrubbed_us: {type: integer, format: int64, description: When all objects had last been read.}
         damage: {type: string, description: "A damaged or missing object that the backup needs, or an empty string."}

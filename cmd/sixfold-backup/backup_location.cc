@@ -1,7 +1,11 @@
 #include "cmd/sixfold-backup/backup_location.h"
 
+#include <sys/stat.h>
+
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "cmd/sixfold-backup/backup_disk.h"
 #include "core/cloud/open_object_store.h"
 
 namespace sixfold::storage::backup {
@@ -22,14 +26,28 @@ MasterKeyOpener OpenerOf(const EncryptionConfig& config, const AwsConfig& aws) {
   return [config, aws] { return encryption::OpenMasterKey(config, aws); };
 }
 
+/// Returns true if the location is below `data_dir`, and no link or mount leads elsewhere.
+bool IsPartOfDirectory(const std::string& url, const std::string& data_dir) {
+  std::error_code error;
+  const std::string path = std::filesystem::canonical(DirectoryOfLocation(url).value_or(""), error);
+  struct stat inner, outer;
+  return path.starts_with(data_dir + "/") && ::stat(path.c_str(), &inner) == 0 &&
+         ::stat(data_dir.c_str(), &outer) == 0 && inner.st_dev == outer.st_dev;
+}
+
 }  // namespace
 
-StatusOr<BackupLocation> BackupLocation::Open(const std::string& url, const AwsConfig& aws,
+StatusOr<BackupLocation> BackupLocation::Open(const std::string& url, const ClusterConfig& cluster,
                                               MasterKeys master_keys, StoreUse use) {
   BackupLocation location;
-  ASSIGN_OR_RETURN(location.stored_objects_, cloud::OpenObjectStore(url, aws));
-  location.store_ =
-      std::make_unique<EncryptedStore>(*location.stored_objects_, std::move(master_keys), use);
+  ASSIGN_OR_RETURN(location.stored_objects_, cloud::OpenObjectStore(url, cluster.aws));
+  ASSIGN_OR_RETURN(const auto identity, topology::LoadDataDirIdentity(cluster));
+  LocationRole role = url == cluster.backup.url ? LocationRole::kConfigured : LocationRole::kOther;
+  if (identity && IsPartOfDirectory(url, identity->current.path))
+    role = LocationRole::kInsideDataDir;
+  location.owned_ =
+      std::make_unique<OwnedStore>(*location.stored_objects_, cluster.id, identity, role);
+  location.store_ = std::make_unique<EncryptedStore>(*location.owned_, std::move(master_keys), use);
   return location;
 }
 

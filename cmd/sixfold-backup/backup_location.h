@@ -1,26 +1,30 @@
-// Opens a backup location with the master keys that a cluster and a job's request provide.
+// Opens a backup location with the master keys that a cluster and a job's request provide. All
+// changes to a location pass through its OwnedStore.
 #pragma once
 
 #include <memory>
 #include <string>
 
 #include "cmd/sixfold-backup/job_json.h"
+#include "storage/backup/catalog/owned_store.h"
 #include "storage/backup/encryption/encrypted_store.h"
 
 namespace sixfold::storage::backup {
 
 class BackupLocation {
  public:
-  /// Performs no I/O. Fails with InvalidArgument if `url` is not a backup location.
-  static StatusOr<BackupLocation> Open(const std::string& url, const AwsConfig& aws,
+  /// Does not access the location. Fails with InvalidArgument if `url` is not a backup location.
+  static StatusOr<BackupLocation> Open(const std::string& url, const ClusterConfig& cluster,
                                        MasterKeys master_keys, StoreUse use);
 
   EncryptedStore& store() const { return *store_; }
+  OwnedStore& ownership() const { return *owned_; }
 
  private:
   BackupLocation() = default;
 
   std::unique_ptr<ObjectStore> stored_objects_;
+  std::unique_ptr<OwnedStore> owned_;
   std::unique_ptr<EncryptedStore> store_;
 };
 

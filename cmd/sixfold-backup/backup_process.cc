@@ -48,7 +48,7 @@ Json StatusJson(BackupStatus status, const std::string& url, int64_t now_us) {
     status.timelines.clear();
     status.uploaded_lsn = Lsn();
   }
-  if (status.displaced) {
+  if (status.displaced && status.error.ok()) {
     status.error = FailedPrecondition(
         "another process is writing the backup of this volume in {}. If it belongs to a duplicate "
         "of this cluster, stop the duplicate or give it another backup.url",
@@ -90,8 +90,9 @@ void PublishStatus(const std::string& path, const Json& status) {
 Status RunBackupProcess(const ClusterConfig& cluster) {
   if (!cluster.backup.enabled()) return NoBackupError(cluster);
   ASSIGN_OR_RETURN(const auto location,
-                   BackupLocation::Open(cluster.backup.url, cluster.aws, MasterKeysOf(cluster),
+                   BackupLocation::Open(cluster.backup.url, cluster, MasterKeysOf(cluster),
                                         UseOfOwnVolume(cluster)));
+  location.ownership().HideForeignHeads();
   ObjectStore* const store = &location.store();
   ASSIGN_OR_RETURN(const auto tls, LoadTlsIdentity(cluster));
   EventLoop loop;
@@ -109,6 +110,7 @@ Status RunBackupProcess(const ClusterConfig& cluster) {
     if (status.timelines.empty()) shares_disk = SharesDiskWithData(cluster, cluster.backup.url);
     Json json = StatusJson(status, cluster.backup.url, clock.WallMicros());
     json["shares_disk"] = shares_disk;
+    json["foreign"] = location.ownership().refused();
     if (status.uploader != 0) uploader = status.uploader;
     json["uploader"] = uploader;
     PublishStatus(cluster.BackupStatusFile(), json);

@@ -30,6 +30,7 @@ constexpr JobKind kJobKinds[] = {
     {"unpack_snapshot", UnpackSnapshotJob},
     {"verify", VerifyJob},
     {"purge", PurgeJob},
+    {"claim", ClaimJob},
 };
 
 /// Returns false if the process that started the job no longer reads its output.
@@ -100,13 +101,15 @@ StatusOr<Json> Dispatch(const ClusterConfig& cluster, const std::string& text) {
   if (kind == std::end(kJobKinds)) return InvalidArgument("--job: unknown job \"{}\"", name);
   ASSIGN_OR_RETURN(const std::string url, LocationOf(cluster, request));
   ASSIGN_OR_RETURN(const auto location,
-                   BackupLocation::Open(url, cluster.aws, MasterKeysOfJob(cluster, request),
+                   BackupLocation::Open(url, cluster, MasterKeysOfJob(cluster, request),
                                         StoreUseOf(*kind, cluster, request)));
-  if (kind->run == ListBackupsJob || kind->run == PlanRestoreJob)
+  if (kind->run == ListBackupsJob || kind->run == PlanRestoreJob || kind->run == ClaimJob)
     RETURN_IF_ERROR(CheckLocationExists(cluster, url));
+  if (kind->run == CreateSnapshotJob || kind->run == VerifyJob)
+    location.ownership().HideForeignHeads();
   const SystemClock clock;
   ProgressPrinter printer(clock);
-  return RunAndLog(*kind, {cluster, request, location.store(), clock,
+  return RunAndLog(*kind, {cluster, request, location.store(), location.ownership(), clock,
                            std::bind_front(&ProgressPrinter::Print, &printer)});
 }
 

@@ -19,6 +19,7 @@ struct JobContext {
   const ClusterConfig& cluster;
   const Json& request;
   EncryptedStore& store;  // The location that the request names, or else that of the cluster.
+  OwnedStore& ownership;
   const Clock& clock;
   ProgressCallback progress;
 };
@@ -39,6 +40,7 @@ StatusOr<Json> CopySnapshotJob(const JobContext& job);
 StatusOr<Json> TagSnapshotJob(const JobContext& job);
 StatusOr<Json> DeleteSnapshotJob(const JobContext& job);
 StatusOr<Json> PurgeJob(const JobContext& job);
+StatusOr<Json> ClaimJob(const JobContext& job);
 StatusOr<Json> RewrapKeysJob(const JobContext& job);
 StatusOr<Json> PlanRestoreJob(const JobContext& job);
 StatusOr<Json> RestoreJob(const JobContext& job);

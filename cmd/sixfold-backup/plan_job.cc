@@ -126,7 +126,8 @@ Status RestorePlanner::CatchUpWithLiveVolume() {
     volume.WaitForBackup(job_.store, reached, job_.progress).IgnoreError();
   }
   const Json status = volume.LocalBackupStatus();
-  if (FlagOf(status, "displaced")) displacement_ = TextOf(status, "error");
+  if (FlagOf(status, "displaced") || FlagOf(status, "foreign"))
+    displacement_ = TextOf(status, "error");
   return OkStatus();
 }
 

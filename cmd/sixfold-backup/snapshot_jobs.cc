@@ -156,7 +156,7 @@ StatusOr<Json> CopySnapshotJob(const JobContext& job) {
   const std::string to_url = TextOf(job.request, "to_url");
   ASSIGN_OR_RETURN(
       const auto target,
-      BackupLocation::Open(to_url.empty() ? job.store.url() : to_url, job.cluster.aws,
+      BackupLocation::Open(to_url.empty() ? job.store.url() : to_url, job.cluster,
                            MasterKeysOfJob(job.cluster, job.request), StoreUse::kAnyVolume));
   EncryptedStore* const to = &target.store();
   ASSIGN_OR_RETURN(const auto repeated, FindRepeatedSnapshot(*to, snapshot.name, snapshot.token));

@@ -35,7 +35,7 @@ MODULES["core/server"] += ["storage/global"]
 MODULES["storage/routing"] = STORAGE_LIBRARIES + ["storage/client", "storage/remote"]
 MODULES["storage/access"] = MODULES["storage/routing"] + ["storage/routing", "core/config"]
 MODULES["core/server"] += ["storage/access", "storage/remote"]
-MODULES["storage/backup"] = STORAGE_LIBRARIES + ["storage/node", "core/cloud", "core/encryption"]
+MODULES["storage/backup"] = STORAGE_LIBRARIES + ["storage/node", "core/cloud", "core/encryption", "core/topology"]
 
 # Lists the sub-directories of a module, lowest first. Each may include those before it. "." stands for the files at the
 # top of the module. Where it is not listed, those files are exempt: they hold the module's interfaces as well as the

@@ -70,10 +70,14 @@ std::string DescribeVerification(const std::string& result) {
                      json.value("lsn", uint64_t{0}));
 }
 
+std::string DescribeClaim(const std::string& result) {
+  return "this host may now write the backup in " + ParseJsonText(result).value("url", "");
+}
+
 }  // namespace
 
 BackupCommands::BackupCommands(CLI::App& app)
-    : backup_(app.add_subcommand("backup", "Show, list or verify the continuous backup")),
+    : backup_(app.add_subcommand("backup", "Show, list, verify or claim the continuous backup")),
       snapshot_(app.add_subcommand("snapshot",
                                    "Create, list, show, copy, export, tag or delete snapshots")) {
   backup_->require_subcommand(1);
@@ -82,6 +86,8 @@ BackupCommands::BackupCommands(CLI::App& app)
   auto* const contents = backup_->add_subcommand("list", "List all backups in a backup location");
   auto* const verify = backup_->add_subcommand(
       "verify", "Restore the backup into scratch space and compare it with the volume");
+  auto* const claim =
+      backup_->add_subcommand("claim", "Continue the backup after the cluster's files were moved");
 
   snapshot_->require_subcommand(1);
   auto* const create = snapshot_->add_subcommand("create", "Take a snapshot that does not expire");
@@ -98,12 +104,12 @@ BackupCommands::BackupCommands(CLI::App& app)
   copy->add_option("new_name", new_name_, "Name of the copy")->required();
   copy->add_option("--to", to_url_, "Store the copy in this location (default: backup.url)")
       ->type_name("URL");
-  for (CLI::App* const command : {contents, list, show, copy, to_s3, remove})
+  for (CLI::App* const command : {contents, claim, list, show, copy, to_s3, remove})
     command
         ->add_option("--from", from_url_,
                      "Backup location: a directory or s3://bucket/prefix (default: backup.url)")
         ->type_name("URL");
-  for (CLI::App* const command : {verify, create, copy, to_s3, remove})
+  for (CLI::App* const command : {verify, claim, create, copy, to_s3, remove})
     AddNoWaitFlag(*command, no_wait_);
 }
 
@@ -144,6 +150,9 @@ int BackupCommands::RunBackupCommand(const ClusterConfig& cluster, bool as_json)
   if (backup_->got_subcommand("list"))
     return ShowBackupDocument(cluster, WithLocation("/v1/backup/contents", from_url_), as_json,
                               PrintBackupListing);
+  if (backup_->got_subcommand("claim"))
+    return RunOperation(cluster, {"POST", WithLocation("/v1/backup/claim", from_url_)},
+                        {as_json, no_wait_}, DescribeClaim);
   return RunOperation(cluster, {"POST", "/v1/backup/verify"}, {as_json, no_wait_},
                       DescribeVerification);
 }

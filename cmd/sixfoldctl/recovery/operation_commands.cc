@@ -17,12 +17,19 @@ constexpr uint64_t kListOperationsTimeoutMs = 10'000;
 /// Returns the words of the command that starts an operation of this kind.
 std::string CommandOfOperation(const std::string& kind) {
   static constexpr std::pair<std::string_view, const char*> kCommands[] = {
-      {"create-snapshot", "snapshot create"}, {"copy-snapshot", "snapshot copy"},
-      {"export-snapshot", "snapshot export"}, {"delete-snapshot", "snapshot delete"},
-      {"verify-backup", "backup verify"},     {"disk-add", "disk add"},
-      {"disk-remove", "disk remove"},         {"node-add", "node add"},
-      {"node-remove", "node remove"},         {"create_cluster", "cluster create"},
-      {"stop_cluster", "cluster stop"},       {"start_cluster", "cluster start"},
+      {"create-snapshot", "snapshot create"},
+      {"copy-snapshot", "snapshot copy"},
+      {"export-snapshot", "snapshot export"},
+      {"delete-snapshot", "snapshot delete"},
+      {"verify-backup", "backup verify"},
+      {"claim-backup", "backup claim"},
+      {"disk-add", "disk add"},
+      {"disk-remove", "disk remove"},
+      {"node-add", "node add"},
+      {"node-remove", "node remove"},
+      {"create_cluster", "cluster create"},
+      {"stop_cluster", "cluster stop"},
+      {"start_cluster", "cluster start"},
       {"delete_cluster", "cluster delete"}};
   for (const auto& [name, command] : kCommands)
     if (name == kind) return command;

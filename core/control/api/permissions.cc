@@ -130,6 +130,7 @@ constexpr Permission kPermissions[] = {
     // Another location is read with the server's credentials and file permissions.
     {kAdmin, "GET", "/v1/backup/contents", "from"},
     {kOperator, "POST", "/v1/backup/verify"},
+    {kAdmin, "POST", "/v1/backup/claim"},
     {kViewer, "GET", "/v1/snapshots"},
     {kAdmin, "GET", "/v1/snapshots", "from"},
     {kOperator, "POST", "/v1/snapshots"},

@@ -87,6 +87,7 @@ void BackupMonitor::ReadLocalStatus(uint64_t now_ms) {
     if (read->updated_us > local_since_us_) local_since_us_ = 0;  // The process has reported.
     // A process that has not been able to read the location knows less than its predecessor did.
     if (read->uploaded_lsn == 0 && read->intervals.empty()) read->intervals = status_.intervals;
+    if (read->foreign) read->intervals.clear();  // The owner may let them expire.
     status_ = *std::move(read);
     heard_ms_ = now_ms;
   }

@@ -16,6 +16,7 @@ using JobRequest = nlohmann::ordered_json;
 
 constexpr const char* kDeleteSnapshotKind = "delete-snapshot";
 constexpr const char* kVerifyBackupKind = "verify-backup";
+constexpr const char* kClaimBackupKind = "claim-backup";
 constexpr size_t kMaxSnapshotNameLength = 200;
 constexpr size_t kMaxBackupUrlBytes = 1024;
 constexpr size_t kMaxSnapshotTags = 50;
@@ -65,9 +66,10 @@ BackupService::BackupService(const Dependencies& dependencies)
       operations_(dependencies.operations),
       jobs_(dependencies.jobs),
       monitor_(dependencies.monitor) {
-  RegisterSnapshotJob(kCreateSnapshotKind, "create_snapshot");
-  RegisterSnapshotJob(kCopySnapshotKind, "copy_snapshot");
-  RegisterSnapshotJob(kDeleteSnapshotKind, "delete_snapshot");
+  RegisterJob(kCreateSnapshotKind, "create_snapshot");
+  RegisterJob(kCopySnapshotKind, "copy_snapshot");
+  RegisterJob(kDeleteSnapshotKind, "delete_snapshot");
+  RegisterJob(kClaimBackupKind, "claim");
   operations_.Register(kExportSnapshotKind, [this, &loop = dependencies.loop](auto& context) {
     return std::make_unique<ExportTask>(loop, config_, jobs_, context);
   });
@@ -76,7 +78,7 @@ BackupService::BackupService(const Dependencies& dependencies)
   });
 }
 
-void BackupService::RegisterSnapshotJob(const std::string& kind, const std::string& job) {
+void BackupService::RegisterJob(const std::string& kind, const std::string& job) {
   operations_.Register(kind, [this, job](OperationContext& context) {
     JobRequest request = ParseJsonText<JobRequest>(context.record().parameters);
     request["job"] = job;
@@ -197,6 +199,12 @@ StatusOr<OperationRecord> BackupService::VerifyBackup() {
         "a verification is already running; follow it with `sixfoldctl operation wait {}`",
         running[0].id);
   return operations_.Start(kVerifyBackupKind, config_.id, "{}");
+}
+
+StatusOr<OperationRecord> BackupService::ClaimBackup(const std::string& url) {
+  ASSIGN_OR_RETURN(const std::string location, ResolveLocation(url));
+  return operations_.Start(kClaimBackupKind, config_.id,
+                           FormatJsonLossy(JobRequest{{"url", location}}));
 }
 
 void BackupService::Poll(uint64_t now_ms) {

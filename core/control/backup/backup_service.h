@@ -1,10 +1,10 @@
 // BackupService offers the typed operations on a cluster's backups and snapshots that APIs call. It
 // validates requests, and leaves all work on the backup location to jobs of `sixfold-backup`.
 //
-// Creating, copying, exporting and deleting a snapshot and verifying the backup are durable
-// operations. Their kinds are "create-snapshot", "copy-snapshot", "export-snapshot",
-// "delete-snapshot" and "verify-backup". The service also starts the scheduled verifications, on
-// the host that runs the backup.
+// Creating, copying, exporting and deleting a snapshot and verifying and claiming the backup are
+// durable operations. Their kinds are "create-snapshot", "copy-snapshot", "export-snapshot",
+// "delete-snapshot", "verify-backup" and "claim-backup". The service also starts the scheduled
+// verifications, on the host that runs the backup.
 //
 // An empty `url` in a request means the cluster's backup location. If the cluster has none, the
 // request fails with FailedPrecondition. All methods run on the event loop's thread.
@@ -64,13 +64,15 @@ class BackupService {
   StatusOr<OperationRecord> DeleteSnapshot(const std::string& name, const std::string& url);
   /// Starts a verification. Fails with FailedPrecondition if one is running on this host.
   StatusOr<OperationRecord> VerifyBackup();
+  /// Lets this host change a location that belongs to the place from which its files came.
+  StatusOr<OperationRecord> ClaimBackup(const std::string& url);
 
   /// Starts a scheduled verification if one is due.
   void Poll(uint64_t now_ms);
 
  private:
   /// Registers a kind of operation that consists of one job, whose request is its parameters.
-  void RegisterSnapshotJob(const std::string& kind, const std::string& job);
+  void RegisterJob(const std::string& kind, const std::string& job);
   /// Returns the location that a request refers to.
   StatusOr<std::string> ResolveLocation(const std::string& url) const;
   /// Returns FailedPrecondition if an unfinished operation is creating or deleting the snapshot.

@@ -47,6 +47,7 @@ BackupStatus BackupStatusFromJson(const BackupJson& json) {
   read("scrubbed_us", status.scrubbed_us);
   read("damage", status.damage);
   read("shares_disk", status.shares_disk);
+  read("foreign", status.foreign);
   read("gap_us", status.gap_us);
   read("confirmed_us", status.confirmed_us);
   read("ahead_us", status.ahead_us);
@@ -147,6 +148,7 @@ std::string EncodeBackupStatus(const BackupStatus& status) {
                   {"scrubbed_us", status.scrubbed_us},
                   {"damage", status.damage},
                   {"shares_disk", status.shares_disk},
+                  {"foreign", status.foreign},
                   {"gap_us", status.gap_us},
                   {"confirmed_us", status.confirmed_us},
                   {"ahead_us", status.ahead_us},

@@ -51,6 +51,7 @@ struct BackupStatus {
   bool shortened = false;
   bool lost_old_point = false;
   bool shares_disk = false;
+  bool foreign = false;
   int64_t gap_us = 0;
   int64_t confirmed_us = 0;
   int64_t scrubbed_us = 0;

@@ -38,6 +38,7 @@ constexpr OperationWording kOperationWordings[] = {
     {"delete-snapshot", EventSource::kSnapshot, EventCategory::kDeletion, "",
      "Manual cluster snapshot deleted."},
     {"verify-backup", EventSource::kCluster, EventCategory::kBackup, "", "Backup verified."},
+    {"claim-backup", EventSource::kCluster, EventCategory::kBackup, "", "Backup claimed."},
     {"global-add", EventSource::kCluster, EventCategory::kCreation, "",
      "DB cluster added to a global cluster."},
     {"global-detach", EventSource::kCluster, EventCategory::kConfigurationChange, "",

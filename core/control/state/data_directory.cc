@@ -5,7 +5,9 @@
 
 #include <cerrno>
 
+#include "core/base/log.h"
 #include "core/control/state/preflight.h"
+#include "core/topology/data_dir_identity.h"
 
 namespace sixfold::control {
 
@@ -17,6 +19,11 @@ StatusOr<std::unique_ptr<DataDirectory>> DataDirectory::Open(const ClusterConfig
   RETURN_IF_ERROR(CheckDataFormat(config));
   directory->reserve_.Poll(now_ms);
   ASSIGN_OR_RETURN(directory->state_, ControlState::Open(config.ControlDir()));
+  // A full disk must not keep the cluster from starting.
+  if (const Status assigned = topology::AssignDataDirIdentity(config); !assigned.ok())
+    log::Warning(
+        "a copy of data_dir {} could change this cluster's backup until sixfoldd is restarted: {}",
+        config.data_dir, MessageOf(assigned));
   return directory;
 }
 

@@ -11,6 +11,7 @@
 //   snapshots/<name>                                       a manual snapshot
 //   holds/<name>                                           a snapshot that protects a running job
 //   keys/<cluster>/<volume>/<copy>                         the wrapped key of an encrypted volume
+//   owners/<ID of a data directory>                        the place from which it may write
 // clang-format on
 //
 // Numbers in names have 20 decimal digits, so that names sort in numeric order.
@@ -31,6 +32,7 @@ inline constexpr char kVolumesPrefix[] = "volumes/";
 inline constexpr char kSnapshotsPrefix[] = "snapshots/";
 inline constexpr char kHoldsPrefix[] = "holds/";
 inline constexpr char kKeysPrefix[] = "keys/";
+inline constexpr char kOwnersPrefix[] = "owners/";
 
 /// Identifies a timeline: one uninterrupted range of a volume's log, with the exports of its rows.
 /// A backup starts a new timeline when it cannot continue the log that it has stored.

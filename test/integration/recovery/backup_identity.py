@@ -17,6 +17,10 @@ def copy_files(source, target):
         shutil.copytree(source / name, target / name, ignore=shutil.ignore_patterns("*.sock"))
 
 
+def contents_of(directory):
+    return {path: path.read_bytes() for path in directory.rglob("*") if path.is_file()}
+
+
 def insert(cluster, *ids):
     for row_id in ids:
         cluster.query(f"INSERT INTO d.t VALUES ({row_id})")
@@ -35,6 +39,20 @@ class BackupIdentity(IntegrationTest):
         cluster = self.cluster(settings=FREQUENT_UPLOADS, change=one_instance)
         cluster.rewrite(lambda config: config.update(backup={"url": str(cluster.directory / "bucket")}))
         return cluster
+
+    def duplicate_of(self, cluster):
+        """Returns a cluster, not yet started, with copies of the files of `cluster` and with the same backup location."""
+        duplicate = self.backup_cluster()
+        self.addCleanup(duplicate.clean_up)
+        duplicate.rewrite(lambda config: config.update(id=cluster.id, backup={"url": str(cluster.directory / "bucket")}))
+        duplicate.allow_error(r"(snapshot|backup)\) failed")
+        copy_files(cluster.directory, duplicate.directory)
+        return duplicate
+
+    def check_foreign(self, cluster):
+        status = wait_for_backup(cluster, lambda status: status["foreign"] and "copied or moved" in status["error"], "the refusal")
+        self.assertEqual((status["state"], status["intervals"]), ("failing", []))
+        self.assertIn("sixfoldctl backup claim", "".join(cluster.status()["health"]["warnings"]))
 
     def check_restore(self, cluster, options, ids):
         """Checks the rows that a restore yields, and returns its output."""
@@ -63,19 +81,79 @@ class BackupIdentity(IntegrationTest):
             cluster.stop()
             copy_files(cluster.directory / "old", cluster.directory)
             cluster.start()
+            cluster.ctl("backup", "claim")
             insert(cluster, 2)
             cluster.ctl("snapshot", "create", "now")
             self.check_restore(cluster, ["--snapshot", "now"], [1, 2])
 
-    @slow
-    def test_a_duplicate_does_not_take_over_the_backup(self):
+    def test_a_duplicate_changes_nothing_in_the_backup_of_the_original(self):
+        with self.backup_cluster() as cluster:
+            create_table(cluster)
+            cluster.ctl("snapshot", "create", "kept")
+            cluster.stop()
+            bucket = cluster.directory / "bucket"
+            before = contents_of(bucket)
+            with self.duplicate_of(cluster) as duplicate:
+                insert(duplicate, 3)
+                self.check_foreign(duplicate)
+                for command in ("snapshot create new", "snapshot delete kept", "snapshot tag kept a=b", "snapshot copy kept new",
+                                "backup verify", f"restore {duplicate.id}-new --latest"):
+                    self.assertIn("copied or moved", self.refusal(duplicate, *command.split()), command)
+                self.check_restore(duplicate, ["--snapshot", "kept"], [1])
+                self.assertEqual(contents_of(bucket), before)
+
+                cluster.start()
+                insert(cluster, 2)
+                self.assertEqual(len(wait_until_backed_up(cluster)["intervals"]), 1)
+                self.assertIn("still writing", self.refusal(duplicate, "backup", "claim"))
+                duplicate.rewrite(lambda config: config.update(backup={"url": str(duplicate.directory / "bucket")}))
+                duplicate.ctl("apply")
+                wait_until_backed_up(duplicate)
+                self.assertIn("copied or moved", self.refusal(duplicate, "snapshot", "delete", "kept", "--from", str(bucket)))
+            self.check_restore(cluster, ["--latest"], [1, 2])
+
+    def test_a_moved_cluster_continues_the_backup_after_a_claim(self):
+        with self.backup_cluster() as cluster:
+            create_table(cluster)
+            earliest_us = backup_status(cluster)["earliest_restorable_us"]
+            cluster.stop()
+            with self.duplicate_of(cluster) as moved:
+                insert(moved, 2)
+                self.check_foreign(moved)
+                moved.ctl("backup", "claim")
+                self.assertEqual([period["from_us"] for period in wait_until_backed_up(moved)["intervals"]], [earliest_us])
+                self.check_restore(moved, ["--latest"], [1, 2])
+            cluster.start()
+            self.check_foreign(cluster)
+
+    def test_a_backup_inside_the_data_directory_continues_in_a_duplicate(self):
+        with self.cluster(settings=FREQUENT_UPLOADS, change=one_instance) as cluster:
+            create_table(cluster)
+            earliest_us = backup_status(cluster)["earliest_restorable_us"]
+            cluster.stop()
+            duplicate = self.duplicate_of(cluster)
+            duplicate.rewrite(lambda config: config.pop("backup"))
+            with duplicate:
+                self.assertEqual(wait_until_backed_up(duplicate)["earliest_restorable_us"], earliest_us)
+            cluster.start()
+
+    def test_a_backup_without_an_owner_record_continues_after_an_upgrade(self):
         with self.backup_cluster() as cluster:
             create_table(cluster)
             cluster.stop()
-            duplicate = self.backup_cluster()
-            self.addCleanup(duplicate.clean_up)
-            duplicate.rewrite(lambda config: config.update(id=cluster.id, backup={"url": str(cluster.directory / "bucket")}))
-            copy_files(cluster.directory, duplicate.directory)
+            (cluster.directory / "var/control/identity").unlink()
+            shutil.rmtree(cluster.directory / "bucket/owners")
+            cluster.start()
+            self.assertEqual(len(wait_until_backed_up(cluster)["intervals"]), 1)
+            self.assertEqual(len(contents_of(cluster.directory / "bucket/owners")), 1)
+
+    @slow
+    def test_an_unrecognized_duplicate_does_not_displace_the_running_original(self):
+        with self.backup_cluster() as cluster:
+            create_table(cluster)
+            cluster.stop()
+            duplicate = self.duplicate_of(cluster)
+            (duplicate.directory / "var/control/identity").unlink()
             cluster.start()
             wait_until_backed_up(cluster)
             with duplicate:

@@ -3,10 +3,12 @@ import concurrent.futures
 import json
 import os
 import pathlib
+import shutil
 import signal
 import time
 import unittest
 
+from lib.backups import wait_for_backup, wait_until_backed_up
 from lib.cluster import eventually
 from lib.runtime_clusters import address_of, ctl_json, listed, processes_of, query_at, remains_of
 from lib.test_case import IntegrationTest, slow
@@ -64,6 +66,28 @@ class RestoreOnThreeHosts(IntegrationTest):
                 os.kill(backup, signal.SIGCONT)
                 snapshot.result()
             self.assertIn("moved", host.ctl("snapshot", "list").stdout)
+
+    @slow
+    def test_copied_hosts_write_the_backup_only_after_their_claims(self):
+        with self.three_hosts() as cluster:
+            hosts = cluster.others()
+            earliest_us = wait_until_backed_up(hosts[0])["earliest_restorable_us"]
+            for host in hosts:
+                host.kill()
+            for host in hosts:
+                original = (host.directory / "var").rename(host.directory / "original")
+                shutil.copytree(original, host.directory / "var", ignore=shutil.ignore_patterns("*.sock"))
+                host.start()
+            cluster.wait()
+            leader = cluster.hosts[wait_for_backup(hosts[0], lambda status: status["foreign"], "the refusal")["host"]]
+            for host in (leader, *cluster.others(leader)):
+                self.assertIn("copied or moved", host.ctl("snapshot", "create", "refused", check=False).stderr)
+                host.ctl("backup", "claim")
+                wait_until_backed_up(host)
+            leader.kill()
+            self.assertEqual(wait_until_backed_up(cluster.others(leader)[0])["earliest_restorable_us"], earliest_us)
+            leader.start()
+            cluster.wait()
 
     @slow
     def test_host_that_was_down_catches_up(self):

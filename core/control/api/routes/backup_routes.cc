@@ -17,6 +17,11 @@ void VerifyBackup(Exchange& call) {
   SendOperation(call.reply, call.features.backup->VerifyBackup());
 }
 
+void ClaimBackup(Exchange& call) {
+  SendOperation(call.reply,
+                call.features.backup->ClaimBackup(QueryText(call, "from").value_or("")));
+}
+
 /// Lists a location. Without `with_volumes`, the response has only the snapshots.
 void SendBackupListing(Exchange& call, bool with_volumes) {
   const std::string url = QueryText(call, "from").value_or("");
@@ -100,6 +105,7 @@ constexpr RouteHandler kBackupRoutes[] = {
     {{"GET", "/v1/backup"}, ShowBackup},
     {{"GET", "/v1/backup/contents"}, ListBackups},
     {{"POST", "/v1/backup/verify"}, VerifyBackup},
+    {{"POST", "/v1/backup/claim"}, ClaimBackup},
     {{"GET", "/v1/snapshots"}, ListSnapshots},
     {{"POST", "/v1/snapshots"}, CreateSnapshot},
     {{"GET", "/v1/snapshots/*"}, ShowSnapshot},

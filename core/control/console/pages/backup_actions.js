@@ -59,6 +59,14 @@ export function verifyBackup() {
   });
 }
 
+export function claimBackup() {
+  showDialog({
+    title: "Claim the backup?", ok: "Claim", danger: true,
+    text: "Do this only if this cluster replaces the one from which its files came. That cluster can then no longer write the backup.",
+    act: () => startOperation("POST", "/v1/backup/claim"),
+  });
+}
+
 export function restore(description, point) {
   showDialog({
     title: `Restore ${description}`, ok: "Restore", fields: kNewClusterFields,

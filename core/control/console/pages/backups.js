@@ -4,7 +4,7 @@ import { call, hasRole, Polled } from "../shared/api.js";
 import { $, actionButton, actionsCell, definitionList, element, nowrapCell, show, showList } from "../shared/elements.js";
 import { bytes } from "../shared/format.js";
 import { state } from "../shared/state.js";
-import { backtrack, copySnapshot, createSnapshot, deleteSnapshot, exportSnapshot, restore, restoreTable, verifyBackup } from "./backup_actions.js";
+import { backtrack, claimBackup, copySnapshot, createSnapshot, deleteSnapshot, exportSnapshot, restore, restoreTable, verifyBackup } from "./backup_actions.js";
 import { finishedOperations, refreshOperations } from "./operations.js";
 import { formatTime, isoTime, kSecondUs, parseTime, Timeline, utcText } from "./timeline.js";
 
@@ -53,6 +53,7 @@ function showBackup() {
   show($("backup-facts"), noBackup ? undefined : backupFacts(backup));
   show($("backup-warnings"), ...backupWarnings(backup).map((text) => element("li", { class: "bad-text" }, text)));
   show($("backup-actions"),
+    ...(backup.foreign ? [actionButton("Claim the backup…", "admin", claimBackup)] : []),
     actionButton("Take a snapshot…", "operator", createSnapshot, { obstacle: noBackup }),
     actionButton("Verify the backup…", "operator", verifyBackup, { obstacle: nothingYet }),
     actionButton("Restore the latest time…", "admin", () => restore("the latest restorable time", { latest: true }), { obstacle: nothingYet }));
