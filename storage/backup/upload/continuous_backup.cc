@@ -114,7 +114,8 @@ void ContinuousBackup::Escalate(const Head& head, const RetentionResult& result)
 
 bool ContinuousBackup::IsExportDue(const Head& head) const {
   const ManifestName& last = head.last_manifest;
-  if (last.empty()) return true;
+  // The first export needs either the start of the log or the rows of a checkpoint.
+  if (last.empty()) return !head.last_log.empty() || uploader_.checkpoint_lsn() != Lsn();
   const bool examined = pass_.examined == std::pair(head.timeline, last);
   if (examined && !pass_.result.export_damage.ok()) return true;
   if (uploader_.checkpoint_lsn() <= last.lsn) return false;  // It would hold the same rows.

@@ -180,8 +180,8 @@ Status LogUploader::StartTimeline() {
 }
 
 void LogUploader::EndTimeline(const Status& reason) {
+  if (stored_head_) next_head_.gap_us = clock_.WallMicros();
   if (has_stored_log()) {
-    next_head_.gap_us = clock_.WallMicros();
     log::Warning(
         "the backup has a gap after LSN {}: {}. A new export starts, and times between the two "
         "cannot be restored",

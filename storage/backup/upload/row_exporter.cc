@@ -65,8 +65,10 @@ int64_t ManifestTime(const Head& head, const ManifestName& previous, int64_t now
 
 RowExporter::RowExporter(const Dependencies& dependencies, const Head& head, bool throttled)
     : with_(dependencies), start_(head), throttled_(throttled), jobs_(dependencies.worker) {
-  // A log that goes back to the creation of the volume needs no rows to start from.
-  if (head.last_manifest.empty() && head.complete_from == Lsn()) manifest_.chunks.emplace_back();
+  // A log that goes back to the creation of the volume needs no rows to start from. If that log has
+  // no space, the rows may still fit.
+  if (head.last_manifest.empty() && head.complete_from == Lsn() && !head.last_log.empty())
+    manifest_.chunks.emplace_back();
   UpdateNodes();
 }
 
