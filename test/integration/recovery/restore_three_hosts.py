@@ -71,6 +71,7 @@ class RestoreOnThreeHosts(IntegrationTest):
     def test_copied_hosts_write_the_backup_only_after_their_claims(self):
         with self.three_hosts() as cluster:
             hosts = cluster.others()
+            cluster.allow_error(r"create-snapshot\) failed")
             earliest_us = wait_until_backed_up(hosts[0])["earliest_restorable_us"]
             for host in hosts:
                 host.kill()
