@@ -3267,8 +3267,10 @@ components:
         updated_us: {type: integer, format: int64, description: When the backup process last reported.}
         earliest_restorable_us: {type: integer, format: int64}
         latest_restorable_us: {type: integer, format: int64}
-        lag_us: {type: integer, format: int64, description: "The age of the latest restorable time or, if that is in the future, of `confirmed_us`."}
+        lag_us: {type: integer, format: int64, description: "The age of the latest restorable time or, if a clock is wrong, of `confirmed_us`."}
         confirmed_us: {type: integer, format: int64, description: When the backup last held all acknowledged commits.}
+        repeats_us: {type: integer, format: int64, description: For how long the writer's clock will still repeat earlier times.}
+        skew_us: {type: integer, format: int64, description: The writer's clock minus that of the backup's host. It is 0 up to five seconds.}
         ahead_us: {type: integer, format: int64, description: How far commit times are ahead of the clock. It is 0 up to five seconds.}
         intervals: {$ref: "#/components/schemas/RestorablePeriods"}
         stored_bytes: {type: integer, format: int64}

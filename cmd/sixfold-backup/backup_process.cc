@@ -8,6 +8,7 @@
 #include "cmd/sixfold-backup/backup_location.h"
 #include "cmd/sixfold-backup/job_json.h"
 #include "cmd/sixfold-backup/live_volume.h"
+#include "cmd/sixfold-backup/pending_deletions.h"
 #include "core/base/log.h"
 #include "core/base/net/tls_identity.h"
 #include "core/base/runtime/worker_thread.h"
@@ -20,7 +21,6 @@ namespace {
 constexpr uint64_t kStatusIntervalUs = 500'000;
 constexpr uint64_t kFinalUploadUs = 5'000'000;
 constexpr uint64_t kDamageCheckIntervalMs = 3'000;
-constexpr uint64_t kClockSettleMs = 3'600'000;
 
 BackupOptions BackupOptionsOf(const ClusterConfig& cluster) {
   BackupOptions options;
@@ -32,7 +32,7 @@ BackupOptions BackupOptionsOf(const ClusterConfig& cluster) {
   options.retention_us *= static_cast<int64_t>(cluster.backup.retention_days);
   options.request_checkpoint = [&cluster] { RequestCheckpoint(cluster); };
   options.damage_check_interval_ms = kDamageCheckIntervalMs;
-  options.clock_settle_ms = kClockSettleMs;
+  options.pending_deletions = TakePendingDeletions(cluster, SystemClock());
   options.scrub_interval_ms = cluster.settings.scrub_interval_ms;
   options.scrub_bytes_per_s = cluster.settings.scrub_bytes_per_s;
   const Json previous = ReadBackupStatusFile(cluster);
@@ -45,7 +45,7 @@ BackupOptions BackupOptionsOf(const ClusterConfig& cluster) {
 
 Json StatusJson(BackupStatus status, const std::string& url, int64_t now_us) {
   if (status.stands_by) {  // The other process may be backing up a duplicate of this cluster.
-    status.timelines.clear();
+    status.intervals.clear();
     status.uploaded_lsn = Lsn();
   }
   if (status.displaced && status.error.ok()) {
@@ -54,13 +54,12 @@ Json StatusJson(BackupStatus status, const std::string& url, int64_t now_us) {
         "of this cluster, stop the duplicate or give it another backup.url",
         url);
   }
-  const auto& timelines = status.timelines;
+  const auto& intervals = status.intervals;
   return {{"updated_us", now_us},
           {"url", url},
-          {"intervals", IntervalsJson(timelines)},
-          {"earliest_restorable_us",
-           timelines.empty() ? 0 : timelines.front().Periods().front().from_us},
-          {"latest_restorable_us", timelines.empty() ? 0 : timelines.back().Periods().back().to_us},
+          {"intervals", IntervalsJson(intervals)},
+          {"earliest_restorable_us", intervals.empty() ? 0 : intervals.front().from_us},
+          {"latest_restorable_us", intervals.empty() ? 0 : intervals.back().to_us},
           {"stored_bytes", status.stored_bytes},
           {"uploaded_lsn", status.uploaded_lsn.value()},
           {"exporting", status.exporting},
@@ -72,6 +71,8 @@ Json StatusJson(BackupStatus status, const std::string& url, int64_t now_us) {
           {"damage", MessageOf(status.damage)},
           {"gap_us", status.gap_us},
           {"confirmed_us", status.confirmed_us},
+          {"repeats_us", status.repeats_us},
+          {"skew_us", status.skew_us},
           {"displaced", status.displaced},
           {"error", MessageOf(status.error)}};
 }
@@ -107,7 +108,7 @@ Status RunBackupProcess(const ClusterConfig& cluster) {
   const auto publish = [&] {
     const BackupStatus status = backup.status();
     // The directory's disk may not have been mounted at the start.
-    if (status.timelines.empty()) shares_disk = SharesDiskWithData(cluster, cluster.backup.url);
+    if (status.intervals.empty()) shares_disk = SharesDiskWithData(cluster, cluster.backup.url);
     Json json = StatusJson(status, cluster.backup.url, clock.WallMicros());
     json["shares_disk"] = shares_disk;
     json["foreign"] = location.ownership().refused();
@@ -129,6 +130,7 @@ Status RunBackupProcess(const ClusterConfig& cluster) {
   log::Info("backing up cluster {} to {}", cluster.id, store->url());
   loop.Run();
   publish();
+  SavePendingDeletions(cluster, clock, backup.pending_deletions());
   store->Cancel();
   log::Info("stopped");
   return OkStatus();

@@ -36,12 +36,10 @@ bool FlagOf(const Json& object, const char* key) {
   return found != object.end() && *found == true;
 }
 
-Json IntervalsJson(std::span<const Head> timelines) {
+Json IntervalsJson(std::span<const Period> periods) {
   Json intervals = Json::array();
-  for (const Head& head : timelines) {
-    for (const Period& period : head.Periods())
-      intervals.push_back({{"from_us", period.from_us}, {"to_us", period.to_us}});
-  }
+  for (const Period& period : periods)
+    intervals.push_back({{"from_us", period.from_us}, {"to_us", period.to_us}});
   return intervals;
 }
 

@@ -21,8 +21,7 @@ std::string TextOf(const Json& object, const char* key);
 uint64_t NumberOf(const Json& object, const char* key);
 bool FlagOf(const Json& object, const char* key);
 
-/// Returns the restorable periods of the timelines.
-Json IntervalsJson(std::span<const Head> timelines);
+Json IntervalsJson(std::span<const Period> periods);
 Json SnapshotJson(const Snapshot& snapshot);
 
 Json PlanJson(const std::string& url, const RecoveryPoint& point);

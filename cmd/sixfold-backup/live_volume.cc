@@ -8,7 +8,6 @@
 #include "core/base/net/tls_identity.h"
 #include "core/topology/control_socket.h"
 #include "core/topology/unix_socket.h"
-#include "storage/backup/catalog/clock_jumps.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/source/agreed_hash.h"
 #include "storage/backup/upload/log_buffer.h"
@@ -127,8 +126,9 @@ StatusOr<Head> LiveVolume::WaitForBackup(ObjectStore& store,
       if (head.restorable() && reached(head)) return head;
       const std::pair position(head.latest_us, head.last_log.to);
       // A head that claims the present without satisfying `reached` follows another log.
-      const bool foreign = head.restorable() && head.latest_us > started_us &&
-                           head.latest_us < clock_.WallMicros() + kClockToleranceUs;
+      const int64_t latest_us = head.clocks.ClockTimeOf(head.latest_us);
+      const bool foreign = head.restorable() && latest_us > started_us &&
+                           latest_us < clock_.WallMicros() + kClockSkewUs;
       if (std::exchange(seen, position) != position && !foreign)
         advanced_ms = clock_.MonotonicMillis();
     }
@@ -147,6 +147,23 @@ StatusOr<Head> LiveVolume::WaitForBackup(ObjectStore& store,
   return Unavailable(
       "the continuous backup in {} has not advanced for {} s; `sixfoldctl backup status` shows why",
       store.url(), stall_ms / 1000);
+}
+
+Status LiveVolume::WaitForTime(ObjectStore& store, int64_t time_us,
+                               const ProgressCallback& progress) {
+  const auto interval_us = static_cast<int64_t>(cluster_.settings.backup_interval_ms) * 1000;
+  std::optional<int64_t> first_us;  // The latest time of the first head with all surveyed commits.
+  const auto reached = [&](const Head& head) {
+    const int64_t latest_us = head.clocks.ClockTimeOf(head.latest_us);
+    // A head that is ahead of this host's clock may not know yet that the clock was corrected.
+    if (latest_us >= time_us && latest_us <= clock_.WallMicros()) return true;
+    if (head.last_log.to < survey_.barrier) return false;
+    if (!first_us) first_us = latest_us;
+    // The clock of the writer is behind if the backup advances and still stays far from the time.
+    return latest_us >= time_us ||
+           (latest_us != *first_us && time_us - latest_us > kClockSkewUs + interval_us);
+  };
+  return WaitForBackup(store, reached, progress).status();
 }
 
 Json LiveVolume::LocalBackupStatus() const {

@@ -35,6 +35,9 @@ class LiveVolume {
   /// Fails with Unavailable if the backup stops advancing.
   StatusOr<Head> WaitForBackup(ObjectStore& store, const std::function<bool(const Head&)>& reached,
                                const ProgressCallback& progress);
+  /// Waits until the backup has reached a clock time that is not after the survey, or until it is
+  /// clear that the writer's clock has not.
+  Status WaitForTime(ObjectStore& store, int64_t time_us, const ProgressCallback& progress);
 
   /// Waits like WaitForBackup() until the backup holds all commits that survey() covers. Its LSN
   /// alone does not show that, because the volume may have been put back or duplicated.

@@ -7,7 +7,6 @@
 #include "cmd/sixfold-backup/live_volume.h"
 #include "cmd/sixfold-backup/snapshot_attributes.h"
 #include "core/base/utc_time.h"
-#include "storage/backup/catalog/clock_jumps.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/catalog/snapshot_store.h"
 
@@ -122,8 +121,7 @@ Status RestorePlanner::CatchUpWithLiveVolume() {
     }
   } else if (*time_us_ <= volume.survey().time_us) {
     // If the backup does not get there, the time is refused later.
-    const auto reached = [&](const Head& head) { return head.latest_us >= *time_us_; };
-    volume.WaitForBackup(job_.store, reached, job_.progress).IgnoreError();
+    volume.WaitForTime(job_.store, *time_us_, job_.progress).IgnoreError();
   }
   const Json status = volume.LocalBackupStatus();
   if (FlagOf(status, "displaced") || FlagOf(status, "foreign"))
@@ -155,7 +153,8 @@ StatusOr<std::vector<Head>> RestorePlanner::FindTimelines() {
     if (time_us_ || head.timeline.volume != newest.volume || head.timeline <= newest) continue;
     if (const Gap* const gap = head.GapAt(head.latest_us)) {
       warnings_.push_back(fmt::format("the later times up to {} cannot be restored, because {}",
-                                      FormatUtcTime(head.latest_us), DescribeCause(gap->cause)));
+                                      FormatUtcTime(head.clocks.ClockTimeOf(head.latest_us)),
+                                      DescribeCause(gap->cause)));
     }
   }
   HeadsByVolume others = SelectTimelines(heads, job_.cluster.id);
@@ -176,12 +175,7 @@ StatusOr<RecoveryPoint> RestorePlanner::FindPointIn(const std::vector<Head>& hea
     RETURN_IF_ERROR(ReportIfDamaged(job_.store, heads.back(), latest.status()));
     return latest;
   }
-  ASSIGN_OR_RETURN(const RecoveryPoint point, PointAtTime(job_.store, heads, *time_us_, warn));
-  const Head& head = *std::ranges::find(heads, point.timeline, &Head::timeline);
-  ASSIGN_OR_RETURN(const std::string warning,
-                   CheckCommitTimes(job_.store, head, point, job_.clock.WallMicros()));
-  if (!warning.empty()) warnings_.push_back(warning);
-  return point;
+  return PointAtTime(job_.store, heads, *time_us_, warn, job_.clock.WallMicros());
 }
 
 StatusOr<RecoveryPoint> RestorePlanner::FindPoint() {

@@ -115,7 +115,7 @@ StatusOr<Json> ListBackupsJob(const JobContext& job) {
     ASSIGN_OR_RETURN(Json volume, DescribeEncryption(job.store, timelines[0].timeline));
     volume.update({{"cluster", id.first},
                    {"volume", id.second.ToString()},
-                   {"intervals", IntervalsJson(timelines)}});
+                   {"intervals", IntervalsJson(TimeMapOf(timelines).SafePeriods())}});
     result["volumes"].push_back(volume);
   }
   ASSIGN_OR_RETURN(const SnapshotListing listing, ListSnapshots(job.store, kSnapshotsPrefix));

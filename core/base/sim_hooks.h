@@ -38,6 +38,9 @@ enum class Canary {
   kOwnershipIgnored,       // A backup process writes after another one has taken over.
   kDamageAdvertised,       // A backup advertises times whose objects it knows to be damaged.
   kOldPointReleased,       // A backup that lacks space gives up its oldest point first.
+  kClockStepIgnored,       // Commit times follow a step of the writer's clock.
+  kRepeatedTimeAccepted,   // A time that the clock has shown twice selects one of its states.
+  kExpiryFollowsClock,     // History expires by time that no monotonic clock has measured.
   kAnnulmentLost,          // Parts of a large transaction outlive the epoch that began it.
   kAppliedAhead,           // A copy applies records that it does not know to be durable.
   kHistoryLost,            // A checkpoint drops row versions that registered snapshots need.

@@ -296,7 +296,7 @@ std::optional<Lsn> VolumeTransaction::LsnAt(int64_t time_us) {
 }
 
 std::optional<int64_t> VolumeTransaction::EarliestTime() {
-  return EarliestTimeInWindow(context_.manager().reader());
+  return EarliestTimeInWindow(context_.manager().reader(), context_.manager().clock());
 }
 
 std::unique_ptr<TableReader> VolumeTransaction::NewReader(const catalog::TablePtr& table) {

@@ -6,6 +6,7 @@
 #include "core/base/check.h"
 #include "core/base/log.h"
 #include "core/base/utc_time.h"
+#include "storage/backtrack/window_times.h"
 #include "storage/log/system_keys.h"
 
 namespace sixfold::storage {
@@ -28,20 +29,19 @@ Status NoWindowError() {
 StatusOr<Lsn> ResolveBacktrackTarget(VolumeHistory* history, ReadView& now, int64_t now_us,
                                      int64_t target_us) {
   if (history == nullptr) return NoWindowError();
-  const StatusOr<CommitPoint> earliest = history->Earliest(now.lsn());
-  if (absl::IsFailedPrecondition(earliest.status())) return NoWindowError();
-  RETURN_IF_ERROR(earliest.status());
-  const auto outside = [&](std::string_view reason) {
-    return InvalidArgument(
-        "cannot backtrack to {}: {}. The earliest time is {}, and the current time is {}",
-        FormatUtcTime(target_us), reason, FormatUtcTime(earliest->time_us), FormatUtcTime(now_us));
-  };
-  if (target_us > now_us) return outside("that time is in the future");
-  const StatusOr<Lsn> lsn = LsnServedAt(*history, now, target_us, now.lsn());
-  return absl::IsOutOfRange(lsn.status())
-             ? outside(
-                   "that time is before the backtrack window, so it requires `sixfoldctl restore`")
-             : lsn;
+  StatusOr<Lsn> lsn = LsnServedAt(*history, now, now_us, target_us, now.lsn());
+  if (absl::IsFailedPrecondition(lsn.status())) return NoWindowError();
+  if (absl::IsInvalidArgument(lsn.status()))
+    return WithContext(lsn.status(), "cannot backtrack to " + FormatUtcTime(target_us));
+  if (!absl::IsOutOfRange(lsn.status())) return lsn;
+  ASSIGN_OR_RETURN(const int64_t earliest_us, EarliestClockTime(*history, now, now_us));
+  return InvalidArgument(
+      "cannot backtrack to {}: that time is {}. The earliest time is {}, and the current time is "
+      "{}",
+      FormatUtcTime(target_us),
+      target_us > now_us ? "in the future"
+                         : "before the backtrack window, so it requires `sixfoldctl restore`",
+      FormatUtcTime(earliest_us), FormatUtcTime(now_us));
 }
 
 Status BacktrackInProgressError(const BacktrackRecord& marker) {

@@ -31,7 +31,7 @@ namespace sixfold::storage {
 
 /// Returns the LSN to which a backtrack to `target_us` rewinds. `now` is a current view, and
 /// `now_us` the current time. Fails with FailedPrecondition if the volume has no window, and with
-/// InvalidArgument, naming the earliest time, if the target is not in it.
+/// InvalidArgument, naming the alternatives, if the target is not in it or is ambiguous.
 StatusOr<Lsn> ResolveBacktrackTarget(VolumeHistory* history, ReadView& now, int64_t now_us,
                                      int64_t target_us);
 

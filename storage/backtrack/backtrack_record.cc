@@ -99,29 +99,4 @@ StatusOr<BacktrackHistory> ReadBacktrackHistory(ReadView& view) {
   return history;
 }
 
-namespace {
-
-StatusOr<Lsn> OriginInWindow(VolumeHistory& history, Lsn now, const BacktrackRecord& backtrack) {
-  ASSIGN_OR_RETURN(const CommitPoint earliest, history.Earliest(now));
-  if (backtrack.origin >= earliest.lsn) return backtrack.origin;
-  return absl::OutOfRangeError("the state before the backtrack has left the backtrack window");
-}
-
-}  // namespace
-
-StatusOr<Lsn> LsnServedAt(VolumeHistory& history, ReadView& current, int64_t time_us, Lsn now) {
-  // The recorded times come first, because commit times run ahead of a clock that was set back.
-  ASSIGN_OR_RETURN(const BacktrackHistory past, ReadBacktrackHistory(current));
-  for (auto record = past.records.rbegin(); record != past.records.rend(); ++record) {
-    if (time_us == record->started_us ||
-        (time_us > record->started_us && time_us < record->finished_us))
-      return OriginInWindow(history, now, *record);
-  }
-  ASSIGN_OR_RETURN(const Lsn lsn, history.LsnAt(time_us, now));
-  if (past.count == 0) return lsn;
-  ASSIGN_OR_RETURN(const std::unique_ptr<ReadView> then, history.OpenPastView(lsn));
-  ASSIGN_OR_RETURN(const auto marker, ReadBacktrackMarker(*then));
-  return marker.has_value() ? OriginInWindow(history, now, *marker) : lsn;
-}
-
 }  // namespace sixfold::storage

@@ -58,9 +58,4 @@ StatusOr<std::optional<BacktrackRecord>> ReadBacktrackMarker(ReadView& view);
 /// Returns the history at the view's LSN. Fails like ReadBacktrackMarker().
 StatusOr<BacktrackHistory> ReadBacktrackHistory(ReadView& view);
 
-/// Returns the LSN of the state that clients saw at `time_us`. This is VolumeHistory::LsnAt(),
-/// except that a time during a backtrack gives the state before that backtrack. `current` is a
-/// view at `now` or later. Fails with OutOfRange if the state precedes the window.
-StatusOr<Lsn> LsnServedAt(VolumeHistory& history, ReadView& current, int64_t time_us, Lsn now);
-
 }  // namespace sixfold::storage

@@ -8,6 +8,7 @@
 #include "core/base/utc_time.h"
 #include "storage/backtrack/backtrack_record.h"
 #include "storage/backtrack/deferring_writer.h"
+#include "storage/client/commit_time_index.h"
 
 namespace sixfold::storage {
 namespace {
@@ -23,20 +24,14 @@ constexpr uint64_t kLowRoomBytes = 128 << 20;
 constexpr uint64_t kMinUsefulBytes = 256 << 10;  // Freeing less would not let a full copy resume.
 constexpr uint64_t kStoredRowOverheadBytes = 32;
 constexpr int64_t kUndoProtectionUs = 3'600'000'000;
+/// This many unneeded clock segments are worth a commit of their own.
+constexpr size_t kUnneededSegmentsMax = 16;
 
 StatusOr<std::optional<WindowFloor>> ReadStoredFloor(ReadView& view) {
   RowView row;
   ASSIGN_OR_RETURN(const bool found, view.Get(kWindowFloorKey, &row));
   if (!found) return std::nullopt;
   return DecodeWindowFloor(row.value, row.lsn);
-}
-
-/// Returns the newest time in the commit time index, or 0 if the index is empty.
-StatusOr<int64_t> NewestIndexedTime(ReadView& view) {
-  const std::string end = KeyAfterPrefix(kCommitTimePrefix);
-  const auto cursor = view.NewCursor(kCommitTimePrefix, end);
-  RETURN_IF_ERROR(cursor->SeekBackward(""));
-  return cursor->Valid() ? DecodeCommitTimeKey(cursor->row().key) : int64_t{0};
 }
 
 void DropExpiredTimes(int64_t old_us, int64_t new_us, SystemCommit& commit) {
@@ -82,12 +77,15 @@ StatusOr<bool> WasWindowShortened(ReadView& view) {
   return view.Get(kWindowShortenedKey, &row);
 }
 
-Status EndWindow(ReadView& view, int64_t now_us, SystemCommit& commit) {
+Status EndWindow(ReadView& view, SystemCommit& commit) {
   ASSIGN_OR_RETURN(const std::optional<WindowFloor> stored, ReadStoredFloor(view));
   if (!stored.has_value()) return OkStatus();
   commit.Delete(kWindowFloorKey);
   commit.Delete(kWindowShortenedKey);
-  DropExpiredTimes(stored->time_us, now_us, commit);
+  ASSIGN_OR_RETURN(const int64_t newest_us, CommitTimeIndex(view).NewestTime());
+  DropExpiredTimes(stored->time_us, newest_us, commit);
+  ASSIGN_OR_RETURN(const std::vector<ClockSegment> segments, ReadClockSegments(view));
+  for (const ClockSegment& segment : segments) commit.Delete(ClockSegmentKey(segment));
   return OkStatus();
 }
 
@@ -105,27 +103,44 @@ StatusOr<SystemCommit> WindowKeeper::NextCommit(ReadView& view) {
   SystemCommit commit;
   Lsn floor = kMaxLsn;
   if (has_window() && stored.has_value()) {
-    ASSIGN_OR_RETURN(floor, AdvanceFloor(view, *stored, commit));
+    ASSIGN_OR_RETURN(floor, Maintain(view, *stored, commit));
   } else if (has_window()) {
     log::Info("starting a backtrack window of {} s", options_.window_us / 1'000'000);
     commit.Put(kWindowFloorKey, EncodeWindowStart(clock_.WallMicros()));
   } else if (stored.has_value()) {
     log::Info("ending the backtrack window, because backtrack_window_s is 0");
-    RETURN_IF_ERROR(EndWindow(view, clock_.WallMicros(), commit));
+    RETURN_IF_ERROR(EndWindow(view, commit));
   }
   RETURN_IF_ERROR(PurgeDeferredDrops(view, floor, commit));
   RETURN_IF_ERROR(view.Verify());
   return commit;
 }
 
+StatusOr<Lsn> WindowKeeper::Maintain(ReadView& view, const WindowFloor& stored,
+                                     SystemCommit& commit) {
+  ASSIGN_OR_RETURN(std::vector<ClockSegment> rows, ReadClockSegments(view));
+  clocks_ = ClockHistory(rows);
+  ASSIGN_OR_RETURN(const Lsn floor, AdvanceFloor(view, stored, commit));
+  if (!stored.initial) clocks_.ForgetBefore(stored.time_us);
+  std::erase_if(rows, [this](const ClockSegment& row) {
+    return std::ranges::binary_search(clocks_.segments(), row.commit_us, {},
+                                      &ClockSegment::commit_us);
+  });
+  if (!commit.empty() || rows.size() >= kUnneededSegmentsMax) {
+    for (const ClockSegment& unneeded : rows) commit.Delete(ClockSegmentKey(unneeded));
+  }
+  return floor;
+}
+
 StatusOr<Lsn> WindowKeeper::AdvanceFloor(ReadView& view, const WindowFloor& stored,
                                          SystemCommit& commit) {
   // This is above the stored floor if this host has lost history that the others may still have.
   ASSIGN_OR_RETURN(const CommitPoint earliest, history_->Earliest(view.lsn()));
-  ASSIGN_OR_RETURN(const std::optional<Cutoff> due, DueCutoff(view, earliest.time_us));
+  ASSIGN_OR_RETURN(const int64_t newest_us, CommitTimeIndex(view).NewestTime());
+  commit_clock_.Advance(newest_us);
+  ASSIGN_OR_RETURN(const std::optional<Cutoff> due, DueCutoff(view, earliest));
   if (!due.has_value()) return stored.lsn;
   // Commits that this host has not applied yet may have any time after the newest indexed one.
-  ASSIGN_OR_RETURN(const int64_t newest_us, NewestIndexedTime(view));
   const int64_t cutoff_us = std::min(due->time_us, newest_us);
   if (cutoff_us < earliest.time_us || cutoff_us <= stored.time_us) return stored.lsn;
   ASSIGN_OR_RETURN(const Lsn floor, history_->LsnAt(cutoff_us, view.lsn()));
@@ -142,12 +157,13 @@ StatusOr<Lsn> WindowKeeper::AdvanceFloor(ReadView& view, const WindowFloor& stor
 }
 
 StatusOr<std::optional<WindowKeeper::Cutoff>> WindowKeeper::DueCutoff(ReadView& view,
-                                                                      int64_t earliest_us) {
+                                                                      const CommitPoint& earliest) {
   ASSIGN_OR_RETURN(const double share, ShareToRelease(view));
-  const int64_t now_us = clock_.WallMicros();
-  const int64_t expired_us = now_us - static_cast<int64_t>(options_.window_us);
+  const int64_t earliest_us = earliest.time_us, now_us = commit_clock_.NowUs();
+  const int64_t expired_us =
+      clocks_.CommitTimeBefore(now_us, static_cast<int64_t>(options_.window_us));
   if (share > 0) {
-    ASSIGN_OR_RETURN(const int64_t limit_us, ShorteningLimit(view, earliest_us));
+    ASSIGN_OR_RETURN(const int64_t limit_us, ShorteningLimit(view, earliest.lsn));
     const auto span_us = static_cast<int64_t>(share * static_cast<double>(now_us - earliest_us));
     const int64_t released_us = std::min(earliest_us + span_us, limit_us);
     return Cutoff{std::max(released_us, expired_us), released_us > expired_us};
@@ -156,14 +172,19 @@ StatusOr<std::optional<WindowKeeper::Cutoff>> WindowKeeper::DueCutoff(ReadView& 
   return Cutoff{expired_us, false};
 }
 
-StatusOr<int64_t> WindowKeeper::ShorteningLimit(ReadView& view, int64_t earliest_us) const {
+StatusOr<int64_t> WindowKeeper::ShorteningLimit(ReadView& view, Lsn earliest) const {
   int64_t limit_us = INT64_MAX;
   if (holds_needed_space_) return limit_us;
   ASSIGN_OR_RETURN(const BacktrackHistory backtracks, ReadBacktrackHistory(view));
-  const int64_t recent_us = clock_.WallMicros() - kUndoProtectionUs;
+  const int64_t recent_us = clocks_.CommitTimeBefore(commit_clock_.NowUs(), kUndoProtectionUs);
+  CommitTimeIndex index(view);
   for (const BacktrackRecord& record : backtracks.records) {
-    if (!record.canceled && record.finished_us > recent_us && record.started_us > earliest_us)
-      limit_us = std::min(limit_us, record.started_us - 1);
+    if (record.canceled || record.origin < earliest) continue;
+    // The record has clock times. The index row that follows the origin has its commit time.
+    ASSIGN_OR_RETURN(const auto rows, index.AroundLsn(record.origin));
+    const int64_t duration_us = std::max<int64_t>(record.finished_us - record.started_us, 0);
+    if (rows.after.has_value() && rows.after->time_us + duration_us > recent_us)
+      limit_us = std::min(limit_us, rows.after->time_us - 1);
   }
   return limit_us;
 }
@@ -174,7 +195,7 @@ Status WindowKeeper::RecordShortening(ReadView& view, const Cutoff& cutoff, Syst
   if (was_shortened || !cutoff.shortens) return OkStatus();
   commit.Put(kWindowShortenedKey, {});
   log::Warning("shortening the backtrack window to begin at {}, because {}",
-               FormatUtcTime(cutoff.time_us),
+               FormatUtcTime(clocks_.ClockTimeOf(cutoff.time_us)),
                holds_needed_space_ ? "too few copies have disk space; see `sixfoldctl disk list`"
                                    : "it exceeds backtrack_bytes_max");
   return OkStatus();

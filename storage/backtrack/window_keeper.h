@@ -3,7 +3,7 @@
 // - It starts the window if one is configured, and ends it if not.
 // - It advances the floor as time passes, in steps of a sixtieth of the window, and drops the
 //   expired part of the commit time index. It does so only if rows have changed above the floor,
-//   so an idle volume stays idle.
+//   so an idle volume stays idle. Only measured time counts, whatever the system clock shows.
 // - It shortens the window when its row versions exceed their limit, or when so many disks run low
 //   that the write quorum is at risk and the window holds more space than they have left. For an
 //   hour after a backtrack, the limit does not remove the state that undoes it.
@@ -22,6 +22,8 @@
 #include "core/base/clock.h"
 #include "storage/backtrack/system_commit.h"
 #include "storage/client/volume_history.h"
+#include "storage/log/time/clock_history.h"
+#include "storage/log/time/commit_clock.h"
 #include "storage/log/window_rows.h"
 
 namespace sixfold::storage {
@@ -37,7 +39,7 @@ struct WindowOptions {
 StatusOr<bool> WasWindowShortened(ReadView& view);
 
 /// Adds the changes that end the window to `commit`, if the volume has a window.
-Status EndWindow(ReadView& view, int64_t now_us, SystemCommit& commit);
+Status EndWindow(ReadView& view, SystemCommit& commit);
 
 class WindowKeeper {
  public:
@@ -54,17 +56,19 @@ class WindowKeeper {
   uint64_t check_interval_us() const;
 
  private:
-  /// The time to which the floor is to advance.
+  /// The commit time to which the floor is to advance.
   struct Cutoff {
     int64_t time_us = 0;
     bool shortens = false;  // The time is still within the configured window.
   };
 
+  /// Adds the changes that an existing window needs to `commit`, and returns the resulting floor.
+  StatusOr<Lsn> Maintain(ReadView& view, const WindowFloor& stored, SystemCommit& commit);
   /// Adds the advance of the floor to `commit` if one is due, and returns the resulting floor.
   StatusOr<Lsn> AdvanceFloor(ReadView& view, const WindowFloor& stored, SystemCommit& commit);
-  StatusOr<std::optional<Cutoff>> DueCutoff(ReadView& view, int64_t earliest_us);
+  StatusOr<std::optional<Cutoff>> DueCutoff(ReadView& view, const CommitPoint& earliest);
   /// Returns the latest time to which the floor may advance for lack of space.
-  StatusOr<int64_t> ShorteningLimit(ReadView& view, int64_t earliest_us) const;
+  StatusOr<int64_t> ShorteningLimit(ReadView& view, Lsn earliest) const;
   Status RecordShortening(ReadView& view, const Cutoff& cutoff, SystemCommit& commit);
   /// Returns the share of the window, from 0 to 1, that must be given up now for lack of space.
   StatusOr<double> ShareToRelease(ReadView& view);
@@ -76,6 +80,8 @@ class WindowKeeper {
   const Clock& clock_;
   VolumeHistory* const history_;
   const WindowOptions options_;
+  CommitClock commit_clock_{clock_};
+  ClockHistory clocks_;  // As of the last call of NextCommit().
   uint64_t next_space_check_ns_ = 0;
   bool holds_needed_space_ = false;  // The result of HoldsNeededSpace() at the last check.
   uint64_t measured_bytes_ = 0;      // The size of the window at the last check.

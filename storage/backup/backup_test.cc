@@ -8,7 +8,6 @@
 #include "core/base/disk/temporary_directory.h"
 #include "core/base/random.h"
 #include "core/base/utc_time.h"
-#include "storage/backup/catalog/clock_jumps.h"
 #include "storage/backup/catalog/garbage_collector.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/catalog/snapshot_store.h"
@@ -83,7 +82,7 @@ class BackupTest : public testing::Test {
                        .epoch = Epoch(3)};
     header.commit_time_us = time_us_;
     tail_.Chain(&header);
-    const AlignedBuffer batch = builder.Finish(&header);
+    const AlignedBuffer batch = builder.Finish(&header, head_.clocks.OffsetAt(time_us_));
     tail_ = {header.end_lsn, header.epoch, header.first_lsn, header.checksum};
     ASSERT_TRUE(RecordMarkerGaps(*BatchView::Parse(batch.view()), &head_).ok());
     ASSERT_TRUE(buffer_.Append(*BatchView::Parse(batch.view())).ok());
@@ -438,29 +437,25 @@ TEST_F(BackupTest, DerivesAMissingHeadUnlessOnlySnapshotsRemain) {
   EXPECT_THAT(*DeriveMissingHeads(store_, {{.point = latest}}), testing::IsEmpty());
 }
 
-TEST_F(BackupTest, RefusesATimeThatAClockJumpHasSkipped) {
-  constexpr int64_t kNowUs = 60'000'000, kFutureUs = 1'000'000'000;
+TEST_F(BackupTest, RestoresByClockTimesAndRefusesThoseThatAStepHasSkipped) {
+  constexpr int64_t kFutureUs = 1'000'000'000;
+  head_.clocks.Add({time_us_, {time_us_, time_us_}});
   StoreEmptyExport();
   Put("a", "before");
   const int64_t before_us = time_us_;
-  Upload();
-  time_us_ = kFutureUs;
+  head_.clocks.Add({time_us_ + 1, {kFutureUs, time_us_ + 1}, time_us_});
   Put("a", "ahead");
-  Put("a", "after the correction");
+  Put("a", "last");
   Upload();
-  const auto check = [&](int64_t time_us, int64_t now_us) {
-    return CheckCommitTimes(store_, head_, *PointAtTime(store_, {head_}, time_us), now_us);
-  };
-  EXPECT_THAT(std::string(MessageOf(check(kNowUs, kNowUs + 1).status())),
-              HasSubstr("--time " + FormatUtcTime(before_us)));
-  // Once the clock has caught up, only the record tells the jump from an idle period.
-  EXPECT_EQ(*check(kNowUs, 2 * kFutureUs), "");
-  store_.objects[head_.timeline.prefix() + ClockJumpName{kNowUs, time_us_}.ToString()] = "";
-  ASSERT_TRUE(GarbageCollector(store_, SystemClock(), "demo/").Collect(0).ok());
-  for (const int64_t skipped_us : {before_us + 1, kNowUs, kFutureUs})
-    EXPECT_TRUE(absl::IsOutOfRange(check(skipped_us, 2 * kFutureUs).status())) << skipped_us;
-  EXPECT_EQ(*check(before_us, 2 * kFutureUs), "");
-  EXPECT_THAT(*check(kFutureUs + 1, 2 * kFutureUs), HasSubstr("a clock was wrong"));
+  EXPECT_THAT(std::string(MessageOf(RestoreTo(kFutureUs / 2).status())),
+              HasSubstr(FormatUtcTime(before_us) + " and " + FormatUtcTime(kFutureUs)));
+  EXPECT_EQ(*RestoreTo(before_us), (Rows{{"a", "before"}}));
+  EXPECT_EQ(*RestoreTo(kFutureUs), (Rows{{"a", "ahead"}}));
+  EXPECT_EQ(LatestPoint(store_, head_)->time_us, kFutureUs + 1);
+  // A derived head does not know the step, and must not take commit times for clock times.
+  store_.objects[head_.timeline.head_name()] = "damaged";
+  EXPECT_EQ(*RestoreTo(before_us), (Rows{{"a", "before"}}));
+  EXPECT_THAT(std::string(MessageOf(RestoreTo(time_us_).status())), HasSubstr("lost its record"));
 }
 
 /// A clock that the test sets.
@@ -524,27 +519,35 @@ TEST_F(BackupTest, NoSnapshotIsCreatedOfAPointThatHasExpired) {
   EXPECT_TRUE(absl::IsNotFound(LoadSnapshot(store_, "expired").status()));
 }
 
-TEST_F(BackupTest, RetentionFollowsAStepOfTheClockOnlyIfItLasts) {
+TEST_F(BackupTest, RetentionCountsOnlyMeasuredTime) {
+  constexpr int64_t kRetentionUs = 1'000'000, kRebootUs = 9'000'000;
   StoreTwoExports();
-  const BackupOptions options{
-      .cluster_id = "demo", .retention_us = 1'000'000, .clock_settle_ms = 50};
+  const Head stored = head_;
+  head_.clocks.Add({kRebootUs, {kRebootUs, 1}, time_us_});
+  const BackupOptions options{.cluster_id = "demo", .retention_us = kRetentionUs};
   SpaceLimitedStore limited(store_, options);
   SteppedClock clock;
+  clock.wall_us = 100 * kRebootUs;
   Retention retention(clock, options, limited, head_.timeline.volume);
-  const auto expires_after_30_ms = [&](int64_t step_us) {
-    clock.monotonic_ms += 30;
-    clock.wall_us += 30'000 + step_us;
-    return retention.Run({head_, head_, Shortage::kOrdinary, clock.wall_us})->current->earliest_us >
-           head_.earliest_us;
+  const auto earliest_at = [&](int64_t now_us) {
+    return retention.Run({stored, head_, Shortage::kOrdinary, now_us})->current->earliest_us;
   };
-  constexpr int64_t kStepUs = 9'000'000;
-  for (int i = 0; i < 4; ++i) {
-    EXPECT_FALSE(expires_after_30_ms(kStepUs));
-    EXPECT_FALSE(expires_after_30_ms(-kStepUs));
+  EXPECT_EQ(earliest_at(kRebootUs + kRetentionUs / 2), head_.earliest_us);
+  EXPECT_EQ(earliest_at(kRebootUs + kRetentionUs), time_us_);
+}
+
+TEST_F(BackupTest, AHoldThatIsRenewedSurvivesACollectorWhoseClockIsAhead) {
+  SteppedClock right, ahead;
+  ahead.wall_us = kTimeMaxUs;
+  Hold hold(store_, right, "job", StoreTwoExports());
+  GarbageCollector collector(store_, ahead, "demo/");
+  for (int pass = 0; pass < 3; ++pass) {
+    right.wall_us += 600'000'000;
+    hold.Renew();
+    EXPECT_EQ(collector.Collect(10)->roots.size(), 1u);
+    ahead.monotonic_ms += 10;
   }
-  EXPECT_FALSE(expires_after_30_ms(kStepUs));
-  for (int i = 0; i < 3; ++i) expires_after_30_ms(0);
-  EXPECT_TRUE(expires_after_30_ms(0));
+  EXPECT_EQ(collector.Collect(10)->roots.size(), 0u);
 }
 
 /// Runs retention passes on a disk whose free space the test sets.

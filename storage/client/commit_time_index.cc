@@ -6,13 +6,40 @@
 
 namespace sixfold::storage {
 
-std::string EncodeCommitTimeRecord(Epoch epoch, int64_t time_us) {
+std::string EncodeCommitTimeRecord(Epoch epoch, int64_t time_us, const ClockSegment* segment) {
   const std::string key = CommitTimeKey(time_us);
-  const Mutation put{MutationKind::kPut, key, ""};
+  std::string segment_key, segment_value;
+  if (segment != nullptr) {
+    segment_key = ClockSegmentKey(*segment);
+    segment->EncodeTo(&segment_value);
+  }
+  const Mutation puts[] = {{MutationKind::kPut, key, ""},
+                           {MutationKind::kPut, segment_key, segment_value}};
   std::string record;
-  EncodeRecord({.epoch = epoch}, {&put, 1}, {}, &record);
+  EncodeRecord({.epoch = epoch}, {puts, segment == nullptr ? 1u : 2u}, {}, &record);
   CHECK_LE(record.size(), kCommitTimeRecordBytesMax);
   return record;
+}
+
+std::string ClockSegmentKey(const ClockSegment& segment) {
+  std::string key(kClockSegmentPrefix);
+  PutBigEndian64(&key, static_cast<uint64_t>(segment.commit_us));
+  return key;
+}
+
+StatusOr<std::vector<ClockSegment>> ReadClockSegments(ReadView& view) {
+  const std::string end = ClockSegmentKey({.commit_us = INT64_MAX});
+  const auto cursor = view.NewCursor(kClockSegmentPrefix, end);
+  std::vector<ClockSegment> segments;
+  RETURN_IF_ERROR(cursor->SeekForward(kClockSegmentPrefix));
+  while (cursor->Valid()) {
+    ByteReader in(cursor->row().value);
+    const std::optional<ClockSegment> segment = ClockSegment::Decode(in);
+    if (!segment) return Corrupt("the clock segment at LSN {} is malformed", cursor->row().lsn);
+    segments.push_back(*segment);
+    RETURN_IF_ERROR(cursor->Next());
+  }
+  return segments;
 }
 
 CommitTimeIndex::CommitTimeIndex(ReadView& view)
@@ -32,6 +59,12 @@ StatusOr<CommitTimeIndex::Neighbours> CommitTimeIndex::AroundTime(int64_t time_u
   RETURN_IF_ERROR(cursor_->SeekForward(later));
   ASSIGN_OR_RETURN(rows.after, CurrentRow());
   return rows;
+}
+
+StatusOr<int64_t> CommitTimeIndex::NewestTime() {
+  RETURN_IF_ERROR(cursor_->SeekBackward(""));
+  ASSIGN_OR_RETURN(const std::optional<CommitPoint> last, CurrentRow());
+  return last.value_or(CommitPoint()).time_us;
 }
 
 /// Bisects the range of times. Each probe narrows it to the time of a row.

@@ -18,7 +18,7 @@ namespace sixfold::storage {
 /// A position in the log and the time at which it was committed.
 struct CommitPoint {
   Lsn lsn;
-  int64_t time_us = 0;  // Microseconds since 1970-01-01 UTC.
+  int64_t time_us = 0;  // A commit time (storage/log/time/clock_history.h).
 };
 
 /// Reads the backtrack window. In each function, `now` is an LSN that this host has applied. All

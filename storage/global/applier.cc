@@ -133,7 +133,7 @@ Status Applier::ApplyBatch(const LoggedBatch& batch, MemberState& next) {
     for (const std::string_view prefix : commit.dropped_prefixes)
       changes.dropped_prefixes.emplace_back(prefix);
     position.last_commit = commit.lsn;
-    position.commit_time_us = batch.header.commit_time_us;
+    position.commit_time_us = batch.clock_time_us;
   }
   if (next.seeding && next.seeding->phase == Seeding::Phase::kCopying)
     dropped_.insert(dropped_.end(), changes.dropped_prefixes.begin(),

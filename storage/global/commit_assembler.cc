@@ -73,7 +73,8 @@ Status CommitAssembler::AddBatch(const BatchView& view, Visitor visit) {
     return Corrupt("the log batch at LSN {} does not follow LSN {}", header.first_lsn, end_.lsn);
   end_ = {header.prev_end, header.prev_checksum};
   if (header.opens_epoch()) unfinished_.reset();
-  LoggedBatch batch{.header = header, .reread = ResumePoint()};
+  LoggedBatch batch{
+      .header = header, .clock_time_us = view.clock_time_us(), .reread = ResumePoint()};
   RETURN_IF_ERROR(view.ForEachRecord([&](const RecordView& record) {
     if (record.kind() != RecordKind::kCommit) return OkStatus();
     if (record.is_part()) return AddPart(record, batch);

@@ -38,6 +38,7 @@ struct LoggedCommit {
 /// The commits that take effect in one batch.
 struct LoggedBatch {
   BatchHeader header;
+  int64_t clock_time_us = 0;
   std::vector<LoggedCommit> commits;
   /// The points from which a new assembler would find the commits of this batch, and of the next.
   LogPoint reread;

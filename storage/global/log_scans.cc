@@ -53,10 +53,9 @@ bool LostCommitCount::Poll() {
 void LostCommitCount::Count(const LoggedBatch& batch) {
   for (const LoggedCommit& commit : batch.commits) {
     if (commit.lsn <= after_ || !commit.changes_rows()) continue;
-    if (!std::exchange(changes_rows_, true))
-      loss_.first_commit_time_us = batch.header.commit_time_us;
+    if (!std::exchange(changes_rows_, true)) loss_.first_commit_time_us = batch.clock_time_us;
     drops_ |= !commit.dropped_prefixes.empty();
-    loss_.last_commit_time_us = batch.header.commit_time_us;
+    loss_.last_commit_time_us = batch.clock_time_us;
     if (commit.txn != TxnId()) ++loss_.commits;  // The writer's own records have no transaction.
   }
 }

@@ -151,7 +151,7 @@ Status Replicator::CommitChange(const MemberState& next) {
   // Nothing would advance the floor of a secondary's backtrack window.
   SystemCommit commit;
   ASSIGN_OR_RETURN(const auto view, parts_.reader.OpenView(parts_.reader.Progress().applied));
-  RETURN_IF_ERROR(EndWindow(*view, parts_.clock.WallMicros(), commit));
+  RETURN_IF_ERROR(EndWindow(*view, commit));
   log::Info("becoming {} in generation {}",
             next.role.secondary ? "a secondary of " + next.role.source : "the primary",
             next.role.generation);

@@ -197,9 +197,10 @@ Status Sender::SendPiece(const LocalLog::Piece& piece) {
     if (!header.ok() || bytes + header->unpadded_bytes() > batches.size()) break;
     if (!Follows(*header, sent_))
       return FailedPrecondition("the primary has lost the log up to LSN {}", sent_.lsn);
+    const BatchView batch = BatchView::Verified(*header, batches.substr(bytes));
+    as_of_us_ = std::max(as_of_us_, batch.clock_time_us());
     bytes += header->unpadded_bytes();
     sent_ = {header->end_lsn, header->checksum};
-    as_of_us_ = std::max(as_of_us_, header->commit_time_us);
   }
   durable_ = std::max({durable_, piece.durable, parts_.reader.Progress().durable});
   if (IsBeyondLog())

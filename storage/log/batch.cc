@@ -106,6 +106,12 @@ StatusOr<BatchView> BatchView::Parse(std::string_view bytes) {
   return view;
 }
 
+int64_t BatchView::clock_time_us() const {
+  std::string_view records = payload();
+  const StatusOr<RecordView> first = RecordView::Parse(&records, Lsn());
+  return first.ok() ? first->header().wall_us : header_.commit_time_us;
+}
+
 Status BatchView::CheckRecords() const {
   return ForEachRecord([](const RecordView&) { return OkStatus(); });
 }
@@ -133,7 +139,7 @@ Lsn BatchBuilder::Append(std::string_view record) {
   return first_lsn_ + buffer_.size();
 }
 
-AlignedBuffer BatchBuilder::Finish(BatchHeader* header) {
+AlignedBuffer BatchBuilder::Finish(BatchHeader* header, int64_t clock_offset_us) {
   header->first_lsn = first_lsn_;
   header->record_count = record_count_;
   header->payload_bytes = buffer_.size() - kBatchHeaderBytes;
@@ -141,7 +147,7 @@ AlignedBuffer BatchBuilder::Finish(BatchHeader* header) {
   CHECK(header->opens_epoch() || header->prev_end == first_lsn_);
   if (header->commit_time_us != 0) {
     SetRecordTimes({buffer_.data() + kBatchHeaderBytes, header->payload_bytes},
-                   header->commit_time_us);
+                   header->commit_time_us - clock_offset_us);
   }
   header->EncodeTo(buffer_.data());
   header->checksum = BatchChecksum(buffer_.view());

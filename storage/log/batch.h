@@ -21,7 +21,7 @@
 //       88     4  payload_bytes  size of the records, without header and padding
 //       92     2  codec          compression of the payload; reserved, must be zero
 //       94     2  key_id         key that encrypts the payload; reserved, must be zero
-//       96     8  sent_ns        writer's CLOCK_MONOTONIC; used only to measure lag
+//       96     8  sent_ns        writer's CLOCK_MONOTONIC at the commit time
 //      104     8  commit_time_us commit time of all records, in microseconds since 1970 UTC
 //      112     8  commit_number  number of transactions committed up to the end of this batch
 //      120     8  checksum       XXH3 of the payload, seeded with the XXH3 of bytes 0 to 119
@@ -33,8 +33,10 @@
 //    the positions in between are annulled: they are never used.
 // 3. A batch is valid only if first_lsn is the position at which it was found, and if its volume
 //    and its chain fields (prev_lsn, prev_checksum, prev_end) match the preceding log.
-// 4. commit_time_us strictly increases from batch to batch, also across epochs, and equals the
-//    wall_us of each record. Releases before data format 3 left it and commit_number zero.
+// 4. commit_time_us strictly increases from batch to batch, also across epochs. Releases before
+//    data format 3 left it and commit_number zero.
+// 5. All records have the same wall_us, which differs from commit_time_us only after a step of the
+//    writer's clock (time/clock_history.h).
 #pragma once
 
 #include <cstdint>
@@ -118,6 +120,8 @@ class BatchView {
   /// Returns the header and the payload, without padding.
   std::string_view bytes() const { return bytes_; }
   std::string_view payload() const { return bytes_.substr(kBatchHeaderBytes); }
+  /// Returns the time that the writer's system clock showed at the commit time.
+  int64_t clock_time_us() const;
 
   /// Fails like RecordView::Parse() unless this program can apply every record. A copy must not
   /// acknowledge a batch that fails this check.
@@ -155,8 +159,9 @@ class BatchBuilder {
   uint64_t unpadded_bytes() const { return buffer_.size(); }
   /// Returns the complete, padded batch. The caller sets the volume, epoch, flags, chain fields,
   /// VDL, send time, commit time and commit number in `*header`. This function fills in the
-  /// positions, sizes and checksum, and copies the commit time, unless it is 0, into every record.
-  AlignedBuffer Finish(BatchHeader* header);
+  /// positions, sizes and checksum. Unless the commit time is 0, every record gets that time minus
+  /// `clock_offset_us`.
+  AlignedBuffer Finish(BatchHeader* header, int64_t clock_offset_us = 0);
 
  private:
   AlignedBuffer buffer_;

@@ -10,7 +10,7 @@
 //        6     2  flags           RecordFlags
 //        8     8  txn             transaction id
 //       16     8  epoch           epoch of the writer that created the record
-//       24     8  wall_us         commit time in microseconds since 1970 UTC (signed)
+//       24     8  wall_us         writer's clock in microseconds since 1970 UTC (signed)
 //       32     4  part            part number in a large transaction, from 0; otherwise 0
 //       36     4  mutation_count  number of mutations
 //       40     4  dropped_count   number of dropped key prefixes
@@ -76,7 +76,7 @@ struct RecordHeader {
   uint16_t flags = 0;
   TxnId txn;
   Epoch epoch;
-  int64_t wall_us = 0;  // BatchBuilder replaces it with the commit time of the batch.
+  int64_t wall_us = 0;  // BatchBuilder replaces it with the clock time of the batch.
   uint32_t part = 0;
 };
 

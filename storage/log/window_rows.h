@@ -5,7 +5,7 @@
 //   offset  type  field    meaning
 //   0       u8    version  1
 //   1       u64   lsn      The floor, or 0 if the window starts at the commit that wrote this row.
-//   9       i64   time_us  The time that the floor stands for, in microseconds since 1970 UTC.
+//   9       i64   time_us  The commit time that the floor stands for, in microseconds.
 //
 // The commit time index has one row with an empty value for each batch that contains commits. Its
 // key ends with the commit time of the batch. It is written by the last record of the batch, so its
@@ -52,7 +52,7 @@ StatusOr<int64_t> DecodeCommitTimeKey(std::string_view key);
 
 /// Returns the prefixes of the index rows that expire when the time of the floor advances from
 /// `old_us` to `new_us`. They must be dropped at once, by the commit that stores the new floor. To
-/// end the window, delete the floor and pass the current time as `new_us`. Rows expire in units of
+/// end the window, delete the floor and pass the newest time as `new_us`. Rows expire in units of
 /// about 17 seconds, so the result is often empty.
 std::vector<std::string> ExpiredCommitTimePrefixes(int64_t old_us, int64_t new_us);
 

@@ -12,3 +12,6 @@ endforeach()
 # A client program for MySQL Connector/C++. The test in stock_clients.py runs it.
 add_executable(connector_client test/integration/clients/connector_client.cc)
 target_link_libraries(connector_client PRIVATE ${MYSQL_CONNECTOR_CPP} PkgConfig::MARIADB)
+
+# The library with which lib/shifted_clock.py moves the clocks of a cluster.
+add_library(shifted_clock MODULE test/integration/lib/shifted_clock.cc)

@@ -49,6 +49,7 @@ StatusOr<BacktrackStatus> ParseBacktrackStatus(std::string_view reply) {
                        window.at("shortened").get<bool>()};
     }
     if (json.contains("window_s")) status.window_s = json.at("window_s").get<uint64_t>();
+    if (json.contains("clock_us")) status.clock_us = json.at("clock_us").get<int64_t>();
     if (!json.at("running").is_null()) status.running = ParseBacktrackEntry(json.at("running"));
     for (const auto& entry : json.at("history"))
       status.history.push_back(ParseBacktrackEntry(entry));

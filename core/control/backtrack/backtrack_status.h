@@ -33,6 +33,7 @@ struct BacktrackStatus {
   std::optional<BacktrackWindow> window;
   /// The length that the instance uses. A changed setting takes effect when it is rebooted.
   std::optional<uint64_t> window_s;
+  std::optional<int64_t> clock_us;  // The time of the instance's clock.
   std::optional<BacktrackEntry> running;
   std::vector<BacktrackEntry> history;  // The oldest is first.
   bool serving = false;                 // The instance that answered can run SQL.

@@ -7,6 +7,7 @@
 #include "core/base/log.h"
 #include "core/base/utc_time.h"
 #include "core/control/backtrack/backtrack_task.h"
+#include "core/control/backup/backup_status.h"
 #include "core/control/failover/election.h"
 #include "core/control/operations/operations.h"
 #include "core/control/supervisor/instance_list.h"
@@ -31,6 +32,22 @@ StatusOr<std::string> DecodeBacktrackReply(const std::string& instance_id,
   return MakeStatus(
       has_code ? static_cast<StatusCode>(json["code"].get<int>()) : StatusCode::kInternal, "{}",
       json["error"].is_string() ? json["error"].get<std::string>() : *reply);
+}
+
+/// Refuses a target that the user and the writer would take for different moments. The writer read
+/// its clock while this host's went from `sent_us` to `received_us`.
+Status CheckClocksAgree(const BacktrackStatus& status, int64_t target_us, int64_t sent_us,
+                        int64_t received_us) {
+  const bool is_undo =
+      std::ranges::count(status.history, target_us, &BacktrackEntry::started_us) > 0;
+  const int64_t writer_us = status.clock_us.value_or(sent_us);
+  if (is_undo || std::max(sent_us - writer_us, writer_us - received_us) <= kToleratedClockSkewUs)
+    return OkStatus();
+  return FailedPrecondition(
+      "cannot backtrack to {}: that time is ambiguous, because the writer's clock shows {} and "
+      "this "
+      "host's shows {}. Synchronize the clocks first",
+      FormatUtcTime(target_us), FormatUtcSeconds(writer_us), FormatUtcSeconds(received_us));
 }
 
 }  // namespace
@@ -99,10 +116,14 @@ void Backtracks::Describe(std::optional<int64_t> target_us, ResultCallback<Backt
                                     parts_.election.topology().writer, FormatJson(request),
                                     std::move(answered));
       },
-      [this, done = std::move(done)](const StatusOr<std::string>& reply) {
+      [this, target_us, sent_us = parts_.clock.WallMicros(),
+       done = std::move(done)](const StatusOr<std::string>& reply) {
         const auto status = reply.ok() ? ParseBacktrackStatus(*reply) : reply.status();
         if (status.ok()) Remember(*status);
-        done(status);
+        if (!status.ok() || !target_us) return done(status);
+        const Status clocks =
+            CheckClocksAgree(*status, *target_us, sent_us, parts_.clock.WallMicros());
+        clocks.ok() ? done(status) : done(clocks);
       });
 }
 

@@ -132,7 +132,7 @@ BackupStatus BackupMonitor::Describe() const {
       status_.url == config_.backup.url ? status_ : BackupStatus{config_.backup.url};
   status.retention_days = config_.backup.retention_days;
   status.verify_interval_s = config_.backup.verify_interval_s;
-  if (!status.intervals.empty())
+  if (!status.intervals.empty() && status.repeats_us == 0)
     status.intervals.back().to_us =
         std::max(status.latest_restorable_us(), std::min(unchanged_until_us_, clock_.WallMicros()));
   status.MeasureLag(clock_.WallMicros());

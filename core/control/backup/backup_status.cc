@@ -11,8 +11,6 @@ namespace {
 
 using BackupJson = nlohmann::ordered_json;
 
-constexpr int64_t kToleratedClockSkewUs = 5'000'000;
-
 BackupJson VerificationToJson(const BackupVerification& verification) {
   return {{"ok", verification.error.empty()},
           {"url", verification.url},
@@ -50,6 +48,8 @@ BackupStatus BackupStatusFromJson(const BackupJson& json) {
   read("foreign", status.foreign);
   read("gap_us", status.gap_us);
   read("confirmed_us", status.confirmed_us);
+  read("repeats_us", status.repeats_us);
+  read("skew_us", status.skew_us);
   read("ahead_us", status.ahead_us);
   read("error", status.error);
   read("lag_us", status.lag_us);
@@ -67,9 +67,10 @@ void BackupStatus::MeasureLag(int64_t now_us) {
   lag_us = ahead_us = 0;
   if (intervals.empty()) return;
   const int64_t age_us = now_us - latest_restorable_us();
-  if (-age_us > kToleratedClockSkewUs) ahead_us = -age_us;
-  // A time in the future says nothing about the progress of the backup.
-  lag_us = std::max<int64_t>(0, age_us < 0 && confirmed_us != 0 ? now_us - confirmed_us : age_us);
+  if (const int64_t us = std::max(-age_us, repeats_us); us > kToleratedClockSkewUs) ahead_us = us;
+  // The times of a wrong clock say nothing about the progress of the backup.
+  const bool wrong_clock = age_us < 0 || repeats_us != 0 || skew_us != 0;
+  lag_us = std::max<int64_t>(0, wrong_clock && confirmed_us != 0 ? now_us - confirmed_us : age_us);
 }
 
 std::string_view BackupStatus::state() const {
@@ -86,12 +87,18 @@ std::vector<std::pair<std::string, std::string>> BackupStatus::Warnings() const 
     warnings.emplace_back("lag", fmt::format("the backup is {} s behind the database; check the "
                                              "speed of the backup location",
                                              lag_us / 1'000'000));
-  if (ahead_us != 0)
+  if (repeats_us > kToleratedClockSkewUs)
     warnings.emplace_back(
-        "clock", fmt::format("commit times are ahead of the clock, so new commits cannot be "
-                             "restored by time until {}; synchronize the clocks of all hosts, and "
-                             "take snapshots until then",
-                             FormatUtcSeconds(latest_restorable_us())));
+        "clock",
+        fmt::format("the writer's clock went back and repeats earlier times for another {} "
+                    "s, so new commits cannot be restored by time; correct the clock if "
+                    "it is wrong, or else take snapshots until then",
+                    repeats_us / 1'000'000));
+  else if (ahead_us != 0 || skew_us != 0)
+    warnings.emplace_back(
+        "clock", fmt::format("the writer's clock differs from that of another host by about {} s, "
+                             "and restorable times follow the writer's; synchronize the clocks",
+                             std::max(ahead_us, std::abs(skew_us)) / 1'000'000));
   if (gap_us != 0)
     warnings.emplace_back("gap",
                           fmt::format("the backup has a gap, which was detected at {}; "
@@ -151,6 +158,8 @@ std::string EncodeBackupStatus(const BackupStatus& status) {
                   {"foreign", status.foreign},
                   {"gap_us", status.gap_us},
                   {"confirmed_us", status.confirmed_us},
+                  {"repeats_us", status.repeats_us},
+                  {"skew_us", status.skew_us},
                   {"ahead_us", status.ahead_us},
                   {"error", status.error}};
   for (const RestorableInterval& interval : status.intervals)

@@ -13,6 +13,9 @@
 
 namespace sixfold::control {
 
+/// The clocks of two hosts may differ by this much before one of them counts as wrong.
+inline constexpr int64_t kToleratedClockSkewUs = 5'000'000;
+
 /// A backup whose latest restorable time is further behind than this, in addition to the upload
 /// interval, is reported as lagging.
 inline constexpr int64_t kMaxBackupLagUs = 60'000'000;
@@ -54,13 +57,15 @@ struct BackupStatus {
   bool foreign = false;
   int64_t gap_us = 0;
   int64_t confirmed_us = 0;
+  int64_t repeats_us = 0;
+  int64_t skew_us = 0;
   int64_t scrubbed_us = 0;
   std::string damage;
   std::string error;
 
   int64_t lag_us = 0;  // The age of the latest restorable time, or 0 if there is none.
   bool lagging = false;
-  int64_t ahead_us = 0;  // How far the latest restorable time is in the future, beyond clock skew.
+  int64_t ahead_us = 0;  // How far commits are dated ahead of the clock, beyond clock skew.
   std::optional<BackupVerification> verification;
 
   bool enabled() const { return !url.empty(); }

@@ -43,6 +43,17 @@ TEST(BackupStatus, ATimeInTheFutureWarnsAndDoesNotHideTheLag) {
   EXPECT_THAT(status.Warnings(), testing::IsEmpty());
 }
 
+TEST(BackupStatus, AWrongClockIsNotReportedAsLag) {
+  for (const auto member : {&BackupStatus::repeats_us, &BackupStatus::skew_us}) {
+    BackupStatus status = RestorableBackup();
+    status.*member = 600 * kTestSecondUs;
+    status.confirmed_us = 399 * kTestSecondUs;
+    status.MeasureLag(400 * kTestSecondUs);
+    EXPECT_EQ(status.lag_us, kTestSecondUs);
+    EXPECT_THAT(status.Warnings(), testing::ElementsAre(testing::Key("clock")));
+  }
+}
+
 TEST(BackupStatus, RejectsMalformedText) {
   for (const char* text :
        {"", "[]", "{}", R"({"url":1,"intervals":[]})", R"({"url":"","intervals":[{}]})",

@@ -11,6 +11,7 @@
 #include "core/txn/binlog/binary_log.h"
 #include "core/txn/transaction_manager.h"
 #include "storage/backtrack/backtrack_guard.h"
+#include "storage/backtrack/window_times.h"
 
 namespace sixfold::server {
 namespace {
@@ -51,16 +52,17 @@ nlohmann::json BacktrackJson(const storage::BacktrackRecord& record) {
 
 /// Returns null if the volume has no window.
 StatusOr<nlohmann::json> BacktrackWindowJson(storage::VolumeHistory* history,
-                                             storage::ReadView& view, int64_t expired_us) {
+                                             storage::ReadView& view, int64_t now_us,
+                                             int64_t window_us) {
   if (history == nullptr) return nlohmann::json();
-  const StatusOr<storage::CommitPoint> earliest = history->Earliest(view.lsn());
+  const StatusOr<int64_t> earliest = storage::EarliestClockTime(*history, view, now_us);
   if (absl::IsFailedPrecondition(earliest.status())) return nlohmann::json();
   RETURN_IF_ERROR(earliest.status());
   ASSIGN_OR_RETURN(const uint64_t bytes, history->Bytes());
   ASSIGN_OR_RETURN(const bool shortened, storage::WasWindowShortened(view));
-  return nlohmann::json{{"earliest_us", earliest->time_us},
+  return nlohmann::json{{"earliest_us", *earliest},
                         {"bytes", bytes},
-                        {"shortened", shortened && earliest->time_us > expired_us}};
+                        {"shortened", shortened && *earliest > now_us - window_us}};
 }
 
 }  // namespace
@@ -100,11 +102,12 @@ StatusOr<std::string> DescribeBacktracks(Instance& instance, const Clock& clock,
       static_cast<int64_t>(instance.cluster().settings.backtrack_window_s) * 1'000'000;
   nlohmann::json reply{{"ok", true},
                        {"window_s", instance.cluster().settings.backtrack_window_s},
+                       {"clock_us", clock.WallMicros()},
                        {"serving", !guard.Poll().refuses_views()},
                        {"running", marker.has_value() ? BacktrackJson(*marker) : nullptr},
                        {"history", nlohmann::json::array()}};
   ASSIGN_OR_RETURN(reply["window"],
-                   BacktrackWindowJson(reader.history(), *view, clock.WallMicros() - window_us));
+                   BacktrackWindowJson(reader.history(), *view, clock.WallMicros(), window_us));
   for (const storage::BacktrackRecord& record : history.records)
     reply["history"].push_back(BacktrackJson(record));
   if (const BacktrackThread* const thread = instance.backtrack_thread())

@@ -3,9 +3,12 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/base/utc_time.h"
 #include "core/txn/merged_cursor.h"
 #include "core/txn/transaction_manager.h"
-#include "storage/backtrack/backtrack_record.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "storage/backtrack/window_times.h"
 #include "storage/client/volume_history.h"
 
 namespace sixfold::txn {
@@ -39,11 +42,12 @@ class WindowReader final : public storage::VolumeReader {
 
 }  // namespace
 
-std::optional<int64_t> EarliestTimeInWindow(storage::VolumeReader& reader) {
+std::optional<int64_t> EarliestTimeInWindow(storage::VolumeReader& reader, const Clock& clock) {
   if (reader.history() == nullptr) return std::nullopt;
-  const auto earliest = reader.history()->Earliest(reader.Progress().applied);
-  if (!earliest.ok()) return std::nullopt;
-  return earliest->time_us;
+  const auto view = reader.OpenView(reader.Progress().applied);
+  if (!view.ok()) return std::nullopt;
+  const auto earliest = storage::EarliestClockTime(*reader.history(), **view, clock.WallMicros());
+  return earliest.ok() ? std::optional(*earliest) : std::nullopt;
 }
 
 PastSnapshot::PastSnapshot(storage::VolumeReader& volume, Clock& clock, Lsn lsn)
@@ -59,8 +63,8 @@ std::optional<Lsn> PastViews::LsnAt(int64_t time_us) {
   if (history == nullptr) return std::nullopt;
   // A commit gets its time before it is durable. Keeping the upper bound stops such a commit from
   // appearing between two lookups of the same time.
-  if (time_us > newest_time_us_) {
-    const int64_t now_us = manager.clock().WallMicros();
+  const int64_t now_us = manager.clock().WallMicros();
+  if (time_us > newest_time_us_ || now_us < newest_time_us_) {
     newest_ = manager.FetchSnapshotLsn(context_.options().killed);
     manager.WaitApplied(newest_, context_.options().killed);
     newest_time_us_ = now_us;
@@ -68,8 +72,13 @@ std::optional<Lsn> PastViews::LsnAt(int64_t time_us) {
   storage::VolumeReader& reader = manager.reader();
   const auto current = reader.OpenView(std::max(newest_, reader.Progress().applied));
   if (!current.ok()) ThrowStorageError(current.status());
-  const StatusOr<Lsn> lsn = storage::LsnServedAt(*history, **current, time_us, newest_);
+  const StatusOr<Lsn> lsn = storage::LsnServedAt(*history, **current, now_us, time_us, newest_);
   if (lsn.ok()) return *lsn;
+  if (absl::IsInvalidArgument(lsn.status())) {
+    throw SqlError(ErrorCode::kWrongArguments, "HY000",
+                   fmt::format("Cannot read AS OF TIMESTAMP '{}': {}", FormatUtcTime(time_us),
+                               MessageOf(lsn.status())));
+  }
   if (absl::IsOutOfRange(lsn.status()) || absl::IsFailedPrecondition(lsn.status()))
     return std::nullopt;
   ThrowStorageError(lsn.status());

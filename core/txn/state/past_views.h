@@ -25,7 +25,7 @@ namespace sixfold::txn {
 
 /// Returns the earliest time that this instance can read, in microseconds since 1970. Returns
 /// nullopt if the volume has no backtrack window or cannot be read. Does not wait.
-std::optional<int64_t> EarliestTimeInWindow(storage::VolumeReader& reader);
+std::optional<int64_t> EarliestTimeInWindow(storage::VolumeReader& reader, const Clock& clock);
 
 /// The volume as it was at one LSN in the backtrack window.
 class PastSnapshot {
@@ -49,7 +49,7 @@ class PastViews {
  public:
   explicit PastViews(const TransactionContext& context) : context_(context) {}
 
-  /// Implements Transaction::LsnAt().
+  /// Implements Transaction::LsnAt(). Throws ER_WRONG_ARGUMENTS if the time is ambiguous.
   std::optional<Lsn> LsnAt(int64_t time_us);
   /// Returns the snapshot at `lsn`, which must be a result of LsnAt(). The caller keeps the pointer
   /// for as long as it has cursors on the view.

@@ -38,7 +38,16 @@ StatusOr<std::vector<cloud::ObjectInfo>> FindUnneeded(ObjectStore& store,
 
 }  // namespace
 
-StatusOr<std::vector<Snapshot>> GarbageCollector::LoadRoots(int64_t now_us) {
+/// The grace period starts after the head was read, and ends before the roots were listed.
+bool GarbageCollector::HasGraceEnded(const std::string& name, Pass* pass) const {
+  const auto found = pending_.find(name);
+  const uint64_t since_ms = found == pending_.end() ? clock_.MonotonicMillis() : found->second;
+  if (pass->grace_ms == 0 || pass->started_ms >= since_ms + pass->grace_ms) return true;
+  pass->pending[name] = since_ms;
+  return false;
+}
+
+StatusOr<std::vector<Snapshot>> GarbageCollector::LoadRoots(Pass* pass) {
   // Holds are read first, because a job creates its snapshot before it removes its hold.
   ASSIGN_OR_RETURN(const SnapshotListing holds, ListSnapshots(store_, kHoldsPrefix));
   ASSIGN_OR_RETURN(SnapshotListing roots, ListSnapshots(store_, kSnapshotsPrefix));
@@ -47,7 +56,8 @@ StatusOr<std::vector<Snapshot>> GarbageCollector::LoadRoots(int64_t now_us) {
                    MessageOf(roots.damaged.front()));
   }
   for (const Snapshot& hold : holds.snapshots) {
-    if (hold.expires_us > now_us) {
+    const std::string version = fmt::format("{}{}@{}", kHoldsPrefix, hold.name, hold.expires_us);
+    if (hold.expires_us > clock_.WallMicros() || !HasGraceEnded(version, pass)) {
       roots.snapshots.push_back(hold);
     } else {
       RETURN_IF_ERROR(store_.Delete(kHoldsPrefix + hold.name));
@@ -57,7 +67,7 @@ StatusOr<std::vector<Snapshot>> GarbageCollector::LoadRoots(int64_t now_us) {
 }
 
 StatusOr<CollectionResult> GarbageCollector::Collect(uint64_t grace_ms) {
-  const uint64_t started_ms = clock_.MonotonicMillis();
+  Pass pass{clock_.MonotonicMillis(), grace_ms};
   CollectionResult result;
   std::map<TimelineId, std::vector<cloud::ObjectInfo>> timelines;
   ASSIGN_OR_RETURN(auto objects, store_.List(kVolumesPrefix + path_));
@@ -67,26 +77,20 @@ StatusOr<CollectionResult> GarbageCollector::Collect(uint64_t grace_ms) {
     if (timeline && object.name.starts_with(timeline->prefix()))
       timelines[*timeline].push_back(std::move(object));
   }
-  ASSIGN_OR_RETURN(result.roots, LoadRoots(clock_.WallMicros()));
-  std::map<std::string, uint64_t> still_unneeded;
+  ASSIGN_OR_RETURN(result.roots, LoadRoots(&pass));
   for (const auto& [timeline, listed] : timelines) {
     ASSIGN_OR_RETURN(const auto unneeded,
                      FindUnneeded(store_, timeline, listed, result.roots, &result.snapshot_bytes));
     for (const cloud::ObjectInfo& object : unneeded) {
-      // The grace period starts after the head was read, and ends before the roots were listed.
-      const auto found = unneeded_since_ms_.find(object.name);
-      const uint64_t since_ms =
-          found == unneeded_since_ms_.end() ? clock_.MonotonicMillis() : found->second;
-      if (grace_ms == 0 || started_ms >= since_ms + grace_ms) {
+      if (HasGraceEnded(object.name, &pass)) {
         RETURN_IF_ERROR(store_.Delete(object.name));
         result.stored_bytes -= object.bytes;
       } else {
-        still_unneeded[object.name] = since_ms;
         result.pending_bytes += object.bytes;
       }
     }
   }
-  unneeded_since_ms_ = std::move(still_unneeded);
+  pending_ = std::move(pass.pending);
   return result;
 }
 

@@ -10,9 +10,8 @@ namespace {
 std::optional<Period> ExtentWithin(const std::vector<Period>& periods, const Period& bounds) {
   std::optional<Period> extent;
   for (const Period& period : periods) {
-    const Period both{std::max(period.from_us, bounds.from_us),
-                      std::min(period.to_us, bounds.to_us)};
-    if (both.from_us <= both.to_us) extent = Period{extent.value_or(both).from_us, both.to_us};
+    const Period both = period.Within(bounds);
+    if (!both.empty()) extent = Period{extent.value_or(both).from_us, both.to_us};
   }
   return extent;
 }
@@ -46,7 +45,6 @@ std::optional<LogName> FindLogAtTime(const TimelineIndex& index, const ManifestN
 
 Status NeededObjects::AddPeriods(const Head& head) {
   has_head_ = true;
-  earliest_us_ = head.earliest_us;
   for (const ExportSpan& span : RetainedSpans(index_, head)) {
     RETURN_IF_ERROR(AddManifest(span.manifest));
     const auto last = FindLogAtTime(index_, span.manifest, span.times.to_us);
@@ -87,7 +85,7 @@ bool NeededObjects::ContainsLog(const LogName& log) const {
 bool NeededObjects::Contains(std::string_view name) const {
   if (name == kDamageReportName) return has_head_;
   if (name.starts_with(kDamageMarkPrefix)) name.remove_prefix(kDamageMarkPrefix.size());
-  if (const auto jump = ClockJumpName::Parse(name)) return jump->commit_us >= earliest_us_;
+  if (name.starts_with(kObsoleteClockPrefix)) return false;
   if (const auto manifest = ManifestName::Parse(name)) return manifests_.contains(*manifest);
   if (const auto chunk = ChunkName::Parse(name)) return ContainsChunk(*chunk);
   const auto log = LogName::Parse(name);

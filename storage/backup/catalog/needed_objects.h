@@ -53,7 +53,6 @@ class NeededObjects {
 
   TimelineIndex& index_;
   bool has_head_ = false;
-  int64_t earliest_us_ = INT64_MAX;
   std::set<ManifestName> manifests_;
   std::set<ChunkName> chunks_;
   int64_t chunks_since_us_ = INT64_MAX;

@@ -43,7 +43,9 @@ StatusOr<RecoveryPoint> MakePoint(TimelineIndex& index, const Head& head,
                                   const ManifestName& manifest, const LogName& last_log, Lsn lsn,
                                   int64_t time_us) {
   CHECK_GE(lsn, manifest.lsn);
-  RecoveryPoint point{head.timeline, manifest, last_log, lsn, Epoch(), time_us};
+  RecoveryPoint point{head.timeline, manifest, last_log,
+                      lsn,           Epoch(),  head.clocks.ClockTimeOf(time_us)};
+  point.commit_us = time_us;
   RETURN_IF_ERROR(index.CheckObjects(manifest, last_log));
   ASSIGN_OR_RETURN(const LogObject object, index.LoadLog(last_log));
   ASSIGN_OR_RETURN(const auto batches, ParseBatches(object.batches));
@@ -104,8 +106,8 @@ StatusOr<ManifestAndLog> FindObjectsAtTime(TimelineIndex& index, const Head& hea
   const auto reaches = [&](const LogName& name) { return name.last_commit_us >= time_us; };
   return WithIntactExport<ManifestAndLog>(
       index, head,
-      Corrupt("the manifest for {} is missing from {}manifests", FormatUtcTime(time_us),
-              head.timeline.prefix()),
+      Corrupt("the manifest for {} is missing from {}manifests",
+              FormatUtcTime(head.clocks.ClockTimeOf(time_us)), head.timeline.prefix()),
       [&](const ManifestName& manifest) { return manifest.time_us <= time_us; },
       [&](const ManifestName& manifest) -> StatusOr<ManifestAndLog> {
         ASSIGN_OR_RETURN(const LogName last_log, FindLogObject(index, head, manifest, reaches));
@@ -135,6 +137,27 @@ StatusOr<int64_t> LastIntactTime(TimelineIndex& index, const Head& head, const P
     (status.ok() ? intact_us : damaged_us) = middle_us;
   }
   return intact_us;
+}
+
+Status UnrestorableTimeError(const ObjectStore& store, const std::vector<Head>& heads,
+                             int64_t clock_us, std::string_view reason) {
+  return MakeStatus(StatusCode::kOutOfRange,
+                    "the backup in {} cannot restore {}{}; the restorable times are: {}",
+                    store.url(), FormatUtcTime(clock_us), reason, DescribePeriods(heads));
+}
+
+/// Returns true if the batch at `point` confirms `clocks`, which a derived head has lost.
+StatusOr<bool> ConfirmsClocks(ObjectStore& store, const RecoveryPoint& point,
+                              const ClockHistory& clocks) {
+  ASSIGN_OR_RETURN(const auto object, LoadObject<LogObject>(store, point.timeline.prefix() +
+                                                                       point.last_log.ToString()));
+  ASSIGN_OR_RETURN(const auto batches, ParseBatches(object.batches));
+  const BatchView* nearest = &batches.front();
+  for (const BatchView& batch : batches) {
+    if (batch.header().commit_time_us <= point.commit_us) nearest = &batch;
+  }
+  const int64_t commit_us = nearest->header().commit_time_us;
+  return commit_us == 0 || commit_us - nearest->clock_time_us() == clocks.OffsetAt(commit_us);
 }
 
 }  // namespace
@@ -196,18 +219,31 @@ StatusOr<std::vector<Head>> DeriveMissingHeads(ObjectStore& store,
   return heads;
 }
 
+TimeMap TimeMapOf(std::span<const Head> heads, std::optional<int64_t> now_us) {
+  const Head none;
+  const Head* newest = &none;
+  std::vector<Period> periods;
+  int64_t earliest_us = kTimeMaxUs;
+  for (const Head& head : heads) {
+    if (head.last_manifest.empty()) continue;
+    newest = &head;
+    earliest_us = std::min(earliest_us, head.earliest_us);
+    std::ranges::copy(head.Periods(), std::back_inserter(periods));
+  }
+  const Period extent{earliest_us, std::max(newest->earliest_us, newest->latest_us)};
+  return {newest->clocks, extent, std::move(periods), now_us};
+}
+
 std::string DescribePeriods(const std::vector<Head>& heads) {
   std::vector<std::string> periods;
-  for (const Head& head : heads) {
-    for (const Period& period : head.Periods())
-      periods.push_back(FormatUtcTime(period.from_us) + " to " + FormatUtcTime(period.to_us));
-  }
+  for (const Period& period : TimeMapOf(heads).SafePeriods())
+    periods.push_back(FormatUtcTime(period.from_us) + " to " + FormatUtcTime(period.to_us));
   return periods.empty() ? "none" : fmt::format("{}", fmt::join(periods, ", "));
 }
 
 std::string OlderExportWarning(const Status& damage, const ManifestName& used) {
-  return fmt::format("{}; the same data is restored from the export of {} and more log instead",
-                     MessageOf(damage), FormatUtcTime(used.time_us));
+  return fmt::format("{}; the same data is restored from the export at LSN {} and more log instead",
+                     MessageOf(damage), used.lsn);
 }
 
 std::string_view DescribeCause(Gap::Cause cause) {
@@ -258,11 +294,11 @@ StatusOr<bool> IsRetained(ObjectStore& store, const RecoveryPoint& point) {
   auto span = std::ranges::find(spans, point.manifest, &ExportSpan::manifest);
   if (span == spans.end()) return false;
   while (std::next(span) != spans.end() && span->Reaches(*std::next(span))) ++span;
-  return std::min(point.time_us, head->latest_us) <= span->times.to_us;
+  return std::min(point.commit_us, head->latest_us) <= span->times.to_us;
 }
 
-StatusOr<RecoveryPoint> PointAtTime(ObjectStore& store, const std::vector<Head>& heads,
-                                    int64_t time_us, const WarningCallback& warn) {
+StatusOr<RecoveryPoint> PointAtCommitTime(ObjectStore& store, const std::vector<Head>& heads,
+                                          int64_t time_us, const WarningCallback& warn) {
   std::string reason;
   for (auto head = heads.rbegin(); head != heads.rend(); ++head) {
     if (head->last_manifest.empty() || time_us < head->earliest_us || time_us > head->latest_us)
@@ -271,9 +307,28 @@ StatusOr<RecoveryPoint> PointAtTime(ObjectStore& store, const std::vector<Head>&
     if (gap == nullptr) return PointInTimeline(store, *head, time_us, warn);
     reason = fmt::format(", because {}", DescribeCause(gap->cause));
   }
-  return MakeStatus(StatusCode::kOutOfRange,
-                    "the backup in {} cannot restore {}{}; the restorable times are: {}",
-                    store.url(), FormatUtcTime(time_us), reason, DescribePeriods(heads));
+  const int64_t clock_us = heads.empty() ? time_us : heads.back().clocks.ClockTimeOf(time_us);
+  return UnrestorableTimeError(store, heads, clock_us, reason);
+}
+
+StatusOr<RecoveryPoint> PointAtTime(ObjectStore& store, const std::vector<Head>& heads,
+                                    int64_t clock_us, const WarningCallback& warn,
+                                    std::optional<int64_t> now_us) {
+  const StatusOr<int64_t> commit_us = TimeMapOf(heads, now_us).CommitTimeAt(clock_us);
+  if (absl::IsOutOfRange(commit_us.status()))
+    return UnrestorableTimeError(store, heads, clock_us, "");
+  const auto refuse = [&](std::string_view reason) {
+    return MakeStatus(StatusCode::kOutOfRange, "cannot restore to {}: {}", FormatUtcTime(clock_us),
+                      reason);
+  };
+  if (!commit_us.ok()) return refuse(MessageOf(commit_us.status()));
+  ASSIGN_OR_RETURN(RecoveryPoint point, PointAtCommitTime(store, heads, *commit_us, warn));
+  point.time_us = clock_us;
+  ASSIGN_OR_RETURN(const bool confirmed, ConfirmsClocks(store, point, heads.back().clocks));
+  if (confirmed) return point;
+  return refuse(
+      "the writer's clock was stepped, and the backup has lost its record of the step. Use "
+      "--latest or --snapshot");
 }
 
 StatusOr<RecoveryPoint> LatestPoint(ObjectStore& store, const Head& head,
@@ -282,7 +337,8 @@ StatusOr<RecoveryPoint> LatestPoint(ObjectStore& store, const Head& head,
   if (const int64_t last_us = head.Periods().back().to_us; last_us < head.latest_us) {
     if (warn != nullptr) {
       warn(fmt::format("the times from {} to {} cannot be restored, because {}",
-                       FormatUtcTime(last_us + 1), FormatUtcTime(head.latest_us),
+                       FormatUtcTime(head.clocks.ClockTimeOf(last_us + 1)),
+                       FormatUtcTime(head.clocks.ClockTimeOf(head.latest_us)),
                        DescribeCause(head.GapAt(last_us + 1)->cause)));
     }
     return PointInTimeline(store, head, last_us, warn);

@@ -3,6 +3,7 @@
 // These functions write nothing but damage marks. They block, and are thread-safe.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,10 @@ StatusOr<std::vector<Head>> LoadHeads(ObjectStore& store, const std::string& pat
 StatusOr<std::vector<Head>> DeriveMissingHeads(ObjectStore& store,
                                                const std::vector<Snapshot>& snapshots);
 
+/// Returns the map of the clock times of one volume's timelines, which must be oldest first.
+/// `now_us` is passed to TimeMap.
+TimeMap TimeMapOf(std::span<const Head> heads, std::optional<int64_t> now_us = std::nullopt);
+
 /// Returns the restorable periods for a message, such as "<time> to <time>", or "none".
 std::string DescribePeriods(const std::vector<Head>& heads);
 
@@ -41,8 +46,13 @@ std::string_view DescribeCause(Gap::Cause cause);
 /// the newest export before that time is known to be damaged, the point has an older one. Fails
 /// with OutOfRange if none of the timelines can restore that time, and with DataLoss if an object
 /// that it needs is missing or damaged.
+StatusOr<RecoveryPoint> PointAtCommitTime(ObjectStore& store, const std::vector<Head>& heads,
+                                          int64_t time_us, const WarningCallback& warn = nullptr);
+/// Like PointAtCommitTime(), but for the clock time that a user has given. Also fails with
+/// OutOfRange if that time is ambiguous. `now_us` is passed to TimeMap.
 StatusOr<RecoveryPoint> PointAtTime(ObjectStore& store, const std::vector<Head>& heads,
-                                    int64_t time_us, const WarningCallback& warn = nullptr);
+                                    int64_t clock_us, const WarningCallback& warn = nullptr,
+                                    std::optional<int64_t> now_us = std::nullopt);
 
 /// Returns the point at the end of the last restorable period of a timeline, which must have one.
 StatusOr<RecoveryPoint> LatestPoint(ObjectStore& store, const Head& head,

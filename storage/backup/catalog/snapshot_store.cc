@@ -132,7 +132,8 @@ Hold::~Hold() { store_.Delete(kHoldsPrefix + snapshot_.name).IgnoreError(); }
 
 void Hold::Renew() {
   const int64_t now_us = clock_.WallMicros();
-  if (snapshot_.expires_us - now_us > kHoldLifetimeUs / 2) return;
+  const int64_t left_us = snapshot_.expires_us - now_us;  // A step of the clock can raise it.
+  if (left_us > kHoldLifetimeUs / 2 && left_us <= kHoldLifetimeUs) return;
   snapshot_.expires_us = now_us + kHoldLifetimeUs;
   status_ = StoreObject(store_, kHoldsPrefix + snapshot_.name, snapshot_);
 }

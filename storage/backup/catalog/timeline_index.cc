@@ -28,7 +28,6 @@ TimelineIndex TimelineIndex::FromListing(ObjectStore& store, const TimelineId& t
     if (name == kDamageReportName) index.has_damage_report_ = true;
     if (name.starts_with(kDamageMarkPrefix))
       index.marked_.emplace(name.substr(kDamageMarkPrefix.size()));
-    if (const auto jump = ClockJumpName::Parse(name)) index.clock_jumps_.push_back(*jump);
     if (const auto log = LogName::Parse(name)) index.log_[*log] = object.bytes;
     if (const auto manifest = ManifestName::Parse(name)) index.manifests_[*manifest] = object.bytes;
     if (const auto chunk = ChunkName::Parse(name)) index.chunks_[*chunk] = object.bytes;

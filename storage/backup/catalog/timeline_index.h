@@ -38,8 +38,6 @@ class TimelineIndex {
   const std::map<ManifestName, uint64_t>& manifests() const { return manifests_; }
   const std::map<ChunkName, uint64_t>& chunks() const { return chunks_; }
 
-  const std::vector<ClockJumpName>& clock_jumps() const { return clock_jumps_; }
-
   /// Returns log objects, in order, that cover the log from `from` to the end of `last` without a
   /// gap. The result includes `last`. Fails with DataLoss, naming an object, if one is missing or
   /// known to be damaged.
@@ -85,7 +83,6 @@ class TimelineIndex {
   std::map<LogName, uint64_t> log_;
   std::map<ManifestName, uint64_t> manifests_;
   std::map<ChunkName, uint64_t> chunks_;
-  std::vector<ClockJumpName> clock_jumps_;
   std::map<ManifestName, std::vector<ChunkName>> chunks_of_;
   bool has_damage_report_ = false;
   bool stores_marks_ = false;

@@ -10,6 +10,9 @@ namespace sixfold::storage::backup {
 
 namespace {
 
+/// Takes the place of a gap's cause in a head.
+constexpr uint8_t kClockSegmentTag = 128;
+
 void PutLsn(std::string* out, Lsn lsn) { PutFixed(out, lsn.value()); }
 Lsn ReadLsn(ByteReader& reader) { return Lsn(reader.Fixed<uint64_t>()); }
 
@@ -50,6 +53,21 @@ bool CoversAllKeys(const ExportManifest& manifest) {
     if (manifest.chunks[i].end <= manifest.BeginOf(i)) return false;
   }
   return true;
+}
+
+/// Reads a gap or a clock segment.
+Status ReadHeadEntry(ByteReader& reader, Head* head) {
+  const auto tag = reader.Fixed<uint8_t>();
+  if (tag == kClockSegmentTag) {
+    const std::optional<ClockSegment> segment = ClockSegment::Decode(reader);
+    if (!segment) return Corrupt("one of its clock segments is malformed");
+    head->clocks.Add(*segment);
+    return OkStatus();
+  }
+  const Gap gap{Gap::Cause{tag}, reader.Fixed<int64_t>(), reader.Fixed<int64_t>()};
+  if (gap.after_us >= gap.before_us) return Corrupt("one of its gaps is malformed");
+  head->gaps.push_back(gap);
+  return OkStatus();
 }
 
 /// Removes the times of `gap` from ascending periods.
@@ -110,7 +128,9 @@ StatusOr<int64_t> CommitTimeOf(const BatchView& batch) {
     if (record.kind() == RecordKind::kCommit) time_us = std::max(time_us, record.header().wall_us);
     return OkStatus();
   }));
-  return time_us;
+  // Releases before data format 3 stored times only in the records.
+  return time_us == 0 || batch.header().commit_time_us == 0 ? time_us
+                                                            : batch.header().commit_time_us;
 }
 
 std::string_view ExportManifest::BeginOf(size_t chunk) const {
@@ -236,6 +256,10 @@ std::string Head::Encode() const {
     PutFixed(&body, gap.after_us);
     PutFixed(&body, gap.before_us);
   }
+  for (const ClockSegment& segment : clocks.segments()) {
+    PutFixed(&body, kClockSegmentTag);
+    segment.EncodeTo(&body);
+  }
   return body;
 }
 
@@ -250,12 +274,7 @@ StatusOr<Head> Head::Decode(std::string_view body) {
   head.earliest_us = reader.Fixed<int64_t>();
   head.latest_us = reader.Fixed<int64_t>();
   head.uploader = reader.Fixed<uint64_t>();
-  while (reader.ok() && !reader.empty()) {
-    const Gap gap{Gap::Cause{reader.Fixed<uint8_t>()}, reader.Fixed<int64_t>(),
-                  reader.Fixed<int64_t>()};
-    if (gap.after_us >= gap.before_us) return Corrupt("one of its gaps is malformed");
-    head.gaps.push_back(gap);
-  }
+  while (reader.ok() && !reader.empty()) RETURN_IF_ERROR(ReadHeadEntry(reader, &head));
   RETURN_IF_ERROR(CheckFullyRead(reader));
   return head;
 }

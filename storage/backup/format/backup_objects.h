@@ -5,6 +5,8 @@
 // A backup has two ingredients. An export stores the rows as chunks, each of which covers a key
 // range at its own LSN. The log holds every later commit. A restore loads the chunks, and applies
 // to each of them the commits above its LSN.
+//
+// Unless noted otherwise, times are commit times (storage/log/time/clock_history.h).
 #pragma once
 
 #include <map>
@@ -14,6 +16,7 @@
 #include "core/base/status.h"
 #include "storage/backup/format/object_names.h"
 #include "storage/log/batch.h"
+#include "storage/log/time/time_map.h"
 
 namespace sixfold::storage::backup {
 
@@ -35,7 +38,7 @@ struct LogObject {
 /// corrupt.
 StatusOr<std::vector<BatchView>> ParseBatches(std::string_view bytes);
 
-/// Returns the highest commit time of a batch's records.
+/// Returns the commit time of a batch, or 0 if it has no commit record.
 StatusOr<int64_t> CommitTimeOf(const BatchView& batch);
 
 /// One export: a list of chunks whose key ranges cover all keys except the local ones.
@@ -64,14 +67,6 @@ struct ExportManifest {
   static StatusOr<ExportManifest> Decode(std::string_view body);
 };
 
-/// A range of times, which includes both ends.
-struct Period {
-  int64_t from_us = 0;
-  int64_t to_us = 0;
-
-  bool operator==(const Period&) const = default;
-};
-
 /// A range of times within a timeline that cannot be restored. It includes neither end.
 struct Gap {
   /// The values are stored in heads.
@@ -98,7 +93,7 @@ struct Head {
   /// The timeline's log is complete for rows that are exported at this LSN or later. Zero means
   /// that the log goes back to the creation of the volume.
   Lsn complete_from;
-  int64_t gap_us = 0;  // The time at which the previous timeline broke off, or 0.
+  int64_t gap_us = 0;  // The clock time at which the previous timeline broke off, or 0.
   LogName last_log;
   ManifestName last_manifest;  // Empty until the first export has finished.
   int64_t earliest_us = 0;     // Objects that only earlier times need may be deleted.
@@ -106,6 +101,7 @@ struct Head {
   int64_t latest_us = 0;
   uint64_t uploader = 0;  // The random ID of the process that maintains the timeline; 0 if unknown.
   std::vector<Gap> gaps;  // Those with the same cause do not overlap.
+  ClockHistory clocks;    // It also covers the earlier timelines of the volume.
 
   /// Returns the times that can be restored, in ascending order.
   std::vector<Period> Periods() const;
@@ -137,16 +133,17 @@ struct RecoveryPoint {
   ManifestName manifest;
   LogName last_log;  // The object that contains `lsn`.
   Lsn lsn;
-  Epoch epoch;  // At least the epoch of the commit at `lsn`.
-  int64_t time_us = 0;
-  uint64_t bytes = 0;  // An estimate of the disk space that one restored copy needs.
+  Epoch epoch;            // At least the epoch of the commit at `lsn`.
+  int64_t time_us = 0;    // The clock time.
+  uint64_t bytes = 0;     // An estimate of the disk space that one restored copy needs.
+  int64_t commit_us = 0;  // The commit time. Snapshots and restore plans do not store it.
 };
 
 /// A recovery point whose objects are exempt from retention.
 struct Snapshot {
   std::string name;
   std::string token;       // Identifies the request that created it, so that it can be repeated.
-  int64_t expires_us = 0;  // Zero for a manual snapshot, which never expires.
+  int64_t expires_us = 0;  // A clock time, or zero for a manual snapshot, which never expires.
   RecoveryPoint point;
 
   std::string Encode() const;

@@ -101,16 +101,6 @@ std::string ManifestName::ToString() const {
   return fmt::format("manifests/{:020}-{:020}-{:020}", time_us, log_from, lsn);
 }
 
-std::optional<ClockJumpName> ClockJumpName::Parse(std::string_view name) {
-  const auto numbers = ParseNameNumbers<2>(name, "clock/");
-  if (!numbers) return std::nullopt;
-  return ClockJumpName{static_cast<int64_t>((*numbers)[0]), static_cast<int64_t>((*numbers)[1])};
-}
-
-std::string ClockJumpName::ToString() const {
-  return fmt::format("clock/{:020}-{:020}", clock_us, commit_us);
-}
-
 std::optional<ChunkName> ChunkName::Parse(std::string_view name) {
   const auto numbers = ParseNameNumbers<2>(name, "chunks/");
   if (!numbers) return std::nullopt;

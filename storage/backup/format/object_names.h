@@ -7,7 +7,6 @@
 //   volumes/<timeline>/manifests/<time>-<log from>-<lsn>   a list of chunks that covers all keys
 //   volumes/<timeline>/damage                              the error of a failed verification
 //   volumes/<timeline>/damaged/<name>                      the object <name> could not be read
-//   volumes/<timeline>/clock/<clock time>-<commit time>    commits were dated in the future
 //   snapshots/<name>                                       a manual snapshot
 //   holds/<name>                                           a snapshot that protects a running job
 //   keys/<cluster>/<volume>/<copy>                         the wrapped key of an encrypted volume
@@ -71,6 +70,8 @@ std::string ObjectOfDamageMark(std::string_view mark);
 inline constexpr char kDamageReportName[] = "damage";
 /// Precedes the name of an object in the name of its damage mark, which is an empty object.
 inline constexpr std::string_view kDamageMarkPrefix = "damaged/";
+/// Older releases recorded steps of the clock in empty objects, which are no longer read.
+inline constexpr std::string_view kObsoleteClockPrefix = "clock/";
 
 /// Names the object that holds the batches in (from, to].
 struct LogName {
@@ -97,15 +98,6 @@ struct ManifestName {
   bool empty() const { return time_us == 0; }
 
   auto operator<=>(const ManifestName&) const = default;
-};
-
-/// Names the empty object which records that commit times were ahead of the backup's clock.
-struct ClockJumpName {
-  int64_t clock_us = 0;
-  int64_t commit_us = 0;  // The highest commit time when the clock showed `clock_us`.
-
-  static std::optional<ClockJumpName> Parse(std::string_view name);
-  std::string ToString() const;
 };
 
 /// Names the object that holds one chunk of rows.

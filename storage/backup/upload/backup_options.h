@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "storage/backup/catalog/garbage_collector.h"
+
 namespace sixfold::storage::backup {
 
 /// Describes the disk of a backup directory at one moment.
@@ -45,11 +47,9 @@ struct BackupOptions {
   size_t chunk_bytes = 16 << 20;
 
   int64_t retention_us = int64_t{86'400} * 1'000'000;
-  /// The time for which a step of the clock must last before backups expire by it. Nothing expires
-  /// for this long after the start.
-  uint64_t clock_settle_ms = 0;
   /// The time between retention passes, which is also the grace period of unneeded objects.
   uint64_t retention_interval_ms = 600'000;
+  PendingDeletions pending_deletions;  // Those of an earlier process on this host.
   /// The time between checks for signs of damage, which start a pass early. 0 disables them.
   uint64_t damage_check_interval_ms = 0;
   /// Replaces `retention_interval_ms` while the location is nearly full.

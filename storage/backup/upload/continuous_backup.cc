@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/log.h"
+#include "storage/backup/catalog/recovery_points.h"
 
 namespace sixfold::storage::backup {
 
@@ -119,7 +120,7 @@ bool ContinuousBackup::IsExportDue(const Head& head) const {
   const bool examined = pass_.examined == std::pair(head.timeline, last);
   if (examined && !pass_.result.export_damage.ok()) return true;
   if (uploader_.checkpoint_lsn() <= last.lsn) return false;  // It would hold the same rows.
-  const int64_t age_ms = (with_.clock.WallMicros() - last.time_us) / 1000;
+  const int64_t age_ms = (uploader_.writer_clock().NowUs() - last.time_us) / 1000;
   if (age_ms >= static_cast<int64_t>(options_.export_interval_ms)) return true;
   if (!examined) return false;
   return pass_.result.wants_export ||
@@ -132,10 +133,10 @@ void ContinuousBackup::TickExport(const Head& head) {
     if (!IsExportDue(head)) return;
     const bool urgent =
         head.last_manifest.empty() || pass_.result.wants_export || !pass_.result.export_damage.ok();
-    exporter_ =
-        std::make_unique<RowExporter>(RowExporter::Dependencies{with_.clock, with_.random, options_,
-                                                                source_, store_, *bulk_worker_},
-                                      head, /*throttled=*/!urgent);
+    exporter_ = std::make_unique<RowExporter>(
+        RowExporter::Dependencies{with_.clock, uploader_.writer_clock(), with_.random, options_,
+                                  source_, store_, *bulk_worker_},
+        head, /*throttled=*/!urgent);
   }
   if (absl::IsDataLoss(exporter_->error()))
     return uploader_.Abandon(head.timeline, exporter_->error());
@@ -169,12 +170,16 @@ void ContinuousBackup::TickRetention() {
   if (uploader_.head() != nullptr) head = *uploader_.head();
   std::pair<TimelineId, ManifestName> current;
   if (head) current = {head->timeline, head->last_manifest};
+  const int64_t reached_us = uploader_.writer_clock().ReachedUs();
   if (pass_.finished_ms) {
     const uint64_t idle_ms = with_.clock.MonotonicMillis() - *pass_.finished_ms;
     if (!pass_.error.ok() && idle_ms < kRetentionRetryFactor * options_.retry_delay_ms) return;
     const bool watches_space = store_.last_space().watched() || store_.refused_bytes() != 0;
-    const bool due = !pass_.error.ok() || current != pass_.examined || damage_.suspected ||
-                     idle_ms >= options_.retention_interval_ms ||
+    // The first batch after a pause of the cluster shows how much time has passed.
+    const bool leaped = (reached_us - pass_.reached_us) / 1000 >=
+                        static_cast<int64_t>(idle_ms + options_.retention_interval_ms);
+    const bool due = leaped || !pass_.error.ok() || current != pass_.examined ||
+                     damage_.suspected || idle_ms >= options_.retention_interval_ms ||
                      (idle_ms >= options_.low_space_interval_ms && watches_space);
     if (!due) return;
   }
@@ -182,24 +187,23 @@ void ContinuousBackup::TickRetention() {
     retention_ = std::make_unique<Retention>(with_.clock, options_, store_, source_.volume());
   if (!MeasuredExportFits()) shortage_.level = Shortage::kOrdinary;
   pass_.running = true;
+  pass_.reached_us = reached_us;
   damage_.suspected = false;
   pass_.used_bytes = store_.used_bytes();
-  jobs_.Run(
-      [retention = retention_.get(),
-       request = RetentionRequest{head, uploader_.Claim(), shortage_.level,
-                                  with_.clock.WallMicros(), NewTimelineBytes()}] {
-        return retention->Run(request);
-      },
-      [this, head, current](StatusOr<RetentionResult> result) {
-        pass_.running = false;
-        pass_.finished_ms = with_.clock.MonotonicMillis();
-        if (!result.ok() && pass_.error.ok())
-          log::Warning("cannot delete expired backups, retrying: {}", MessageOf(result.status()));
-        pass_.error = result.status();
-        if (!result.ok()) return;
-        pass_.examined = current;
-        OnRetention(head, *std::move(result));
-      });
+  jobs_.Run([retention = retention_.get(),
+             request = RetentionRequest{head, uploader_.Claim(), shortage_.level, reached_us,
+                                        NewTimelineBytes()}] { return retention->Run(request); },
+            [this, head, current](StatusOr<RetentionResult> result) {
+              pass_.running = false;
+              pass_.finished_ms = with_.clock.MonotonicMillis();
+              if (!result.ok() && pass_.error.ok())
+                log::Warning("cannot delete expired backups, retrying: {}",
+                             MessageOf(result.status()));
+              pass_.error = result.status();
+              if (!result.ok()) return;
+              pass_.examined = current;
+              OnRetention(head, *std::move(result));
+            });
 }
 
 void ContinuousBackup::OnRetention(const std::optional<Head>& head, RetentionResult result) {
@@ -224,9 +228,24 @@ void ContinuousBackup::Flush(std::function<void()> done) {
   ScheduleTick();
 }
 
+const PendingDeletions& ContinuousBackup::pending_deletions() const {
+  const bool has_result = pass_.finished_ms && pass_.error.ok();
+  return has_result ? pass_.result.pending_deletions : options_.pending_deletions;
+}
+
+void ContinuousBackup::DescribeTimes(const std::vector<Head>& heads, BackupStatus* status) const {
+  const TimeMap times = TimeMapOf(heads, with_.clock.WallMicros());
+  status->intervals = times.SafePeriods();
+  // The times that a clock showed while it was ahead become ambiguous when it reaches them again.
+  std::erase_if(status->intervals,
+                [&](const Period& each) { return each.from_us > times.present_us(); });
+  status->repeats_us = times.RemainingRepetitionUs();
+  if (uploader_.head() != nullptr) status->skew_us = uploader_.writer_clock().SkewUs();
+}
+
 void ContinuousBackup::DescribeReleases(const std::vector<Head>& heads,
                                         BackupStatus* status) const {
-  const int64_t now_us = with_.clock.WallMicros();
+  const int64_t now_us = uploader_.writer_clock().NowUs();
   bool lost_start = false, is_first = true;
   for (const Head& head : heads) {
     if (head.last_manifest.empty()) continue;
@@ -237,10 +256,10 @@ void ContinuousBackup::DescribeReleases(const std::vector<Head>& heads,
     }
     is_first = false;
   }
-  status->lost_old_point =
-      lost_start && status->shortened &&
-      (status->timelines.empty() ||
-       status->timelines.front().Periods().front().from_us > now_us - options_.old_point_age_us);
+  const auto oldest = std::ranges::find_if(heads, &Head::restorable);
+  status->lost_old_point = lost_start && status->shortened &&
+                           (oldest == heads.end() ||
+                            oldest->Periods().front().from_us > now_us - options_.old_point_age_us);
 }
 
 BackupStatus ContinuousBackup::status() const {
@@ -252,7 +271,7 @@ BackupStatus ContinuousBackup::status() const {
     std::erase_if(heads, [head](const Head& each) { return each.timeline == head->timeline; });
     heads.push_back(*head);
   }
-  std::ranges::copy_if(heads, std::back_inserter(status.timelines), &Head::restorable);
+  DescribeTimes(heads, &status);
   DescribeReleases(heads, &status);
   status.exceeds_share = store_.last_space().exceeds_share;
   status.low_on_space = store_.last_space().low();

@@ -24,7 +24,7 @@ namespace sixfold::storage::backup {
 
 /// The fields are described in docs/internals/formats/backup-jobs.md.
 struct BackupStatus {
-  std::vector<Head> timelines;  // Those that are restorable, oldest first.
+  std::vector<Period> intervals;
   uint64_t stored_bytes = 0;
   Lsn uploaded_lsn;
   bool exporting = false;
@@ -36,8 +36,10 @@ struct BackupStatus {
   Status damage;
   int64_t gap_us = 0;
   int64_t confirmed_us = 0;
+  int64_t repeats_us = 0;
+  int64_t skew_us = 0;
   uint64_t uploader = 0;   // The ID in the head that this process has stored, or 0.
-  bool stands_by = false;  // If true, `timelines` were written by another process.
+  bool stands_by = false;  // If true, `intervals` were written by another process.
   bool displaced = false;  // True if that process has been seen writing.
   Status error;
 };
@@ -58,6 +60,8 @@ class ContinuousBackup {
   ContinuousBackup(const Dependencies& dependencies, BackupOptions options);
 
   BackupStatus status() const;
+  /// Returns the objects that await deletion, for BackupOptions::pending_deletions.
+  const PendingDeletions& pending_deletions() const;
 
   /// Calls `done` once the stored log holds every commit that was acknowledged before this call.
   void Flush(std::function<void()> done);
@@ -82,6 +86,8 @@ class ContinuousBackup {
   void TickDamageCheck(const Head& head);
   void TickRetention();
   void OnRetention(const std::optional<Head>& head, RetentionResult result);
+  /// Sets the members of `status` that describe the restorable times.
+  void DescribeTimes(const std::vector<Head>& heads, BackupStatus* status) const;
   /// Sets the members of `status` that describe the history which a lack of space has cost.
   void DescribeReleases(const std::vector<Head>& heads, BackupStatus* status) const;
 
@@ -103,6 +109,7 @@ class ContinuousBackup {
     std::optional<uint64_t> finished_ms;
     /// The current timeline and its last manifest when the pass began.
     std::pair<TimelineId, ManifestName> examined;
+    int64_t reached_us = 0;      // WriterClock::ReachedUs() when the pass began.
     uint64_t used_bytes = 0;     // SpaceLimitedStore::used_bytes() before the pass.
     uint64_t written_bytes = 0;  // SpaceLimitedStore::written_bytes() after the pass.
     RetentionResult result;

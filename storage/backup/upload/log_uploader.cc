@@ -4,7 +4,6 @@
 
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
-#include "storage/backup/catalog/clock_jumps.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/upload/head_ownership.h"
 #include "storage/backup/upload/marker_gaps.h"
@@ -48,7 +47,9 @@ void LogUploader::Tick() {
 std::optional<Head> LogUploader::Claim() const {
   if (!resumed_) return std::nullopt;
   const uint64_t number = next_head_.timeline.number + (buffer_ ? 0 : 1);
-  return Head{.timeline = {options_.cluster_id, source_.volume(), number}, .uploader = id_};
+  return Head{.timeline = {options_.cluster_id, source_.volume(), number},
+              .uploader = id_,
+              .clocks = next_head_.clocks};
 }
 
 void LogUploader::Fail(const Status& error) {
@@ -125,6 +126,7 @@ void LogUploader::OnResumed(Resumed&& resumed) {
   resumed_ = true;
   if (resumed.head) {
     stored_head_ = next_head_ = *resumed.head;
+    writer_clock_.ContinueFrom(next_head_);
     if (resumed.buffer.ok()) {
       buffer_ = *std::move(resumed.buffer);
       source_.PinLog(buffer_->position());
@@ -170,10 +172,12 @@ Status LogUploader::StartTimeline() {
   if (best == nullptr) return Unavailable("no copy has durable log");
   const uint64_t number =
       std::max(static_cast<uint64_t>(survey_.time_us), next_head_.timeline.number + 1);
+  writer_clock_.ContinueFrom(next_head_);
   next_head_ = {.timeline = {options_.cluster_id, source_.volume(), number},
                 .complete_from = best->applied,
                 .gap_us = next_head_.gap_us,
-                .uploader = id_};
+                .uploader = id_,
+                .clocks = next_head_.clocks};
   buffer_ = LogBuffer::StartingAt(best->log_start, best->applied);
   source_.PinLog(best->log_start);
   return OkStatus();
@@ -194,7 +198,6 @@ void LogUploader::ForgetTimeline() {
   buffer_.reset();
   pending_.reset();
   stored_head_.reset();
-  recorded_jump_us_ = 0;
   stuck_since_ms_.reset();
 }
 
@@ -229,6 +232,7 @@ StatusOr<Lsn> LogUploader::ChooseFetchPosition() {
 
 void LogUploader::FetchMore(Lsn from) {
   const bool reached = buffer_->has_tail() && buffer_->position() >= survey_.barrier;
+  if (reached) writer_clock_.OnCaughtUp(survey_ns_);
   if (reached || buffer_->bytes() >= options_.log_object_bytes ||
       fruitless_fetches_ >= kMaxFruitlessFetches)
     return Upload();
@@ -253,6 +257,7 @@ Status LogUploader::AppendFetched(std::string_view bytes) {
     }
     RETURN_IF_ERROR(RecordMarkerGaps(batch, &next_head_));
     RETURN_IF_ERROR(buffer_->Append(batch));
+    writer_clock_.OnBatch(batch, &next_head_);
   }
   return OkStatus();
 }
@@ -260,11 +265,14 @@ Status LogUploader::AppendFetched(std::string_view bytes) {
 Head LogUploader::HeadOfRound() const {
   Head head = next_head_;
   if (pending_ != nullptr) head.last_log = pending_->first;
+  const int64_t now_us = writer_clock_.NowUs();
+  const int64_t survey_us =
+      now_us - static_cast<int64_t>((clock_.MonotonicNanos() - survey_ns_ + 999) / 1000);
   // A time that was claimed while the clock was ahead would cover commits that are yet to come.
-  if (head.latest_us > survey_.time_us + kClockToleranceUs) head.latest_us = head.earliest_us;
+  if (head.latest_us > now_us + kClockSkewUs) head.latest_us = head.earliest_us;
   head.latest_us = std::max(head.latest_us, head.last_log.last_commit_us);
   if (head.last_log.to >= survey_.barrier || SIM_BROKEN(kTimeClaimedEarly))
-    head.latest_us = std::max(head.latest_us, survey_.time_us);
+    head.latest_us = std::max(head.latest_us, survey_us);
   return head;
 }
 
@@ -274,23 +282,15 @@ void LogUploader::Upload() {
   if (pending_ == nullptr && !stored_head_)
     return Fail(Unavailable("no storage daemon has provided any log yet"));
   const Head head = HeadOfRound();
-  const ClockJumpName jump{clock_.WallMicros(), head.last_log.last_commit_us};
-  const bool jumped =
-      jump.commit_us > std::max(jump.clock_us, recorded_jump_us_) + kClockToleranceUs;
-  const auto store = [&store = store_, &clock = clock_, &options = options_, log = pending_, head,
-                      jump, jumped]() -> Status {
-    if (jumped) {
-      const std::string name = head.timeline.prefix() + jump.ToString();
-      RETURN_IF_ERROR(store.Put(name, SealObject(name, "")));
-    }
+  const auto store = [&store = store_, &clock = clock_, &options = options_, log = pending_,
+                      head]() -> Status {
     if (log != nullptr)
       RETURN_IF_ERROR(
           StoreObject(store, head.timeline.prefix() + log->first.ToString(), log->second));
     RETURN_IF_ERROR(CheckOwnership(store, clock, options, head));
     return StoreObject(store, head.timeline.head_name(), head);
   };
-  jobs_.Run(store, [this, head, jump, jumped](Status stored) {
-    if (stored.ok() && jumped) recorded_jump_us_ = jump.commit_us;
+  jobs_.Run(store, [this, head](Status stored) {
     if (absl::IsAborted(stored)) return StandBy(stored);
     if (absl::IsResourceExhausted(stored)) return StoreHeadWithoutLog(stored);
     stored.ok() ? OnUploaded(head) : Fail(stored);
@@ -320,6 +320,8 @@ void LogUploader::OnUploaded(const Head& head) {
   busy_ = false;
   const bool behind = head.last_log.to < survey_.barrier;
   if (!behind) confirmed_ns_ = survey_ns_;
+  if (!behind && head.earliest_us > writer_clock_.NowUs() + kClockSkewUs)
+    Abandon(head.timeline, FailedPrecondition("its first export was dated by a wrong clock"));
   if (behind && !progressed) {
     error_ = Unavailable("no storage daemon provides the log after LSN {}", head.last_log.to);
     return;
@@ -339,6 +341,8 @@ void LogUploader::ApplyRetention(const Head& retained) {
   if (!buffer_ || retained.timeline != next_head_.timeline) return;
   Head head = next_head_;
   head.earliest_us = std::max(head.earliest_us, retained.earliest_us);
+  if (const auto& kept = retained.clocks.segments(); !kept.empty())
+    head.clocks.ForgetBefore(kept.front().commit_us);
   head.SetDamage({});
   // Released times never come back, even if the pass began before they were released.
   for (const Gap& gap : retained.gaps) {

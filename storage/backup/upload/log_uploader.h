@@ -27,6 +27,7 @@
 #include "storage/backup/upload/backup_options.h"
 #include "storage/backup/upload/job_queue.h"
 #include "storage/backup/upload/log_buffer.h"
+#include "storage/backup/upload/writer_clock.h"
 
 namespace sixfold::storage::backup {
 
@@ -53,7 +54,7 @@ class LogUploader {
     return standby_ && standby_->head ? &*standby_->head : nullptr;
   }
   /// Returns a head with this process's ID for CheckOwnership(), unless it has not taken over. No
-  /// timeline before that of the result will be continued.
+  /// timeline before that of the result will be continued. Its clock history is up to date.
   std::optional<Head> Claim() const;
   bool stands_by() const { return standby_.has_value(); }
   /// Returns true if this process stands by and has seen the other one write.
@@ -69,6 +70,7 @@ class LogUploader {
   Lsn volume_end() const { return survey_.barrier; }
   /// Returns the time at which the previous timeline broke off, or 0.
   int64_t gap_us() const { return next_head_.gap_us; }
+  const WriterClock& writer_clock() const { return writer_clock_; }
 
   /// Returns the monotonic time until which Tick() starts no round, or 0 while one is in progress.
   uint64_t idle_until_ms() const { return busy_ ? 0 : next_round_ms_; }
@@ -135,7 +137,7 @@ class LogUploader {
 
   bool has_stood_by_ = false;
   uint64_t confirmed_ns_ = clock_.MonotonicNanos();
-  int64_t recorded_jump_us_ = 0;  // The commit time in the timeline's last ClockJumpName.
+  WriterClock writer_clock_{clock_};
 
   Survey survey_;
   uint64_t survey_ns_ = 0;  // The monotonic time at which `survey_` was requested.

@@ -24,7 +24,7 @@ void RecordMarkerChange(Gap::Cause cause, bool exists, int64_t time_us, Head* he
 }
 
 /// The mutations of a record are sorted, so this reads only the first one of an ordinary commit.
-void RecordMarkerChanges(const RecordView& record, Head* head) {
+void RecordMarkerChanges(const RecordView& record, int64_t time_us, Head* head) {
   MutationCursor mutations = record.mutations();
   for (Mutation row; mutations.Next(&row) && row.key <= kSeedingMarkerKey;) {
     if (row.key != kBacktrackMarkerKey && row.key != kSeedingMarkerKey) continue;
@@ -32,19 +32,19 @@ void RecordMarkerChanges(const RecordView& record, Head* head) {
     // A large transaction may never commit, and its gap would then never end.
     if (exists && record.is_part()) continue;
     RecordMarkerChange(row.key == kSeedingMarkerKey ? Gap::Cause::kSeeding : Gap::Cause::kBacktrack,
-                       exists, record.header().wall_us, head);
+                       exists, time_us, head);
   }
 }
 
-Status RecordMarkersOf(const RecordView& record, Head* head) {
+Status RecordMarkersOf(const RecordView& record, int64_t time_us, Head* head) {
   if (record.kind() != RecordKind::kCommit) return OkStatus();
   if (!record.is_compressed()) {
-    RecordMarkerChanges(record, head);
+    RecordMarkerChanges(record, time_us, head);
   } else if (std::ranges::any_of(head->gaps, IsOpenMarkerGap)) {
     ASSIGN_OR_RETURN(const std::string expanded, ExpandRecord(record));
     std::string_view bytes = expanded;
     ASSIGN_OR_RETURN(const RecordView part, RecordView::Parse(&bytes, Lsn()));
-    RecordMarkerChanges(part, head);
+    RecordMarkerChanges(part, time_us, head);
   }
   return OkStatus();
 }
@@ -52,8 +52,9 @@ Status RecordMarkersOf(const RecordView& record, Head* head) {
 }  // namespace
 
 Status RecordMarkerGaps(const BatchView& batch, Head* head) {
-  return batch.ForEachRecord(
-      [head](const RecordView& record) { return RecordMarkersOf(record, head); });
+  return batch.ForEachRecord([&](const RecordView& record) {
+    return RecordMarkersOf(record, batch.header().commit_time_us, head);
+  });
 }
 
 }  // namespace sixfold::storage::backup

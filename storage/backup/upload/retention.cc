@@ -44,11 +44,18 @@ uint64_t BytesToRelease(const LocationSpace& space, uint64_t pending_bytes,
   return static_cast<uint64_t>(static_cast<int64_t>(wanted) - room);
 }
 
+/// Returns the commit time that is `age_us` old, by measured time. The stored head may lack the
+/// clock segment of `now_us`.
+int64_t CommitTimeOfAge(const RetentionRequest& request, int64_t age_us) {
+  if (!request.claim) return request.now_us - age_us;
+  return request.claim->clocks.CommitTimeBefore(request.now_us, age_us);
+}
+
 }  // namespace
 
 StatusOr<RetentionResult> Retention::Run(const RetentionRequest& request) {
   RetentionResult result;
-  const int64_t cutoff_us = expiry_clock_.TimeAt(request.now_us) - options_.retention_us;
+  const int64_t cutoff_us = CommitTimeOfAge(request, options_.retention_us);
   ASSIGN_OR_RETURN(result.earlier_timelines, ExpireTimelines(request, cutoff_us));
   ASSIGN_OR_RETURN(const CollectionResult collected, Collect(&result));
   if (!request.claim) return result;
@@ -56,7 +63,12 @@ StatusOr<RetentionResult> Retention::Run(const RetentionRequest& request) {
   std::vector<Head> heads = result.earlier_timelines;
   if (request.current && !request.current->last_manifest.empty()) {
     Head& current = heads.emplace_back(*request.current);
-    current.earliest_us = std::max(current.earliest_us, std::min(cutoff_us, current.latest_us));
+    // A writer whose clock is behind continues directly after the last commit, however old it is.
+    const int64_t limit_us =
+        std::max(current.last_log.last_commit_us, current.last_manifest.time_us);
+    current.earliest_us =
+        std::max(current.earliest_us, std::min({cutoff_us, limit_us, current.latest_us}));
+    current.clocks.ForgetBefore(heads.front().earliest_us);
   }
   std::deque<TimelineIndex> indexes;
   Timelines timelines;
@@ -106,6 +118,7 @@ StatusOr<CollectionResult> Retention::Collect(RetentionResult* result) {
       collector_.Collect(low ? options_.low_space_interval_ms : options_.retention_interval_ms));
   if (store_.last_space().watched()) RETURN_IF_ERROR(MeasureLocation());
   const uint64_t used_bytes = store_.MeasureSpace().used_bytes;
+  result->pending_deletions = collector_.pending();
   result->volume_bytes = collected.stored_bytes;
   result->frees_space = collected.pending_bytes > 0;
   result->pinned_bytes =
@@ -152,7 +165,8 @@ Status Retention::ReleaseSpace(const RetentionRequest& request, const Collection
   });
   if (newest != timelines->rend() && newest->ended && request.shortage != Shortage::kLastExport)
     newest->kept_from = newest->head.last_manifest;
-  HistoryThinner thinner(*timelines, collected.roots, request.now_us - options_.old_point_age_us);
+  HistoryThinner thinner(*timelines, collected.roots,
+                         CommitTimeOfAge(request, options_.old_point_age_us));
   ASSIGN_OR_RETURN(result->releasable_bytes, thinner.ReleasableBytes());
   store_.SetReleasable(collected.pending_bytes + result->releasable_bytes);
 

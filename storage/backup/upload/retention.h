@@ -13,7 +13,6 @@
 #include "storage/backup/catalog/garbage_collector.h"
 #include "storage/backup/upload/backup_options.h"
 #include "storage/backup/upload/history_thinner.h"
-#include "storage/backup/upload/settled_clock.h"
 #include "storage/backup/upload/space_limited_store.h"
 
 namespace sixfold::storage::backup {
@@ -34,7 +33,7 @@ struct RetentionRequest {
   std::optional<Head> current;  // The stored head of the timeline that is being written.
   std::optional<Head> claim;    // LogUploader::Claim(). Without it, no head is changed.
   Shortage shortage = Shortage::kOrdinary;
-  int64_t now_us = 0;
+  int64_t now_us = 0;  // A commit time that has certainly been reached.
   /// The size that the location would have with only a new timeline. It is known in a shortage.
   uint64_t new_timeline_bytes = 0;
 };
@@ -52,6 +51,7 @@ struct RetentionResult {
   Status timeline_damage;         // DataLoss if the current timeline must be replaced by a new one.
   Status export_damage;           // DataLoss if its last export must be repaired or replaced.
   Status period_damage;           // DataLoss if some retained times cannot be restored.
+  PendingDeletions pending_deletions;
 };
 
 class Retention {
@@ -63,8 +63,7 @@ class Retention {
         options_(options),
         store_(store),
         path_(VolumePath(options.cluster_id, volume)),
-        collector_(store, clock, path_),
-        expiry_clock_(clock, options.clock_settle_ms) {}
+        collector_(store, clock, path_, options.pending_deletions) {}
 
   /// Runs one pass.
   StatusOr<RetentionResult> Run(const RetentionRequest& request);
@@ -88,7 +87,6 @@ class Retention {
   SpaceLimitedStore& store_;
   const std::string path_;
   GarbageCollector collector_;
-  SettledClock expiry_clock_;
 };
 
 }  // namespace sixfold::storage::backup

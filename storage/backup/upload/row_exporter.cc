@@ -52,10 +52,7 @@ StatusOr<Lsn> FindReplayStart(ObjectStore& store, const Head& head, Lsn lsn) {
 /// commit in them follows this time, even if the writer's clock is ahead of ours.
 int64_t ManifestTime(const Head& head, const ManifestName& previous, int64_t now_us) {
   const int64_t last_commit_us = head.last_log.last_commit_us;
-  // While the log lags, an export with the current time would not replace the previous one until
-  // the log had caught up, for which there may be no space.
-  if (!previous.empty())
-    return std::max({std::min(now_us, head.latest_us + 1), last_commit_us, previous.time_us + 1});
+  if (!previous.empty()) return std::max(last_commit_us, previous.time_us + 1);
   // The times since the last commit may belong to an earlier timeline, if there is one.
   if (head.gap_us == 0 && last_commit_us != 0) return last_commit_us;
   return std::max(now_us, last_commit_us);
@@ -96,7 +93,7 @@ void RowExporter::Tick(const Head& head) {
   busy_ = true;
   step_started_ms_ = now_ms;
   const bool clients_write =
-      with_.clock.WallMicros() - kRecentCommitUs < head.last_log.last_commit_us;
+      with_.writer_clock.NowUs() - kRecentCommitUs < head.last_log.last_commit_us;
   pause_factor_ = clients_write ? kPauseFactorDuringWrites : 1;
   if (covers_all_keys()) return StoreManifest(head);
   previous_ ? HashNextRange() : LoadPrevious();
@@ -194,7 +191,7 @@ void RowExporter::StoreChunk(ExportManifest::Chunk chunk, std::string rows) {
   // The garbage collector keeps the chunks that are not older than the last manifest.
   const bool repairs = !chunk.object.empty();
   if (!repairs) {
-    chunk.object = {std::max(with_.clock.WallMicros(), start_.last_manifest.time_us),
+    chunk.object = {std::max(with_.writer_clock.ReachedUs(), start_.last_manifest.time_us),
                     with_.random.Next64()};
   }
   const auto store = [&store = with_.store, name = timeline().prefix() + chunk.object.ToString(),
@@ -232,7 +229,7 @@ void RowExporter::AddChunk(ExportManifest::Chunk chunk) {
 }
 
 void RowExporter::StoreManifest(const Head& head) {
-  const int64_t time_us = ManifestTime(head, start_.last_manifest, with_.clock.WallMicros());
+  const int64_t time_us = ManifestTime(head, start_.last_manifest, with_.writer_clock.NowUs());
   const auto store = [&store = with_.store, &clock = with_.clock, &options = with_.options, head,
                       time_us, manifest = manifest_]() -> StatusOr<ManifestName> {
     ASSIGN_OR_RETURN(const Lsn log_from, FindReplayStart(store, head, manifest.LowestLsn()));

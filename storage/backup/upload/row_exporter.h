@@ -23,6 +23,7 @@
 #include "storage/backup/source/volume_source.h"
 #include "storage/backup/upload/backup_options.h"
 #include "storage/backup/upload/job_queue.h"
+#include "storage/backup/upload/writer_clock.h"
 
 namespace sixfold::storage::backup {
 
@@ -30,6 +31,7 @@ class RowExporter {
  public:
   struct Dependencies {
     const Clock& clock;
+    const WriterClock& writer_clock;
     Random& random;
     const BackupOptions& options;
     VolumeSource& source;

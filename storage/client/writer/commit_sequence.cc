@@ -1,29 +1,51 @@
 #include "storage/client/writer/commit_sequence.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include "core/base/log.h"
+#include "core/base/sim_hooks.h"
 
 namespace sixfold::storage {
 
-namespace {
+void CommitSequence::ContinueFrom(const CommitStamp& last) {
+  last_ = last;
+  starts_epoch_ = true;
+}
 
-constexpr int64_t kClockWarningUs = 1'000'000;
+bool CommitSequence::IsStep(const ClockReading& now) const {
+  return std::abs(now.origin_us() - origin_us_) > kClockStepUs && !SIM_BROKEN(kClockStepIgnored);
+}
 
-}  // namespace
+void CommitSequence::StartSegment(const ClockReading& now, int64_t commit_us) {
+  int64_t offset_us = std::max(commit_us, last_.time_us + 1) - now.clock_us;
+  if (std::abs(offset_us) < kClockStepUs / 2) offset_us = 0;
+  commit_us = std::max(now.clock_us + offset_us, last_.time_us + 1);
+  segment_ = {commit_us, {commit_us - offset_us, now.monotonic_us}, last_.time_us};
+  origin_us_ = now.origin_us();
+  indexed_ = false;
+}
+
+const ClockSegment* CommitSequence::TakeUnindexedSegment() {
+  return std::exchange(indexed_, true) ? nullptr : &segment_;
+}
 
 void CommitSequence::Stamp(uint64_t commits, BatchHeader* header) {
-  const int64_t now_us = clock_.WallMicros();
-  const int64_t behind_us = last_.time_us - now_us;
-  if (behind_us < 0) clock_is_behind_ = false;
-  if (behind_us > kClockWarningUs && !std::exchange(clock_is_behind_, true)) {
+  const ClockReading now = ClockReading::Take(clock_);
+  if (std::exchange(starts_epoch_, false)) {
+    StartSegment(now, now.clock_us);
+  } else if (IsStep(now)) {
+    const int64_t step_us = now.origin_us() - origin_us_;
     log::Warning(
-        "the system clock is {} ms behind the time of the last commit, so commit times stand "
-        "almost still until it catches up; synchronize the clocks of all hosts",
-        behind_us / 1'000);
+        "the system clock has jumped {} by {} ms; AS OF TIMESTAMP, backtracks and restores refuse "
+        "the times that this makes ambiguous",
+        step_us > 0 ? "forward" : "back", std::abs(step_us) / 1'000);
+    StartSegment(now, now.clock_us - step_us + segment_.offset_us());
   }
-  last_ = {std::max(now_us, last_.time_us + 1), last_.number + commits};
+  last_ = {std::max(now.clock_us + segment_.offset_us(), last_.time_us + 1),
+           last_.number + commits};
+  header->sent_ns = static_cast<uint64_t>(now.monotonic_us) * 1000;
   header->commit_time_us = last_.time_us;
   header->commit_number = last_.number;
 }

@@ -94,7 +94,7 @@ std::unique_ptr<QuorumWriter> QuorumWriter::OpenOn(const Seams& seams, const Vol
 }
 
 void QuorumWriter::Start(const OpenedCallback& opened, Epoch min_epoch) {
-  opener_ = std::make_unique<VolumeOpener>(loop_, clock_, random_, links_, min_epoch,
+  opener_ = std::make_unique<VolumeOpener>(loop_, clock_, random_, sequence_, links_, min_epoch,
                                            [this, opened](StatusOr<VolumeOpener::Opened> result) {
                                              OnOpened(std::move(result), opened);
                                            });
@@ -146,7 +146,6 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
   const BatchHeader header = opened->opening.header;
   tail_ = {header.end_lsn, header.epoch, header.first_lsn, header.checksum};
   last_placement_ = header.end_lsn;
-  sequence_.ContinueFrom(header.stamp());
   tracker_.emplace(opened->membership, header.end_lsn);
   durable_.store(header.end_lsn.value());
   shipper_.Start(std::move(opened->opening));
@@ -165,6 +164,7 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
   const Membership& membership = tracker_->membership();
   if (!membership.next.empty() || membership.vacancies() > 0)
     SendMembership(membership.WithNextVersion());
+  SendClockSegment();
   result(OkStatus());
 }
 
@@ -376,11 +376,12 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   batch.header.epoch = epoch_;
   tail_.Chain(&batch.header);
   batch.header.vdl = tracker_->vdl();
-  batch.header.sent_ns = clock_.MonotonicNanos();
   sequence_.Stamp(commits, &batch.header);
-  if (options_.indexes_commit_times && commits > 0)
-    builder.Append(EncodeCommitTimeRecord(epoch_, batch.header.commit_time_us));
-  batch.padded = builder.Finish(&batch.header);
+  if (options_.indexes_commit_times && (commits > 0 || sequence_.has_unindexed_segment())) {
+    builder.Append(EncodeCommitTimeRecord(epoch_, batch.header.commit_time_us,
+                                          sequence_.TakeUnindexedSegment()));
+  }
+  batch.padded = builder.Finish(&batch.header, sequence_.segment().offset_us());
   tail_ = {batch.header.end_lsn, epoch_, batch.header.first_lsn, batch.header.checksum};
   tracker_->OnSent(tail_.end);
   space_.Spend(batch.padded.size());
@@ -389,6 +390,17 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   pace_.OnSent();
   pace_.commit_delay().CountCommits(commits);
   shipper_.Ship(std::move(batch));
+}
+
+void QuorumWriter::SendClockSegment() {
+  const bool due = (options_.indexes_commit_times && sequence_.has_unindexed_segment()) ||
+                   sequence_.HasClockStepped();
+  if (!due || !writable() || tracker_->room() < options_.batch_bytes) return;
+  BatchBuilder builder(tail_.end);
+  std::string record;  // It changes nothing, but carries the clock time.
+  EncodeRecord({.epoch = epoch_}, {}, {}, &record);
+  builder.Append(record);
+  SendBatch(builder, 0, 0);
 }
 
 // ---- The stream of batches to each daemon ----
@@ -517,6 +529,7 @@ void QuorumWriter::Tick() {
   RenewLease();
   UpdateWritable();
   AdvanceMembership();
+  SendClockSegment();
   ExpireCommits(clock_.MonotonicMillis());
   EndContestedEpoch(clock_.MonotonicMillis());
   SendReadyBatches();

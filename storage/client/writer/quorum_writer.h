@@ -140,6 +140,8 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   /// Builds one batch from the waiting commits, which gives them their LSNs, and sends it.
   void BuildAndSendBatch();
   void SendBatch(BatchBuilder& builder, uint16_t flags, size_t commits);
+  /// Logs a new clock segment, unless a commit has done so.
+  void SendClockSegment();
   void SendMembership(Membership membership);
   /// Starts sending batches to a daemon that has replied to the promise request.
   void JoinStream(DaemonLink& link);

@@ -3,7 +3,6 @@
 #include "core/base/check.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
-#include "storage/client/writer/commit_sequence.h"
 
 namespace sixfold::storage {
 
@@ -16,11 +15,13 @@ constexpr uint64_t kStartOverSpreadUs = 30'000;
 }  // namespace
 
 VolumeOpener::VolumeOpener(TaskLoop& loop, const Clock& clock, Random& random,
+                           CommitSequence& sequence,
                            std::vector<std::unique_ptr<DaemonLink>>& links, Epoch min_epoch,
                            Done done)
     : loop_(loop),
       clock_(clock),
       random_(random),
+      sequence_(sequence),
       links_(links),
       min_epoch_(min_epoch),
       done_(std::move(done)),
@@ -234,12 +235,10 @@ void VolumeOpener::SendOpening() {
   header.volume = volume_;
   header.epoch = session_->epoch();
   chosen.Chain(&header);
-  header.sent_ns = clock_.MonotonicNanos();
-  CommitSequence sequence(clock_);
-  sequence.ContinueFrom(session_->chosen_stamp());
-  sequence.Stamp(0, &header);
+  sequence_.ContinueFrom(session_->chosen_stamp());
+  sequence_.Stamp(0, &header);
   opening_.emplace();
-  opening_->padded = builder.Finish(&header);
+  opening_->padded = builder.Finish(&header, sequence_.segment().offset_us());
   opening_->header = header;
   session_->OnOpening(header.end_lsn);
   for (const auto& link : links_) SendTo(*link, opening_->unpadded());

@@ -11,6 +11,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/random.h"
+#include "storage/client/writer/commit_sequence.h"
 #include "storage/client/writer/daemon_link.h"
 #include "storage/quorum/recovery_session.h"
 
@@ -38,8 +39,9 @@ class VolumeOpener {
   using Done = std::function<void(StatusOr<Opened>)>;
 
   /// Creates an opener that calls `done` once, when recovery has succeeded or has failed for good.
-  /// It has no timeout of its own. `links` must outlive it. The new epoch is at least `min_epoch`.
-  VolumeOpener(TaskLoop& loop, const Clock& clock, Random& random,
+  /// It has no timeout of its own. `sequence` and `links` must outlive it. The new epoch is at
+  /// least `min_epoch`.
+  VolumeOpener(TaskLoop& loop, const Clock& clock, Random& random, CommitSequence& sequence,
                std::vector<std::unique_ptr<DaemonLink>>& links, Epoch min_epoch, Done done);
 
   void OnLinkChanged(DaemonLink& link);
@@ -70,6 +72,7 @@ class VolumeOpener {
   TaskLoop& loop_;
   const Clock& clock_;
   Random& random_;
+  CommitSequence& sequence_;
   std::vector<std::unique_ptr<DaemonLink>>& links_;
   const Epoch min_epoch_;
   Done done_;

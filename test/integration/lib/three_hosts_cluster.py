@@ -74,6 +74,7 @@ class Host:
         self.programs = cluster.build / "bin"
         self.config_path = cluster.config_path
         self.daemon = self.etcd = None
+        self.environment = {}  # Additional environment variables for its processes.
         self.starts = 0
         self.killed_at = []
         (self.directory / "tls").mkdir(parents=True)
@@ -104,7 +105,7 @@ class Host:
     def spawn(self, name, *command):
         self.starts += 1
         with open(self.directory / f"{name}-{self.starts}.log", "wb") as log:
-            return subprocess.Popen(self.inside(*command), cwd=self.directory, stdout=log, stderr=log)
+            return subprocess.Popen(self.inside(*command), cwd=self.directory, stdout=log, stderr=log, env={**os.environ, **self.environment})
 
     def start_etcd(self):
         tls = self.directory / "tls"

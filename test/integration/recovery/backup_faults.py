@@ -251,7 +251,7 @@ class BackupFaults(IntegrationTest):
             for _ in range(2):
                 rows, output = self.restored_rows(cluster, "--latest", "--from", str(copy))
                 self.assertEqual(rows, 1)
-                self.assertRegex(output, f"warning: .*{chunk.name}.*from the export of")
+                self.assertRegex(output, f"warning: .*{chunk.name}.*from the export at LSN")
 
     def test_an_update_that_exceeds_the_disk_share_destroys_no_earlier_state(self):
         with small_disk("80m") as disk, self.backup_cluster({"url": f"{disk}/backup", "max_disk_percent": 2}) as cluster:

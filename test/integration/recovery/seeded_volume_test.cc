@@ -117,8 +117,10 @@ TEST_F(SeededVolumeTest, CommitTimesIncreaseAndNumbersAreDenseAcrossEpochs) {
     rest.remove_prefix(batch.bytes().size());
     EXPECT_GT(batch.header().commit_time_us, last.time_us);
     last.time_us = batch.header().commit_time_us;
+    const bool is_seed = last.time_us == lineage_.fork_time_us;
+    EXPECT_EQ(batch.clock_time_us() > SystemClock().WallMicros(), is_seed);
     const auto check = [&](const RecordView& record) {
-      EXPECT_EQ(record.header().wall_us, last.time_us);
+      EXPECT_EQ(record.header().wall_us, batch.clock_time_us());
       last.number += record.header().txn != TxnId();
       return OkStatus();
     };

@@ -15,11 +15,13 @@ constexpr uint64_t kBacktrackSuperviseNs = 10 * kMs;
 /// Acts as the supervisor of the instances, as the operator, and as the source of faults.
 class BacktrackScript {
  public:
-  BacktrackScript(Harness& harness, bool with_faults)
+  enum class Faults { kNone, kCrashes, kClockSteps };
+
+  BacktrackScript(Harness& harness, Faults faults)
       : harness_(harness),
         cluster_(harness.cluster()),
         world_(harness.world()),
-        with_faults_(with_faults),
+        faults_(faults),
         model_(cluster_.oracle()) {}
 
   void Run() {
@@ -69,7 +71,8 @@ class BacktrackScript {
 
   bool RunRound(const std::string& id) {
     if (!AwaitServing()) return false;
-    if (with_faults_) InjectFault();
+    if (faults_ == Faults::kCrashes) InjectFault();
+    if (faults_ == Faults::kClockSteps && !StepAndCorrectClock()) return false;
     if (!RunFor(world_.Between(100, 900) * kMs)) return false;
     const auto quiet = [this] {
       return writer_->serving() && !model_.points().empty() && writer_->PauseClient(true);
@@ -84,7 +87,7 @@ class BacktrackScript {
       return AwaitServing();
     }
     if (!RunFor(world_.Between(0, 30) * kMs)) return false;
-    if (with_faults_) InjectFault();
+    if (faults_ == Faults::kCrashes) InjectFault();
     if (world_.Chance(4) && writer_ != nullptr && writer_->rewinding())
       writer_->driver().Cancel(id, [](const Status&) {});
     return Await("the backtrack did not end", [&] {
@@ -110,6 +113,14 @@ class BacktrackScript {
     if (!status.ok() && !absl::IsUnavailable(status) && target_us >= expired_us)
       cluster_.oracle().Fail("a time in the window was refused: " + ToString(status));
     return status;
+  }
+
+  bool StepAndCorrectClock() {
+    int64_t& error_us = cluster_.host(writer_->host()).machine.wall_jump_us;
+    error_us = (world_.Chance(2) ? 200'000 : -200'000) * (int64_t{1} << world_.Between(0, 20));
+    const bool ran = RunFor(world_.Between(100, 900) * kMs);
+    error_us = 0;
+    return ran;
   }
 
   void InjectFault() {
@@ -156,7 +167,7 @@ class BacktrackScript {
   Harness& harness_;
   SimCluster& cluster_;
   SimWorld& world_;
-  const bool with_faults_;
+  const Faults faults_;
   BacktrackModel model_;
   std::array<std::unique_ptr<BacktrackInstance>, kHosts> readers_;
   std::unique_ptr<BacktrackInstance> writer_;
@@ -177,7 +188,14 @@ void PrepareForBacktracksAcrossSplits(ClusterOptions& options) {
   options.checkpoint.interval_ms = 150;
 }
 
-void BacktrackRandomly(Harness& harness) { BacktrackScript(harness, false).Run(); }
-void BacktrackRandomlyWithFaults(Harness& harness) { BacktrackScript(harness, true).Run(); }
+void BacktrackRandomly(Harness& harness) {
+  BacktrackScript(harness, BacktrackScript::Faults::kNone).Run();
+}
+void BacktrackRandomlyWithFaults(Harness& harness) {
+  BacktrackScript(harness, BacktrackScript::Faults::kCrashes).Run();
+}
+void BacktrackAfterClockSteps(Harness& harness) {
+  BacktrackScript(harness, BacktrackScript::Faults::kClockSteps).Run();
+}
 
 }  // namespace sixfold::sim

@@ -13,5 +13,7 @@ void PrepareForBacktracksAcrossSplits(ClusterOptions& options);
 void BacktrackRandomly(Harness& harness);
 /// Also kills writers and daemons, cuts links and power, and replaces disks.
 void BacktrackRandomlyWithFaults(Harness& harness);
+/// Steps and corrects the writer's clock before each backtrack. The targets are true times.
+void BacktrackAfterClockSteps(Harness& harness);
 
 }  // namespace sixfold::sim

@@ -130,8 +130,7 @@ void BacktrackInstance::RunClient() {
         if (process_.crashed()) return;
         in_flight_ = in_doubt_ = outcome == storage::CommitOutcome::kUnknown;
         if (outcome == storage::CommitOutcome::kRefused) model_.OnRefused();
-        if (outcome == storage::CommitOutcome::kDurable)
-          model_.OnCommitted(process_.clock().WallMicros());
+        if (outcome == storage::CommitOutcome::kDurable) model_.OnCommitted(now_us());
         client_due_ns_ = cluster_.world().now_ns() + (1 + process_.random().Uniform(20)) * kMs;
       });
 }

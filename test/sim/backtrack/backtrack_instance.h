@@ -30,7 +30,8 @@ class BacktrackInstance {
   /// Returns true if this is the writer and a backtrack is in progress.
   bool rewinding() const { return driver_ != nullptr && guard_->observation().in_progress; }
   Lsn durable() const { return writer_->durable(); }
-  int64_t now_us() const { return process_.clock().WallMicros(); }
+  /// Returns the true time.
+  int64_t now_us() const { return process_.clock().WallMicros() - process_.host().wall_jump_us; }
   /// Returns the current deferred drops. Requires serving().
   StatusOr<std::vector<storage::DeferredDrop>> DeferredDrops();
 

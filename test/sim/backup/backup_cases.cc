@@ -51,6 +51,16 @@ void InterruptStore(Harness& harness, SimBackup& backup, uint64_t ns) {
   RunBackupFor(harness, backup, ns + kMs);
 }
 
+constexpr int64_t kLargeClockErrorUs = int64_t{3} * 86'400'000'000;
+
+/// Gives all clocks an error, and runs the backup for a second.
+bool RunWithClockError(Harness& harness, SimBackup& backup, int64_t error_us) {
+  for (size_t n = 0; n < kHosts; ++n) harness.cluster().host(n).machine.wall_jump_us = error_us;
+  harness.cluster().backup_machine(0).wall_jump_us = error_us;
+  backup.oracle().RecordWrongClock();
+  return RunBackupFor(harness, backup, kSecond);
+}
+
 }  // namespace
 
 void RetainLogOnlyForBackup(ClusterOptions& options) {
@@ -160,10 +170,51 @@ void FillBackupDisk(Harness& harness) {
     if (backup.store().Bytes() > kCapacity + kCapacity / 20)
       oracle.Fail("the backup fills its disk");
   }
-  const std::vector<backup::Period> periods = backup.oracle().Heads().front().Periods();
+  const std::vector<storage::Period> periods = backup.oracle().Heads().front().Periods();
   if (periods.empty() || periods.front().from_us != oldest_us)
     oracle.Fail("the backup has given up its oldest point");
   if (periods.size() < 2) oracle.Fail("the backup has not thinned out its history");
+  backup.Finish();
+}
+
+void StepAndCorrectClocks(Harness& harness) {
+  SimBackup backup(harness, LongRetention());
+  if (!RunBackupFor(harness, backup, kSecond)) return;
+  const int64_t from_us = backup.oracle().now_us();
+  for (const int64_t error_us : {kLargeClockErrorUs, int64_t{-700'000}, int64_t{0}}) {
+    if (!RunWithClockError(harness, backup, error_us)) return;
+  }
+  const int64_t to_us = backup.oracle().now_us();
+  if (RunBackupFor(harness, backup, kSecond / 2)) backup.oracle().CheckTrueTimes(from_us, to_us);
+  backup.Finish();
+}
+
+void SetClocksBack(Harness& harness) {
+  SimBackup backup(harness, LongRetention());
+  if (!RunBackupFor(harness, backup, 2 * kSecond)) return;
+  const int64_t repeated_us = backup.oracle().now_us() - 200'000;
+  if (!RunWithClockError(harness, backup, -500'000)) return;
+  if (backup::PointAtTime(backup.store(), backup.oracle().Heads(), repeated_us).ok())
+    harness.cluster().oracle().Fail("the backup accepts a time that the clock has shown twice");
+  backup.Finish();
+}
+
+void RestartWithClocksAhead(Harness& harness) {
+  SimBackup backup(harness, LongRetention());
+  if (!RunBackupFor(harness, backup, kSecond)) return;
+  const int64_t before_us = backup.oracle().now_us();
+  if (!RunBackupFor(harness, backup, kSecond)) return;
+  if (SimInstance* const writer = harness.cluster().Writer())
+    harness.cluster().KillInstance(*writer);
+  backup.Stop(0);
+  backup.Start(0);
+  for (const int64_t error_us : {kLargeClockErrorUs, kLargeClockErrorUs, int64_t{0}}) {
+    if (!RunWithClockError(harness, backup, error_us)) return;
+  }
+  const int64_t after_us = backup.oracle().now_us();
+  if (!RunBackupFor(harness, backup, kSecond)) return;
+  for (const int64_t time_us : {before_us, after_us})
+    backup.oracle().CheckTrueTimes(time_us, time_us);
   backup.Finish();
 }
 

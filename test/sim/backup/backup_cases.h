@@ -26,5 +26,11 @@ void ResumeSupersededBackup(Harness& harness);
 void DamageBackupObjects(Harness& harness);
 /// Lets the backup outgrow its disk. It must stay within the disk and keep its oldest point.
 void FillBackupDisk(Harness& harness);
+/// Steps all clocks in both directions and corrects them. Every true time must be restorable.
+void StepAndCorrectClocks(Harness& harness);
+/// Sets all clocks back for good. The repeated times must be refused.
+void SetClocksBack(Harness& harness);
+/// Replaces the writer and the backup process while all clocks jump ahead. Nothing may expire.
+void RestartWithClocksAhead(Harness& harness);
 
 }  // namespace sixfold::sim

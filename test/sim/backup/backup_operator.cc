@@ -62,15 +62,15 @@ StatusOr<backup::Head> BackupOperator::ChooseHead() {
 
 Status BackupOperator::RestoreRandomTime() {
   ASSIGN_OR_RETURN(const backup::Head head, ChooseHead());
-  const std::vector<backup::Period> periods = head.Periods();
-  const backup::Period& period = periods[process_.random().Uniform(periods.size())];
+  const std::vector<storage::Period> periods = head.Periods();
+  const storage::Period& period = periods[process_.random().Uniform(periods.size())];
   // The ends of a period are the times that retention is about to remove.
   const auto length_us = static_cast<uint64_t>(period.to_us - period.from_us);
   const uint64_t offsets_us[] = {0, length_us, process_.random().Uniform(length_us + 1),
                                  process_.random().Uniform(length_us + 1)};
   const int64_t time_us =
       period.from_us + static_cast<int64_t>(offsets_us[process_.random().Uniform(4)]);
-  const auto point = backup::PointAtTime(store_, {head}, time_us);
+  const auto point = backup::PointAtCommitTime(store_, {head}, time_us);
   if (!point.ok()) return IgnoreExpiry(point.status());  // BackupOracle checks that it was expiry.
   const std::string name = fmt::format("restore-{}", jobs_);
   const backup::Hold hold(store_, process_.clock(), name, *point);

@@ -15,6 +15,7 @@ namespace {
 
 constexpr uint64_t kProgressSampleUs = 2'000;
 constexpr uint64_t kStoreCheckUs = 70'000;
+constexpr int64_t kTrueTimeStepUs = 300'000;
 
 StatusOr<ViewRows> RowsOfRestoredBase(const storage::BaseStore& base) {
   ASSIGN_OR_RETURN(const auto rows, base.Export());
@@ -61,10 +62,11 @@ bool BackupOracle::AdvertisesOnlyIntactTimes() {
     std::vector<int64_t> times_us;
     for (const auto& [name, bytes] : index.log()) times_us.push_back(name.last_commit_us);
     for (const auto& [name, bytes] : index.manifests()) times_us.push_back(name.time_us);
-    for (const backup::Period& period : head.Periods())
+    for (const storage::Period& period : head.Periods())
       times_us.insert(times_us.end(), {period.from_us, period.to_us});
     for (const int64_t time_us : times_us) {
-      if (absl::IsDataLoss(backup::PointAtTime(store_, {head}, time_us).status())) return false;
+      if (absl::IsDataLoss(backup::PointAtCommitTime(store_, {head}, time_us).status()))
+        return false;
     }
   }
   return true;
@@ -72,16 +74,18 @@ bool BackupOracle::AdvertisesOnlyIntactTimes() {
 
 void BackupOracle::CheckStore() {
   if (awaits_repair_) return;
-  for (const backup::Head& head : Heads()) {
-    const std::vector<backup::Period> periods = head.Periods();
-    if (periods.empty()) continue;
-    const backup::Period& period = periods[process_.random().Uniform(periods.size())];
+  std::vector<backup::Head> heads = Heads();
+  std::erase_if(heads, [](const backup::Head& head) { return !head.restorable(); });
+  CheckListedTimes(heads);
+  for (const backup::Head& head : heads) {
+    const std::vector<storage::Period> periods = head.Periods();
+    const storage::Period& period = periods[process_.random().Uniform(periods.size())];
     const auto length_us = static_cast<uint64_t>(period.to_us - period.from_us);
     const int64_t between_us =
         period.from_us + static_cast<int64_t>(process_.random().Uniform(length_us + 1));
     for (const int64_t time_us : {periods.front().from_us, between_us, period.to_us}) {
       CheckPoint("the advertised time " + FormatUtcTime(time_us),
-                 backup::PointAtTime(store_, {head}, time_us));
+                 backup::PointAtCommitTime(store_, {head}, time_us));
     }
     CheckPoint("the latest advertised time", backup::LatestPoint(store_, head));
   }
@@ -94,6 +98,26 @@ void BackupOracle::CheckStore() {
     CheckPoint("snapshot " + snapshot.name,
                objects.ok() ? StatusOr<RecoveryPoint>(point) : objects.status());
   }
+}
+
+void BackupOracle::CheckListedTimes(const std::vector<backup::Head>& heads) {
+  const std::vector<storage::Period> listed = backup::TimeMapOf(heads).SafePeriods();
+  if (listed.empty()) return;
+  const storage::Period& period = listed[process_.random().Uniform(listed.size())];
+  const int64_t time_us = process_.random().Uniform(2) == 0 ? period.from_us : period.to_us;
+  CheckPoint("the listed time " + FormatUtcTime(time_us),
+             backup::PointAtTime(store_, heads, time_us));
+}
+
+void BackupOracle::CheckTrueTimes(int64_t from_us, int64_t to_us) {
+  const bool were_right = std::exchange(clocks_are_right_, true);
+  for (int64_t time_us = from_us; time_us <= to_us; time_us += kTrueTimeStepUs) {
+    const auto point = backup::PointAtTime(store_, Heads(), time_us);
+    const Status status =
+        point.ok() ? RestoreAndCheck(*point, /*is_exact_time=*/true) : point.status();
+    if (!status.ok()) cluster_.oracle().Fail("a true time was not restored: " + ToString(status));
+  }
+  clocks_are_right_ = were_right;
 }
 
 void BackupOracle::CheckPoint(const std::string& description,

@@ -6,7 +6,8 @@
 // 2. A restored base store is the oracle's view at the LSN of its recovery point, without the rows
 //    of dropped tables.
 // 3. The point for a time contains every commit that was acknowledged before that time, and no
-//    transaction that was submitted after it. This is checked only while all clocks are right.
+//    transaction that was submitted after it. This is checked only while all clocks are right,
+//    and by CheckTrueTimes().
 #pragma once
 
 #include <map>
@@ -42,6 +43,10 @@ class BackupOracle {
   bool IsAdvertised(const RecoveryPoint& point);
   /// Checks invariant 1, and invariant 3 as far as that needs no restore.
   void CheckStore();
+  /// Checks invariant 3 for times between `from_us` and `to_us`, after the clocks were corrected.
+  void CheckTrueTimes(int64_t from_us, int64_t to_us);
+  /// Returns the true time.
+  int64_t now_us() const { return process_.clock().WallMicros(); }
   /// Restores `point` and checks the rows. Returns the error of the restore, which the caller must
   /// judge. It may be called from a job.
   Status RestoreAndCheck(const RecoveryPoint& point, bool is_exact_time);
@@ -57,6 +62,8 @@ class BackupOracle {
   };
   void TakeSample();
   void CheckPoint(const std::string& description, const StatusOr<RecoveryPoint>& point);
+  /// Checks that the clock times which the status would list lead to a point.
+  void CheckListedTimes(const std::vector<storage::backup::Head>& heads);
   void CheckRows(const RecoveryPoint& point, bool is_exact_time, const ViewRows& view);
 
   SimCluster& cluster_;

@@ -248,9 +248,9 @@ void SimBackup::Finish() {
 
 void SimBackup::RestoreEverything() {
   for (const backup::Head& head : oracle_.Heads()) {
-    for (const backup::Period& period : head.Periods()) {
+    for (const storage::Period& period : head.Periods()) {
       for (const int64_t time_us : std::set{period.from_us, period.to_us})
-        ExpectRestorable(backup::PointAtTime(store_, {head}, time_us), true);
+        ExpectRestorable(backup::PointAtCommitTime(store_, {head}, time_us), true);
     }
   }
   const auto listing = backup::ListSnapshots(store_, backup::kSnapshotsPrefix).value();

@@ -1,0 +1,157 @@
+#include "storage/log/time/clock_history.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <numeric>
+#include <span>
+
+#include "core/base/sim_hooks.h"
+
+namespace sixfold::storage {
+namespace {
+
+constexpr int kClockReadAttempts = 10;
+constexpr uint64_t kClockReadNs = 200'000;
+
+/// Stands for the log before the first segment. No real reading agrees with it.
+constexpr ClockSegment kUnrecordedSegment{.reading = {.monotonic_us = -kTimeMaxUs}};
+
+/// The positions of the first and the last segment that have one setting of the clock.
+struct SettingExtent {
+  size_t first = 0;
+  size_t last = 0;
+};
+
+/// Returns for each segment the extent of those whose readings agree with its own.
+std::vector<SettingExtent> FindSettingExtents(std::span<const ClockSegment> segments) {
+  std::vector<size_t> order(segments.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::sort(order, {}, [&](size_t i) { return segments[i].reading.origin_us(); });
+  std::vector<SettingExtent> extents(segments.size());
+  for (auto begin = order.begin(); begin != order.end();) {
+    const auto end = std::find_if_not(begin, order.end(), [&](size_t i) {
+      return segments[i].reading.AgreesWith(segments[*begin].reading);
+    });
+    const auto [first, last] = std::minmax_element(begin, end);
+    for (; begin != end; ++begin) extents[*begin] = {*first, *last};
+  }
+  return extents;
+}
+
+/// Gives the setting of the first segment to all that share a monotonic clock with a segment that
+/// has it already.
+void ApplyFirstSetting(std::span<ClockSegment> segments) {
+  const ClockReading setting = segments.front().reading;
+  const auto agrees = [&](const ClockSegment& each) { return each.reading.AgreesWith(setting); };
+  while (!segments.empty()) {
+    size_t count = 1;
+    while (count < segments.size() && segments[count - 1].MeasuredUntil(segments[count])) ++count;
+    if (const auto run = segments.first(count); std::ranges::any_of(run, agrees)) {
+      for (ClockSegment& each : run) {
+        if (!agrees(each)) each.reading.clock_us = setting.origin_us() + each.reading.monotonic_us;
+      }
+    }
+    segments = segments.subspan(count);
+  }
+}
+
+}  // namespace
+
+/// A thread that is preempted between the two clocks would see a step that has not happened.
+ClockReading ClockReading::Take(const Clock& clock) {
+  for (int attempt = 1;; ++attempt) {
+    const uint64_t before_ns = clock.MonotonicNanos();
+    const int64_t clock_us = clock.WallMicros();
+    if (clock.MonotonicNanos() - before_ns <= kClockReadNs || attempt == kClockReadAttempts)
+      return {clock_us, static_cast<int64_t>(before_ns / 1000)};
+  }
+}
+
+bool ClockReading::AgreesWith(const ClockReading& other) const {
+  return std::abs(origin_us() - other.origin_us()) <= kClockStepUs;
+}
+
+/// The monotonic clocks are the same if the commit times or the clock times confirm them.
+std::optional<int64_t> ClockSegment::MeasuredUntil(const ClockSegment& next) const {
+  const int64_t elapsed_us = next.reading.monotonic_us - reading.monotonic_us;
+  const bool confirmed = std::abs(next.commit_us - commit_us - elapsed_us) <= kClockStepUs ||
+                         reading.AgreesWith(next.reading);
+  return confirmed && elapsed_us >= 0 ? std::optional(elapsed_us) : std::nullopt;
+}
+
+void ClockSegment::EncodeTo(std::string* out) const {
+  for (const int64_t time_us : {commit_us, reading.clock_us, reading.monotonic_us, previous_us})
+    PutFixed(out, time_us);
+}
+
+std::optional<ClockSegment> ClockSegment::Decode(ByteReader& in) {
+  int64_t times_us[4];
+  for (int64_t& time_us : times_us) {
+    time_us = in.Fixed<int64_t>();
+    if (!in.ok() || time_us < 0 || time_us > kTimeMaxUs) return std::nullopt;
+  }
+  return ClockSegment{times_us[0], {times_us[1], times_us[2]}, times_us[3]};
+}
+
+void ClockHistory::Add(const ClockSegment& segment) {
+  segments_.resize(PositionOf(segment.commit_us - 1));
+  if (segments_.empty() || segments_.back().offset_us() != segment.offset_us() ||
+      !segments_.back().reading.AgreesWith(segment.reading))
+    segments_.push_back(segment);
+}
+
+void ClockHistory::ForgetBefore(int64_t commit_us) {
+  const std::vector<ClockSegment> corrected = CorrectedSegments();
+  size_t kept = PositionOf(commit_us);
+  // A correction depends on the segment before the wrong ones.
+  while (kept > 1 && corrected[kept] != segments_[kept - 1]) --kept;
+  if (kept > 1) segments_.erase(segments_.begin(), segments_.begin() + std::ptrdiff_t(kept - 1));
+}
+
+std::vector<ClockSegment> ClockHistory::CorrectedSegments() const {
+  std::vector<ClockSegment> segments = {kUnrecordedSegment};
+  segments.insert(segments.end(), segments_.begin(), segments_.end());
+  const std::vector<SettingExtent> extents = FindSettingExtents(segments);
+  for (size_t i = 0; i < segments.size(); ++i) {
+    const SettingExtent outer = extents[i];
+    if (outer.first != i) continue;
+    // If two settings alternate and neither encloses the other, either may be the right one.
+    const size_t count = outer.last - i + 1;
+    const auto is_enclosed = [&](const SettingExtent& inner) {
+      return inner.first >= outer.first && inner.last <= outer.last;
+    };
+    if (!std::ranges::all_of(std::span(extents).subspan(i, count), is_enclosed)) continue;
+    ApplyFirstSetting(std::span(segments).subspan(i, count));
+  }
+  return segments;
+}
+
+size_t ClockHistory::PositionOf(int64_t commit_us) const {
+  return std::ranges::upper_bound(segments_, commit_us, {}, &ClockSegment::commit_us) -
+         segments_.begin();
+}
+
+int64_t ClockHistory::OffsetAt(int64_t commit_us) const {
+  const size_t position = PositionOf(commit_us);
+  return position == 0 ? 0 : segments_[position - 1].offset_us();
+}
+
+int64_t ClockHistory::ClockTimeOf(int64_t commit_us) const {
+  return commit_us - CorrectedSegments()[PositionOf(commit_us)].offset_us();
+}
+
+int64_t ClockHistory::CommitTimeBefore(int64_t commit_us, int64_t elapsed_us) const {
+  if (SIM_BROKEN(kExpiryFollowsClock)) return commit_us - elapsed_us;
+  const std::vector<ClockSegment> segments = CorrectedSegments();
+  int64_t time_us = commit_us - elapsed_us;
+  for (size_t i = PositionOf(commit_us); i > 0 && time_us < segments[i].commit_us; --i) {
+    const ClockSegment &earlier = segments[i - 1], &later = segments[i];
+    const int64_t length_us = earlier.MeasuredUntil(later).value_or(
+        std::max<int64_t>(later.previous_us - earlier.commit_us, 0));
+    const int64_t remaining_us = later.commit_us - time_us;
+    time_us = std::min(earlier.commit_us + length_us - remaining_us, later.commit_us - 1);
+  }
+  return time_us;
+}
+
+}  // namespace sixfold::storage
