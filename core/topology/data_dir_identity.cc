@@ -39,13 +39,12 @@ std::string FirstWordOfFile(const std::string& path) {
   return word;
 }
 
-bool RunsInContainer() {
-  return ::access("/.dockerenv", F_OK) == 0 || ::access("/run/.containerenv", F_OK) == 0 ||
-         std::getenv("KUBERNETES_SERVICE_HOST") != nullptr;
-}
-
 void DescribeMachine(DirectoryPlace* place) {
-  if (const std::string id = FirstWordOfFile("/etc/machine-id"); !id.empty())
+  // A pod may start on any machine, and the machine ID of a container may change at each start.
+  if (std::getenv("KUBERNETES_SERVICE_HOST") != nullptr) return;
+  const bool in_container =
+      ::access("/.dockerenv", F_OK) == 0 || ::access("/run/.containerenv", F_OK) == 0;
+  if (const std::string id = FirstWordOfFile("/etc/machine-id"); !id.empty() && !in_container)
     place->machine.push_back(Checksum64(id));
   // The image of a virtual machine often keeps its machine ID, but gets new adapters.
   std::error_code error;
@@ -72,8 +71,7 @@ StatusOr<DirectoryPlace> PlaceOf(const std::string& data_dir) {
     place.created_ns = info.stx_btime.tv_sec * 1'000'000'000 + info.stx_btime.tv_nsec;
   char host_name[HOST_NAME_MAX + 1] = {};
   if (::gethostname(host_name, HOST_NAME_MAX) == 0) place.host_name = host_name;
-  // A container may be created anew at each start, even on another machine.
-  if (!RunsInContainer()) DescribeMachine(&place);
+  DescribeMachine(&place);
   return place;
 }
 
