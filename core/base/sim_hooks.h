@@ -73,6 +73,7 @@ enum class Canary {
   kCommitOutcomeGuessed,   // A commit whose reply was lost is reported as refused without a lookup.
   kWeakLocksKept,          // A writer keeps its intention locks to itself when a table is locked.
   kLogOnlyRecyclesEarly,   // A log-only copy recycles log that only one full copy has.
+  kSameImageSource,        // A daemon always sends its peers the base store of the same copy.
   kCount,
 };
 

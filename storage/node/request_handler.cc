@@ -134,6 +134,7 @@ Status RequestHandler::OnHello(NodeSession& session, std::string_view body) {
   reply.az = options_.az;
   reply.feature_level = kFeatureLevel;
   reply.lineage = copies_.lineage();
+  reply.clock_us = seams_.clock.WallMicros();
   if (hello.cluster_id != options_.cluster_id) {
     reply.error = fmt::format("this storage daemon belongs to cluster {}, not to cluster {}",
                               options_.cluster_id, hello.cluster_id);
@@ -326,18 +327,21 @@ void RequestHandler::HandleUnreadableLog(CopySlot& slot, const Fetch& fetch, con
   }
 }
 
-/// Gives the session an image of the base store with the highest LSN.
+/// Gives the session an image of the base store with the highest LSN. A tie is decided at random,
+/// so that a peer which has received a corrupt row does not get the same copy each time.
 void RequestHandler::BeginImage(NodeSession& session) {
   if (serving_.started()) serving_.checkpointer().CheckpointForRebuild();
   session.image.reset();
+  session.image_id = seams_.random.Next64() | 1;
+  const bool prefers_last = (session.image_id & 2) != 0 && !SIM_BROKEN(kSameImageSource);
   for (const auto& slot : copies_.slots()) {
     if (!slot->serves()) continue;
     auto image = BaseImage::Of(*slot->base);
     if (!image.ok()) continue;
-    if (session.image == nullptr || session.image->lsn() < (*image)->lsn())
+    if (session.image == nullptr || session.image->lsn() < (*image)->lsn() ||
+        (prefers_last && session.image->lsn() == (*image)->lsn()))
       session.image = std::move(*image);
   }
-  session.image_id = seams_.random.Next64() | 1;
 }
 
 Status RequestHandler::OnFetchBase(NodeSession& session, std::string_view body) {

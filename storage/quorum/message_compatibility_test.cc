@@ -17,6 +17,12 @@ TEST(MessageCompatibility, AHelloReplyWithoutAFeatureLevelHasTheInitialOne) {
   EXPECT_FALSE(HelloReply::Decode(bytes.substr(0, bytes.size() - 1)).ok());
 }
 
+TEST(MessageCompatibility, AHelloReplyWithoutAClockHasZero) {
+  const std::string bytes = HelloReply{.feature_level = kFeatureLevel, .clock_us = 7}.Encode();
+  EXPECT_EQ(HelloReply::Decode(bytes)->clock_us, 7);
+  EXPECT_EQ(HelloReply::Decode(bytes.substr(0, bytes.size() - sizeof(int64_t)))->clock_us, 0);
+}
+
 TEST(MessageCompatibility, APromiseReplyWithoutCommitTimesHasZeros) {
   const PromiseReply reply{Epoch(3), {{.tail_stamp = {10, 20}}, {.tail_stamp = {30, 40}}}};
   const std::string bytes = reply.Encode();

@@ -117,6 +117,7 @@ std::string HelloReply::Encode() const {
   PutFixed(&out, static_cast<uint16_t>(feature_level));
   lineage.EncodeTo(&out);
   if (feature_level >= FeatureLevel::kGlobal) Put(&out, trimmed);
+  if (clock_us != 0) PutFixed(&out, clock_us);
   return out;
 }
 StatusOr<HelloReply> HelloReply::Decode(std::string_view body) {
@@ -136,6 +137,7 @@ StatusOr<HelloReply> HelloReply::Decode(std::string_view body) {
     m.feature_level = static_cast<FeatureLevel>(in.Fixed<uint16_t>());
     m.lineage = Lineage::Decode(in);
     if (m.feature_level >= FeatureLevel::kGlobal) m.trimmed = Take<Lsn>(in);
+    if (!in.empty()) m.clock_us = in.Fixed<int64_t>();
   }
   return Finished(in, std::move(m));
 }

@@ -107,6 +107,7 @@ struct HelloReply {
   /// The copies have removed the rows of all prefixes that were dropped below this LSN. It is sent
   /// from FeatureLevel::kGlobal on.
   Lsn trimmed;
+  int64_t clock_us = 0;  // The daemon's system clock. Earlier releases do not send it.
   std::string Encode() const;
   static StatusOr<HelloReply> Decode(std::string_view body);
 };

@@ -63,6 +63,7 @@ constexpr std::array<std::string_view, static_cast<size_t>(Canary::kCount)> kNam
     "commit-outcome-guessed",
     "weak-locks-kept",
     "log-only-recycles-early",
+    "same-image-source",
 };
 
 }  // namespace

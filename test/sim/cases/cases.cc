@@ -27,6 +27,8 @@ constexpr std::array kCases = {
     Case{"batch-trailer", CommitWithTrailer, LoseQuorumTwice},
     Case{"base-store-lost", CheckpointRarely, LoseBaseStoreAheadOfPeers},
     Case{"az-rebuilt-from-one-peer", SplitIntoManyGroups, RebuildAnAzFromOnePeer},
+    Case{"rebuild-from-half-corrupt-peer", SplitIntoManyGroups, RebuildFromAHalfCorruptPeer,
+         Canary::kSameImageSource},
     Case{"last-batch-confirmed-by-peers", CheckpointRarelyWithLongTimeouts,
          ConfirmLastBatchFromPeers},
     Case{"corrupt-counter-row", CommitRarelyCheckpointOften, CorruptCounterBeforeIncrement},

@@ -201,9 +201,10 @@ void SplitIntoManyGroups(ClusterOptions& options) {
   options.checkpoint.interval_ms = 200;
   options.workload.large_one_in = 4;
   options.workload.think_ns = 100 * kMs;
+  options.scrub.interval_ms = 1000;
 }
 
-void RebuildAnAzFromOnePeer(Harness& harness) {
+static void RebuildAnAz(Harness& harness, bool corrupts_source) {
   constexpr size_t kGroups = 12;
   const Azs az = Quiesce(harness);
   if (az.first == nullptr) return;
@@ -214,11 +215,24 @@ void RebuildAnAzFromOnePeer(Harness& harness) {
     return;
   Cut(harness, az.b, az.c);
   Cut(harness, az.c, az.b);
+  if (corrupts_source) {
+    az.first->workload()->Stop();
+    if (!harness.WaitUntil(kWaitTimeoutNs, "the copies did not checkpoint",
+                           [&] { return harness.AllCopiesAt(az.first->writer().durable()); }))
+      return;
+    Cut(harness, az.a, az.c);
+    Cut(harness, az.c, az.a);
+    cluster.CorruptRow(az.a, 0);
+  }
   harness.PowerOff(az.b);
   for (size_t copy = 0; copy < 2; ++copy) cluster.WipeDisk(az.b, copy);
+  const size_t groups = corrupts_source ? 1 : kGroups;  // Those of an idle volume may merge.
   harness.WaitUntil(kWaitTimeoutNs, "the AZ was not rebuilt",
-                    [&] { return AllCopiesHaveGroups(cluster.host(az.b).node.get(), kGroups); });
+                    [&] { return AllCopiesHaveGroups(cluster.host(az.b).node.get(), groups); });
 }
+
+void RebuildAnAzFromOnePeer(Harness& harness) { RebuildAnAz(harness, false); }
+void RebuildFromAHalfCorruptPeer(Harness& harness) { RebuildAnAz(harness, true); }
 
 void ConfirmLastBatchFromPeers(Harness& harness) {
   const Azs az = Quiesce(harness);

@@ -39,6 +39,8 @@ void FillOneDiskInTwoAzs(Harness& harness);
 void SplitIntoManyGroups(ClusterOptions& options);
 /// Both copies of an AZ need a base store, and only one peer can supply it.
 void RebuildAnAzFromOnePeer(Harness& harness);
+/// In addition, one copy of that peer has a corrupt row, which no other AZ can help it to repair.
+void RebuildFromAHalfCorruptPeer(Harness& harness);
 
 /// An AZ restarts while there is no writer, and its peers confirm its last batch.
 void ConfirmLastBatchFromPeers(Harness& harness);
