@@ -11,9 +11,9 @@ StatusOr<SelectedCluster> SelectCluster(const Config& config, const std::string&
   if (id.empty()) return defined.status();
   for (const ClusterConfig& owner : config.clusters) {
     const std::string path = RuntimeConfigFile(owner, id);
-    // An unreadable directory is reported by LoadConfig().
+    // An unreadable directory is reported by ReadRuntimeConfig().
     if (!PathExists(path).value_or(true)) continue;
-    ASSIGN_OR_RETURN(const Config file, LoadConfig(path, MissingPassword::kIgnore));
+    ASSIGN_OR_RETURN(const Config file, ReadRuntimeConfig(owner, id, MissingPassword::kIgnore));
     ASSIGN_OR_RETURN(const ClusterConfig cluster, file.Cluster(id));
     return SelectedCluster{cluster, file.path, owner};
   }

@@ -52,6 +52,12 @@ StatusOr<OwnerRecord> ReadOwnerRecord(const std::string& directory) {
   return record;
 }
 
+bool NamesOtherCluster(const OwnerRecord& owner, const std::string& directory,
+                       const std::string& data_dir) {
+  return owner == OwnerRecordFor(directory, owner.data_dir) &&
+         InodeOf(owner.data_dir) != InodeOf(data_dir);
+}
+
 bool IsSupervisorRunning(const std::string& data_dir) {
   const UniqueFd lock(::open((data_dir + "/run/sixfoldd.lock").c_str(), O_RDONLY | O_CLOEXEC));
   return lock.valid() && ::flock(lock.get(), LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK;
@@ -61,8 +67,7 @@ bool IsSupervisorRunning(const std::string& data_dir) {
 /// owner's daemon is trying to take it.
 StatusOr<UniqueFd> AcquireDirectory(const std::string& directory, const std::string& data_dir,
                                     const OwnerRecord& owner) {
-  if (owner == OwnerRecordFor(directory, owner.data_dir) &&
-      InodeOf(owner.data_dir) != InodeOf(data_dir) && IsSupervisorRunning(owner.data_dir)) {
+  if (NamesOtherCluster(owner, directory, data_dir) && IsSupervisorRunning(owner.data_dir)) {
     return FailedPrecondition("{} is in use by the running cluster with data_dir {}. {}", directory,
                               owner.data_dir, kSharedMountsAdvice);
   }
@@ -94,6 +99,11 @@ StatusOr<UniqueFd> LockDirectory(const std::string& directory, const std::string
 Status CheckDirectoryIsFree(const std::string& directory, const std::string& data_dir) {
   ASSIGN_OR_RETURN(const OwnerRecord owner, ReadOwnerRecord(directory));
   return AcquireDirectory(directory, data_dir, owner).status();
+}
+
+std::string FindOtherOwner(const std::string& directory, const std::string& data_dir) {
+  const OwnerRecord owner = ReadOwnerRecord(directory).value_or(OwnerRecord());
+  return NamesOtherCluster(owner, directory, data_dir) ? owner.data_dir : "";
 }
 
 }  // namespace sixfold

@@ -28,4 +28,8 @@ StatusOr<UniqueFd> LockDirectory(const std::string& directory, const std::string
 /// Returns the error that LockDirectory() would return now. Changes nothing.
 Status CheckDirectoryIsFree(const std::string& directory, const std::string& data_dir);
 
+/// Returns the data directory of the cluster that used `directory` last, if that still exists and
+/// is not `data_dir`. Otherwise returns an empty string.
+std::string FindOtherOwner(const std::string& directory, const std::string& data_dir);
+
 }  // namespace sixfold

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "core/base/disk/directory_lock.h"
 #include "core/base/disk/file_system.h"
 #include "core/base/disk/private_files.h"
 #include "core/base/disk/replace_file.h"
@@ -61,6 +62,23 @@ Status RemoveDurably(const std::filesystem::path& path) {
   return removed == 0 ? OkStatus() : SyncDirectory(path.parent_path());
 }
 
+/// The configuration in a duplicate of a data directory may still name the mounts of the original.
+Status CheckCopiesAreOwn(const ClusterConfig& cluster) {
+  for (const std::filesystem::path& directory : NodeDirectoriesOf(cluster)) {
+    std::error_code error;
+    for (std::filesystem::directory_iterator copy(directory, error), end; !error && copy != end;
+         copy.increment(error)) {
+      const std::string owner = FindOtherOwner(copy->path(), cluster.data_dir);
+      if (owner.empty()) continue;
+      return FailedPrecondition(
+          "{} belongs to the cluster in {}, so it is not removed. Correct the mounts in "
+          "{}/sixfold.yaml",
+          copy->path().string(), owner, cluster.data_dir);
+    }
+  }
+  return OkStatus();
+}
+
 }  // namespace
 
 std::string RuntimeDataDir(const ClusterConfig& owner, const std::string& id) {
@@ -71,14 +89,14 @@ std::string RuntimeConfigFile(const ClusterConfig& owner, const std::string& id)
   return RuntimeDataDir(owner, id) + "/sixfold.yaml";
 }
 
-StatusOr<Config> LoadRuntimeConfig(const ClusterConfig& owner, const std::string& id,
+StatusOr<Config> ReadRuntimeConfig(const ClusterConfig& owner, const std::string& id,
                                    MissingPassword missing) {
   const std::string path = RuntimeConfigFile(owner, id);
   auto config = LoadConfig(path, missing);
   if (absl::IsNotFound(config.status()) && PathExists(path).value_or(true))
     return FailedPrecondition("{}", MessageOf(config.status()));
   RETURN_IF_ERROR(config.status());
-  ClusterConfig& cluster = config->clusters.front();
+  const ClusterConfig& cluster = config->clusters.front();
   std::error_code error;
   if (config->clusters.size() != 1 || cluster.id != id ||
       !std::filesystem::equivalent(cluster.data_dir, RuntimeDataDir(owner, id), error))
@@ -86,7 +104,13 @@ StatusOr<Config> LoadRuntimeConfig(const ClusterConfig& owner, const std::string
         "{} must define only cluster {}, with data_dir {}. If the directory was copied or moved, "
         "correct data_dir, the mounts and the backup location in that file",
         path, id, RuntimeDataDir(owner, id));
-  RETURN_IF_ERROR(cluster.SelectHost(owner.this_host));
+  return config;
+}
+
+StatusOr<Config> LoadRuntimeConfig(const ClusterConfig& owner, const std::string& id,
+                                   MissingPassword missing) {
+  ASSIGN_OR_RETURN(Config config, ReadRuntimeConfig(owner, id, missing));
+  RETURN_IF_ERROR(config.clusters.front().SelectHost(owner.this_host));
   return config;
 }
 
@@ -150,6 +174,7 @@ Status CreateCopyDirectories(const ClusterConfig& cluster) {
 }
 
 Status RemoveCopyDirectories(const ClusterConfig& cluster) {
+  RETURN_IF_ERROR(CheckCopiesAreOwn(cluster));
   Status first_error;
   for (const std::filesystem::path& directory : NodeDirectoriesOf(cluster)) {
     first_error.Update(RemoveDurably(directory));

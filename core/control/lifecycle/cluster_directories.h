@@ -29,6 +29,9 @@ std::string RuntimeConfigFile(const ClusterConfig& owner, const std::string& id)
 /// selected. Returns NotFound if there is no file, and FailedPrecondition by invariant 3.
 StatusOr<Config> LoadRuntimeConfig(const ClusterConfig& owner, const std::string& id,
                                    MissingPassword missing = MissingPassword::kIgnore);
+/// Like LoadRuntimeConfig(), but selects no host.
+StatusOr<Config> ReadRuntimeConfig(const ClusterConfig& owner, const std::string& id,
+                                   MissingPassword missing);
 
 /// Returns AlreadyExists if data_dir or a directory for copies of a new cluster exists.
 Status CheckDirectoriesAreUnused(const ClusterConfig& cluster);
@@ -47,6 +50,7 @@ Status CreateRuntimeDataDir(const ClusterConfig& owner, const ClusterConfig& clu
 /// Creates the directories <mount>/sixfold-<id> durably.
 Status CreateCopyDirectories(const ClusterConfig& cluster);
 /// Removes the directories <mount>/sixfold-<id>, and the cluster's own mounts if that empties them.
+/// Removes nothing and returns FailedPrecondition if one holds a copy of another data directory.
 Status RemoveCopyDirectories(const ClusterConfig& cluster);
 Status RemoveRuntimeDataDir(const ClusterConfig& owner, const std::string& id);
 

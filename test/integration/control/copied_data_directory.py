@@ -8,6 +8,7 @@ import signal
 import subprocess
 
 from lib.cluster import alive, eventually
+from lib.runtime_clusters import address_of, query_at
 from lib.test_case import IntegrationTest, check
 
 
@@ -67,6 +68,29 @@ class CopiedDataDirectory(IntegrationTest):
             self.assertEqual([path for path in shared_memory if not path.exists()], [])
             original.query("INSERT INTO d.t VALUES ('still')")
             self.assertEqual(original.query("SELECT v FROM d.t ORDER BY v"), (("both",), ("original",), ("still",)))
+
+    def test_a_copy_neither_commands_nor_deletes_a_run_time_cluster_of_the_original(self):
+        with self.cluster(settings=self.SETTINGS) as original:
+            name, copy = original.id + "-k", self.cluster_with_same_id(original)
+            original.ctl("cluster", "create", name)
+            query_at(address_of(original, name), "CREATE DATABASE kept")
+            original.ctl("cluster", "stop", name)
+            with frozen(original):
+                subprocess.run(["cp", "-a", *directories(original), copy.directory], check=True)
+            original.ctl("cluster", "start", name)
+            copy.allow_error("was copied or moved|belongs to the cluster in")
+            copy.start()
+            self.assertIn("was copied or moved", copy.ctl("--cluster", name, "status", check=False).stderr)
+
+            file = copy.directory / f"var/clusters/{name}/sixfold.yaml"
+            file.write_text(file.read_text().replace(f"{original.directory}/var", f"{copy.directory}/var"))
+            eventually(lambda: copy.ctl("cluster", "delete", name, "--skip-final-snapshot", "--no-wait"), what="the start of the deletion")
+            eventually(lambda: "belongs to the cluster in" in copy.ctl("cluster", "list").stdout, 60, "the refusal")
+            file.write_text(file.read_text().replace(str(original.directory), str(copy.directory)))
+            eventually(lambda: not file.exists(), 60, "the deletion of the copy's own cluster")
+            copy.stop()
+            self.assertEqual(len(list(original.directory.glob(f"az-*/*/clusters/{name}/*/copy-*"))), 6)
+            self.assertEqual(query_at(address_of(original, name), "SHOW DATABASES LIKE 'kept'"), (("kept",),))
 
     def test_a_moved_directory_stops_its_former_processes_and_uses_the_new_configuration(self):
         original = self.cluster(settings=self.SETTINGS)
