@@ -367,8 +367,15 @@ void ClusterLifecycle::CheckFinalSnapshot(const DeleteClusterRequest& request,
 
 void ClusterLifecycle::Modify(const ModifyClusterRequest& request,
                               const ResultCallback<ModifiedCluster>& done) {
-  const auto edited = [=, this](const StatusOr<ChangeSummary>& changes) {
+  const auto edited = [=, this](StatusOr<ChangeSummary> changes) {
     if (!changes.ok()) return done(changes.status());
+    const ClusterConfig& owner = clusters_.owner();
+    if (owner.is_multi_host() && request.id != owner.id &&
+        !(changes->applied.empty() && changes->pending.empty())) {
+      changes->warnings.push_back(fmt::format(
+          "only the configuration on {} has changed; repeat this on each of the other hosts",
+          owner.this_host));
+    }
     SetDeletionProtection(request, [=, this](const Status& stored) {
       const auto cluster = stored.ok() ? Summary(request.id) : stored;
       if (!cluster.ok()) return done(cluster.status());
