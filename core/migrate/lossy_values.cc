@@ -55,7 +55,8 @@ ObjectProblems FindHiddenCharacters(Connection& source, const Definitions& defin
   return problems;
 }
 
-void WarnAboutTypedJson(Workers& workers, TableList tables, Report& report) {
+void WarnAboutTypedJson(Workers& workers, TableList tables, Report& report,
+                        const std::string& schema) {
   std::erase_if(tables, [](const Table* table) { return TypedJsonConditions(*table).empty(); });
   Mutex mutex;
   std::map<const Table*, uint64_t> counts;
@@ -73,10 +74,12 @@ void WarnAboutTypedJson(Workers& workers, TableList tables, Report& report) {
     });
   }
   for (const auto& [table, count] : counts) {
+    ObjectName name = table->name;
+    if (!schema.empty()) name.schema = schema;
     report.Warning(fmt::format(
         "{} has {} rows with temporal, binary or long decimal values inside JSON documents. "
         "In the cluster they are strings and doubles, and a double keeps only 17 digits",
-        table->name.Title(), count));
+        name.Title(), count));
   }
 }
 

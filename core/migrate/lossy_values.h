@@ -13,7 +13,9 @@ ObjectProblems FindHiddenCharacters(Connection& source, const Definitions& defin
                                     Report& report);
 
 /// Warns about the JSON documents that differ from their own text, because they hold a value of a
-/// SQL type such as DECIMAL, DATETIME or BLOB. The workers must be in a SourceSnapshot.
-void WarnAboutTypedJson(Workers& workers, TableList tables, Report& report);
+/// SQL type such as DECIMAL, DATETIME or BLOB. The workers must be in a SourceSnapshot. If `schema`
+/// is set, the warnings name it instead of each table's database.
+void WarnAboutTypedJson(Workers& workers, TableList tables, Report& report,
+                        const std::string& schema = "");
 
 }  // namespace sixfold::migrate

@@ -3,7 +3,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstring>
 
+#include "core/migrate/lossy_values.h"
 #include "core/migrate/row_copier.h"
 
 namespace sixfold::migrate {
@@ -20,9 +22,18 @@ bool TableRestore::keeps_name() const {
 
 void TableRestore::Run() {
   if (names_.job == "check") return CheckTarget();
-  if (names_.job == "copy") return Copy();
   if (names_.job == "clean_up") return CleanUp();
-  throw MigrationError("unknown job " + names_.job);
+  if (names_.job != "copy") throw MigrationError("unknown job " + names_.job);
+  try {
+    Copy();
+  } catch (const MigrationError& error) {
+    if (error.number() == 0 || error.is_refusal()) throw;
+    throw MigrationError(
+        fmt::format(
+            "the copy lost its connection, for example in a failover; start the restore again ({})",
+            error.what()),
+        error.number());
+  }
 }
 
 void TableRestore::CheckTarget() {
@@ -97,8 +108,24 @@ Definitions TableRestore::ReadOriginals(Connection& source) const {
   return definitions;
 }
 
+void TableRestore::RollBackPrepared(Connection& source) {
+  // The columns are the format ID, the lengths of the two parts of the XID, and both parts in hex.
+  for (const auto& row : source.Query("XA RECOVER CONVERT XID")) {
+    const std::string_view digits = std::string_view(row[3]).substr(std::strlen("0x"));
+    const size_t split = 2 * ToNumber(row[1]);
+    const std::string xid =
+        fmt::format("X'{}', X'{}', {}", digits.substr(0, split), digits.substr(split), row[0]);
+    source.Execute("XA ROLLBACK " + xid);
+    report_.Warning(
+        fmt::format("XA transaction {} was prepared but not committed at that time, so its changes "
+                    "are left out",
+                    xid));
+  }
+}
+
 Definitions TableRestore::Stage(Connection& source, const Definitions& originals) {
   source.Execute("SET GLOBAL read_only = OFF");  // SET PERSIST may have turned it on.
+  RollBackPrepared(source);
   source.Execute("SET foreign_key_checks = 0");
   source.Execute(fmt::format("CREATE DATABASE {} COLLATE {}", QuoteName(names_.staging_schema),
                              QuoteName(originals.collations.at(names_.schema))));
@@ -161,6 +188,7 @@ uint64_t TableRestore::CopyRows(const Definitions& staged) {
   TableList tables;
   for (const Table& table : staged.tables)
     if (table.has_own_rows()) tables.push_back(&table);
+  WarnAboutTypedJson(workers, tables, report_, names_.schema);
   RowCopier copier(workers, target_);
   copier.Copy(tables);
   return copier.rows_copied();

@@ -32,6 +32,8 @@ class TableRestore {
   std::optional<ObjectName> FindObjectWithNewName();
   /// Returns the definitions of what is restored, under the original names.
   Definitions ReadOriginals(Connection& source) const;
+  /// Rolls back the source's prepared XA transactions, whose locks would block the copy.
+  void RollBackPrepared(Connection& source);
   /// Moves the tables to the staging database of the source, and returns their new definitions.
   Definitions Stage(Connection& source, const Definitions& originals);
   /// Drops the constraints that would bind other tables to a copy, or whose names are in use.

@@ -45,7 +45,8 @@ int RestoreTableCommand::Run(const Invocation& call) {
   }
   const auto describe = [this](const std::string& text) {
     const Json result = ParseJsonText<Json>(text);
-    return fmt::format("restored {} rows into {} from the {}{}", result.value("rows", uint64_t{0}),
+    const uint64_t rows = result.value("rows", uint64_t{0});
+    return fmt::format("restored {} {} into {} from the {}{}", rows, rows == 1 ? "row" : "rows",
                        new_name_.empty() ? name_ : new_name_,
                        result.at("from") == "window" ? "backtrack window" : "backup",
                        WarningLines(result));

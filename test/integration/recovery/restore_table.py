@@ -49,6 +49,21 @@ class RestoreTable(IntegrationTest):
         self.assertEqual((list(listed(cluster)), cluster.query("SHOW DATABASES LIKE 'sixfold_restore%'")), ([cluster.id], ()))
         self.assertEqual(list(cluster.directory.glob("var/*/master_password.*")), [])
 
+    def test_a_prepared_transaction_and_typed_json_values_are_reported(self):
+        with self.cluster(settings=WINDOW, change=one_instance) as cluster:
+            create_shop(cluster)
+            cluster.query("UPDATE shop.orders SET note = JSON_OBJECT('day', DATE '2026-03-01') WHERE id = 2")
+            rows = orders(cluster)
+            with cluster.connect() as connection, connection.cursor() as cursor:
+                for statement in ("XA START 'a', 'bc', 7", "DELETE FROM shop.orders", "XA END 'a', 'bc', 7", "XA PREPARE 'a', 'bc', 7"):
+                    cursor.execute(statement)
+                time = timestamp(now_us())
+                cursor.execute("XA COMMIT 'a', 'bc', 7")
+            output = cluster.ctl("restore-table", "shop.orders", "--time", time, "--as", "shop.old").stdout
+            self.assertEqual(orders(cluster, "shop.old"), rows)
+            self.assertIn("XA transaction X'61', X'6263', 7 was prepared", output)
+            self.assertIn("`shop`.`orders` has 1 rows with temporal", output)
+
     def test_a_table_returns_from_the_window_under_either_name(self):
         def with_binary_log(config):
             one_instance(config)
