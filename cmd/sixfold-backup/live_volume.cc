@@ -134,7 +134,9 @@ StatusOr<Head> LiveVolume::WaitForBackup(ObjectStore& store,
     }
     const Json status = LocalBackupStatus();
     const std::string error = TextOf(status, "error");
-    if (error.empty() || FlagOf(status, "exporting")) healthy_ms = clock_.MonotonicMillis();
+    // An export ends the error, unless it waits for space itself.
+    const bool recovers = FlagOf(status, "exporting") && !FlagOf(status, "low_on_space");
+    if (error.empty() || recovers) healthy_ms = clock_.MonotonicMillis();
     // On several hosts, a process is also displaced when the backup moves to another host.
     const bool has_duplicate = FlagOf(status, "displaced") && !cluster_.is_multi_host();
     if (has_duplicate || clock_.MonotonicMillis() - healthy_ms > kBackupErrorMs)

@@ -102,6 +102,16 @@ StatusOr<std::vector<std::string>> DescribeDamagedSnapshots(
   return messages;
 }
 
+/// Gives `point` an older export that avoids the damage in `error`, or else returns that error.
+Status SwitchToOlderExport(ObjectStore& store, const Status& error, RecoveryPoint* point) {
+  if (!absl::IsDataLoss(error)) return error;
+  ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store, point->timeline));
+  const auto older = index.FindIntactManifest(point->manifest, point->last_log);
+  if (!older.ok() || *older == point->manifest) return error;
+  point->manifest = *older;
+  return OkStatus();
+}
+
 }  // namespace
 
 StatusOr<Json> ListBackupsJob(const JobContext& job) {
@@ -179,7 +189,12 @@ StatusOr<Json> CopySnapshotJob(const JobContext& job) {
   LimitDiskUsage(job.cluster, to->url(), &limits);
   SpaceLimitedStore limited(*to, limits);
   limited.set_log_limit(LogLimit::kAllRoom);
-  RETURN_IF_ERROR(CopyObjects(job.store, limited, snapshot.point, progress));
+  RecoveryPoint& point = snapshot.point;
+  for (Status copied; !(copied = CopyObjects(job.store, limited, point, progress)).ok();) {
+    RETURN_IF_ERROR(SwitchToOlderExport(job.store, copied, &point));
+    source_hold.MoveTo(point);
+    target_hold.MoveTo(point);
+  }
   return CreateWithAttributes(job, *to, snapshot, attributes,
                               [&] { return CreateSnapshot(*to, snapshot); });
 }

@@ -130,6 +130,12 @@ Hold::Hold(ObjectStore& store, const Clock& clock, std::string name, const Recov
 
 Hold::~Hold() { store_.Delete(kHoldsPrefix + snapshot_.name).IgnoreError(); }
 
+void Hold::MoveTo(const RecoveryPoint& point) {
+  snapshot_.point = point;
+  snapshot_.expires_us = 0;
+  Renew();
+}
+
 void Hold::Renew() {
   const int64_t now_us = clock_.WallMicros();
   const int64_t left_us = snapshot_.expires_us - now_us;  // A step of the clock can raise it.

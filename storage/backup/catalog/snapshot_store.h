@@ -65,6 +65,8 @@ class Hold {
 
   /// Extends the hold if it is getting old. Call it at least once a minute.
   void Renew();
+  /// Protects the objects of `point` instead.
+  void MoveTo(const RecoveryPoint& point);
   /// Returns the result of the last attempt to store the hold.
   const Status& status() const { return status_; }
 

@@ -216,7 +216,10 @@ void ContinuousBackup::OnRetention(const std::optional<Head>& head, RetentionRes
     damage_.error =
         Corrupt("{}; a new full backup is being taken", MessageOf(result.timeline_damage));
   }
-  if (result.wants_export && exporter_ == nullptr && options_.request_checkpoint != nullptr)
+  // A volume has no rows to export before its first checkpoint.
+  const bool lacks_rows = !result.export_damage.ok() && uploader_.checkpoint_lsn() == Lsn();
+  if ((lacks_rows || (result.wants_export && exporter_ == nullptr)) &&
+      options_.request_checkpoint != nullptr)
     options_.request_checkpoint();
   pass_.result = std::move(result);
 }

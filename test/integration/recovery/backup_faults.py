@@ -226,9 +226,10 @@ class BackupFaults(IntegrationTest):
             wait_for_backup(cluster, lambda status: not status["damage"] and status["earliest_restorable_us"] == earliest_us and
                             status["scrubbed_us"], "the repaired times")
 
+            changed_us = now_us()  # A new export serves the times from its last commit on.
             write_filler(cluster, 0.25)
             cluster.ctl("compare")
-            changed_us = wait_until_backed_up(cluster)["latest_restorable_us"]
+            wait_until_backed_up(cluster)
             chunk.write_bytes(whole[:-1])
             status = wait_for_backup(cluster, lambda status: status["earliest_restorable_us"] > changed_us, "only the times after a new export")
             self.assertIn(chunk.name, status["damage"])
@@ -242,11 +243,15 @@ class BackupFaults(IntegrationTest):
             root, copy = cluster.directory / "var/backup", cluster.directory / "copy"
             eventually(lambda: len(list(root.glob("volumes/*/*/*/manifests/*"))) > 1, 30, "an export with rows")
             wait_until_backed_up(cluster)
+            cluster.ctl("snapshot", "create", "s")
             cluster.stop()
             shutil.copytree(root, copy)
             cluster.start()
             chunk = max(copy.glob("volumes/*/*/*/chunks/*"))
             chunk.write_bytes(chunk.read_bytes()[:-1])
+            shutil.copytree(copy, cluster.directory / "failing")
+            cluster.ctl("snapshot", "copy", "s", "rescued", "--from", str(cluster.directory / "failing"), "--to", str(cluster.directory / "safe"))
+            self.assertEqual(self.restored_rows(cluster, "--snapshot", "rescued", "--from", str(cluster.directory / "safe"))[0], 1)
             # The first restore meets the damage while it loads the rows, and the second knows of it.
             for _ in range(2):
                 rows, output = self.restored_rows(cluster, "--latest", "--from", str(copy))
@@ -337,6 +342,16 @@ class BackupFaults(IntegrationTest):
             eventually(lambda: "export of 16 MiB does not fit" in log.read_text(), 60, "the export to be measured")
             status = wait_for_backup(cluster, lambda status: status["state"] == "failing", "the error")
             self.assertEqual(self.restored_rows(cluster, "--time", timestamp(status["latest_restorable_us"]))[0], 16)
+
+    def test_a_damaged_first_manifest_is_replaced_without_waiting_for_a_checkpoint(self):
+        with self.backup_cluster({}) as cluster:
+            self.prepare(cluster)
+            manifest, = cluster.directory.glob("**/manifests/*")
+            manifest.write_bytes(bytes(manifest.stat().st_size))
+            self.assertIn(manifest.name, cluster.ctl("restore", cluster.id + "-x", "--latest", check=False).stderr)
+            eventually(lambda: len(list(manifest.parent.iterdir())) > 1, 30, "a new export")
+            wait_until_backed_up(cluster)
+            self.assertEqual(self.restored_rows(cluster, "--latest")[0], 1)
 
     def test_a_snapshot_has_the_size_of_its_rows(self):
         with self.backup_cluster({}) as cluster:
