@@ -17,6 +17,8 @@ StatusOr<BackupStatus> BackupStatusIn(const std::string& response) {
 }
 
 std::string RestorableTimesText(const BackupStatus& status) {
+  if (status.foreign)
+    return "this cluster is not backed up; `sixfoldctl backup list` shows what the location holds";
   if (status.intervals.empty()) return "no time can be restored until a full export has finished";
   return fmt::format(
       "restorable from {} to {} ({:.1f} s ago){}", FormatUtcTime(status.earliest_restorable_us()),

@@ -33,11 +33,10 @@ Status OwnedStore::CheckOwner() {
   refused_ = !owns;
   if (owns) return OkStatus();
   return FailedPrecondition(
-      "this cluster's files were copied or moved, so host {} does not change the backup in {}, "
-      "which belongs to the data_dir that is or was {} on host {}. If this cluster is a duplicate, "
-      "give it another backup.url. If it replaces the other one, run `sixfoldctl backup claim{}` "
-      "on "
-      "each of its hosts",
+      "the cluster's files were copied or moved, so host {} may not change the backup in {}. That "
+      "backup belongs to {} on host {}. If this cluster is a duplicate, give it another "
+      "backup.url. If it replaces the other one, run `sixfoldctl backup claim{}` on each of its "
+      "hosts",
       identity_->current.host_name, url(), owner.path, owner.host_name,
       role_ == LocationRole::kOther || cluster_id_ != identity_->cluster_id ? " --from " + url()
                                                                             : "");

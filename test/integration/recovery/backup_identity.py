@@ -51,6 +51,7 @@ class BackupIdentity(IntegrationTest):
 
     def check_foreign(self, cluster):
         status = wait_for_backup(cluster, lambda status: status["foreign"] and "copied or moved" in status["error"], "the refusal")
+        self.assertIn("this cluster is not backed up", cluster.ctl("backup", "status", check=False).stdout)
         self.assertEqual((status["state"], status["intervals"]), ("failing", []))
         self.assertIn("sixfoldctl backup claim", "".join(cluster.status()["health"]["warnings"]))
 
