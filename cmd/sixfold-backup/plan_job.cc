@@ -74,6 +74,8 @@ class RestorePlanner {
   /// Makes the running volume the source, and waits for its backup to reach the requested time or
   /// the present. If the storage daemons are not running, the cluster becomes the source.
   Status CatchUpWithLiveVolume();
+  /// Refuses a time that may come from a wrong clock of this host, and warns about other hosts.
+  Status CheckClocks(const ClockComparison& clocks);
   HeadsByVolume SelectSource(const std::vector<Head>& heads) const;
   /// Returns the timelines of the one volume that the request refers to.
   StatusOr<std::vector<Head>> FindTimelines();
@@ -112,6 +114,7 @@ Status RestorePlanner::CatchUpWithLiveVolume() {
   LiveVolume& volume = **connected;
   source_ = volume.id().ToString();
   live_ = true;
+  if (time_us_) RETURN_IF_ERROR(CheckClocks(volume.survey().clocks));
   if (!time_us_) {
     const Status waited = volume.WaitForSurveyedCommits(job_.store, job_.progress).status();
     if (!waited.ok()) {
@@ -126,6 +129,23 @@ Status RestorePlanner::CatchUpWithLiveVolume() {
   const Json status = volume.LocalBackupStatus();
   if (FlagOf(status, "displaced") || FlagOf(status, "foreign"))
     displacement_ = TextOf(status, "error");
+  return OkStatus();
+}
+
+Status RestorePlanner::CheckClocks(const ClockComparison& clocks) {
+  const int64_t seconds = std::abs(clocks.difference_us) / 1'000'000;
+  if (clocks.is_outvoted()) {
+    return FailedPrecondition(
+        "cannot restore to {}: that time is ambiguous, because this host's clock differs from "
+        "those of the other hosts by {} s. Synchronize the clocks, or run the command on another "
+        "host",
+        FormatUtcTime(*time_us_), seconds);
+  }
+  if (clocks.differing > 0) {
+    warnings_.push_back(fmt::format(
+        "the clocks of the hosts differ by {} s, and the restore follows the writer's clock",
+        seconds));
+  }
   return OkStatus();
 }
 

@@ -183,8 +183,9 @@ StatusOr<int64_t> WindowKeeper::ShorteningLimit(ReadView& view, Lsn earliest) co
     // The record has clock times. The index row that follows the origin has its commit time.
     ASSIGN_OR_RETURN(const auto rows, index.AroundLsn(record.origin));
     const int64_t duration_us = std::max<int64_t>(record.finished_us - record.started_us, 0);
-    if (rows.after.has_value() && rows.after->time_us + duration_us > recent_us)
-      limit_us = std::min(limit_us, rows.after->time_us - 1);
+    if (!rows.after.has_value() || rows.after->time_us + duration_us <= recent_us) continue;
+    const int64_t started_us = record.started_us + clocks_.OffsetAt(rows.after->time_us);
+    limit_us = std::min({limit_us, started_us - 1, rows.after->time_us - 1});
   }
   return limit_us;
 }

@@ -39,7 +39,6 @@ StatusOr<Lsn> LsnServedAt(VolumeHistory& history, ReadView& current, int64_t now
   ASSIGN_OR_RETURN(const BacktrackHistory past, ReadBacktrackHistory(current));
   const auto undone = std::ranges::find(past.records, time_us, &BacktrackRecord::started_us);
   if (undone != past.records.end()) return OriginInWindow(earliest, *undone);
-  if (time_us > now_us) return absl::OutOfRangeError("that time is in the future");
 
   ASSIGN_OR_RETURN(const TimeMap times, ReadTimeMap(current, earliest, now_us));
   ASSIGN_OR_RETURN(const int64_t commit_us, times.CommitTimeAt(time_us));

@@ -458,6 +458,20 @@ TEST_F(BackupTest, RestoresByClockTimesAndRefusesThoseThatAStepHasSkipped) {
   EXPECT_THAT(std::string(MessageOf(RestoreTo(time_us_).status())), HasSubstr("lost its record"));
 }
 
+TEST_F(BackupTest, RefusesATimeThatTheClockOfAnOlderReleaseHasSkipped) {
+  constexpr int64_t kUpgradeUs = 60'000'000, kFutureUs = 1'000'000'000;
+  StoreEmptyExport();
+  Put("a", "before");
+  const int64_t before_us = std::exchange(time_us_, kFutureUs);
+  Put("a", "ahead");
+  head_.clocks.Add({time_us_ + 1, {kUpgradeUs, 1}, time_us_});
+  Put("a", "upgraded");
+  Upload();
+  EXPECT_THAT(std::string(MessageOf(RestoreTo(kUpgradeUs / 2).status())),
+              HasSubstr("safe time is " + FormatUtcTime(before_us)));
+  EXPECT_EQ(*RestoreTo(before_us), (Rows{{"a", "before"}}));
+}
+
 /// A clock that the test sets.
 struct SteppedClock final : Clock {
   uint64_t MonotonicNanos() const override { return monotonic_ms * 1'000'000; }

@@ -1,22 +1,22 @@
 #include "storage/client/commit_time_index.h"
 
+#include <map>
+
 #include "core/base/check.h"
 #include "storage/log/record.h"
 #include "storage/log/window_rows.h"
 
 namespace sixfold::storage {
 
-std::string EncodeCommitTimeRecord(Epoch epoch, int64_t time_us, const ClockSegment* segment) {
+std::string EncodeCommitTimeRecord(Epoch epoch, int64_t time_us,
+                                   std::span<const ClockSegment> segments) {
   const std::string key = CommitTimeKey(time_us);
-  std::string segment_key, segment_value;
-  if (segment != nullptr) {
-    segment_key = ClockSegmentKey(*segment);
-    segment->EncodeTo(&segment_value);
-  }
-  const Mutation puts[] = {{MutationKind::kPut, key, ""},
-                           {MutationKind::kPut, segment_key, segment_value}};
+  std::map<std::string, std::string> rows;
+  for (const ClockSegment& segment : segments) segment.EncodeTo(&rows[ClockSegmentKey(segment)]);
+  std::vector<Mutation> puts = {{MutationKind::kPut, key, ""}};
+  for (const auto& row : rows) puts.push_back({MutationKind::kPut, row.first, row.second});
   std::string record;
-  EncodeRecord({.epoch = epoch}, {puts, segment == nullptr ? 1u : 2u}, {}, &record);
+  EncodeRecord({.epoch = epoch}, puts, {}, &record);
   CHECK_LE(record.size(), kCommitTimeRecordBytesMax);
   return record;
 }

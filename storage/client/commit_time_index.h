@@ -5,6 +5,7 @@
 
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -14,12 +15,12 @@
 namespace sixfold::storage {
 
 /// An upper bound of the size of the record that EncodeCommitTimeRecord() returns.
-inline constexpr size_t kCommitTimeRecordBytesMax = 128;
+inline constexpr size_t kCommitTimeRecordBytesMax = 160;
 
 /// Returns the commit record that adds the time of a batch to the index. It must be the last record
-/// of that batch. If `segment` is not null, the record also stores that.
+/// of that batch. It also stores `segments`, of which there are at most two.
 std::string EncodeCommitTimeRecord(Epoch epoch, int64_t time_us,
-                                   const ClockSegment* segment = nullptr);
+                                   std::span<const ClockSegment> segments = {});
 
 /// Returns the key of a segment's row.
 std::string ClockSegmentKey(const ClockSegment& segment);

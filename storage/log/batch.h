@@ -54,10 +54,11 @@ inline constexpr uint16_t kLogFormatVersion = 1;
 inline constexpr size_t kBatchHeaderBytes = 128;
 /// Flags with which the writer summarizes a batch, so that its records need not be scanned.
 enum BatchFlags : uint16_t {
-  kBatchOpensEpoch = 1,  // The only record is an EpochOpening.
-  kBatchMembership = 2,  // The batch contains a membership record.
-  kBatchParts = 4,       // The batch contains parts of large transactions.
-  kBatchDrops = 8,       // The batch contains dropped key prefixes.
+  kBatchOpensEpoch = 1,      // The only record is an EpochOpening.
+  kBatchMembership = 2,      // The batch contains a membership record.
+  kBatchParts = 4,           // The batch contains parts of large transactions.
+  kBatchDrops = 8,           // The batch contains dropped key prefixes.
+  kBatchMajorityClock = 16,  // Its clock time is that of the other hosts, and not the writer's.
 };
 /// The LSN at which the log of a new volume starts. LSN 0 is reserved to mean "none".
 inline constexpr Lsn kFirstLogLsn{kBlockBytes};

@@ -7,8 +7,8 @@
 #include "core/base/log.h"
 #include "core/base/utc_time.h"
 #include "core/control/backtrack/backtrack_task.h"
-#include "core/control/backup/backup_status.h"
 #include "core/control/failover/election.h"
+#include "core/control/hosts/clock_skew.h"
 #include "core/control/operations/operations.h"
 #include "core/control/supervisor/instance_list.h"
 
@@ -47,7 +47,7 @@ Status CheckClocksAgree(const BacktrackStatus& status, int64_t target_us, int64_
       "cannot backtrack to {}: that time is ambiguous, because the writer's clock shows {} and "
       "this "
       "host's shows {}. Synchronize the clocks first",
-      FormatUtcTime(target_us), FormatUtcSeconds(writer_us), FormatUtcSeconds(received_us));
+      FormatUtcTime(target_us), FormatUtcTime(writer_us), FormatUtcTime(received_us));
 }
 
 }  // namespace

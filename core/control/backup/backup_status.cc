@@ -5,6 +5,7 @@
 
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
+#include "core/control/hosts/clock_skew.h"
 
 namespace sixfold::control {
 namespace {
@@ -94,7 +95,8 @@ std::vector<std::pair<std::string, std::string>> BackupStatus::Warnings() const 
                     "s, so new commits cannot be restored by time; correct the clock if "
                     "it is wrong, or else take snapshots until then",
                     repeats_us / 1'000'000));
-  else if (ahead_us != 0 || skew_us != 0)
+  // On a single host, a difference lasts only until the backup has read the step from the log.
+  else if (!host.empty() && (ahead_us != 0 || skew_us != 0))
     warnings.emplace_back(
         "clock", fmt::format("the writer's clock differs from that of another host by about {} s, "
                              "and restorable times follow the writer's; synchronize the clocks",

@@ -13,9 +13,6 @@
 
 namespace sixfold::control {
 
-/// The clocks of two hosts may differ by this much before one of them counts as wrong.
-inline constexpr int64_t kToleratedClockSkewUs = 5'000'000;
-
 /// A backup whose latest restorable time is further behind than this, in addition to the upload
 /// interval, is reported as lagging.
 inline constexpr int64_t kMaxBackupLagUs = 60'000'000;

@@ -33,7 +33,8 @@ TEST(BackupStatus, SurvivesEncoding) {
 }
 
 TEST(BackupStatus, ATimeInTheFutureWarnsAndDoesNotHideTheLag) {
-  BackupStatus status{.url = "s3://b/p", .intervals = {{1, 1000 * kTestSecondUs}}};
+  BackupStatus status{
+      .url = "s3://b/p", .host = "host-a", .intervals = {{1, 1000 * kTestSecondUs}}};
   status.confirmed_us = 100 * kTestSecondUs;
   status.MeasureLag(400 * kTestSecondUs);
   EXPECT_EQ(status.lag_us, 300 * kTestSecondUs);
@@ -46,6 +47,7 @@ TEST(BackupStatus, ATimeInTheFutureWarnsAndDoesNotHideTheLag) {
 TEST(BackupStatus, AWrongClockIsNotReportedAsLag) {
   for (const auto member : {&BackupStatus::repeats_us, &BackupStatus::skew_us}) {
     BackupStatus status = RestorableBackup();
+    status.host = "host-a";
     status.*member = 600 * kTestSecondUs;
     status.confirmed_us = 399 * kTestSecondUs;
     status.MeasureLag(400 * kTestSecondUs);

@@ -146,18 +146,30 @@ Status UnrestorableTimeError(const ObjectStore& store, const std::vector<Head>& 
                     store.url(), FormatUtcTime(clock_us), reason, DescribePeriods(heads));
 }
 
-/// Returns true if the batch at `point` confirms `clocks`, which a derived head has lost.
-StatusOr<bool> ConfirmsClocks(ObjectStore& store, const RecoveryPoint& point,
-                              const ClockHistory& clocks) {
+/// Returns an empty string if the batches around `point` confirm `clocks`, and otherwise the reason
+/// to refuse its time. A derived head has no clock segments, and older releases recorded none.
+StatusOr<std::string> FindUnrecordedStep(ObjectStore& store, const RecoveryPoint& point,
+                                         const ClockHistory& clocks) {
   ASSIGN_OR_RETURN(const auto object, LoadObject<LogObject>(store, point.timeline.prefix() +
                                                                        point.last_log.ToString()));
   ASSIGN_OR_RETURN(const auto batches, ParseBatches(object.batches));
-  const BatchView* nearest = &batches.front();
-  for (const BatchView& batch : batches) {
-    if (batch.header().commit_time_us <= point.commit_us) nearest = &batch;
-  }
-  const int64_t commit_us = nearest->header().commit_time_us;
-  return commit_us == 0 || commit_us - nearest->clock_time_us() == clocks.OffsetAt(commit_us);
+  const auto time_of = [](const BatchView& batch) { return batch.header().commit_time_us; };
+  const auto next = std::ranges::upper_bound(batches, point.commit_us, {}, time_of);
+  const BatchView& nearest = next == batches.begin() ? *next : *std::prev(next);
+  if (const int64_t us = time_of(nearest);
+      us != 0 && us - nearest.clock_time_us() != clocks.OffsetAt(us))
+    return "the writer's clock has jumped, and the backup has lost its record of that. Use "
+           "--latest or --snapshot";
+  if (next == batches.end() || clocks.segments().empty()) return "";
+  // After a clock had been ahead, an older release kept dating its commits in the future.
+  const ClockSegment& first = clocks.segments().front();
+  const Period future{first.reading.clock_us + kClockSkewUs, first.commit_us - 1};
+  const int64_t before_us =
+      next == batches.begin() ? object.previous.last_commit_us : time_of(nearest);
+  if (before_us == point.commit_us || !future.Contains(time_of(*next))) return "";
+  return "that time is ambiguous, because the writer's clock jumped over it. The nearest safe time "
+         "is " +
+         FormatUtcTime(before_us);
 }
 
 }  // namespace
@@ -324,11 +336,9 @@ StatusOr<RecoveryPoint> PointAtTime(ObjectStore& store, const std::vector<Head>&
   if (!commit_us.ok()) return refuse(MessageOf(commit_us.status()));
   ASSIGN_OR_RETURN(RecoveryPoint point, PointAtCommitTime(store, heads, *commit_us, warn));
   point.time_us = clock_us;
-  ASSIGN_OR_RETURN(const bool confirmed, ConfirmsClocks(store, point, heads.back().clocks));
-  if (confirmed) return point;
-  return refuse(
-      "the writer's clock was stepped, and the backup has lost its record of the step. Use "
-      "--latest or --snapshot");
+  ASSIGN_OR_RETURN(const std::string reason, FindUnrecordedStep(store, point, heads.back().clocks));
+  if (!reason.empty()) return refuse(reason);
+  return point;
 }
 
 StatusOr<RecoveryPoint> LatestPoint(ObjectStore& store, const Head& head,

@@ -105,6 +105,7 @@ std::optional<Survey> VolumeSource::EvaluateSurvey() const {
   Membership membership;
   for (const PeerLinks::Peer* peer : survey_->asked) {
     if (!IsResponsive(*peer)) continue;
+    survey.clocks.Add(peer->hello.clock_us, clock_, survey_->started_ms);
     for (const CopyReport& copy : peer->hello.copies) {
       if (copy.membership_state != MembershipState::kMember) continue;
       if (survey.copies.empty() || copy.membership.NewerThan(membership))

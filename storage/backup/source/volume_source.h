@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/log/time/clock_comparison.h"
 #include "storage/node/state/peer_links.h"
 
 namespace sixfold::storage::backup {
@@ -22,6 +23,7 @@ struct Survey {
   /// quorums: such a commit is on a write quorum, which overlaps every read quorum.
   Lsn barrier;
   std::vector<CopyReport> copies;  // The members that replied.
+  ClockComparison clocks;
 };
 
 /// Returns the barrier that these reports of members establish, or nullopt without a read quorum.

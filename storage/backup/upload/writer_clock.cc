@@ -10,7 +10,8 @@ void WriterClock::ContinueFrom(const Head& head) {
   last_us_ =
       std::max(head.last_log.last_commit_us, segments.empty() ? 0 : segments.back().commit_us);
   offset_us_ = head.clocks.OffsetAt(last_us_);
-  lower_.Set(last_us_);
+  // An older release may have dated its last commits in the future.
+  lower_.Set(segments.empty() ? std::min(last_us_, clock_.WallMicros()) : last_us_);
   upper_.reset();
   caught_up_ns_.reset();
   follows_batch_ = false;
@@ -22,7 +23,8 @@ void WriterClock::OnBatch(const BatchView& batch, Head* head) {
   if (header.commit_time_us == 0 || header.sent_ns == 0) return;
   const ClockSegment segment{header.commit_time_us,
                              {batch.clock_time_us(), static_cast<int64_t>(header.sent_ns / 1000)},
-                             std::min(last_us_, header.commit_time_us - 1)};
+                             std::min(last_us_, header.commit_time_us - 1),
+                             (header.flags & kBatchMajorityClock) != 0};
   UpdateBounds(header);
   if (!follows_batch_ || header.opens_epoch() || segment.offset_us() != offset_us_)
     head->clocks.Add(segment);

@@ -14,9 +14,12 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <utility>
+#include <vector>
 
 #include "storage/log/batch.h"
-#include "storage/log/time/clock_history.h"
+#include "storage/log/time/clock_comparison.h"
 
 namespace sixfold::storage {
 
@@ -24,8 +27,9 @@ class CommitSequence {
  public:
   explicit CommitSequence(const Clock& clock) : clock_(clock) {}
 
-  /// Makes the next batch start an epoch after a batch that has the stamp `last`.
-  void ContinueFrom(const CommitStamp& last);
+  /// Makes the next batch start an epoch after a batch that has the stamp `last`. If `clocks` cast
+  /// doubt on this host's clock, that batch gets their time, and the difference follows as a step.
+  void ContinueFrom(const CommitStamp& last, const ClockComparison& clocks);
   /// Sets the times and the number of the next batch, which commits `commits` transactions.
   void Stamp(uint64_t commits, BatchHeader* header);
   /// Returns true if the system clock has been stepped since the last batch.
@@ -33,22 +37,22 @@ class CommitSequence {
 
   /// Returns the segment of the last batch.
   const ClockSegment& segment() const { return segment_; }
-  /// Returns true until TakeUnindexedSegment() has returned the current segment.
-  bool has_unindexed_segment() const { return !indexed_; }
-  /// Returns the current segment once, for the commit time index, and then null.
-  const ClockSegment* TakeUnindexedSegment();
+  bool has_new_segments() const { return !new_segments_.empty(); }
+  /// Returns the segments of this epoch that have started since the last call.
+  std::vector<ClockSegment> TakeNewSegments() { return std::exchange(new_segments_, {}); }
 
  private:
   bool IsStep(const ClockReading& now) const;
   /// Starts a segment with the commit time `commit_us`, or with the clock's time if that is close.
-  void StartSegment(const ClockReading& now, int64_t commit_us);
+  void StartSegment(const ClockReading& now, int64_t commit_us, bool by_majority);
 
   const Clock& clock_;
   CommitStamp last_;
   ClockSegment segment_;
   int64_t origin_us_ = 0;  // ClockReading::origin_us() at the start of the segment.
-  bool starts_epoch_ = true;
-  bool indexed_ = false;
+  std::optional<ClockComparison>
+      opening_clocks_;  // Set until the first batch of an epoch is stamped.
+  std::vector<ClockSegment> new_segments_;
 };
 
 }  // namespace sixfold::storage

@@ -377,10 +377,9 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   tail_.Chain(&batch.header);
   batch.header.vdl = tracker_->vdl();
   sequence_.Stamp(commits, &batch.header);
-  if (options_.indexes_commit_times && (commits > 0 || sequence_.has_unindexed_segment())) {
-    builder.Append(EncodeCommitTimeRecord(epoch_, batch.header.commit_time_us,
-                                          sequence_.TakeUnindexedSegment()));
-  }
+  const std::vector<ClockSegment> segments = sequence_.TakeNewSegments();
+  if (options_.indexes_commit_times && (commits > 0 || !segments.empty()))
+    builder.Append(EncodeCommitTimeRecord(epoch_, batch.header.commit_time_us, segments));
   batch.padded = builder.Finish(&batch.header, sequence_.segment().offset_us());
   tail_ = {batch.header.end_lsn, epoch_, batch.header.first_lsn, batch.header.checksum};
   tracker_->OnSent(tail_.end);
@@ -393,7 +392,7 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
 }
 
 void QuorumWriter::SendClockSegment() {
-  const bool due = (options_.indexes_commit_times && sequence_.has_unindexed_segment()) ||
+  const bool due = (options_.indexes_commit_times && sequence_.has_new_segments()) ||
                    sequence_.HasClockStepped();
   if (!due || !writable() || tracker_->room() < options_.batch_bytes) return;
   BatchBuilder builder(tail_.end);

@@ -34,6 +34,8 @@ VolumeOpener::VolumeOpener(TaskLoop& loop, const Clock& clock, Random& random,
 
 void VolumeOpener::OnLinkChanged(DaemonLink& link) {
   if (finished_) return;
+  if (link.state() >= DaemonLink::State::kGreeted && compared_.insert(&link).second)
+    clocks_.Add(link.hello().clock_us, clock_, started_ms_);
   if (!session_.has_value()) return StartWhenGreeted();
   if (link.state() == DaemonLink::State::kReady && counted_.insert(&link).second) {
     for (const auto& [id, copy] : link.copies()) session_->OnPromise(copy.report);
@@ -235,7 +237,7 @@ void VolumeOpener::SendOpening() {
   header.volume = volume_;
   header.epoch = session_->epoch();
   chosen.Chain(&header);
-  sequence_.ContinueFrom(session_->chosen_stamp());
+  sequence_.ContinueFrom(session_->chosen_stamp(), clocks_);
   sequence_.Stamp(0, &header);
   opening_.emplace();
   opening_->padded = builder.Finish(&header, sequence_.segment().offset_us());

@@ -82,6 +82,9 @@ class VolumeOpener {
   std::optional<RecoverySession> session_;
   /// The links whose promise replies the session has received.
   std::set<const DaemonLink*> counted_;
+  const uint64_t started_ms_ = clock_.MonotonicMillis();
+  std::set<const DaemonLink*> compared_;  // The links whose clocks are in `clocks_`.
+  ClockComparison clocks_;
   bool shipping_ = false;
   /// The LSN from which the chosen log is fetched and sent next.
   Lsn ship_position_;

@@ -12,6 +12,8 @@ namespace {
 
 constexpr int kClockReadAttempts = 10;
 constexpr uint64_t kClockReadNs = 200'000;
+/// A clock that is still wrong can return to the setting of one of this many expired segments.
+constexpr size_t kExpiredSegmentsKept = 8;
 
 /// Stands for the log before the first segment. No real reading agrees with it.
 constexpr ClockSegment kUnrecordedSegment{.reading = {.monotonic_us = -kTimeMaxUs}};
@@ -82,15 +84,18 @@ std::optional<int64_t> ClockSegment::MeasuredUntil(const ClockSegment& next) con
 void ClockSegment::EncodeTo(std::string* out) const {
   for (const int64_t time_us : {commit_us, reading.clock_us, reading.monotonic_us, previous_us})
     PutFixed(out, time_us);
+  PutFixed(out, static_cast<uint8_t>(by_majority));
 }
 
 std::optional<ClockSegment> ClockSegment::Decode(ByteReader& in) {
   int64_t times_us[4];
   for (int64_t& time_us : times_us) {
     time_us = in.Fixed<int64_t>();
-    if (!in.ok() || time_us < 0 || time_us > kTimeMaxUs) return std::nullopt;
+    if (time_us < 0 || time_us > kTimeMaxUs) return std::nullopt;
   }
-  return ClockSegment{times_us[0], {times_us[1], times_us[2]}, times_us[3]};
+  const bool by_majority = in.Fixed<uint8_t>() != 0;
+  if (!in.ok()) return std::nullopt;
+  return ClockSegment{times_us[0], {times_us[1], times_us[2]}, times_us[3], by_majority};
 }
 
 void ClockHistory::Add(const ClockSegment& segment) {
@@ -103,6 +108,7 @@ void ClockHistory::Add(const ClockSegment& segment) {
 void ClockHistory::ForgetBefore(int64_t commit_us) {
   const std::vector<ClockSegment> corrected = CorrectedSegments();
   size_t kept = PositionOf(commit_us);
+  kept -= std::min(kept, kExpiredSegmentsKept);
   // A correction depends on the segment before the wrong ones.
   while (kept > 1 && corrected[kept] != segments_[kept - 1]) --kept;
   if (kept > 1) segments_.erase(segments_.begin(), segments_.begin() + std::ptrdiff_t(kept - 1));
@@ -146,8 +152,11 @@ int64_t ClockHistory::CommitTimeBefore(int64_t commit_us, int64_t elapsed_us) co
   int64_t time_us = commit_us - elapsed_us;
   for (size_t i = PositionOf(commit_us); i > 0 && time_us < segments[i].commit_us; --i) {
     const ClockSegment &earlier = segments[i - 1], &later = segments[i];
-    const int64_t length_us = earlier.MeasuredUntil(later).value_or(
-        std::max<int64_t>(later.previous_us - earlier.commit_us, 0));
+    // An older release may have dated its last commits in the future.
+    const int64_t end_us =
+        std::min(later.previous_us, i == 1 ? later.reading.clock_us : kTimeMaxUs);
+    const int64_t length_us =
+        earlier.MeasuredUntil(later).value_or(std::max<int64_t>(end_us - earlier.commit_us, 0));
     const int64_t remaining_us = later.commit_us - time_us;
     time_us = std::min(earlier.commit_us + length_us - remaining_us, later.commit_us - 1);
   }

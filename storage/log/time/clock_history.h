@@ -55,6 +55,8 @@ struct ClockSegment {
   int64_t commit_us = 0;
   ClockReading reading;     // The writer's clocks at `commit_us`.
   int64_t previous_us = 0;  // The last commit time before the segment, or 0 if it is not known.
+  bool by_majority =
+      false;  // The clock time is that of the other hosts, which outvoted the writer.
 
   /// Returns the amount by which commit times exceed clock times.
   int64_t offset_us() const { return commit_us - reading.clock_us; }
@@ -78,7 +80,7 @@ class ClockHistory {
   /// Appends a segment, unless it only continues the last one. Segments that do not precede it are
   /// removed first, so a log can be read again from an earlier position.
   void Add(const ClockSegment& segment);
-  /// Removes the segments that have no bearing on `commit_us` and later times.
+  /// Removes the segments before `commit_us`, except those that a correction may need.
   void ForgetBefore(int64_t commit_us);
 
   /// Returns the segments as they were recorded.

@@ -73,8 +73,9 @@ void TimeMap::AddOutages(const std::vector<ClockSegment>& segments, std::optiona
     const Period outage{shown[i].clock.to_us + 1, shown[i + 1].clock.from_us - 1};
     const auto overlaps = [&](const Span& span) { return !outage.Within(span.clock).empty(); };
     const bool is_now = now_us && outage.Contains(*now_us) && *now_us + kClockSkewUs < outage.to_us;
-    if (!outage.empty() && !is_now && std::ranges::none_of(shown, overlaps))
-      spans_[i].clock.to_us = outage.to_us;
+    const bool is_credible =
+        segments[i + 1].by_majority || (!is_now && std::ranges::none_of(shown, overlaps));
+    if (!outage.empty() && is_credible) spans_[i].clock.to_us = outage.to_us;
   }
 }
 

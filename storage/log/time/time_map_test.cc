@@ -53,6 +53,9 @@ TEST_F(TimeMapTest, TheLogOfAnOlderReleaseKeepsItsTimes) {
   Start(1'000, 1'000, 100, 800);
   EXPECT_THAT(MapUntil(2'000).SafePeriods(), ElementsAre(Period{Us(500), Us(2'000)}));
   EXPECT_EQ(history_.CommitTimeBefore(Us(1'100), Us(300)), Us(600));
+  history_ = {};
+  Start(9'001, 1'000, 100, 9'000);  // Its clock had once been ahead.
+  EXPECT_EQ(history_.CommitTimeBefore(Us(9'101), Us(300)), Us(800));
 }
 
 TEST_F(TimeMapTest, RefusesRepeatedTimesAndNamesTheNearestSafeOnes) {
@@ -84,8 +87,16 @@ TEST_F(TimeMapTest, ACorrectedClockLeavesNoTrace) {
     for (int64_t time = earliest; time <= 10'000; ++time)
       ASSERT_EQ(MapUntil(10'000).CommitTimeAt(Us(time)).value_or(0), Us(time));
   }
-  history_.ForgetBefore(Us(1'500));
-  EXPECT_EQ(history_.segments().size(), 1u);
+}
+
+TEST_F(TimeMapTest, AClockIsCorrectedAfterItsStepHasExpired) {
+  SetClock(1'100, 9'000);
+  history_.ForgetBefore(Us(earliest_ = 1'200));
+  SetClock(1'300, 1'300);
+  EXPECT_EQ(MapUntil(1'400).CommitTimeAt(Us(1'250)).value_or(0), Us(1'250));
+  for (int64_t time = 2'000; time < 2'100; ++time) Start(time, time, 7, time - 1);
+  history_.ForgetBefore(Us(2'100));
+  EXPECT_LT(history_.segments().size(), 10u);
 }
 
 TEST_F(TimeMapTest, ARestartWithAWrongClockIsCorrectedToo) {
@@ -109,6 +120,15 @@ TEST_F(TimeMapTest, AFailoverToAClockThatIsAheadIsNotTakenForAnOutage) {
   Start(9'100, 1'210, 107, 9'090);
   EXPECT_NE(Refusal(MapUntil(9'200), 1'150), "");
   EXPECT_EQ(MapUntil(9'200).CommitTimeAt(Us(1'220)).value(), Us(9'110));
+}
+
+TEST_F(TimeMapTest, AFailoverToAClockThatIsBehindRepeatsTheIdleTimeBeforeIt) {
+  history_.Add({Us(1'500), {Us(1'500), Us(7)}, Us(1'100), /*by_majority=*/true});
+  Start(1'501, 1'401, 8, 1'500);
+  EXPECT_THAT(Refusal(MapUntil(1'550), 1'420), HasSubstr("twice"));
+  Start(1'560, 1'560, 67, 1'550);
+  for (const int64_t time : {1'420, 1'520})
+    EXPECT_EQ(MapUntil(1'600).CommitTimeAt(Us(time)).value(), Us(time));
 }
 
 TEST_F(TimeMapTest, OnlyMeasuredTimeCountsTowardExpiry) {

@@ -70,6 +70,11 @@ class WrongClocks(IntegrationTest):
             self.assertEqual([self.restored_count(cluster, time) for time in times[1:4:2]], [2, 4])
             status = wait_for_clock(cluster, clock)
             self.assertEqual((len(status["intervals"]), status["ahead_us"], status["skew_us"]), (1, 0, 0))
+            clock.set_error(-DAY_S)
+            insert(cluster)
+            cluster.ctl("backtrack", "--to", times[0], "--yes")
+            self.assertEqual(cluster.query(COUNT), ((1,),))
+            clock.set_error(0)
             cluster.ctl("backtrack", "--to", times[3], "--yes")
             self.assertEqual(cluster.query(COUNT), ((4,),))
 
@@ -84,6 +89,7 @@ class WrongClocks(IntegrationTest):
             with self.assertRaises(pymysql.MySQLError) as refusal:
                 count_as_of(cluster, repeated)
             reason = re.search(r"ambiguous, .* twice\. The nearest safe times are (\S+Z) and (\S+Z)", refusal.exception.args[1])
+            cluster.allow_error(r"restore-table\) failed: .* ambiguous")
             for command in (["backtrack", "--yes", "--to"], ["restore", cluster.id + "-r", "--time"], ["restore-table", "d.t", "--as", "d.old", "--time"]):
                 self.assertIn(reason[0], cluster.ctl(*command, repeated, check=False).stderr)
             self.assertEqual([count_as_of(cluster, time) for time in reason.groups()], [1, 2])
@@ -167,6 +173,9 @@ class WrongClockOnOneOfThreeHosts(IntegrationTest):
             self.assertIn("synchronize the clocks", leader.ctl("status", check=False).stdout)
             for command in (["backtrack", "--yes", "--to"], ["restore", cluster.id + "-r", "--time"]):
                 self.assertIn("ambiguous", leader.ctl(*command, during, check=False).stderr)
+            self.assertRaisesRegex(pymysql.MySQLError, "ambiguous", count_as_of, cluster, during)
+            refusal = cluster.hosts[cluster.instance_hosts[target]].ctl("restore", cluster.id + "-r", "--time", clock.now(), check=False)
+            self.assertIn("this host's clock differs", refusal.stderr)
             clock.set_error(0)
             after = insert(cluster)
             insert(cluster)

@@ -23,7 +23,7 @@ function backupWarnings(backup) {
     backup.error && `The backup is not advancing: ${backup.error}`,
     backup.state === "lagging" && `The backup is ${Math.round(backup.lag_us / kSecondUs)} s behind.`,
     backup.repeats_us && `The writer's clock went back, so the commits of the next ${Math.ceil(backup.repeats_us / kSecondUs)} s cannot be restored by time.`,
-    !backup.repeats_us && (backup.ahead_us || backup.skew_us) && "The clocks of the hosts differ. Restorable times follow the writer's clock.",
+    backup.host && !backup.repeats_us && (backup.ahead_us || backup.skew_us) && "The clocks of the hosts differ. Restorable times follow the writer's clock.",
     backup.gap_us && `The backup has a gap, which was detected at ${utcText(backup.gap_us)}. Times in the gap cannot be restored.`,
     backup.damage && `The backup is damaged: ${backup.damage}`,
     backup.exceeds_share && "The backup exceeds max_disk_percent, and keeps all its history only while the disk has room.",
