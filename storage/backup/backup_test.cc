@@ -458,6 +458,15 @@ TEST_F(BackupTest, RestoresByClockTimesAndRefusesThoseThatAStepHasSkipped) {
   EXPECT_THAT(std::string(MessageOf(RestoreTo(time_us_).status())), HasSubstr("lost its record"));
 }
 
+TEST_F(BackupTest, AStepAfterTheHeadDoesNotAffectItsTimes) {
+  StoreEmptyExport();
+  const Head earlier = head_;
+  head_.clocks.Add({time_us_ + 1, {1'000'000'000, 1}, time_us_});
+  Put("a", "later");
+  Upload();
+  EXPECT_EQ(PointAtTime(store_, {earlier}, earlier.latest_us).status(), OkStatus());
+}
+
 TEST_F(BackupTest, RefusesATimeThatTheClockOfAnOlderReleaseHasSkipped) {
   constexpr int64_t kUpgradeUs = 60'000'000, kFutureUs = 1'000'000'000;
   StoreEmptyExport();

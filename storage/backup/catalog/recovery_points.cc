@@ -336,6 +336,9 @@ StatusOr<RecoveryPoint> PointAtTime(ObjectStore& store, const std::vector<Head>&
   if (!commit_us.ok()) return refuse(MessageOf(commit_us.status()));
   ASSIGN_OR_RETURN(RecoveryPoint point, PointAtCommitTime(store, heads, *commit_us, warn));
   point.time_us = clock_us;
+  // The listing may show a log object whose clock segments no head has yet.
+  if (point.last_log.to > std::ranges::find(heads, point.timeline, &Head::timeline)->last_log.to)
+    return point;
   ASSIGN_OR_RETURN(const std::string reason, FindUnrecordedStep(store, point, heads.back().clocks));
   if (!reason.empty()) return refuse(reason);
   return point;
