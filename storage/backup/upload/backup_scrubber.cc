@@ -79,7 +79,7 @@ void BackupScrubber::ListObjects(const Uuid& volume) {
               if (!objects.ok()) return ContinueAfter(options_.retry_delay_ms);
               // With a random start, processes that never finish a pass still cover all objects.
               const auto start = static_cast<ptrdiff_t>(random_.Uniform(objects->size() + 1));
-              std::ranges::rotate(*objects, objects->begin() + start);
+              std::rotate(objects->begin(), objects->begin() + start, objects->end());
               unread_ = *std::move(objects);
               ContinueAfter(0);
             });
