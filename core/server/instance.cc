@@ -175,7 +175,8 @@ Status Instance::EnableTransactions() {
     const Lsn durable = writer_->durable();
     transactions_->WaitApplied(durable, nullptr);
     ASSIGN_OR_RETURN(const auto seen, guard_->Examine(std::max(durable, Progress().applied)));
-    if (!seen.in_progress) transactions_->SetWriter(transaction_writer_.get());
+    // A backtrack that has just ended also refuses views. The process restarts in both cases.
+    if (!seen.refuses_views()) transactions_->SetWriter(transaction_writer_.get());
   } catch (const SqlError& error) {
     if (error.code() != ErrorCode::kUnknownError) throw;  // See ThrowStorageError().
     return Unavailable("{}", error.what());

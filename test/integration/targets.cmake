@@ -8,6 +8,7 @@ foreach(source ${integration_sources})
   target_precompile_headers(integration_${name} REUSE_FROM test_main)
   add_dependencies(integration_${name} sixfold-storage)
 endforeach()
+target_link_libraries(integration_promotion_test PRIVATE core_server)
 
 # A client program for MySQL Connector/C++. The test in stock_clients.py runs it.
 add_executable(connector_client test/integration/clients/connector_client.cc)

@@ -172,8 +172,6 @@ class PowerLoss(IntegrationTest):
                 cluster.query("UPDATE load_test.wide SET n = n + 1")
                 return before, cluster.query(SUM), lambda: cluster.ctl("backtrack", "--to", time, "--yes")
 
-            # An instance may learn only from the recovery that a backtrack had begun. It then restarts to finish it.
-            cluster.allow_error("promotion failed: .* is being backtracked")
             flushes = self.count_flushes(cluster, update()[2])
             for _ in range(CUTS):
                 before, after, backtrack = update()
