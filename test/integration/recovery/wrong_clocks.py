@@ -75,6 +75,7 @@ class WrongClocks(IntegrationTest):
             cluster.ctl("backtrack", "--to", times[0], "--yes")
             self.assertEqual(cluster.query(COUNT), ((1,),))
             clock.set_error(0)
+            eventually(lambda: count_as_of(cluster, times[3]) == 4, what="the idle writer to log the correction")
             cluster.ctl("backtrack", "--to", times[3], "--yes")
             self.assertEqual(cluster.query(COUNT), ((4,),))
 
