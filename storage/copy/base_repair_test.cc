@@ -10,6 +10,7 @@
 
 #include "core/base/random.h"
 #include "storage/copy/transfer/base_compare.h"
+#include "storage/copy/transfer/replacement_rows.h"
 #include "storage/lmdb/lmdb_tree.h"
 #include "storage/lmdb/map_guard.h"
 #include "test/lib/base_fixture.h"
@@ -80,9 +81,10 @@ class BaseRepairTest : public BaseStoreTest {
       const RangeDigest right = Digests(*other_, begin, "", range_bytes)[0];
       if (!Compare(store, begin, right).ok()) {
         ++wrong;
-        const auto chunk = (*other_->Export())->ChunkOf(begin, right.end);
-        EXPECT_EQ(*HashOfChunk(*chunk), right.hash);
-        RETURN_IF_ERROR(store.ReplaceRows(begin, right.end, *chunk));
+        ReplacementRows rows{begin, right.end, right.hash};
+        EXPECT_EQ(rows.ReadFrom(*other_), OkStatus());
+        EXPECT_EQ(*HashOfChunk(rows.chunk), right.hash);
+        RETURN_IF_ERROR(rows.WriteTo(store));
         RETURN_IF_ERROR(Compare(store, begin, right));
       }
       begin = right.end;
@@ -100,6 +102,15 @@ class BaseRepairTest : public BaseStoreTest {
 
 TEST_F(BaseRepairTest, RangesOfEqualCopiesAreEqual) {
   for (const size_t bytes : {1, 100, 3'000, 1 << 20}) EXPECT_EQ(RepairAll(bytes), 0) << bytes;
+}
+
+TEST_F(BaseRepairTest, ASourceThatBecomesCorruptDoesNotCauseARebuildOfTheTarget) {
+  ReplacementRows rows{.hash = Digests(*other_, "", "", SIZE_MAX)[0].hash};
+  ASSERT_GT(CorruptBytes(*other_, "value of 00123"), 0);
+  ASSERT_TRUE(absl::IsDataLoss((*other_->Export())->ChunkOf("", "").status()));
+  EXPECT_TRUE(absl::IsUnavailable(rows.ReadFrom(*other_)));
+  EXPECT_TRUE(absl::IsUnavailable(rows.WriteTo(*store_)));
+  EXPECT_EQ(Digests(*store_, "", "", SIZE_MAX)[0].hash, rows.hash);
 }
 
 TEST_F(BaseRepairTest, CorruptRowsAreReplaced) {

@@ -5,6 +5,7 @@
 #include "core/base/bytes.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
+#include "storage/copy/transfer/replacement_rows.h"
 #include "storage/node/scrub/copy_vote.h"
 
 namespace sixfold::storage {
@@ -210,10 +211,8 @@ void BaseScrub::Fetch(uint64_t correct_hash) {
 
 /// Holds the repair of one range, which runs on the checkpoint thread.
 struct BaseScrub::RangeRepair {
-  std::string begin, end;
-  uint64_t correct_hash;
-  std::string rows;  // If this is empty, the rows are read from `from`.
-  BaseStore* from = nullptr;
+  ReplacementRows rows;
+  BaseStore* from = nullptr;  // The source of the rows, unless a peer has sent them.
   struct Target {
     CopySlot* slot;
     Status corruption;  // The read error, or OK if the rows only differed.
@@ -222,38 +221,16 @@ struct BaseScrub::RangeRepair {
   std::vector<Target> targets;
 
   void Run() {
-    Status source;
-    if (from != nullptr) {
-      auto base = from->Export();
-      auto chunk = base.ok() ? (*base)->ChunkOf(begin, end) : StatusOr<std::string>(base.status());
-      source = chunk.status();
-      if (chunk.ok()) rows = std::move(*chunk);
-    }
-    const auto hash = HashOfChunk(rows);
-    if (source.ok() && (!hash.ok() || *hash != correct_hash))
-      source = Unavailable("the replacement rows do not have the expected hash");
+    const Status source = from != nullptr ? rows.ReadFrom(*from) : OkStatus();
     for (Target& target : targets)
-      target.repaired = source.ok() ? RepairBaseStore(*target.slot->base) : source;
-  }
-  Status RepairBaseStore(BaseStore& base) const {
-    RETURN_IF_ERROR(base.ReplaceRows(begin, end, rows));
-    ASSIGN_OR_RETURN(const auto now, base.Export());
-    const BaseExport* const copy = now.get();
-    ASSIGN_OR_RETURN(const auto digests, DigestRange({&copy, 1}, begin, end, SIZE_MAX));
-    RETURN_IF_ERROR(digests[0].corruption);
-    return digests[0].hash == correct_hash
-               ? OkStatus()
-               : Corrupt("the repaired rows read back with a different hash");
+      target.repaired = source.ok() ? rows.WriteTo(*target.slot->base) : source;
   }
 };
 
 void BaseScrub::Repair(std::string rows, uint64_t correct_hash) {
   if (serving_.checkpointer().busy()) return End();  // A later session finds the range again.
   auto repair = std::make_shared<RangeRepair>();
-  repair->begin = position_;
-  repair->end = peer_reply_.end;
-  repair->correct_hash = correct_hash;
-  repair->rows = std::move(rows);
+  repair->rows = {position_, peer_reply_.end, correct_hash, std::move(rows)};
   for (const LocalCopy* own : WrongCopies(correct_hash)) {
     if (own->slot->base->applied_lsn() != peer_reply_.at) return End();
     // The repair discards the old row versions that readers may need.
@@ -262,7 +239,7 @@ void BaseScrub::Repair(std::string rows, uint64_t correct_hash) {
   }
   for (const LocalCopy& own : own_) {
     const bool is_correct = own.digest.corruption.ok() && own.digest.hash == correct_hash;
-    if (!repair->rows.empty() || !is_correct || !own.slot->serves()) continue;
+    if (!repair->rows.chunk.empty() || !is_correct || !own.slot->serves()) continue;
     if (own.slot->base->applied_lsn() != peer_reply_.at) return End();
     repair->from = own.slot->base.get();
   }
@@ -277,7 +254,7 @@ void BaseScrub::OnRepaired(const RangeRepair& repair) {
   for (const RangeRepair::Target& target : repair.targets) {
     CopySlot& slot = *target.slot;
     const std::string what = fmt::format(
-        "copy {}: {} {}", slot.id(), NameOfRange(repair.begin),
+        "copy {}: {} {}", slot.id(), NameOfRange(repair.rows.begin),
         target.corruption.ok() ? "differed from those of the other copies"
                                : fmt::format("were corrupt ({})", MessageOf(target.corruption)));
     if (target.repaired.ok()) {
