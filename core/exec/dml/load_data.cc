@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/exec/dml/change_privileges.h"
+#include "core/exec/dml/copied_field.h"
 #include "core/exec/dml/insert_run.h"
 #include "core/exec/dml/load_reader.h"
 #include "core/exec/dml/load_xml_reader.h"
@@ -81,6 +82,7 @@ class LoadDataPlan final : public Plan {
   std::string xml_row_tag_ = "<row>";
   std::string file_;
   bool local_ = true;
+  bool copies_values_ = false;  // See copied_field.h.
   sql::S3Source s3_source_ = sql::S3Source::kNone;
   uint64_t ignore_lines_ = 0;
   struct Field {
@@ -119,6 +121,7 @@ class LoadDataPlan final : public Plan {
     RowBuilder row_builder(*target_.program, execution, target_.ignore);
     InsertRun run(target_, row_builder, /*expected_rows=*/0);
     row_builder.AllowMissingDefaults();
+    if (copies_values_) row_builder.SkipSessionDependentChecks();
     uint64_t records = 0;
     while (next_file()) InsertRecords(*NewReader(more), run, session, &records);
     StatementResult result = run.Finish(false);
@@ -181,7 +184,10 @@ class LoadDataPlan final : public Plan {
         continue;
       }
       if (missing) ReportDataError(session, MakeError(ErrorCode::kWarnTooFewRecords, record));
-      if (!is_null || run.row_builder().nulls_allowed()) {
+      if (copies_values_) {
+        SetCopiedField(run.row_builder(), fields_[i].column,
+                       is_null ? std::nullopt : std::optional(value.bytes()));
+      } else if (!is_null || run.row_builder().nulls_allowed()) {
         run.row_builder().AssignValue(fields_[i].column, value, text_type_, true);
       } else if (!SetEmpty(run.row_builder(), fields_[i], missing)) {
         not_null.push_back(fields_[i].column);
@@ -311,6 +317,8 @@ std::vector<ViewTarget::Column> BindLoadTarget(SessionContext& session,
 
 void BindLoadFile(SessionContext& session, const sql::LoadDataStatement& load, LoadDataPlan* plan) {
   plan->local_ = load.local;
+  plan->copies_values_ =
+      load.charset == "binary" && session.UnsignedVariable("pseudo_replica_mode") != 0;
   plan->s3_source_ = load.s3_source;
   plan->format_ = load.format;
   plan->is_xml_ = load.xml;

@@ -26,7 +26,8 @@ std::string GeneratedColumnText(const catalog::TableDef& table, uint32_t ordinal
 }
 
 /// Evaluates the generated columns and CHECK constraints of a table for stored rows. Values are
-/// adjusted as under IGNORE, because a row may have been written that way.
+/// adjusted as under IGNORE, because a row may have been written that way. Expressions that depend
+/// on the session are skipped.
 class ExpressionCheck {
  public:
   ExpressionCheck(SessionContext& session, const catalog::TablePtr& table)
@@ -52,6 +53,7 @@ class ExpressionCheck {
  private:
   void CheckConstraints(std::vector<std::string>* problems) {
     for (const RowProgram::Check& check : program_.checks) {
+      if (check.depends_on_session) continue;
       const types::Value value = check.expression->Eval(builder_.context());
       if (!value.is_null() && !IsTrue(value))
         problems->push_back(fmt::format("Check constraint '{}' is violated", check.name));
@@ -61,6 +63,7 @@ class ExpressionCheck {
   void CheckGeneratedColumns(std::span<const types::Value> row,
                              std::vector<std::string>* problems) {
     builder_.BeginNewRow();
+    for (const uint32_t c : program_.session_dependent) builder_.SetStored(c, row[c]);
     builder_.ComputeGenerated();
     builder_.ComputePartitioning();
     for (uint32_t c = 0; c < row.size(); ++c) {

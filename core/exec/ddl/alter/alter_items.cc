@@ -295,6 +295,8 @@ void AlterItemApplier::Apply(const sql::AlterItem& item) {
         session_.diagnostics().Note(ErrorCode::kIllegalHa, table_->name);
       return;
     case AlterAction::kOrderBy:  // Rows are always stored in key order.
+      change_.orders_rows = true;
+      return;
     case AlterAction::kWithValidation:
       return;
     default:

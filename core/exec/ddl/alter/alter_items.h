@@ -18,6 +18,8 @@ struct Alteration {
   DdlName new_name;
   /// True for ALTER TABLE ... FORCE.
   bool force = false;
+  bool orders_rows = false;     // True for ORDER BY.
+  bool is_maintenance = false;  // True for OPTIMIZE TABLE and similar statements.
   bool sets_auto_increment =
       false;  // True for AUTO_INCREMENT = n, which may also lower the counter.
   /// The storage ids of the columns that CHANGE, MODIFY or RENAME COLUMN names.

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "core/catalog/session_dependence.h"
 #include "core/exec/ddl/alter/copy_reason.h"
+#include "core/exec/ddl/alter/mysql_algorithm.h"
 #include "core/exec/ddl/alter/row_completion.h"
 #include "core/exec/ddl/alter/table_changes.h"
 #include "core/exec/ddl/table/table_builder.h"
@@ -88,14 +90,23 @@ class AlterPlanner {
       return true;
     if (session_.UnsignedVariable("foreign_key_checks") != 0 && !NewForeignKeys(from_, to_).empty())
       return true;
+    if (RecomputesStoredValues()) return true;
     return !std::ranges::all_of(to_.columns, [this](const ColumnDef& column) {
       return IsNewVirtual(column) || IsReadAsStored(from_, to_, column);
     });
   }
 
+  /// Returns true if MySQL would compute stored values again with the settings of this session.
+  bool RecomputesStoredValues() const {
+    const auto is_stored = [this](uint32_t c) { return to_.columns[c].generated_stored; };
+    return !change_.partitions.drops_rows &&
+           std::ranges::any_of(catalog::SessionDependentColumns(to_), is_stored) &&
+           MySqlCopiesRows(session_, change_);
+  }
+
   void ChooseRewrite() {
     reason_ = FindCopyReason(session_, change_);
-    plan_.reports_row_count = reason_ != CopyReason::kNone;
+    plan_.reports_row_count = MySqlCopiesRows(session_, change_);
     plan_.checked_keys = KeysToCheck(session_, change_);
     // Checked parent rows stay unchanged only under locks that are held until the commit.
     const bool needs_copy =

@@ -100,12 +100,17 @@ uint64_t AlterExecutor::Fill(const TablePtr& created) {
   if (plan_.strategy == AlterStrategy::kRebuild) {
     RowConverter converter(session_, table_, created, /*by_name=*/false);
     if (plan_.reports_row_count) converter.UseCopyRules();
+    if (change_.is_maintenance) converter.KeepGeneratedValues();
     return writer.Rebuild(table_, created, converter, plan_.build_options);
   }
   if (created->merge.active) return 0;  // A MERGE table stores no rows of its own.
   uint64_t copied = 0;
-  RunWithUndo([&] { copied = Copy(created, {.uses_copy_rules = plan_.reports_row_count}); },
-              [&] { writer.DropTable(*created); });
+  RunWithUndo(
+      [&] {
+        copied =
+            Copy(created, {.uses_copy_rules = plan_.reports_row_count && !change_.is_maintenance});
+      },
+      [&] { writer.DropTable(*created); });
   return copied;
 }
 
@@ -255,11 +260,8 @@ StatementResult AlterExecutor::Run() {
           .info = FormatError(ErrorCode::kInsertInfo, rows, 0, session_.diagnostics().total())};
 }
 
-StatementResult ExecuteAlterItems(SessionContext& session, const TablePtr& table, AlterItems items,
-                                  sql::DdlAlgorithm algorithm, sql::DdlLock lock) {
-  Alteration change = ApplyAlterItems(session, table, items);
-  change.algorithm = algorithm;
-  change.lock = lock;
+StatementResult ExecuteAlteration(SessionContext& session, Alteration change) {
+  const TablePtr& table = change.table;
   InvalidateNewlyNullableIndexes(*table, &change.next);
   if (Renames(change)) ReserveNewName(session, change);
   RequireFreeCheckNames(session, table.get(), change.next);
@@ -270,6 +272,14 @@ StatementResult ExecuteAlterItems(SessionContext& session, const TablePtr& table
   AlterPlan plan = PlanAlteration(session, change);
   RequireValuesForRows(session, change);
   return AlterExecutor(session, change, std::move(plan)).Run();
+}
+
+StatementResult ExecuteAlterItems(SessionContext& session, const TablePtr& table, AlterItems items,
+                                  sql::DdlAlgorithm algorithm, sql::DdlLock lock) {
+  Alteration change = ApplyAlterItems(session, table, items);
+  change.algorithm = algorithm;
+  change.lock = lock;
+  return ExecuteAlteration(session, std::move(change));
 }
 
 /// Checks the privileges that an item requires in addition to ALTER. Removing rows requires DROP.
@@ -289,8 +299,9 @@ StatementResult ForceRebuild(SessionContext& session, const TablePtr& table) {
   sql::AlterItem force;
   force.action = AlterAction::kForce;
   const sql::AlterItem* const item = &force;
-  return ExecuteAlterItems(session, table, AlterItems(&item, 1), sql::DdlAlgorithm::kNotWritten,
-                           sql::DdlLock::kNotWritten);
+  Alteration change = ApplyAlterItems(session, table, AlterItems(&item, 1));
+  change.is_maintenance = true;
+  return ExecuteAlteration(session, std::move(change));
 }
 
 /// Executes REBUILD PARTITION, which rebuilds the whole table because a row may have to move to

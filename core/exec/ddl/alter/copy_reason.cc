@@ -64,6 +64,8 @@ bool IsIndexed(const TableDef& table, const ColumnDef& column) {
 
 bool IsInPlaceTypeChange(const TableDef& next, const ColumnDef& old, const ColumnDef& column) {
   if (SameStoredValues(old.type, column.type)) return PreservesValues(old, column);
+  if (IsSameFloatingPointType(old.type, column.type))
+    return old.auto_increment || !column.auto_increment;
   const bool reordered = old.type.collation != column.type.collation &&
                          !HasNamedMembers(old.type) && IsIndexed(next, column);
   return !reordered && WidensText(old.type, column.type);

@@ -46,10 +46,16 @@ void RowCompletion::AdjustInvalidValues() {
   evaluator_->earlier_conditions = work.context().session->diagnostics();
 }
 
+void RowCompletion::KeepValuesOf(std::vector<uint32_t> columns) {
+  kept_ = std::move(columns);
+  evaluator_->row.builder().SkipSessionDependentChecks();
+}
+
 void RowCompletion::Complete(std::span<Value> row, const std::vector<bool>& defaulted) {
   RowBuilder& work = evaluator_->row.builder();
   evaluator_->pipeline.BeginInsert(++rows_);
   for (uint32_t c = 0; c < row.size(); ++c) work.column(c) = row[c];
+  for (const uint32_t c : kept_) work.SetStored(c, row[c]);
   for (uint32_t c = 0; c < row.size(); ++c) {
     if (defaulted[c]) work.AssignDefault(c);
   }

@@ -23,6 +23,9 @@ class RowCompletion {
   bool needed() const { return needed_; }
   /// Makes Complete() adjust values that do not fit their columns, as it does outside strict mode.
   void AdjustInvalidValues();
+  /// Makes Complete() keep the values of these generated columns, and skip the CHECK constraints
+  /// that depend on the session.
+  void KeepValuesOf(std::vector<uint32_t> columns);
   /// Computes the generated columns and the defaults of the columns marked in `defaulted`, in
   /// place. The new values are valid until the next call. Throws ER_CHECK_CONSTRAINT_VIOLATED
   /// (3819) if the row violates a CHECK constraint.
@@ -32,6 +35,7 @@ class RowCompletion {
   struct Evaluator;
   std::unique_ptr<Evaluator> evaluator_;
   bool needed_ = false;
+  std::vector<uint32_t> kept_;
   uint64_t rows_ = 0;
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/catalog/session_dependence.h"
 #include "core/exec/ddl/alter/table_changes.h"
 #include "core/exec/ddl/table/default_value.h"
 #include "core/exec/ddl/table/table_builder.h"
@@ -15,8 +16,10 @@
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
+#include "core/types/json/json_numbers.h"
 #include "core/types/sql_mode.h"
 #include "core/types/temporal/time_zone.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::exec {
 
@@ -29,6 +32,24 @@ bool SameType(const types::DataType& a, const types::DataType& b) {
   return a.id == b.id && a.is_unsigned == b.is_unsigned && a.precision == b.precision &&
          a.scale == b.scale && a.length == b.length && a.collation == b.collation &&
          a.members == b.members;
+}
+
+/// Returns the number that InnoDB gives the first row when it adds an AUTO_INCREMENT column in
+/// place. It can be higher than the number that an INSERT would get.
+uint64_t FirstNumberInPlace(uint64_t initial, uint64_t increment, uint64_t offset) {
+  const uint64_t start = initial > 1 ? initial : 0;
+  if (offset > increment) offset = 0;
+  const uint64_t distance = start > offset ? start - offset : offset - start;
+  return distance / increment * increment + increment + offset;
+}
+
+/// Returns a CHAR value with the trailing spaces that MySQL stores.
+Value PaddedChar(const Value& value, const types::DataType& type, Arena* arena) {
+  const types::Charset& charset = *type.collation->charset;
+  std::string padded(value.bytes());
+  for (size_t length = types::CharLength(charset, padded); length < type.length; ++length)
+    types::EncodeChar(charset, ' ', &padded);
+  return Value::String(arena->Copy(padded));
 }
 
 /// Returns true if MySQL checks generated values when it rebuilds `from` as `to` in place. It does
@@ -73,7 +94,7 @@ RowConverter::RowConverter(SessionContext& session, catalog::TablePtr from, cata
 
 void RowConverter::UseCopyRules() {
   uses_copy_rules_ = true;
-  adjusts_generated_values_ = false;
+  adjusts_generated_values_ = keeps_generated_values_ = false;
   for (size_t c = 0; c < sources_.size(); ++c) {
     if (to_->columns[c].type.IsTemporal()) sources_[c].same_type = false;
   }
@@ -129,6 +150,29 @@ Value RowConverter::ReplaceNull(const ColumnDef& column) {
   return types::ImplicitDefault(column.type, store_.conversion.arena);
 }
 
+Value RowConverter::ConvertValue(Value value, const types::DataType& from,
+                                 const ColumnDef& column) {
+  // MySQL rounds such a value only if it copies the table and the number of decimals changes.
+  if (IsSameFloatingPointType(from, column.type) &&
+      (!uses_copy_rules_ || from.scale == column.type.scale))
+    return value;
+  if (from.id == types::TypeId::kChar && column.type.id != types::TypeId::kChar) {
+    const bool keeps_spaces = uses_copy_rules_
+                                  ? (session_.sql_mode() & types::kSqlModePadCharToFullLength) != 0
+                                  : from.collation->charset->mbmaxlen == 1;
+    if (keeps_spaces) value = PaddedChar(value, from, store_.conversion.arena);
+  }
+  const Value converted = types::ConvertAlteredValue(value, from, column.type, column.name, store_);
+  if (column.type.id != types::TypeId::kJson || !from.IsString()) return converted;
+  // The text is now known to be valid. A source and its replica must read the same numbers from it.
+  const std::string text = types::RewriteJsonNumbers(
+      types::ToTextIn(value, from, types::kUtf8mb4Charset, store_.conversion),
+      types::JsonNumberAsMySqlReadsIt);
+  return types::StoreValue(Value::String(text),
+                           {.id = types::TypeId::kLongText, .collation = &types::kUtf8mb4Bin},
+                           column.type, column.name, store_);
+}
+
 Value RowConverter::ValueOf(size_t ordinal, std::span<const Value> old_row) {
   const Source& source = sources_[ordinal];
   const ColumnDef& column = to_->columns[ordinal];
@@ -136,22 +180,51 @@ Value RowConverter::ValueOf(size_t ordinal, std::span<const Value> old_row) {
   if (NeedsAutoIncrementValue(source, column, value)) return NextAutoIncrementValue(column);
   if (column.generated || computed_[ordinal]) return value;
   if (value.is_null()) return ReplaceNull(column);
-  if (source.old_ordinal >= 0 && !source.same_type) {
-    value = types::ConvertAlteredValue(value, from_->columns[source.old_ordinal].type, column.type,
-                                       column.name, store_);
-  }
+  if (source.old_ordinal >= 0 && !source.same_type)
+    value = ConvertValue(value, from_->columns[source.old_ordinal].type, column);
   if (column.auto_increment && !value.is_null())
     session_.transaction().AdvanceAutoIncrement(*to_, types::ToCount(value));
   return value;
 }
 
+/// A replica keeps all stored columns, because its source has computed their values.
+std::vector<uint32_t> RowConverter::KeptGeneratedColumns() const {
+  const std::vector<uint32_t> dependent = catalog::SessionDependentColumns(*to_);
+  const bool is_replica = session_.UnsignedVariable("pseudo_replica_mode") != 0;
+  std::vector<uint32_t> kept;
+  for (uint32_t c = 0; c < sources_.size(); ++c) {
+    const ColumnDef& column = to_->columns[c];
+    if (sources_[c].old_ordinal < 0 ||
+        (std::ranges::count(dependent, c) == 0 && !(is_replica && column.generated_stored)))
+      continue;
+    const ColumnDef& old = from_->columns[sources_[c].old_ordinal];
+    if (old.generated == column.generated &&
+        (SameStoredValues(old.type, column.type) ||
+         IsSameFloatingPointType(old.type, column.type)) &&
+        (column.type.nullable || !old.type.nullable))
+      kept.push_back(c);
+  }
+  return kept;
+}
+
+void RowConverter::Start() {
+  const int numbered = to_->AutoIncrementColumn();
+  if (numbered >= 0 && sources_[numbered].old_ordinal < 0 && !uses_copy_rules_ &&
+      (increment_ > 1 || offset_ > 1)) {
+    session_.transaction().AdvanceAutoIncrement(
+        *to_, FirstNumberInPlace(to_->initial_auto_increment, increment_, offset_) - 1);
+  }
+  if (!completion_.needed()) return;
+  if (adjusts_generated_values_) completion_.AdjustInvalidValues();
+  if (keeps_generated_values_) completion_.KeepValuesOf(KeptGeneratedColumns());
+}
+
 std::span<const Value> RowConverter::Convert(std::span<const Value> old_row, Arena* arena) {
   session_.diagnostics().set_row(++rows_);
+  if (rows_ == 1) Start();
   store_.conversion.arena = arena;
   for (size_t c = 0; c < row_.size(); ++c) row_[c] = ValueOf(c, old_row);
-  if (!completion_.needed()) return row_;
-  if (rows_ == 1 && adjusts_generated_values_) completion_.AdjustInvalidValues();
-  completion_.Complete(row_, computed_);
+  if (completion_.needed()) completion_.Complete(row_, computed_);
   return row_;
 }
 

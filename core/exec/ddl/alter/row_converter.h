@@ -22,6 +22,8 @@ class RowConverter final : public txn::RowConversion {
   /// dates in unchanged columns and all generated values are then checked against the SQL mode, and
   /// a NULL in a NOT NULL column is reported as WARN_DATA_TRUNCATED (1265).
   void UseCopyRules();
+  /// Keeps the generated values that depend on the session even after UseCopyRules().
+  void KeepGeneratedValues() { keeps_generated_values_ = true; }
 
   /// Returns the converted row, which is valid until the next call. Throws ER_INVALID_USE_OF_NULL
   /// (1138) for a NULL in a NOT NULL column in strict mode, ER_CHECK_CONSTRAINT_VIOLATED (3819) if
@@ -40,6 +42,11 @@ class RowConverter final : public txn::RowConversion {
   };
 
   Source SourceOf(const catalog::ColumnDef& column, bool by_name);
+  /// Prepares for the first row, when the rules are known.
+  void Start();
+  std::vector<uint32_t> KeptGeneratedColumns() const;
+  types::Value ConvertValue(types::Value value, const types::DataType& from,
+                            const catalog::ColumnDef& column);
   bool NeedsAutoIncrementValue(const Source& source, const catalog::ColumnDef& column,
                                const types::Value& value) const;
   types::Value NextAutoIncrementValue(const catalog::ColumnDef& column);
@@ -58,6 +65,7 @@ class RowConverter final : public txn::RowConversion {
   std::vector<types::Value> row_;
   uint64_t rows_ = 0;
   bool uses_copy_rules_ = false;
+  bool keeps_generated_values_ = true;
   /// True if a generated value that does not fit its column is adjusted even in strict mode.
   bool adjusts_generated_values_;
 };

@@ -56,6 +56,11 @@ bool SameStoredValues(const DataType& from, const DataType& to) {
   }
 }
 
+bool IsSameFloatingPointType(const DataType& from, const DataType& to) {
+  return (from.id == TypeId::kFloat || from.id == TypeId::kDouble) && from.id == to.id &&
+         from.is_unsigned == to.is_unsigned;
+}
+
 bool PreservesValues(const ColumnDef& old, const ColumnDef& column) {
   return SameStoredValues(old.type, column.type) && (old.auto_increment || !column.auto_increment);
 }

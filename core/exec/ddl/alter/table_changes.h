@@ -13,6 +13,9 @@ const catalog::ColumnDef* FindColumnByStorageId(const catalog::TableDef& table,
                                                 uint32_t storage_id);
 /// Returns true if values stored as type `from` read the same as type `to`. Ignores nullability.
 bool SameStoredValues(const types::DataType& from, const types::DataType& to);
+/// Returns true if both types are FLOAT or both are DOUBLE, and they differ at most in (M,D).
+bool IsSameFloatingPointType(const types::DataType& from, const types::DataType& to);
+
 /// Returns true if changing `old` to `column` leaves all stored values unchanged. Adding
 /// AUTO_INCREMENT counts as a change, because it replaces zeros.
 bool PreservesValues(const catalog::ColumnDef& old, const catalog::ColumnDef& column);

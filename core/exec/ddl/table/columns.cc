@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/base/arena.h"
+#include "core/base/bytes.h"
 #include "core/catalog/storage_engines.h"
 #include "core/catalog/type_builder.h"
 #include "core/exec/ddl/ddl_internal.h"
@@ -13,7 +14,9 @@
 #include "core/exec/ddl/table/timestamp_defaults.h"
 #include "core/exec/ddl/table/utf8mb4_collation.h"
 #include "core/plan/session_context.h"
+#include "core/sql/parser.h"
 #include "core/sql/printer.h"
+#include "core/sql/token_editor.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/catalog/catalog_writer.h"
 #include "core/txn/transaction.h"
@@ -106,6 +109,21 @@ bool ApplyEmptyLargeDefault(SessionContext& session, const sql::ColumnDefinition
   return true;
 }
 
+/// Returns the text of `expression`, in which each string that has an introducer is replaced by the
+/// bytes that the client sent for it, unless those are ASCII.
+std::string WithBytesAsSent(const sql::Expression& expression, const types::Charset& client) {
+  const std::string text = sql::PrintExpression(expression);
+  sql::TokenEditor tokens(text);
+  for (size_t i = 1; i < tokens.size(); ++i) {
+    if (tokens.type(i - 1) != sql::TokenType::kIntroducer || types::IsAscii(tokens.Text(i)))
+      continue;
+    std::string sent;
+    types::ConvertCharset(tokens.Unquoted(i), types::kUtf8mb4Charset, client, &sent);
+    tokens.Replace(i, " 0x" + ToHex(sent));
+  }
+  return tokens.Result();
+}
+
 /// Prints column names without their table and schema.
 class UnqualifiedNames final : public sql::PrintNames {
  public:
@@ -153,7 +171,13 @@ void CheckTableName(std::string_view name) {
 }
 
 std::string StoredText(SessionContext& session, const sql::Expression& expression) {
-  return UnqualifiedText(expression, session.connection_collation()->charset->name);
+  const std::string_view charset = session.connection_collation()->charset->name;
+  std::string text = UnqualifiedText(expression, charset);
+  const types::Collation* client = session.client_collation();
+  if (client == nullptr || client->charset->IsUtf8() || types::IsAscii(text)) return text;
+  Arena arena;
+  text = WithBytesAsSent(expression, *client->charset);
+  return UnqualifiedText(*sql::ParseExpression(text, {}, &arena), charset);
 }
 
 void SetColumnDefault(SessionContext& session, const sql::Expression* value, bool is_expression,

@@ -298,8 +298,9 @@ TableDef TableBuilder::Finish() {
   AddForeignKeyIndexes();
   DropReplacedIndexes();
   NameForeignKeys();
-  // As in MySQL, CREATE TABLE ignores foreign keys if the engine does not support them.
-  if (!SupportsForeignKeys() && table_.id == TableId()) foreign_keys_.clear();
+  // As in MySQL, new foreign keys are ignored if the engine does not support them.
+  if (!SupportsForeignKeys())
+    std::erase_if(foreign_keys_, [](const auto& key) { return key.key_name.has_value(); });
   NameKeys();
   RequireDistinctForeignKeyNames();
   WarnAboutDuplicateKeys();

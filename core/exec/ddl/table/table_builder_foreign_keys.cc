@@ -63,7 +63,7 @@ void TableBuilder::AddForeignKey(const sql::KeyDefinition& syntax) {
 void TableBuilder::DropForeignKey(std::string_view name) {
   const size_t dropped = std::erase_if(
       foreign_keys_, [&](const PendingForeignKey& k) { return SameName(k.definition.name, name); });
-  if (dropped == 0) throw MakeError(ErrorCode::kCantDropFieldOrKey, name);
+  if (dropped == 0 && SupportsForeignKeys()) throw MakeError(ErrorCode::kCantDropFieldOrKey, name);
 }
 
 bool TableBuilder::Covers(const PendingKey& key, const std::vector<std::string>& columns) const {

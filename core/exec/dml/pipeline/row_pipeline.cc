@@ -120,7 +120,13 @@ RowOutcome RowPipeline::Delete(std::span<const Value> row, Value row_id, Arena* 
 // ---- the steps ----
 
 void RowPipeline::SetAutomaticValues(const RowChange& change) {
-  if (change.event == TriggerEvent::kUpdate) return builder_->SetOnUpdateValues(change.old_row);
+  if (change.event == TriggerEvent::kUpdate) {
+    builder_->SetOnUpdateValues(change.old_row);
+    // MySQL computes all generated columns of a logged row, both as a source and as a replica.
+    if (!builder_->program().session_dependent.empty() && session_.transaction().WritesBinlog())
+      builder_->ComputeSessionDependent();
+    return;
+  }
   builder_->SetDependentDefaults();
   auto_increment_.SetPlaceholder(*builder_);
 }

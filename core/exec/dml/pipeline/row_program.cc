@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/catalog/session_dependence.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
 #include "core/types/column_conversion.h"
@@ -147,11 +148,13 @@ RowProgram* NewRowProgram(Binder& binder, const catalog::TablePtr& table, std::s
           {c, binder.BindText(*column.on_update, program->scope, plan::Clause::kValues)});
     }
   }
+  program->session_dependent = catalog::SessionDependentColumns(*table);
   for (const catalog::CheckDef& check : table->checks) {
     if (!check.enforced) continue;
     program->checks.push_back(
         {table->schema, check.name,
-         binder.BindText(check.expression, program->scope, plan::Clause::kWhere)});
+         binder.BindText(check.expression, program->scope, plan::Clause::kWhere),
+         catalog::DependsOnSession(*table, check.expression)});
   }
   return program;
 }
@@ -194,11 +197,13 @@ void RowBuilder::NextRow(uint64_t row_number) {
 
 void RowBuilder::BeginNewRow() {
   is_new_row_ = true;
+  not_computed_.clear();
   std::fill(assigned_.begin(), assigned_.end(), true);
 }
 
 void RowBuilder::LoadRow(std::span<const Value> row) {
   is_new_row_ = false;
+  not_computed_.clear();
   std::fill(assigned_.begin(), assigned_.end(), false);
   for (uint32_t c = 0; c < row.size(); c++) column(c) = row[c];
 }
@@ -390,10 +395,16 @@ void RowBuilder::ComputeGenerated() {
   if (program_.generated.empty()) return;
   const auto is_assigned = [this](uint32_t c) -> bool { return assigned_[c]; };
   for (const RowProgram::Computed& computed : program_.generated) {
+    if (std::ranges::count(not_computed_, computed.column) != 0) continue;
     if (is_assigned(computed.column) || std::ranges::any_of(computed.inputs, is_assigned))
       Compute(computed);
   }
   std::fill(assigned_.begin(), assigned_.end(), false);
+}
+
+void RowBuilder::ComputeSessionDependent() {
+  for (const uint32_t c : program_.session_dependent) assigned_[c] = true;
+  ComputeGenerated();
 }
 
 void RowBuilder::ComputePartitioning() {
@@ -409,6 +420,7 @@ bool RowBuilder::Check() {
     return false;
   }
   for (const RowProgram::Check& check : program_.checks) {
+    if (check.depends_on_session && skips_session_dependent_checks_) continue;
     const Value value = check.expression->Eval(context_);
     if (value.is_null() || IsTrue(value)) continue;
     if (!ignore_) throw MakeError(ErrorCode::kCheckConstraintViolated, check.name);

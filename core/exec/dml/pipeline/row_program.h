@@ -51,10 +51,12 @@ struct RowProgram {
   /// The hidden columns that hold the values of partitioning expressions. They are not in
   /// `generated`, because they alone may read the AUTO_INCREMENT column.
   std::vector<Computed> partitioning;
+  std::vector<uint32_t> session_dependent;  // See catalog::SessionDependentColumns().
   std::vector<Computed> on_update;
   struct Check {
     std::string schema, name;
     Expression* expression = nullptr;
+    bool depends_on_session = false;
   };
   std::vector<Check> checks;
   /// The WITH CHECK OPTION conditions, which must be true rather than NULL.
@@ -119,6 +121,8 @@ class RowBuilder {
   /// Disables strict mode for the remaining rows, so that invalid values are adjusted with a
   /// warning.
   void DisableStrictMode();
+  /// Skips the CHECK constraints that depend on the session, for rows that another session wrote.
+  void SkipSessionDependentChecks() { skips_session_dependent_checks_ = true; }
 
   // Beginning a row.
 
@@ -157,6 +161,12 @@ class RowBuilder {
     column(c) = value;
     assigned_[c] = true;
   }
+  /// Works like Set() for a value that was stored before. If the column is generated, it is not
+  /// computed for this row.
+  void SetStored(uint32_t c, const types::Value& value) {
+    Set(c, value);
+    if (program_.table->columns[c].generated) not_computed_.push_back(c);
+  }
   /// Evaluates `expression`, converts the result to the type of column `c` and stores it. A NULL
   /// for a NOT NULL column throws ER_BAD_NULL_ERROR (1048). As in MySQL, this is only a warning
   /// under IGNORE, or if `several_rows` is true and strict mode is off.
@@ -189,6 +199,8 @@ class RowBuilder {
   void CheckNulls(bool several_rows);
   /// Computes the generated columns whose inputs were assigned since the last call.
   void ComputeGenerated();
+  /// Computes the generated columns that depend on the session, even if their inputs are unchanged.
+  void ComputeSessionDependent();
   /// Reports the omitted columns that have no default, once per statement, as AssignDefault() does.
   /// Through a view, the error is ER_NO_DEFAULT_FOR_VIEW_FIELD (1423).
   void ReportMissingDefaults();
@@ -224,9 +236,11 @@ class RowBuilder {
   bool is_new_row_ = false;
   bool nulls_allowed_ = false;
   bool allows_missing_defaults_ = false;
+  bool skips_session_dependent_checks_ = false;
   const std::vector<bool>* supplied_ = nullptr;
   /// By ordinal, true if the column was assigned since the last ComputeGenerated().
   std::vector<bool> assigned_;
+  std::vector<uint32_t> not_computed_;  // The generated columns passed to SetStored().
   /// The columns passed to ExpectFromTriggers().
   std::vector<uint32_t> expected_;
   std::vector<uint32_t> missing_defaults_;  // The columns for ReportMissingDefaults().
