@@ -35,6 +35,8 @@ StatusOr<json> WarningsAbout(const std::map<std::string, std::string>& values) {
   json warnings = json::array();
   for (const auto& [name, text] : values) {
     ASSIGN_OR_RETURN(const ParameterValue parsed, ParseParameter(name, text));
+    if (const auto refusal = UnsupportedBinlogSetting(AllVariables()[parsed.index], parsed.value))
+      return InvalidArgument("{}", *refusal);
     if (const auto warning = NoEffectWarning(AllVariables()[parsed.index], parsed.value))
       warnings.push_back(*warning);
   }

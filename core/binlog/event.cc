@@ -37,6 +37,7 @@ constexpr NamedEventType kEventTypeNames[] = {
     {EventType::kUpdateRows, "Update_rows"},
     {EventType::kDeleteRows, "Delete_rows"},
     {EventType::kGtid, "Gtid"},
+    {EventType::kTaggedGtid, "Gtid_tagged"},
     {EventType::kAnonymousGtid, "Anonymous_Gtid"},
     {EventType::kPreviousGtids, "Previous_gtids"},
     {EventType::kTransactionContext, "Transaction_context"},

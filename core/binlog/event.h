@@ -54,6 +54,7 @@ enum class EventType : uint8_t {
   kPartialUpdateRows = 39,
   kTransactionPayload = 40,
   kHeartbeatV2 = 41,
+  kTaggedGtid = 42,
   kMariaAnnotateRows = 160,
   kMariaBinlogCheckpoint = 161,
   kMariaGtid = 162,
@@ -80,6 +81,40 @@ enum RowsFlag : uint16_t {
   kRowsEndOfStatement = 0x01,  // The table maps are no longer valid after this event.
   kRowsNoForeignKeyChecks = 0x02,
   kRowsRelaxedUniqueChecks = 0x04,
+};
+
+/// The flags of a Table_map event.
+enum TableMapFlag : uint16_t { kTableExactBitLengths = 1, kTableHasGeneratedPrimaryKey = 4 };
+
+/// The types of the optional fields at the end of a Table_map event.
+enum class TableMapField : uint8_t {
+  kSignedness = 1,
+  kDefaultCollation = 2,
+  kColumnCollations = 3,
+  kColumnNames = 4,
+  kSetMembers = 5,
+  kEnumMembers = 6,
+  kGeometryKinds = 7,
+  kPrimaryKey = 8,
+  kPrimaryKeyWithPrefixes = 9,
+  kEnumAndSetCollations = 11,
+  kVisibility = 12,
+};
+
+/// The fields of a tagged GTID event. Its body consists of integers as in prefix_varint.h: the
+/// version 1, the size of the body, the last field that a reader must know, and then the number and
+/// the value of each field. A signed value is stored doubled.
+enum class TaggedGtidField : uint8_t {
+  kFlags,
+  kUuid,            // One integer for each byte.
+  kNumber,          // Signed.
+  kTag,             // The length and the bytes.
+  kLastCommitted,   // Signed.
+  kSequenceNumber,  // Signed.
+  kCommitTime,
+  kOriginalCommitTime,  // Optional.
+  kTransactionBytes,
+  kServerVersion,
 };
 
 struct EventHeader {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "core/base/bytes.h"
+#include "core/binlog/decode/gtid_event.h"
 #include "core/binlog/encode/control_events.h"
 #include "core/sql/printer.h"
 
@@ -43,9 +44,9 @@ std::string EventInfo(std::string_view event) {
     case EventType::kPreviousGtids:
       return GtidSet::Decode(in.rest()).value_or(GtidSet()).ToString();
     case EventType::kGtid:
-      in.Bytes(1);
+    case EventType::kTaggedGtid:
       return fmt::format("SET @@SESSION.GTID_NEXT= '{}'",
-                         Gtid{in.Fixed<Uuid>(), in.Fixed<uint64_t>()}.ToString());
+                         DecodeGtidEvent(header, in.rest()).gtid->ToString());
     case EventType::kQuery:
       return QueryEventInfo(in, header.flags);
     case EventType::kTableMap:

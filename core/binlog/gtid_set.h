@@ -3,6 +3,10 @@
 //   text     "uuid:first-last:number,\nuuid:..."
 //   binary   source count (8); for each source: UUID (16), interval count (8);
 //            for each interval: first number (8), last number + 1 (8)
+//
+// MySQL 8.4 adds tags, each of which has numbers of its own: "uuid:1-5:tag:1-2". If a set has a
+// tag, its binary form starts with the byte 1, the source count (6) and another byte 1, and each
+// UUID is followed by the length of its tag (see prefix_varint.h) and the tag.
 #pragma once
 
 #include <cstdint>
@@ -19,12 +23,19 @@ namespace sixfold::binlog {
 /// The largest transaction number. Numbers start at 1.
 inline constexpr uint64_t kMaxGtidNumber = INT64_MAX - 1;
 
+inline constexpr size_t kMaxGtidTagBytes = 32;
+
+/// Returns true if `tag` consists of lowercase letters, digits and underscores, does not start with
+/// a digit, and is neither empty nor too long.
+bool IsGtidTag(std::string_view tag);
+
 /// Identifies a transaction by the server on which it originated and its number there.
 struct Gtid {
   Uuid source;
   uint64_t number = 0;
+  std::string tag = {};  // Empty for a GTID without a tag.
 
-  /// Parses "uuid:number". Returns nullopt if the text is malformed.
+  /// Parses "uuid:number" or "uuid:tag:number". Returns nullopt if the text is malformed.
   static std::optional<Gtid> Parse(std::string_view text);
   std::string ToString() const;
   auto operator<=>(const Gtid&) const = default;
@@ -51,24 +62,24 @@ class GtidSet {
   std::string Encode() const;
 
   bool empty() const { return sources_.empty(); }
-  /// Returns the intervals by source. Every source has at least one.
-  const std::map<Uuid, Intervals>& sources() const { return sources_; }
+  bool HasTags() const;
   bool Contains(const Gtid& gtid) const;
   /// Returns true if `other` is a subset of this set.
   bool Contains(const GtidSet& other) const;
-  /// Returns the highest number of `source`, or 0 if the set has none.
+  /// Returns the highest untagged number of `source`, or 0 if the set has none.
   uint64_t LastNumber(const Uuid& source) const;
 
-  void Add(const Gtid& gtid) { Add(gtid.source, {gtid.number, gtid.number}); }
+  void Add(const Gtid& gtid) { Add(gtid.source, {gtid.number, gtid.number}, gtid.tag); }
   /// Adds an interval. It has no effect if `interval.last` is less than `interval.first`.
-  void Add(const Uuid& source, Interval interval);
+  void Add(const Uuid& source, Interval interval, const std::string& tag = {});
   void Add(const GtidSet& other);
   void Subtract(const GtidSet& other);
 
   bool operator==(const GtidSet&) const = default;
 
  private:
-  std::map<Uuid, Intervals> sources_;
+  /// The intervals by UUID and tag. Every entry has at least one.
+  std::map<std::pair<Uuid, std::string>, Intervals> sources_;
 };
 
 }  // namespace sixfold::binlog

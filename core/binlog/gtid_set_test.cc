@@ -53,5 +53,14 @@ TEST(GtidSetTest, AgreesWithASetOfBits) {
   }
 }
 
+TEST(GtidSetTest, EachTagHasItsOwnNumbers) {
+  const GtidSet set = *GtidSet::Parse(kFirstSource + ":Zeta:2:alpha:1-3," + kFirstSource + ":5");
+  EXPECT_EQ(set.ToString(), kFirstSource + ":5:alpha:1-3:zeta:2");
+  EXPECT_EQ(GtidSet::Decode(set.Encode()), set);
+  EXPECT_TRUE(set.Contains(*Gtid::Parse(kFirstSource + ":zeta:2")));
+  EXPECT_FALSE(set.Contains(*Gtid::Parse(kFirstSource + ":2")));
+  EXPECT_FALSE(GtidSet::Parse(kFirstSource + ":" + std::string(kMaxGtidTagBytes + 1, 'a') + ":1"));
+}
+
 }  // namespace
 }  // namespace sixfold::binlog

@@ -16,12 +16,22 @@ struct Origin {
   int64_t commit_time_us = 0;  // The time of the original commit since 1970, or 0 if unknown.
 };
 
+/// The settings with which a MySQL replica computes the generated columns of logged rows.
+struct RowSettings {
+  uint64_t sql_mode = 0;
+  std::string time_zone;  // Empty if it is not logged.
+  uint16_t locale = 0;    // The number of lc_time_names.
+
+  bool operator==(const RowSettings&) const = default;
+};
+
 /// The state of a session that determines whether and how its changes are logged.
 struct SessionLogging {
   bool enabled = true;  // The value of sql_log_bin.
   /// True while a statement runs that is logged as text, so that its row changes are left out.
   bool omits_rows = false;
   std::optional<Origin> origin;  // Set while the session applies a transaction of another server.
+  RowSettings settings;
 };
 
 }  // namespace sixfold::binlog

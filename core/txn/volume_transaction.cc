@@ -124,7 +124,8 @@ bool VolumeTransaction::WritesBinlog() const {
 }
 
 void VolumeTransaction::StartBinlogTransaction(const binlog::Origin& origin) {
-  if (WritesBinlog()) changes_.binlog().StartTransaction(origin);
+  if (WritesBinlog())
+    changes_.binlog().StartTransaction(origin, {.sql_mode = options().binlog->settings.sql_mode});
 }
 
 void VolumeTransaction::LogStatement(const binlog::LoggedQuery& query) {

@@ -41,7 +41,10 @@ void DecodeFuzzedEvents(std::string_view events) {
           TransactionDecoder::DecodePrepared(transaction->prepared_events, kFuzzedTransactionBytes);
     }
     for (const SourceChange& change : transaction->changes) {
-      if (const auto* rows = std::get_if<RowsEvent>(&change.event)) ReadFuzzedJson(*rows);
+      const auto* rows = std::get_if<RowsEvent>(&change.event);
+      if (rows == nullptr) continue;
+      ReadFuzzedJson(*rows);
+      DecodeColumnDetails(*rows->table);
     }
   }
 }

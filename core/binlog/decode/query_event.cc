@@ -58,12 +58,12 @@ void TranslateSqlMode(uint64_t mode, bool from_mariadb, QueryEvent* query) {
                     (truncates ? types::kSqlModeTimeTruncateFractional : 0);
 }
 
-void SkipUpdatedDatabases(EventReader& in) {
+void ReadUsedSchemas(EventReader& in, QueryEvent* query) {
   constexpr uint8_t kTooManyToList = 254;
   const uint8_t count = in.Byte();
   for (int i = 0; i < count && count != kTooManyToList; ++i) {
-    while (in.Byte() != 0) {
-    }
+    query->used_schemas.push_back(in.Bytes(in.rest().find('\0')));
+    in.Byte();
   }
 }
 
@@ -117,7 +117,7 @@ bool ReadQueryStatus(EventReader& in, bool from_mariadb, QueryEvent* query) {
       query->invoker_host = in.ShortString();
       return true;
     case QueryStatus::kUpdatedDatabases:
-      SkipUpdatedDatabases(in);
+      ReadUsedSchemas(in, query);
       return true;
     case QueryStatus::kMicroseconds:
     case QueryStatus::kMariaMicroseconds:

@@ -50,6 +50,8 @@ struct QueryEvent {
   uint16_t locale = 0;                          // The number of lc_time_names.
   std::string_view time_zone;                   // Empty if the statement does not depend on it.
   std::string_view invoker_user, invoker_host;  // The value of CURRENT_USER(), if it matters.
+  /// The databases that the statement, its triggers and its functions use. Empty if not known.
+  std::vector<std::string_view> used_schemas;
   StatementInputs inputs;
 };
 

@@ -23,6 +23,9 @@ struct RowsEvent {
   Kind kind = Kind::kInsert;
   const SourceTable* table = nullptr;
   bool foreign_key_checks = true;
+  /// The settings of the last Query event of the transaction, which is usually BEGIN.
+  uint64_t sql_mode = 0;
+  std::string_view time_zone;
   /// Bitmaps of the columns that the images contain. Empty if the event has no such image.
   std::string_view before_columns, after_columns;
   std::vector<types::Value> before, after;  // The images of all rows, one after another.

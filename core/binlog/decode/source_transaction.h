@@ -27,6 +27,14 @@ struct SourcePosition {
   bool operator==(const SourcePosition&) const = default;
 };
 
+/// The properties of a source that determine what its events mean.
+struct SourceDialect {
+  bool is_mariadb = false;
+  uint32_t version = 0;  // 80036 stands for 8.0.36.
+  uint32_t lower_case_table_names = 0;
+  std::string default_storage_engine;
+};
+
 /// One event that changes data.
 struct SourceChange {
   uint64_t end_offset = 0;  // The end of the event in its file, for error messages.
@@ -48,6 +56,7 @@ struct SourceTransaction {
 
   Kind kind = Kind::kCommit;
   Origin origin;
+  SourceDialect dialect;   // The receiver sets it, because the log does not contain it.
   SourcePosition end;      // The position at which replication continues after this transaction.
   uint32_t timestamp = 0;  // The time of its last event, in seconds since 1970.
   uint32_t events = 0;

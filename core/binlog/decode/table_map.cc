@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
 
 #include "core/binlog/decode/event_reader.h"
+#include "core/binlog/event.h"
 #include "core/types/numeric/decimal.h"
 
 namespace sixfold::binlog {
@@ -87,19 +89,83 @@ std::string ReadMappedName(EventReader& in) {
   return name;
 }
 
+/// Reads the optional fields of a Table_map event. Each covers the columns of certain types.
+class ColumnDetailsReader {
+ public:
+  explicit ColumnDetailsReader(const SourceTable& table)
+      : table_(table), details_(table.columns.size()) {}
+
+  void Read(TableMapField field, EventReader in) {
+    if (field == TableMapField::kSignedness) ReadSignedness(in);
+    if (field == TableMapField::kDefaultCollation || field == TableMapField::kColumnCollations)
+      ReadCollations(in, field == TableMapField::kDefaultCollation);
+    if (field == TableMapField::kSetMembers) ReadMembers(in, SourceType::kSet);
+    if (field == TableMapField::kEnumMembers) ReadMembers(in, SourceType::kEnum);
+    if (field != TableMapField::kColumnNames) return;
+    for (ColumnDetails& column : details_) column.name = in.Bytes(in.Packed());
+  }
+
+  std::vector<ColumnDetails> Take() { return std::move(details_); }
+
+ private:
+  /// Returns the columns of the given types, up to the first column of the type `ambiguous`, which
+  /// some servers count and others do not.
+  std::vector<ColumnDetails*> Select(std::initializer_list<SourceType> types,
+                                     std::optional<SourceType> ambiguous = {}) {
+    std::vector<ColumnDetails*> selected;
+    for (size_t c = 0; c < details_.size() && table_.columns[c].type != ambiguous; ++c) {
+      if (std::ranges::count(types, table_.columns[c].type) != 0) selected.push_back(&details_[c]);
+    }
+    return selected;
+  }
+
+  void ReadSignedness(EventReader in) {
+    using enum SourceType;
+    const auto columns =
+        Select({kTiny, kShort, kInt24, kLong, kLongLong, kFloat, kDouble, kDecimal}, kYear);
+    const std::string_view bits = in.Bitmap(columns.size());
+    // In this bitmap, the highest bit of a byte comes first.
+    for (size_t i = 0; i < columns.size(); ++i) columns[i]->is_unsigned = IsBitSet(bits, i ^ 7);
+  }
+
+  /// Reads a collation for each column, or a default that is followed by its exceptions.
+  void ReadCollations(EventReader in, bool has_default) {
+    using enum SourceType;
+    const auto columns = Select({kChar, kVarchar, kBlob}, kGeometry);
+    const uint64_t common = has_default ? in.Packed() : 0;
+    for (ColumnDetails* column : columns) column->collation = has_default ? common : in.Packed();
+    while (has_default && !in.empty()) {
+      const uint64_t index = in.Packed(), collation = in.Packed();
+      if (index < columns.size()) columns[index]->collation = collation;
+    }
+  }
+
+  void ReadMembers(EventReader in, SourceType type) {
+    for (ColumnDetails* column : Select({type})) {
+      for (uint64_t count = in.Packed(); count > 0; --count)
+        column->members.push_back(in.Bytes(in.Packed()));
+    }
+  }
+
+  const SourceTable& table_;
+  std::vector<ColumnDetails> details_;
+};
+
 }  // namespace
 
 SourceTable DecodeTableMap(std::string_view body) {
   EventReader in(body);
   SourceTable table;
   table.id = in.LittleEndian(6);
-  in.Bytes(2);  // Flags.
+  table.has_generated_primary_key = (in.Fixed<uint16_t>() & kTableHasGeneratedPrimaryKey) != 0;
   table.schema = ReadMappedName(in);
   table.name = ReadMappedName(in);
   const std::string_view codes = in.Bytes(in.Packed());
   if (codes.empty() || codes.size() > kMaxSourceColumns)
     ThrowCorruptEvent("the number of columns is out of range");
   EventReader metadata(in.Bytes(in.Packed()));
+  in.Bitmap(codes.size());  // The columns that can be NULL.
+  table.optional_metadata = in.rest();
   table.columns.reserve(codes.size());
   for (const char code : codes) {
     const auto column = ReadSourceColumn(static_cast<SourceType>(code), metadata);
@@ -111,6 +177,15 @@ SourceTable DecodeTableMap(std::string_view body) {
     table.columns.push_back(*column);
   }
   return table;
+}
+
+std::vector<ColumnDetails> DecodeColumnDetails(const SourceTable& table) {
+  ColumnDetailsReader reader(table);
+  for (EventReader in(table.optional_metadata); !in.empty();) {
+    const auto field = static_cast<TableMapField>(in.Byte());
+    reader.Read(field, EventReader(in.Bytes(in.Packed())));
+  }
+  return reader.Take();
 }
 
 std::string SourceTypeText(const SourceColumn& column) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -50,6 +51,9 @@ struct SourceTable {
   uint64_t id = 0;  // The number by which rows events refer to the table.
   std::string schema, name;
   std::vector<SourceColumn> columns;
+  /// True if the first column is the key of sql_generate_invisible_primary_key.
+  bool has_generated_primary_key = false;
+  std::string_view optional_metadata;  // See DecodeColumnDetails(). It points into the event.
   /// If not empty, the reason why the rows cannot be decoded. This is an error only if the
   /// replication filters let the table pass.
   std::string unsupported;
@@ -57,6 +61,17 @@ struct SourceTable {
 
 /// Decodes the body of a Table_map event. Throws ER_REPLICA_CORRUPT_EVENT (1610).
 SourceTable DecodeTableMap(std::string_view body);
+
+/// The attributes of a column that a source may send, depending on binlog_row_metadata.
+struct ColumnDetails {
+  std::string_view name;  // Empty if it was not sent, like `members`.
+  std::vector<std::string_view> members;
+  std::optional<bool> is_unsigned;
+  uint64_t collation = 0;  // 0 if it was not sent.
+};
+
+/// Returns an entry for each column. Throws ER_REPLICA_CORRUPT_EVENT (1610).
+std::vector<ColumnDetails> DecodeColumnDetails(const SourceTable& table);
 
 /// Returns the type as error messages show it, such as "varchar(40(bytes))".
 std::string SourceTypeText(const SourceColumn& column);

@@ -5,6 +5,7 @@
 
 #include "core/binlog/decode/compressed_events.h"
 #include "core/binlog/decode/event_reader.h"
+#include "core/binlog/decode/gtid_event.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
@@ -50,23 +51,6 @@ bool IsInformationalEvent(EventType type) {
         "LOAD DATA in statement format is not supported; set binlog_format to ROW on the source");
   }
   ThrowUnsupportedEvent(fmt::format("events of type {} are not supported", static_cast<int>(type)));
-}
-
-/// Reads the part of a MySQL GTID event that follows its flags.
-void ReadOriginOfGtid(EventReader in, bool anonymous, Origin* origin) {
-  constexpr size_t kLogicalClockBytes = 17, kTimeBytes = 7;
-  constexpr uint64_t kHasOriginalTime = uint64_t{1} << 55;
-  Gtid gtid;
-  std::ranges::copy(in.Bytes(gtid.source.bytes.size()), gtid.source.bytes.begin());
-  gtid.number = in.Fixed<uint64_t>();
-  if (!anonymous && (gtid.number == 0 || gtid.number > kMaxGtidNumber))
-    ThrowCorruptEvent("a GTID is out of range");
-  if (!anonymous) origin->gtid = gtid;
-  if (in.rest().size() < kLogicalClockBytes + kTimeBytes) return;  // Before MySQL 8.0.
-  in.Bytes(kLogicalClockBytes);
-  const uint64_t time_us = in.LittleEndian(kTimeBytes);
-  origin->commit_time_us = static_cast<int64_t>(
-      (time_us & kHasOriginalTime) != 0 ? in.LittleEndian(kTimeBytes) : time_us);
 }
 
 }  // namespace
@@ -173,6 +157,7 @@ bool TransactionDecoder::AddTransactionEvent(const EventHeader& header, std::str
   if (IsRowsEvent(header.type)) return AddRows(header, body);
   switch (header.type) {
     case EventType::kGtid:
+    case EventType::kTaggedGtid:
     case EventType::kAnonymousGtid:
     case EventType::kMariaGtid:
       return AddGtid(header, body);
@@ -204,12 +189,11 @@ bool TransactionDecoder::AddTransactionEvent(const EventHeader& header, std::str
 bool TransactionDecoder::AddGtid(const EventHeader& header, std::string_view body) {
   constexpr uint8_t kMariaStandalone = 1, kMariaPreparedXa = 64;
   if (open_->events != 1) ThrowCorruptEvent("a transaction begins before the previous one ends");
-  EventReader in(body);
   if (header.type != EventType::kMariaGtid) {
-    in.Byte();  // Flags.
-    ReadOriginOfGtid(in, header.type == EventType::kAnonymousGtid, &open_->origin);
+    open_->origin = DecodeGtidEvent(header, body);
     return false;
   }
+  EventReader in(body);
   in.Bytes(12);  // The sequence number and the domain.
   const uint8_t flags = in.Byte();
   began_ = (flags & kMariaStandalone) == 0;
@@ -220,6 +204,8 @@ bool TransactionDecoder::AddGtid(const EventHeader& header, std::string_view bod
 bool TransactionDecoder::AddQuery(const EventHeader& header, std::string_view body) {
   QueryEvent query = DecodeQueryEvent(header, body, from_mariadb_, RemainingBytes(), &open_->arena);
   const std::string_view text = query.text;
+  sql_mode_ = query.sql_mode;
+  if (!query.time_zone.empty()) time_zone_ = query.time_zone;
   if (text == "BEGIN" || text.starts_with("XA START ")) {
     began_ = true;
     is_xa_ = text != "BEGIN";
@@ -241,6 +227,8 @@ bool TransactionDecoder::AddQuery(const EventHeader& header, std::string_view bo
 bool TransactionDecoder::AddRows(const EventHeader& header, std::string_view body) {
   auto rows = DecodeRowsEvent(header.type, body, tables_, RemainingBytes(), &open_->arena);
   if (!rows) return false;
+  rows->sql_mode = sql_mode_;
+  rows->time_zone = time_zone_;
   open_->image_bytes += (rows->before.capacity() + rows->after.capacity()) * sizeof(types::Value);
   open_->changes.push_back({event_end_, std::move(*rows)});
   return false;
@@ -279,6 +267,8 @@ std::unique_ptr<SourceTransaction> TransactionDecoder::TakeTransaction() {
   began_ = is_xa_ = false;
   tables_.clear();
   inputs_ = {};
+  sql_mode_ = 0;
+  time_zone_ = {};
   return std::move(open_);
 }
 

@@ -82,6 +82,8 @@ class TransactionDecoder {
   bool is_xa_ = false;
   std::vector<const SourceTable*> tables_;
   StatementInputs inputs_;
+  uint64_t sql_mode_ = 0;
+  std::string_view time_zone_;
 };
 
 }  // namespace sixfold::binlog

@@ -2,6 +2,7 @@
 
 #include "core/base/bytes.h"
 #include "core/binlog/encode/packed_integer.h"
+#include "core/binlog/prefix_varint.h"
 
 namespace sixfold::binlog {
 namespace {
@@ -16,9 +17,41 @@ constexpr uint8_t kFixedPartBytes[] = {0,  13, 0,  8,  0,  0,  0, 0,  4,  0, 4, 
                                        98, 0,  4,  26, 8,  0,  0, 0,  8,  8, 8,  2,  0, 0,
                                        0,  10, 10, 10, 42, 42, 0, 18, 52, 0, 10, 40, 0};
 
+/// Returns the body of a tagged GTID event that states `body_bytes` as its own size.
+std::string TaggedGtidBody(const GtidEvent& event, size_t body_bytes) {
+  using Field = TaggedGtidField;
+  std::string body;
+  const auto put = [&body](auto... values) {
+    (PutPrefixVarint(&body, static_cast<uint64_t>(values)), ...);
+  };
+  put(/*version=*/1, body_bytes, Field::kFlags);
+  put(Field::kFlags, event.is_statement);
+  put(Field::kUuid);
+  for (const char byte : event.gtid.source.view()) put(static_cast<uint8_t>(byte));
+  put(Field::kNumber, event.gtid.number * 2);
+  put(Field::kTag, event.gtid.tag.size());
+  body += event.gtid.tag;
+  put(Field::kLastCommitted, event.last_committed * 2);
+  put(Field::kSequenceNumber, event.sequence_number * 2);
+  put(Field::kCommitTime, event.commit_time_us);
+  if (event.original_commit_time_us != event.commit_time_us)
+    put(Field::kOriginalCommitTime, event.original_commit_time_us);
+  put(Field::kTransactionBytes, EventBytes(body_bytes) + event.following_bytes);
+  put(Field::kServerVersion, kLoggedServerVersionNumber);
+  return body;
+}
+
+std::string TaggedGtidBody(const GtidEvent& event) {
+  for (size_t assumed = 0;;) {  // The size never shrinks, and two fields at most can grow.
+    std::string body = TaggedGtidBody(event, assumed);
+    if (body.size() == assumed) return body;
+    assumed = body.size();
+  }
+}
+
 }  // namespace
 
-std::string FormatDescriptionBody() {
+std::string FormatDescriptionBody(bool allows_tags) {
   constexpr uint16_t kFormatVersion = 4;
   constexpr uint8_t kCrc32 = 1;
   std::string body;
@@ -27,7 +60,12 @@ std::string FormatDescriptionBody() {
   body.resize(sizeof(kFormatVersion) + kServerVersionFieldBytes);
   PutFixed<uint32_t>(&body, 0);  // Any other creation time would announce a restart.
   PutFixed(&body, static_cast<uint8_t>(kEventHeaderBytes));
-  body.append(std::begin(kFixedPartBytes), std::end(kFixedPartBytes));
+  std::string sizes(std::begin(kFixedPartBytes), std::end(kFixedPartBytes));
+  if (allows_tags) {
+    sizes.push_back(0);
+    ++sizes[static_cast<size_t>(EventType::kFormatDescription) - 1];
+  }
+  body += sizes;
   PutFixed(&body, kCrc32);
   return body;
 }
@@ -39,6 +77,7 @@ std::string RotateBody(std::string_view file, uint64_t position) {
 }
 
 uint64_t GtidEvent::TransactionBytes() const {
+  if (!gtid.tag.empty()) return EventBytes(TaggedGtidBody(*this).size()) + following_bytes;
   const size_t times = original_commit_time_us == commit_time_us ? 1 : 2;
   const uint64_t without_length =
       EventBytes(kGtidFixedBytes + times * kCommitTimeBytes + sizeof(kLoggedServerVersionNumber)) +
@@ -51,6 +90,7 @@ uint64_t GtidEvent::TransactionBytes() const {
 }
 
 std::string GtidEvent::Body() const {
+  if (!gtid.tag.empty()) return TaggedGtidBody(*this);
   constexpr uint8_t kLogicalClock = 2;
   constexpr uint64_t kOriginalTimeFollows = uint64_t{1} << 55;
   std::string body;

@@ -21,7 +21,8 @@ constexpr uint64_t EventBytes(uint64_t body_bytes) {
 inline constexpr uint64_t kXidEventBytes = EventBytes(sizeof(uint64_t));
 
 /// Returns the body of the Format_description event, which announces CRC-32 checksums.
-std::string FormatDescriptionBody();
+/// A replica accepts tagged GTIDs only in a file that announces their event type.
+std::string FormatDescriptionBody(bool allows_tags);
 /// Returns the body of a Rotate event, which says that the log continues in `file` at `position`.
 std::string RotateBody(std::string_view file, uint64_t position);
 
@@ -39,6 +40,7 @@ struct GtidEvent {
 
   /// Returns the size of all events of the transaction, including this one.
   uint64_t TransactionBytes() const;
+  EventType type() const { return gtid.tag.empty() ? EventType::kGtid : EventType::kTaggedGtid; }
   std::string Body() const;
 };
 

@@ -7,7 +7,8 @@ namespace {
 
 TEST(ControlEventsTest, TheFormatDescriptionHasTheSizeThatMysqlWrites) {
   std::string event;
-  AppendEvent({.type = EventType::kFormatDescription}, FormatDescriptionBody(), &event);
+  AppendEvent({.type = EventType::kFormatDescription}, FormatDescriptionBody(/*allows_tags=*/false),
+              &event);
   EXPECT_EQ(EventHeader::Parse(event)->event_bytes, 122u);
   EXPECT_TRUE(HasValidChecksum(event));
   event[30] ^= 1;

@@ -14,6 +14,7 @@ enum class QueryVariable : uint8_t {
   kAutoIncrement = 3,
   kCollations = 4,
   kTimeZone = 5,
+  kLocale = 7,
   kInvoker = 11,
   kMicroseconds = 13,
   kExplicitDefaultsForTimestamp = 16,
@@ -42,6 +43,7 @@ std::string EncodeQueryVariables(const QuerySettings& settings, int64_t time_us)
       settings.server_collation);
   put(QueryVariable::kTimeZone);
   AppendShortString(settings.time_zone, &out);
+  if (settings.locale != 0) put(QueryVariable::kLocale, settings.locale);
   put(QueryVariable::kInvoker);
   AppendShortString(settings.user, &out);
   AppendShortString(settings.host, &out);
@@ -69,12 +71,21 @@ void AppendQueryBody(const LoggedQuery& query, std::string* out) {
                     query.schema, query.text, out);
 }
 
-void AppendBeginBody(uint32_t connection_id, std::string* out) {
-  // Without this variable, a replica evaluates generated columns with the collation of MySQL 5.7.
+void AppendRowSettingsBody(uint32_t connection_id, std::string_view text,
+                           const RowSettings& settings, std::string* out) {
   std::string variables;
+  PutFixed(&variables, QueryVariable::kSqlMode);
+  PutFixed(&variables, settings.sql_mode);
+  if (!settings.time_zone.empty()) {
+    PutFixed(&variables, QueryVariable::kTimeZone);
+    AppendShortString(settings.time_zone, &variables);
+    PutFixed(&variables, QueryVariable::kLocale);
+    PutFixed(&variables, settings.locale);
+  }
+  // Without this variable, a replica evaluates generated columns with the collation of MySQL 5.7.
   PutFixed(&variables, QueryVariable::kDefaultUtf8mb4Collation);
   PutFixed(&variables, types::kUtf8mb4Collation.id);
-  AppendQueryFields(connection_id, variables, "", "BEGIN", out);
+  AppendQueryFields(connection_id, variables, "", text, out);
 }
 
 }  // namespace sixfold::binlog

@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <string>
 
+#include "core/binlog/origin.h"
+
 namespace sixfold::binlog {
 
 /// The settings of the session that ran a statement. Collations are given by their IDs.
@@ -19,6 +21,7 @@ struct QuerySettings {
   uint16_t server_collation = 0;
   uint16_t default_utf8mb4_collation = 0;
   std::string time_zone;
+  uint16_t locale = 0;     // The number of lc_time_names.
   std::string user, host;  // The value of CURRENT_USER().
 };
 
@@ -34,7 +37,8 @@ struct LoggedQuery {
 
 /// Appends the body of the Query event for `query`.
 void AppendQueryBody(const LoggedQuery& query, std::string* out);
-/// Appends the body of the Query event "BEGIN".
-void AppendBeginBody(uint32_t connection_id, std::string* out);
+/// Appends the body of a Query event, such as "BEGIN", that gives `settings` to the rows after it.
+void AppendRowSettingsBody(uint32_t connection_id, std::string_view text,
+                           const RowSettings& settings, std::string* out);
 
 }  // namespace sixfold::binlog

@@ -16,23 +16,7 @@ using catalog::TableDef;
 using types::TypeId;
 
 constexpr size_t kTableNumberBytes = 6;
-/// The flags of a Table_map event.
-constexpr uint16_t kExactBitLengths = 1, kGeneratedPrimaryKey = 4;
 constexpr uint16_t kBinaryCollationId = 63;
-
-/// The types of the optional fields at the end of a Table_map event.
-enum class TableMapField : uint8_t {
-  kSignedness = 1,
-  kColumnCollations = 3,
-  kColumnNames = 4,
-  kSetMembers = 5,
-  kEnumMembers = 6,
-  kGeometryKinds = 7,
-  kPrimaryKey = 8,
-  kPrimaryKeyWithPrefixes = 9,
-  kEnumAndSetCollations = 11,
-  kVisibility = 12,
-};
 
 /// Appends bits to a string, and starts a new byte for the first of them.
 class BitAppender {
@@ -160,8 +144,8 @@ void AppendTerminatedName(std::string_view name, std::string* out) {
 
 void AppendTableMapBody(const TableDef& table, RowMetadata metadata, std::string* out) {
   AppendTableNumber(table, out);
-  PutFixed<uint16_t>(out,
-                     kExactBitLengths | (HasGeneratedPrimaryKey(table) ? kGeneratedPrimaryKey : 0));
+  PutFixed<uint16_t>(out, kTableExactBitLengths |
+                              (HasGeneratedPrimaryKey(table) ? kTableHasGeneratedPrimaryKey : 0));
   AppendTerminatedName(table.schema, out);
   AppendTerminatedName(table.name, out);
   PutPackedInteger(out, LoggedColumnCount(table));

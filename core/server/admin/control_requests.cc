@@ -69,6 +69,9 @@ std::string CheckParameters(const json& request, const PersistedVariables& persi
     if (entry.contains("value")) {
       const auto parsed = ParseParameter(name, entry["value"].get<std::string>());
       if (!parsed.ok()) return Failure(MessageOf(parsed.status()));
+      if (const auto refusal =
+              UnsupportedBinlogSetting(AllVariables()[parsed->index], parsed->value))
+        return Failure(*refusal);
       if (const auto warning = NoEffectWarning(AllVariables()[parsed->index], parsed->value))
         warnings.push_back(*warning);
     }

@@ -211,7 +211,7 @@ void BinlogDump::AnnounceFile(bool with_checksum, OutputBuffer* out) {
   event.clear();
   binlog::AppendEvent({static_cast<uint32_t>(file.created_us / 1'000'000),
                        EventType::kFormatDescription, file.identity.server_id},
-                      binlog::FormatDescriptionBody(), &event);
+                      binlog::FormatDescriptionBody(file.allows_tags), &event);
   Send(event, out);
 }
 

@@ -5,11 +5,14 @@
 #include "core/exec/ddl.h"
 #include "core/server/binlog/account_text.h"
 #include "core/server/dispatch/statements.h"
+#include "core/server/instance.h"
+#include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/statements/table_lock_statements.h"
 #include "core/server/variables/variable_ids.h"
 #include "core/sql/printer.h"
 #include "core/txn/catalog/catalog_view.h"
+#include "core/txn/transaction_manager.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -22,7 +25,7 @@ namespace {
 using sql::Keyword;
 using sql::TryAs;
 
-binlog::QuerySettings LoggedSettings(const Session& session) {
+binlog::QuerySettings LoggedSettings(Session& session) {
   const SessionSettings& settings = session.settings();
   const auto variable = [&](std::string_view name) {
     return settings.Variable(vars::Resolve(name));
@@ -42,7 +45,8 @@ binlog::QuerySettings LoggedSettings(const Session& session) {
       .connection_collation = settings.connection_collation()->id,
       .server_collation = collation("collation_server"),
       .default_utf8mb4_collation = collation("default_collation_for_utf8mb4"),
-      .time_zone = settings.time_zone()};
+      .time_zone = settings.time_zone(),
+      .locale = session.binlog().settings.locale};
 }
 
 /// Returns true for a statement that makes the current user the definer of an object.
@@ -126,19 +130,12 @@ void WarnIfPartitionsMayDiffer(Session& session, const sql::AlterTableStatement&
 /// Refuses a new column whose default would give the existing rows other values on a replica.
 void RequireRepeatableDefault(const sql::ColumnDefinition& column, std::string_view text,
                               uint64_t sql_mode) {
-  constexpr std::string_view kUnsafeFunctions[] = {"rand", "random_bytes", "sysdate", "uuid",
-                                                   "uuid_short"};
-  if (column.default_value == nullptr) return;
-  const StatementTokens tokens(text, column.default_value->span, sql_mode);
-  for (size_t i = 0; i < tokens.size(); ++i) {
-    for (const std::string_view function : kUnsafeFunctions) {
-      if (!tokens.HasText(i, function) || !tokens.HasText(i + 1, "(")) continue;
-      throw SqlError(ErrorCode::kBinlogUnsafeSystemFunction, "HY000",
-                     fmt::format("Statement is unsafe because {}() may return a different value on "
-                                 "the replica. Add the column '{}' first, and then set its default",
-                                 function, column.name));
-    }
-  }
+  const std::string_view function = UnrepeatableDefaultFunction(column, text, sql_mode);
+  if (function.empty()) return;
+  throw SqlError(ErrorCode::kBinlogUnsafeSystemFunction, "HY000",
+                 fmt::format("Statement is unsafe because {}() may return a different value on the "
+                             "replica. Add the column '{}' first, and then set its default",
+                             function, column.name));
 }
 
 void RequireRepeatableDefaults(const sql::AlterTableStatement& alter, std::string_view text,
@@ -149,6 +146,53 @@ void RequireRepeatableDefaults(const sql::AlterTableStatement& alter, std::strin
     for (const sql::ColumnDefinition* column : item->columns)
       RequireRepeatableDefault(*column, text, sql_mode);
   }
+}
+
+/// Returns true if the statement gives `table` an AUTO_INCREMENT column.
+bool NumbersRows(const sql::AlterTableStatement& alter, const catalog::TableDef& table) {
+  const auto is_numbered = [](const sql::ColumnDefinition* column) {
+    return column != nullptr &&
+           (column->auto_increment || column->type.keyword == sql::TypeKeyword::kSerial);
+  };
+  return std::ranges::any_of(alter.items, [&](const sql::AlterItem* item) {
+    const bool can_be_new =
+        item->action == sql::AlterAction::kAddColumn || table.AutoIncrementColumn() < 0;
+    return (can_be_new && is_numbered(item->column)) ||
+           std::ranges::any_of(item->columns, is_numbered);
+  });
+}
+
+/// Returns the clause that makes a MySQL replica number the rows in Sixfold's order, if it needs
+/// one. Warns if no clause can do that.
+std::string NumberingOrderClause(Session& session, const sql::AlterTableStatement& alter) {
+  const FullName name = ResolvedName(session, alter.name);
+  const catalog::TablePtr table = session.server()
+                                      .instance()
+                                      .transactions()
+                                      ->catalog()
+                                      .Table(name.first, name.second)
+                                      .definition;
+  if (table == nullptr || !NumbersRows(alter, *table)) return "";
+  const bool has_key_order = !table->implicit_row_id && !table->partitioning.active();
+  if (has_key_order && table->engine == "InnoDB") return "";
+  const auto prevents_clause = [](const sql::AlterItem* item) {
+    return item->action == sql::AlterAction::kOrderBy ||
+           item->action == sql::AlterAction::kPartitionBy ||
+           (item->action == sql::AlterAction::kOption &&
+            item->option.kind == sql::TableOptionKind::kEngine);
+  };
+  if (!has_key_order || std::ranges::any_of(alter.items, prevents_clause)) {
+    session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kBinlogUnsafeStatement,
+                              "The statement is unsafe for replication: a MySQL replica may number "
+                              "the rows in another order. Compare the table with the replica");
+    return "";
+  }
+  std::string clause;
+  for (const catalog::KeyPart& part : table->indexes[0].parts)
+    clause += (clause.empty() ? ", ORDER BY " : ", ") +
+              sql::PrintIdentifier(table->columns[part.column].name) +
+              (part.descending ? " DESC" : "");
+  return clause;
 }
 
 bool IsExcludedFromBinlog(Session& session, const sql::Statement& tree) {
@@ -179,7 +223,8 @@ StatementLogger::StatementLogger(Session& session, const sql::Statement& tree,
     logs_definition_ =
         create != nullptr &&
         (create->query != nullptr || (create->is_like && IsTemporary(create->like)) ||
-         session.UnsignedVariable("sql_generate_invisible_primary_key") != 0);
+         session.UnsignedVariable("sql_generate_invisible_primary_key") != 0 ||
+         session.settings().Variable(vars::Resolve("default_storage_engine")).text != "InnoDB");
   }
   session.binlog().omits_rows = create == nullptr;
 }
@@ -235,7 +280,8 @@ std::vector<std::string> StatementLogger::Rewrite(binlog::LoggedQuery* query) {
     query->schema = database;
     query->uses_schema = false;
   }
-  return {tokens.Text()};
+  const auto* alter = TryAs<sql::AlterTableStatement>(&tree_);
+  return {tokens.Text() + (alter == nullptr ? "" : NumberingOrderClause(session_, *alter))};
 }
 
 void StatementLogger::Log() {
@@ -256,12 +302,33 @@ void StatementLogger::Log() {
   query.settings.host = current_user_.host;
   for (std::string& text : Rewrite(&query)) {
     if (text.empty()) continue;
-    // The server has converted the text from the client's character set.
-    if (!session_.client_collation()->charset->IsUtf8() && !types::IsAscii(text))
-      query.settings.client_collation = types::DefaultCollation(types::kUtf8mb4Charset).id;
-    query.text = std::move(text);
+    // An introducer applies to the bytes that the client sent, so the client's text is converted
+    // back.
+    query.text.clear();
+    const types::Collation* client = session_.client_collation();
+    if (client->charset->IsUtf8() || types::IsAscii(text)) {
+      query.text = std::move(text);
+    } else if (logs_definition_ || types::ConvertCharset(text, types::kUtf8mb4Charset,
+                                                         *client->charset, &query.text) != 0) {
+      query.text = std::move(text);
+      client = &types::kUtf8mb4Collation;
+    }
+    query.settings.client_collation = client->id;
     session_.transaction().LogStatement(query);
   }
+}
+
+std::string_view UnrepeatableDefaultFunction(const sql::ColumnDefinition& column,
+                                             std::string_view text, uint64_t sql_mode) {
+  constexpr std::string_view kUnsafeFunctions[] = {
+      "current_user", "rand", "random_bytes", "sysdate", "user", "uuid", "uuid_short", "version"};
+  if (column.default_value == nullptr) return {};
+  const StatementTokens tokens(text, column.default_value->span, sql_mode);
+  for (size_t i = 0; i < tokens.size(); ++i) {
+    for (const std::string_view function : kUnsafeFunctions)
+      if (tokens.HasText(i, function) && tokens.HasText(i + 1, "(")) return function;
+  }
+  return {};
 }
 
 void LogServerStatement(txn::Transaction& transaction, std::string text, int64_t time_us) {

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "core/binlog/encode/query_event.h"
+#include "core/sql/ast/ddl.h"
 #include "core/sql/ast/statement.h"
 
 namespace sixfold::txn {
@@ -61,5 +62,10 @@ class StatementLogger {
 /// Logs `text`, which is in utf8mb4, for a change that the server has made by itself at `time_us`.
 /// Does nothing unless `transaction` writes the binary log.
 void LogServerStatement(txn::Transaction& transaction, std::string text, int64_t time_us);
+
+/// Returns the name of a function in the column's default whose result differs between servers, or
+/// an empty string. `text` is the statement from which `column` was parsed.
+std::string_view UnrepeatableDefaultFunction(const sql::ColumnDefinition& column,
+                                             std::string_view text, uint64_t sql_mode);
 
 }  // namespace sixfold::server

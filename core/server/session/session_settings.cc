@@ -14,6 +14,7 @@
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/sql_mode.h"
+#include "core/types/temporal/locale.h"
 #include "core/types/temporal/time_zone.h"
 #include "core/types/text/collation.h"
 
@@ -93,7 +94,7 @@ void SessionSettings::LoadCachedVariables() {
        {vars::Autocommit(), vars::SqlMode(), vars::TimeZone(), vars::MaxExecutionTime(),
         vars::MaxErrorCount(), vars::SqlNotes(), vars::LongQueryTime(), vars::ForeignKeyChecks(),
         vars::UniqueChecks(), vars::Profiling(), vars::OptimizerTrace(),
-        vars::OptimizerTraceOffset(), vars::SqlLogBin()}) {
+        vars::OptimizerTraceOffset(), vars::SqlLogBin(), vars::LcTimeNames()}) {
     CacheVariable(index);
   }
 }
@@ -104,9 +105,13 @@ void SessionSettings::CacheVariable(VariableIndex index) {
   if (index == vars::Autocommit()) {
     autocommit_ = value.integer != 0;
   } else if (index == vars::SqlMode()) {
-    sql_mode_ = static_cast<uint64_t>(value.integer);
+    binlog_.settings.sql_mode = sql_mode_ = static_cast<uint64_t>(value.integer);
   } else if (index == vars::TimeZone()) {
-    time_zone_ = value.text;
+    binlog_.settings.time_zone = time_zone_ = value.text;
+  } else if (index == vars::LcTimeNames()) {
+    const types::Locale* locale = types::FindLocale(value.text);
+    binlog_.settings.locale =
+        locale == nullptr ? 0 : static_cast<uint16_t>(locale - types::Locales().data());
   } else if (index == vars::MaxExecutionTime()) {
     max_execution_time_ms_ = static_cast<uint64_t>(value.integer);
   } else if (index == vars::MaxErrorCount()) {
@@ -212,6 +217,7 @@ void SessionSettings::SwapEnvironment(Environment* environment) {
   std::swap(schema_, environment->schema);
   if (environment->sql_mode != sql_mode_) {
     std::swap(sql_mode_, environment->sql_mode);
+    binlog_.settings.sql_mode = sql_mode_;
     variables_.Set(vars::SqlMode(), IntegerValue(sql_mode_));
     plan_variables_.clear();
   }

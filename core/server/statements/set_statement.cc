@@ -5,6 +5,7 @@
 #include "core/exec/ddl/table/stopword_tables.h"
 #include "core/server/admin/connection_limit.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/binlog/binlog_source.h"
 #include "core/server/connection_registry.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/deprecation_warnings.h"
@@ -215,6 +216,21 @@ void WarnIfNoEffect(Session& session, VariableIndex index, const VariableValue& 
     session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kWarnOptionIgnored, *warning);
 }
 
+/// Refuses a setting that would not have its effect on the binary log. Without a log, a session may
+/// set anything.
+void RequireEffectOnBinlog(Session& session, VariableIndex index, const VariableValue& value,
+                           bool global) {
+  constexpr std::string_view kFixedWhileLogging[] = {"gtid_mode", "gtid_next", "server_id"};
+  const VariableDef& def = AllVariables()[index];
+  std::optional<std::string> refusal = UnsupportedBinlogSetting(def, value);
+  if (!refusal && std::ranges::count(kFixedWhileLogging, def.name) == 0) return;
+  const bool logs = session.server().binlog().log().enabled();
+  const std::string current = VariableText(def, session.settings().CurrentValue(index, global));
+  if (!refusal && logs && !EqualNames(VariableText(def, value), current))
+    refusal = fmt::format("{} cannot be changed while the binary log is on", def.name);
+  if (refusal && (logs || global)) throw SqlError(ErrorCode::kNotSupportedYet, "42000", *refusal);
+}
+
 void SetGlobal(Session& session, sql::VariableScope scope, VariableIndex index,
                const VariableValue& value) {
   Server& server = session.server();
@@ -279,6 +295,7 @@ void SetSystemVariable(StatementContext& context, const sql::SetItem& item) {
   } else {
     value = def.has_global() ? context.server.globals().Get(index) : VariableDefault(def);
   }
+  RequireEffectOnBinlog(session, index, value, global);
   if (index == vars::CharacterSetDatabase() || index == vars::CollationDatabase()) {
     session.diagnostics().Add(
         types::Severity::kWarning, ErrorCode::kWarnDeprecatedSyntaxNoReplacement,

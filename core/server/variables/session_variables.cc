@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/server/variables/variable_effects.h"
 #include "core/server/variables/variable_ids.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -99,6 +100,10 @@ VariableValue SqlBigSelectsFor(const VariableValue& max_join_size) {
 }
 
 void GlobalVariables::Assign(VariableIndex index, VariableValue value) {
+  // A stored configuration can have such a value. Clients must see what the log really contains.
+  if (const VariableDef& def = AllVariables()[index];
+      !def.read_only && UnsupportedBinlogSetting(def, value))
+    value = VariableDefault(def);
   const std::pair<VariableIndex, VariableIndex> pairs[] = {
       {vars::CharacterSetConnection(), vars::CollationConnection()},
       {vars::CharacterSetDatabase(), vars::CollationDatabase()},

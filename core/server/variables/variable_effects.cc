@@ -188,6 +188,27 @@ bool HasEffect(const VariableDef& def) {
   return std::ranges::binary_search(kEffectiveVariables, def.name);
 }
 
+std::optional<std::string> UnsupportedBinlogSetting(const VariableDef& def,
+                                                    const VariableValue& value) {
+  constexpr std::string_view kAlwaysDefault[] = {"binlog_checksum",
+                                                 "binlog_encryption",
+                                                 "binlog_row_image",
+                                                 "binlog_row_value_options",
+                                                 "binlog_rows_query_log_events",
+                                                 "binlog_transaction_compression",
+                                                 "log_bin_use_v1_row_events",
+                                                 "log_replica_updates"};
+  // MIXED leaves the choice of the format to the server.
+  const bool unsupported = def.name == "binlog_format"
+                               ? VariableText(def, value) == "STATEMENT"
+                               : std::ranges::count(kAlwaysDefault, def.name) != 0 &&
+                                     value.integer != VariableDefault(def).integer;
+  if (!unsupported) return std::nullopt;
+  return fmt::format(
+      "{0}={1} is not supported: Sixfold always writes its binary log with {0}='{2}'", def.name,
+      VariableText(def, value), VariableText(def, VariableDefault(def)));
+}
+
 std::optional<std::string> NoEffectWarning(const VariableDef& def, const VariableValue& value) {
   if (def.name == "optimizer_switch" && ChangesIgnoredSwitch(def, value))
     return "optimizer_switch has no effect in Sixfold, except for derived_condition_pushdown";

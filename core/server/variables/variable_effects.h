@@ -19,6 +19,11 @@ bool HasEffect(const VariableDef& def);
 /// effect.
 std::optional<std::string> NoEffectWarning(const VariableDef& def, const VariableValue& value);
 
+/// Returns the reason for refusing `value`, if it asks for contents that the binary log never has.
+/// Tools such as pt-table-checksum give wrong results if such a setting is accepted and ignored.
+std::optional<std::string> UnsupportedBinlogSetting(const VariableDef& def,
+                                                    const VariableValue& value);
+
 /// Returns true if a change of the parameter takes effect only when the instance restarts.
 bool NeedsRestart(const VariableDef& def);
 

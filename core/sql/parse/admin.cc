@@ -160,7 +160,8 @@ Statement* Parser::ParseStatementByKeyword() {
     case K::kPurge:
       return ParsePurge();
     case K::kReset:
-      if (PeekIs(1, K::kReplica) || PeekIs(1, K::kSlave) || PeekIs(1, K::kMaster))
+      if (PeekIs(1, K::kReplica) || PeekIs(1, K::kSlave) || PeekIs(1, K::kMaster) ||
+          PeekIs(1, K::kBinary))
         return ParseReplicaControl();
       return ParseReset();
     default:

@@ -58,13 +58,19 @@ Statement* Parser::ParseChangeReplication() {
   return Finish(change);
 }
 
-// Parses START, STOP or RESET, followed by REPLICA or SLAVE, and RESET MASTER.
+// Parses START, STOP or RESET, followed by REPLICA or SLAVE, and RESET MASTER, which MySQL 8.4
+// calls RESET BINARY LOGS AND GTIDS.
 Statement* Parser::ParseReplicaControl() {
   using Action = ReplicaStatement::Action;
   ReplicaStatement* control = New<ReplicaStatement>();
   control->action = Is(K::kStart) ? Action::kStart : Is(K::kStop) ? Action::kStop : Action::kReset;
   const std::string verb(Upper(AnyWord()));
-  if (Accept(K::kMaster)) {
+  const bool has_new_name = Accept(K::kBinary);
+  if (has_new_name) {
+    Expect(K::kLogs, K::kAnd);
+    if (Upper(AnyWord()) != "GTIDS") SyntaxError();
+  }
+  if (has_new_name || Accept(K::kMaster)) {
     control->action = Action::kResetMaster;
     return Is(K::kTo) ? Unsupported("RESET MASTER TO") : Finish(control);
   }

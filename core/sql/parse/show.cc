@@ -198,7 +198,9 @@ bool Parser::ParseShowNamed(ShowStatement* show) {
     case K::kMaster: {
       const bool master = Is(K::kMaster);
       Advance();
-      if (master && Is(K::kStatus)) {
+      const bool log = !master && IsIdentifier() && Upper(lexer_.TextOf(token_)) == "LOG";
+      if (log && PeekIs(1, K::kStatus)) Advance();
+      if ((master || log) && Is(K::kStatus)) {
         show->show = S::kMasterStatus;
         Advance();
         return true;

@@ -49,12 +49,25 @@ void BinlogCapture::EndEvent(size_t begin) {
   header.Store(events_.data() + begin);
 }
 
-void BinlogCapture::StartTransaction(const binlog::Origin& origin) {
+void BinlogCapture::StartTransaction(const binlog::Origin& origin,
+                                     const binlog::RowSettings& settings) {
   if (events_.empty()) events_.reserve(kInitialCaptureBytes);
   parts_.push_back({events_.size(), /*is_statement=*/false, origin});
+  AddSettingsEvent("BEGIN", settings);
+}
+
+void BinlogCapture::UseSettings(const binlog::RowSettings& settings) {
+  const bool in_effect =
+      settings_ && (settings.time_zone.empty() ? settings_->sql_mode == settings.sql_mode
+                                               : *settings_ == settings);
+  if (!in_effect) AddSettingsEvent("SAVEPOINT `session_settings`", settings);
+}
+
+void BinlogCapture::AddSettingsEvent(std::string_view text, const binlog::RowSettings& settings) {
   const size_t begin = BeginEvent({.type = EventType::kQuery, .flags = binlog::kEventSuppressUse});
-  binlog::AppendBeginBody(connection_id_, &events_);
+  binlog::AppendRowSettingsBody(connection_id_, text, settings, &events_);
   EndEvent(begin);
+  settings_ = settings;
 }
 
 void BinlogCapture::BeginRowsEvent(const LoggedRowChange& change, EventType type) {
@@ -106,7 +119,10 @@ size_t BinlogCapture::Mark() {
 
 void BinlogCapture::Undo(size_t mark) {
   open_ = {};
-  if (mark < events_.size()) events_.resize(mark);
+  if (mark < events_.size()) {
+    events_.resize(mark);
+    settings_.reset();
+  }
   while (!parts_.empty() && parts_.back().begin >= mark) parts_.pop_back();
 }
 

@@ -41,9 +41,13 @@ class BinlogCapture {
   bool empty() const { return events_.empty(); }
 
   /// Starts a logged transaction of row changes. It is logged even if it stays empty.
-  void StartTransaction(const binlog::Origin& origin);
+  void StartTransaction(const binlog::Origin& origin, const binlog::RowSettings& settings);
   /// Returns true if the last logged transaction can take row changes.
   bool in_transaction() const { return !parts_.empty() && !parts_.back().is_statement; }
+  /// Makes a replica use `settings` for the following rows. If they are not yet in effect, this
+  /// adds a SAVEPOINT statement, because only Query events carry settings. Requires
+  /// in_transaction().
+  void UseSettings(const binlog::RowSettings& settings);
   /// Adds a row change. Requires in_transaction().
   void AddRowChange(const LoggedRowChange& change);
   /// Adds a statement as a logged transaction of its own. It is placed before all row changes,
@@ -84,6 +88,7 @@ class BinlogCapture {
   size_t BeginEvent(const binlog::EventHeader& header);
   /// Appends room for the checksum of the event at offset `begin`, and sets its size.
   void EndEvent(size_t begin);
+  void AddSettingsEvent(std::string_view text, const binlog::RowSettings& settings);
   void BeginRowsEvent(const LoggedRowChange& change, binlog::EventType type);
   std::string EncodeParts(uint64_t body_id) const;
 
@@ -92,8 +97,9 @@ class BinlogCapture {
   std::string events_;
   std::vector<Part> parts_;
   OpenEvent open_;
-  std::string entry_;                    // Set by Collect().
-  std::vector<std::string> chunk_keys_;  // Set by Collect().
+  std::optional<binlog::RowSettings> settings_;  // The settings in effect, if they are known.
+  std::string entry_;                            // Set by Collect().
+  std::vector<std::string> chunk_keys_;          // Set by Collect().
 };
 
 }  // namespace sixfold::txn

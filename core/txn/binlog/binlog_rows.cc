@@ -14,7 +14,9 @@ namespace {
 enum class BinlogTable : uint64_t { kState = 40, kFiles, kSegments, kChunks, kBodies };
 
 constexpr std::string_view kBinlogNamePrefix = "mysql-bin-changelog.";
-constexpr uint8_t kBinlogFormatVersion = 1;
+constexpr uint8_t kBinlogFormatVersion = 1, kBinlogFormatWithTags = 2;
+/// The flags of a stored transaction.
+constexpr uint8_t kStoredStatement = 1, kStoredTag = 2;
 
 std::string BinlogKey(BinlogTable table, std::initializer_list<uint64_t> numbers = {}) {
   std::string key = IndexPrefix(TableId(static_cast<uint64_t>(table)), IndexId(1));
@@ -68,7 +70,7 @@ void ThrowCorruptBinlog(std::string_view what) {
 
 std::string BinlogFile::Encode() const {
   std::string value;
-  PutFixed(&value, kBinlogFormatVersion);
+  PutFixed(&value, allows_tags ? kBinlogFormatWithTags : kBinlogFormatVersion);
   PutFixed(&value, number);
   PutFixed(&value, created_us);
   PutFixed(&value, identity.server_uuid);
@@ -84,13 +86,16 @@ BinlogFile BinlogFile::Decode(std::string_view value) {
                   in.Fixed<int64_t>(),
                   {in.Fixed<Uuid>(), in.Fixed<uint32_t>(), in.Fixed<Uuid>()}};
   std::optional<binlog::GtidSet> previous = binlog::GtidSet::Decode(in.rest());
-  if (version != kBinlogFormatVersion || !previous) ThrowCorruptBinlog("a file header");
+  file.allows_tags = version == kBinlogFormatWithTags;
+  if ((version != kBinlogFormatVersion && !file.allows_tags) || !previous)
+    ThrowCorruptBinlog("a file header");
   file.previous_gtids = *std::move(previous);
   return file;
 }
 
 uint64_t BinlogFile::FirstTransactionPosition() const {
-  return binlog::kFirstEventPosition + binlog::EventBytes(binlog::FormatDescriptionBody().size()) +
+  return binlog::kFirstEventPosition +
+         binlog::EventBytes(binlog::FormatDescriptionBody(allows_tags).size()) +
          binlog::EventBytes(previous_gtids.Encode().size());
 }
 
@@ -99,9 +104,11 @@ uint64_t BinlogFile::RotateEventBytes() const {
 }
 
 void StoredTransaction::AppendTo(std::string* out) const {
-  PutFixed(out, header.is_statement);
+  const bool has_tag = !header.gtid.tag.empty();
+  PutFixed<uint8_t>(out, (header.is_statement ? kStoredStatement : 0) | (has_tag ? kStoredTag : 0));
   PutFixed(out, header.gtid.source);
   PutVarint(out, header.gtid.number);
+  if (has_tag) PutLengthPrefixed(out, header.gtid.tag);
   PutVarint(out, header.sequence_number);
   PutVarint(out, header.sequence_number - header.last_committed);
   PutFixed(out, header.commit_time_us);
@@ -116,8 +123,10 @@ void StoredTransaction::AppendTo(std::string* out) const {
 StoredTransaction StoredTransaction::Read(ByteReader* in) {
   StoredTransaction stored;
   binlog::GtidEvent& header = stored.header;
-  header.is_statement = in->Fixed<uint8_t>() != 0;
+  const auto flags = in->Fixed<uint8_t>();
+  header.is_statement = (flags & kStoredStatement) != 0;
   header.gtid = {in->Fixed<Uuid>(), in->Varint()};
+  if ((flags & kStoredTag) != 0) header.gtid.tag = in->LengthPrefixed();
   header.sequence_number = in->Varint();
   header.last_committed = header.sequence_number - in->Varint();
   header.commit_time_us = in->Fixed<int64_t>();

@@ -63,6 +63,7 @@ struct BinlogFile {
   int64_t created_us = 0;
   BinlogIdentity identity;
   binlog::GtidSet previous_gtids;
+  bool allows_tags = false;  // True if the file can contain tagged GTIDs.
 
   std::string Encode() const;
   static BinlogFile Decode(std::string_view value);
@@ -84,7 +85,7 @@ struct StoredTransaction {
   std::string_view events;  // Empty if there is a body.
 
   /// An upper bound of the size that AppendTo() adds to that of `events`.
-  static constexpr size_t kMaxOverheadBytes = 112;
+  static constexpr size_t kMaxOverheadBytes = 113 + binlog::kMaxGtidTagBytes;
 
   void AppendTo(std::string* out) const;
   /// Reads the next transaction. Its `events` point into the input.

@@ -5,8 +5,21 @@
 namespace sixfold::txn {
 namespace {
 
-/// The size that a GTID of a new source adds to the binary form of a set.
-constexpr size_t kNewGtidSourceBytes = 40;
+/// The most that a GTID of a new source adds to the binary form of a set.
+constexpr size_t kNewGtidSourceBytes = 41 + binlog::kMaxGtidTagBytes;
+
+/// Returns an upper bound of the size of a set after the cluster has added its own first GTID. The
+/// first tag adds a byte to each source, which takes at least 40.
+size_t GtidSetBound(size_t encoded_bytes) {
+  return encoded_bytes + encoded_bytes / 40 + kNewGtidSourceBytes;
+}
+
+bool HasTaggedGtid(std::string_view entry) {
+  for (ByteReader in(entry); !in.empty();) {
+    if (!StoredTransaction::Read(&in).header.gtid.tag.empty()) return true;
+  }
+  return false;
+}
 
 }  // namespace
 
@@ -15,7 +28,7 @@ BinlogSequencer::BinlogSequencer(BinlogHead head, const BinlogIdentity& identity
     : identity_(identity),
       counters_(counters),
       head_(std::move(head)),
-      gtids_bytes_(head_.gtids.Encode().size() + kNewGtidSourceBytes),
+      gtids_bytes_(GtidSetBound(head_.gtids.Encode().size())),
       barrier_(head_.end.last_sequence_number) {}
 
 /// The set of GTIDs is stored at most three times: in two file headers and in a row of its own.
@@ -30,7 +43,10 @@ size_t BinlogSequencer::MaxBytes(std::string_view entry) const {
 }
 
 void BinlogSequencer::Add(std::string_view entry, bool depends_on_batch, int64_t time_us) {
-  if (entry.empty() || head_.file.identity.volume != identity_.volume) StartFile(time_us);
+  const bool has_first_tag = !head_.file.allows_tags && HasTaggedGtid(entry);
+  head_.file.allows_tags |= has_first_tag;  // Each file inherits this from the one before it.
+  if (entry.empty() || has_first_tag || head_.file.identity.volume != identity_.volume)
+    StartFile(time_us);
   // The transactions of one commit may depend on each other.
   for (ByteReader in(entry); !in.empty(); depends_on_batch = true)
     Append(StoredTransaction::Read(&in), depends_on_batch, time_us);
@@ -39,7 +55,7 @@ void BinlogSequencer::Add(std::string_view entry, bool depends_on_batch, int64_t
 
 void BinlogSequencer::StartFile(int64_t time_us) {
   CloseSegment();
-  head_.file = {head_.file.number + 1, time_us, identity_, head_.gtids};
+  head_.file = {head_.file.number + 1, time_us, identity_, head_.gtids, head_.file.allows_tags};
   head_.end = {.end_position = head_.file.FirstTransactionPosition(),
                .last_own_number = head_.gtids.LastNumber(identity_.server_uuid)};
   barrier_ = 0;
@@ -97,7 +113,7 @@ BinlogSequencer::Rows BinlogSequencer::TakeRows() {
   CloseSegment();
   if (std::exchange(has_foreign_gtids_, false)) {
     const std::string& stored = rows_[BinlogGtidsKey()] = head_.gtids.Encode();
-    gtids_bytes_ = stored.size() + kNewGtidSourceBytes;
+    gtids_bytes_ = GtidSetBound(stored.size());
   }
   barrier_ = head_.end.last_sequence_number;
   return std::exchange(rows_, {});

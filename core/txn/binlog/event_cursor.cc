@@ -46,8 +46,8 @@ EventCursor::Step EventCursor::Next(storage::ReadView& view, const binlog::GtidS
   event->clear();
   switch (stage_) {
     case Stage::kFormat:
-      MakeEvent(FileEventHeader(EventType::kFormatDescription), binlog::FormatDescriptionBody(),
-                event);
+      MakeEvent(FileEventHeader(EventType::kFormatDescription),
+                binlog::FormatDescriptionBody(file_.allows_tags), event);
       stage_ = Stage::kPreviousGtids;
       return Step::kEvent;
     case Stage::kPreviousGtids: {
@@ -99,7 +99,7 @@ EventCursor::Step EventCursor::StartTransaction(const binlog::GtidSet& excluded,
     position_ += transaction_.header.TransactionBytes();
     return Step::kSkipped;
   }
-  MakeEvent(TransactionEventHeader(EventType::kGtid), transaction_.header.Body(), event);
+  MakeEvent(TransactionEventHeader(transaction_.header.type()), transaction_.header.Body(), event);
   read_bytes_ = 0;
   stage_ = Stage::kInTransaction;
   return Step::kEvent;

@@ -1,11 +1,25 @@
 #include "core/txn/table/logging_table_writer.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
+
+#include "core/catalog/session_dependence.h"
 
 namespace sixfold::txn {
 
 using types::Value;
+
+namespace {
+
+/// Returns the settings that the table needs. A replica that lacks the time zone tables stops at
+/// the name of a zone, so the zone is logged only where it matters.
+binlog::RowSettings SettingsNeededBy(const catalog::TableDef& table,
+                                     const binlog::RowSettings& all) {
+  return catalog::SessionDependentColumns(table).empty() ? binlog::RowSettings{all.sql_mode} : all;
+}
+
+}  // namespace
 
 LoggingTableWriter::LoggingTableWriter(std::unique_ptr<TableWriter> writer, catalog::TablePtr table,
                                        BinlogCapture& capture,
@@ -15,6 +29,9 @@ LoggingTableWriter::LoggingTableWriter(std::unique_ptr<TableWriter> writer, cata
       table_(std::move(table)),
       capture_(capture),
       session_(session),
+      has_generated_columns_(std::ranges::any_of(
+          table_->columns, [](const auto& column) { return column.generated.has_value(); })),
+      settings_(SettingsNeededBy(*table_, session.settings)),
       metadata_(metadata) {}
 
 void LoggingTableWriter::set_foreign_key_checks(bool on) {
@@ -30,7 +47,8 @@ TableWriter& LoggingTableWriter::Configured() {
 
 void LoggingTableWriter::Log(std::span<const Value> old_row, std::span<const Value> new_row) {
   if (!capture_.in_transaction())
-    capture_.StartTransaction(session_.origin.value_or(binlog::Origin()));
+    capture_.StartTransaction(session_.origin.value_or(binlog::Origin()), settings_);
+  if (has_generated_columns_) capture_.UseSettings(settings_);
   capture_.AddRowChange({*table_, old_row, new_row, foreign_key_checks_, metadata_});
 }
 

@@ -38,6 +38,8 @@ class LoggingTableWriter final : public TableWriter {
   const catalog::TablePtr table_;
   BinlogCapture& capture_;
   const binlog::SessionLogging& session_;
+  const bool has_generated_columns_;
+  const binlog::RowSettings settings_;
   const binlog::RowMetadata metadata_;
   bool foreign_key_checks_ = true;
 };

@@ -42,6 +42,34 @@ class Statements(BinlogTest):
         run(self.source, *statements)
         self.assertReplicated(self.server, self.replica, self.database)
 
+    def test_generated_columns_get_the_settings_of_the_session(self):
+        insert = "INSERT INTO t (id, ts) VALUES ({}, '2020-01-02 03:00:00')".format
+        self.replicate("CREATE TABLE plain (id INT)", "CREATE TABLE t (id INT KEY, ts TIMESTAMP, n INT, day TEXT AS (DATE_FORMAT(ts, '%W')) STORED)",
+                       "SET time_zone = '+09:00'", insert(1), "BEGIN", "INSERT INTO plain VALUES (1)", "SAVEPOINT s", insert(2), "ROLLBACK TO s", insert(3),
+                       "SET time_zone = '-08:00', lc_time_names = de_DE", insert(4), "UPDATE t SET n = 1 WHERE id = 1", "COMMIT",
+                       "OPTIMIZE TABLE t", "ALTER TABLE t FORCE")
+
+    def test_ddl_keeps_its_character_set_and_default_engine(self):
+        self.replicate("CREATE TABLE p (id INT KEY)", "INSERT INTO p VALUES (1), (2)", "SET NAMES latin1, default_storage_engine = MyISAM",
+                       "ALTER TABLE p ADD a VARCHAR(9) DEFAULT _utf8mb4'é', ADD b VARCHAR(9) DEFAULT 'é'", "CREATE TABLE c (p INT)",
+                       "ALTER TABLE c ADD FOREIGN KEY (p) REFERENCES p (id) ON DELETE CASCADE", "INSERT INTO c VALUES (1)", "DELETE FROM p WHERE id = 1")
+
+    def test_rows_are_numbered_in_the_same_order_or_with_a_warning(self):
+        self.replicate("CREATE TABLE t (k INT KEY) ENGINE = MyISAM", "INSERT INTO t VALUES (3), (1), (2)", "ALTER TABLE t ADD n SERIAL")
+        self.assertEqual([row[1] for row in run(self.source, "CREATE TABLE u (k INT)", "ALTER TABLE u ADD n SERIAL", "SHOW WARNINGS")], [1592])
+
+    def test_a_setting_that_the_log_would_ignore_is_refused(self):
+        for setting in ("binlog_format = STATEMENT", "binlog_row_image = MINIMAL", "binlog_rows_query_log_events = ON", "gtid_next = ANONYMOUS",
+                        "GLOBAL binlog_checksum = NONE", "PERSIST binlog_transaction_compression = ON", "GLOBAL gtid_mode = OFF", "GLOBAL server_id = 7"):
+            with self.subTest(setting), self.assertSqlError(1235, "binary log"):
+                run(self.source, f"SET {setting}")
+        run(self.source, "SET binlog_format = ROW, binlog_row_image = FULL, gtid_next = 'automatic'")
+        self.assertIn("is not supported", self.server.ctl("parameter", "set", "binlog_format=STATEMENT", check=False).stderr)
+        checksum = subprocess.run(["pt-table-checksum", "--no-version-check", "--no-check-binlog-format", "--recursion-method=none",
+                                   f"h=127.0.0.1,P={self.server.port()},u=admin,p=secret"], capture_output=True, text=True, timeout=60)
+        self.assertNotEqual(checksum.returncode, 0)
+        self.assertIn("binlog_format=STATEMENT is not supported", checksum.stderr)
+
     def test_mysqlbinlog_verifies_and_decodes_the_rows(self):
         file, position = position_of(self.source)
         run(self.source, "CREATE TABLE t (id INT PRIMARY KEY, n DECIMAL(5, 2))", "INSERT INTO t VALUES (7, 1.5)", "UPDATE t SET n = -n")
