@@ -227,6 +227,7 @@ set_source_files_properties(core/types/geometry/boost_geometry.cc core/types/geo
 sixfold_module(core/sql UNITS parse/e DEPS core_types)
 sixfold_module(core/catalog DEPS core_sql nlohmann_json::nlohmann_json)
 sixfold_module(core/binlog DEPS core_catalog ZLIB::ZLIB PkgConfig::ZSTD)
+sixfold_module(core/replication DEPS core_binlog PkgConfig::MARIADB)
 sixfold_module(storage/log DEPS core_base PkgConfig::URING PkgConfig::ZSTD)
 sixfold_module(storage/quorum DEPS storage_log)
 sixfold_module(storage/lmdb DEPS storage_log PkgConfig::LMDB)
@@ -248,7 +249,7 @@ sixfold_module(core/plan UNITS expression
 sixfold_module(core/exec UNITS ddl/table dml functions functions/spatial maintenance operators/scan
   DEPS core_plan core_protocol OpenSSL::Crypto ZLIB::ZLIB)
 sixfold_module(core/server UNITS export mysql replica session system_tables system_tables/performance_schema
-  DEPS storage_access storage_global core_exec core_protocol core_release core_topology core_cloud PkgConfig::MARIADB)
+  DEPS storage_access storage_global core_exec core_protocol core_release core_topology core_cloud core_replication)
 sixfold_module(core/control UNITS disks hosts monitor service
   DEPS core_release core_topology core_protocol core_encryption nlohmann_json::nlohmann_json
   PkgConfig::LMDB)
@@ -262,7 +263,7 @@ sixfold_module(core/rds DEPS core_control PkgConfig::MARIADB)
 target_compile_options(core_rds PRIVATE $<$<CONFIG:Release>:-O1>)
 sixfold_module(core/publisher DEPS core_control core_cloud)
 target_compile_options(core_publisher PRIVATE $<$<CONFIG:Release>:-O1>)
-sixfold_module(core/migrate DEPS core_sql ${MYSQL_CONNECTOR_CPP} PkgConfig::MARIADB nlohmann_json::nlohmann_json)
+sixfold_module(core/migrate DEPS core_replication ${MYSQL_CONNECTOR_CPP} PkgConfig::MARIADB nlohmann_json::nlohmann_json)
 sixfold_module(proxy DEPS core_protocol core_topology nlohmann_json::nlohmann_json)
 
 # Each directory under cmd/ is one program. The target `programs` builds all of them, without the tests.

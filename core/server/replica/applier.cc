@@ -117,7 +117,9 @@ bool Applier::Step(Transactions queued) {
 size_t Applier::ApplyGroup(ApplierSession& session, Transactions queued, size_t* current) {
   const MemoryAccountScope account(session.session().limits().account());
   const uint64_t end_ms = context_.server.clock().MonotonicMillis() + kMaxGroupMs;
-  GroupApplier group(context_, configuration_, session, progress_);
+  configuration_.filter.set_ignores_case(queued.front()->dialect.lower_case_table_names != 0);
+  if (queued.front()->has_statements) filtered_parents_.Invalidate();
+  GroupApplier group(context_, configuration_, filtered_parents_, session, progress_);
   const auto joins_group = [&](const SourceTransaction& next) {
     return has_begun_ && !next.has_statements && IsDue(next) &&
            !IsBeyondUntil(group.progress(), &next) &&

@@ -71,7 +71,7 @@ class Applier {
   void UpdateSessions(const binlog::SourceTransaction& transaction);
 
   const ReplicaContext context_;
-  const ReplicaConfiguration configuration_;
+  ReplicaConfiguration configuration_;
   const UntilCondition until_;
   StopSignal stop_;
   std::atomic<bool> lost_position_{false};
@@ -79,6 +79,7 @@ class Applier {
 
   // Only the thread uses these members.
   ApplierProgress progress_;
+  FilteredParents filtered_parents_{configuration_.filter};
   bool has_begun_ = false;         // True after RecordAttempt().
   size_t group_limit_ = SIZE_MAX;  // Keeps a failed transaction out of the next group.
   uint64_t retries_ = 0;           // Since the last commit.

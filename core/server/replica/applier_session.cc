@@ -2,8 +2,10 @@
 
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
+#include "core/server/instance.h"
 #include "core/server/server.h"
 #include "core/server/variables/variable_ids.h"
+#include "core/txn/transaction_manager.h"
 
 namespace sixfold::server {
 namespace {
@@ -30,6 +32,7 @@ ApplierSession::ApplierSession(Server& server)
     SetVariable(name, {});
   }
   SetVariable("autocommit", {.integer = 1});
+  SetVariable("pseudo_replica_mode", {.integer = 1});
   session_.activity().SetCommand("Connect", "", false);
   server.connections().RegisterEvent(session_);
 }
@@ -48,6 +51,16 @@ void ApplierSession::BeginStatement(std::string_view text, int64_t time_us) {
 void ApplierSession::SetVariable(std::string_view name, const VariableValue& value) {
   const VariableIndex index = vars::Resolve(name);
   if (session_.settings().Variable(index) != value) session_.settings().ApplyVariable(index, value);
+}
+
+catalog::TablePtr ApplierSession::FindTable(const sql::TableName& name) {
+  const std::string_view schema = name.schema.empty() ? session_.current_schema() : name.schema;
+  return session_.server()
+      .instance()
+      .transactions()
+      ->catalog()
+      .Table(schema, name.table)
+      .definition;
 }
 
 void ApplierSession::SetInvoker(std::string_view user, std::string_view host) {

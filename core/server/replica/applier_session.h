@@ -6,8 +6,10 @@
 #include <string_view>
 
 #include "core/binlog/origin.h"
+#include "core/catalog/definitions.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/session/session.h"
+#include "core/sql/ast/node.h"
 
 namespace sixfold::server {
 
@@ -24,6 +26,8 @@ class ApplierSession {
   void BeginStatement(std::string_view text, int64_t time_us);
   /// Sets a session variable, if it does not have the value yet.
   void SetVariable(std::string_view name, const VariableValue& value);
+  /// Returns the committed definition of a table, or null.
+  catalog::TablePtr FindTable(const sql::TableName& name);
   /// Sets the value of CURRENT_USER(). An empty `user` restores the default.
   void SetInvoker(std::string_view user, std::string_view host);
 

@@ -50,7 +50,8 @@ uint64_t LoggedSizeOf(const types::DataType& type) {
 }
 
 bool AcceptsSourceColumn(const binlog::SourceColumn& source, const types::DataType& type,
-                         bool may_widen) {
+                         TypeConversions conversions) {
+  if (source.type == SourceType::kBlob && type.id == TypeId::kJson) return conversions.lossy;
   constexpr std::pair<SourceType, TypeId> kEqualTypes[] = {
       {SourceType::kFloat, TypeId::kFloat},         {SourceType::kDouble, TypeId::kDouble},
       {SourceType::kDecimal, TypeId::kDecimal},     {SourceType::kBit, TypeId::kBit},
@@ -60,15 +61,33 @@ bool AcceptsSourceColumn(const binlog::SourceColumn& source, const types::DataTy
       {SourceType::kTimestamp, TypeId::kTimestamp}, {SourceType::kOldTimestamp, TypeId::kTimestamp},
       {SourceType::kEnum, TypeId::kEnum},           {SourceType::kSet, TypeId::kSet},
       {SourceType::kGeometry, TypeId::kGeometry},   {SourceType::kJson, TypeId::kJson},
-      {SourceType::kBlob, TypeId::kJson},  // MariaDB stores JSON as text.
   };
   if (IsSameSizedFamily(source.type, type))
-    return may_widen ? source.size <= LoggedSizeOf(type) : source.size == LoggedSizeOf(type);
+    return conversions.non_lossy ? source.size <= LoggedSizeOf(type)
+                                 : source.size == LoggedSizeOf(type);
   if (std::ranges::count(kEqualTypes, std::pair(source.type, type.id)) == 0) return false;
   if (type.id == TypeId::kDecimal)
     return source.size == type.precision && source.scale == type.scale;
   if (type.id == TypeId::kBit) return source.size == type.length;
   return !type.IsTemporal() || type.id == TypeId::kDate || source.scale == type.scale;
+}
+
+/// Returns the attribute of the source's column that gives its values another meaning in `type`, or
+/// an empty string.
+std::string DifferentAttribute(const binlog::ColumnDetails& source, const types::DataType& type) {
+  if (type.IsInteger() && source.is_unsigned == !type.is_unsigned)
+    return type.is_unsigned ? " signed" : " unsigned";
+  if (!source.members.empty() && type.members != nullptr &&
+      std::ranges::mismatch(source.members, *type.members).in1 != source.members.end())
+    return " with other members";
+  const types::Collation* collation =
+      source.collation == 0 || source.collation > UINT16_MAX
+          ? nullptr
+          : types::FindCollation(static_cast<uint16_t>(source.collation));
+  if (collation == nullptr || !type.IsString() || type.collation == nullptr) return "";
+  const types::Charset &from = *collation->charset, &to = *type.collation->charset;
+  const bool contained = &from == &to || (from.IsUtf8() && &to == &types::kUtf8mb4Charset);
+  return contained ? "" : fmt::format(" character set {}", from.name);
 }
 
 /// Validates a geometry, or parses JSON text, as an INSERT would.
@@ -86,12 +105,21 @@ Value StoreSourceString(const Value& value, const catalog::ColumnDef& column, Ar
 
 }  // namespace
 
-ColumnConverter::ColumnConverter(const binlog::SourceColumn& source, const catalog::TableDef& table,
-                                 uint32_t ordinal, bool may_widen)
+ColumnConverter::ColumnConverter(const binlog::SourceColumn& source,
+                                 const binlog::ColumnDetails& details,
+                                 const catalog::TableDef& table, uint32_t ordinal,
+                                 TypeConversions conversions)
     : source_(source), column_(table.columns[ordinal]), ordinal_(ordinal) {
-  if (AcceptsSourceColumn(source, column_.type, may_widen)) return;
+  if (!details.name.empty() && !catalog::SameName(details.name, column_.name)) {
+    throw MakeError(ErrorCode::kReplicaFatalError,
+                    fmt::format("column {} is '{}' on the source and '{}' on the replica; give "
+                                "both tables the same columns in the same order",
+                                ordinal + 1, details.name, column_.name));
+  }
+  const std::string attribute = DifferentAttribute(details, column_.type);
+  if (attribute.empty() && AcceptsSourceColumn(source, column_.type, conversions)) return;
   throw MakeError(ErrorCode::kServerReplicaConversionFailed, ordinal, table.schema, table.name,
-                  binlog::SourceTypeText(source), types::ColumnTypeText(column_.type));
+                  binlog::SourceTypeText(source) + attribute, types::ColumnTypeText(column_.type));
 }
 
 Value ColumnConverter::Convert(const Value& value, Arena* arena) const {

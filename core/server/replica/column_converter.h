@@ -11,13 +11,18 @@
 
 namespace sixfold::server {
 
+/// The flags of replica_type_conversions.
+struct TypeConversions {
+  bool lossy = false;      // The text of MariaDB's JSON type may be stored in a JSON column.
+  bool non_lossy = false;  // The replica may have larger integers and strings, and more columns.
+};
+
 class ColumnConverter {
  public:
   /// `table` must outlive the converter. Throws ER_SERVER_REPLICA_CONVERSION_FAILED (13146) unless
-  /// the types are equal. If `may_widen` is true, an integer or string may be larger on the
-  /// replica.
-  ColumnConverter(const binlog::SourceColumn& source, const catalog::TableDef& table,
-                  uint32_t ordinal, bool may_widen);
+  /// the types are equal. It also compares the `details` that the source has sent.
+  ColumnConverter(const binlog::SourceColumn& source, const binlog::ColumnDetails& details,
+                  const catalog::TableDef& table, uint32_t ordinal, TypeConversions conversions);
 
   /// Returns the ordinal of the replica's column.
   uint32_t ordinal() const { return ordinal_; }

@@ -1,36 +1,51 @@
 #include "core/server/replica/divergent_statements.h"
 
 #include <algorithm>
+#include <functional>
 
-#include "core/server/instance.h"
+#include "core/server/binlog/statement_logger.h"
+#include "core/server/replica/applier_session.h"
 #include "core/server/replica/statement_targets.h"
-#include "core/server/server.h"
-#include "core/server/session/session.h"
 #include "core/sql/ast/ast.h"
-#include "core/txn/transaction_manager.h"
+#include "core/sql/token_editor.h"
+#include "core/txn/table/table_reader.h"
+#include "core/txn/transaction.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {
 
 using PartitionNames = sql::List<std::string_view>;
 
+[[noreturn]] void ThrowDivergentStatement(std::string_view problem) {
+  throw MakeError(
+      ErrorCode::kReplicaFatalError,
+      fmt::format("{}; follow \"Copy a table again\" in the replication guide", problem));
+}
+
+/// Returns true for the East Asian collations (docs/reference/compatibility.md).
+bool SortsDifferently(const types::DataType& type) {
+  if (type.collation == nullptr) return false;
+  const std::string_view name = type.collation->name;
+  if (name.starts_with("utf") || name.starts_with("ucs2"))
+    return name.find("_ja_") != name.npos || name.find("_zh_") != name.npos;
+  return type.collation->charset->mbmaxlen > 1;
+}
+
 /// Returns true if MySQL may put a row into another partition (docs/reference/compatibility.md).
 bool PlacesRowsDifferently(const catalog::TableDef& table,
                            const catalog::PartitionFunction& function) {
+  if (function.method == catalog::PartitionMethod::kHash)
+    return table.columns[function.columns[0]].type.nullable;
   return function.method == catalog::PartitionMethod::kKey ||
-         (function.method == catalog::PartitionMethod::kHash &&
-          table.columns[function.columns[0]].type.nullable);
+         std::ranges::any_of(function.columns,
+                             [&](uint32_t c) { return SortsDifferently(table.columns[c].type); });
 }
 
-void RequireSamePartitionContents(Session& session, const sql::TableName& name,
-                                  const PartitionNames& selected) {
-  if (selected.empty()) return;
-  const std::string_view schema = name.schema.empty() ? session.current_schema() : name.schema;
-  const catalog::TablePtr table =
-      session.server().instance().transactions()->catalog().Table(schema, name.table).definition;
-  if (table == nullptr) return;
+void RequireSamePartitionContents(const catalog::TablePtr& table, const PartitionNames& selected) {
+  if (selected.empty() || table == nullptr) return;
   const catalog::Partitioning& partitioning = table->partitioning;
   const bool whole_partitions = std::ranges::all_of(selected, [&](std::string_view wanted) {
     return std::ranges::any_of(partitioning.partitions,
@@ -39,42 +54,199 @@ void RequireSamePartitionContents(Session& session, const sql::TableName& name,
                                });
   });
   if (PlacesRowsDifferently(*table, partitioning.by) ||
-      (!whole_partitions && PlacesRowsDifferently(*table, partitioning.sub_by))) {
-    throw MakeError(ErrorCode::kReplicaFatalError,
-                    "a KEY or HASH partition can hold other rows here than on the source; make the "
-                    "same change to the rows by hand, and skip the transaction");
+      (!whole_partitions && PlacesRowsDifferently(*table, partitioning.sub_by)))
+    ThrowDivergentStatement(
+        "a partition of this table can hold other rows here than on the source");
+}
+
+/// Returns true if the source scans the rows in the order of the clustered index. Otherwise, the
+/// order depends on the history of its files.
+bool HasKnownRowOrder(const catalog::TableDef& table) {
+  return table.engine == "InnoDB" && !table.implicit_row_id && !table.partitioning.active() &&
+         std::ranges::none_of(table.indexes[0].parts, [&](const catalog::KeyPart& part) {
+           return SortsDifferently(table.columns[part.column].type);
+         });
+}
+
+/// Returns true for the changes of type that MariaDB is known to make as MySQL does.
+bool ConvertsLikeMariaDb(const types::DataType& from, const sql::TypeSyntax& to) {
+  using enum sql::TypeKeyword;
+  using types::TypeId;
+  const auto is = [&](auto... keywords) { return ((to.keyword == keywords) || ...); };
+  const bool is_string = to.keyword >= kChar && to.keyword <= kLongBlob;
+  if (from.IsInteger()) return to.keyword <= kBigInt || is(kBool, kSerial, kDecimal) || is_string;
+  if (from.IsString()) return is_string;
+  switch (from.id) {
+    case TypeId::kDecimal:
+      return is(kDecimal) || is_string;
+    case TypeId::kFloat:
+    case TypeId::kDouble:
+      return is(kFloat, kDouble) &&
+             (to.decimals < 0 || (to.decimals == from.scale && to.length >= from.length));
+    case TypeId::kDate:
+    case TypeId::kDatetime:
+    case TypeId::kTimestamp:
+      return is(kDate, kDateTime, kTimestamp) || is_string;
+    case TypeId::kEnum:
+    case TypeId::kSet:
+      return is(from.id == TypeId::kEnum ? kEnum : kSet) || is_string;
+    case TypeId::kTime:
+      return is(kTime);
+    case TypeId::kYear:
+      return is(kYear);
+    case TypeId::kBit:
+      return is(kBit);
+    default:
+      return from.id == TypeId::kGeometry && to.keyword >= kGeometry;
   }
 }
 
-bool AddsAutoIncrementColumn(const sql::AlterItem& item) {
-  if (item.action == sql::AlterAction::kAddColumn) return item.column->auto_increment;
-  return std::ranges::any_of(item.columns, &sql::ColumnDefinition::auto_increment);
+/// Returns true if a string that is not ASCII has an introducer. MariaDB garbles it in an
+/// expression.
+bool HasIntroducedNonAsciiString(std::string_view text, uint64_t sql_mode) {
+  const sql::TokenEditor tokens(text, sql_mode);
+  for (size_t i = 1; i < tokens.size(); ++i) {
+    const bool is_introduced = tokens.type(i - 1) == sql::TokenType::kIntroducer ||
+                               tokens.type(i) == sql::TokenType::kNationalString;
+    if (is_introduced && !types::IsAscii(tokens.Text(i))) return true;
+  }
+  return false;
 }
 
-void RequireSameAlterEffect(Session& session, const sql::AlterTableStatement& alter) {
-  for (const sql::AlterItem* item : alter.items) {
-    if (item->action == sql::AlterAction::kTruncatePartition ||
-        item->action == sql::AlterAction::kExchangePartition) {
-      RequireSamePartitionContents(session, alter.name, item->partitions);
-    }
-    const bool spaced = session.UnsignedVariable("auto_increment_increment") != 1 ||
-                        session.UnsignedVariable("auto_increment_offset") != 1;
-    if (spaced && AddsAutoIncrementColumn(*item)) {
-      throw MakeError(ErrorCode::kReplicaFatalError,
-                      "with this auto_increment_increment and auto_increment_offset, the rows "
-                      "could get other numbers than on the source; copy the table again, and skip "
-                      "the transaction");
-    }
+/// Examines the items of one ALTER TABLE statement.
+class AlterExamination {
+ public:
+  AlterExamination(Session& session, const binlog::SourceDialect& dialect, std::string_view text,
+                   sql::AlterTableStatement& alter, catalog::TablePtr table)
+      : session_(session),
+        dialect_(dialect),
+        text_(text),
+        alter_(alter),
+        table_(std::move(table)) {}
+
+  void Examine(const sql::AlterItem& item) {
+    using enum sql::AlterAction;
+    if (item.action == kTruncatePartition || item.action == kExchangePartition ||
+        item.action == kDropPartition)
+      RequireSamePartitionContents(table_, item.partitions);
+    if (item.action == kMaintainPartition &&
+        (item.new_name == "DISCARD" || item.new_name == "IMPORT"))
+      ThrowDivergentStatement("the rows of a tablespace file are not in the binary log");
+    if (item.action == kOption && item.option.kind == sql::TableOptionKind::kEngine &&
+        catalog::SameName(item.option.text, "BLACKHOLE") && HasRows())
+      ThrowDivergentStatement(
+          "the BLACKHOLE engine empties the table on the source, but not in the cluster");
+    for (const sql::ColumnDefinition* column : item.columns) ExamineNewColumn(*column);
+    if (item.action == kAddColumn) ExamineNewColumn(*item.column);
+    if (item.action != kChangeColumn && item.action != kModifyColumn) return;
+    const int ordinal =
+        table_->ColumnOrdinal(item.action == kChangeColumn ? item.old_name : item.column->name);
+    if (ordinal >= 0) ExamineChangedColumn(ordinal, *item.column);
   }
-}
+
+ private:
+  void ExamineNewColumn(const sql::ColumnDefinition& column) {
+    if (IsNumbered(column) && !HasKnownRowOrder(*table_) && HasRows()) ThrowUnknownNumbers();
+    if (dialect_.is_mariadb && (column.generated_as != nullptr || column.default_is_expression) &&
+        HasIntroducedNonAsciiString(text_, session_.sql_mode()) && HasRows())
+      ThrowDivergentStatement(
+          "MariaDB has its own rules for a string with an introducer in an expression");
+    const std::string_view function =
+        UnrepeatableDefaultFunction(column, text_, session_.sql_mode());
+    if (!function.empty() && HasRows())
+      ThrowDivergentStatement(
+          fmt::format("{}() would give the new column '{}' other values than on the source",
+                      function, column.name));
+  }
+
+  void ExamineChangedColumn(uint32_t ordinal, const sql::ColumnDefinition& column) {
+    const catalog::ColumnDef& old = table_->columns[ordinal];
+    const auto gets_number = [&](const types::Value& value) {
+      return value.is_null() || !old.type.IsInteger() || value.int_value() == 0;
+    };
+    if (IsNumbered(column) && !old.auto_increment && !HasKnownRowOrder(*table_) &&
+        HasValue(ordinal, gets_number))
+      ThrowUnknownNumbers();
+    if (dialect_.is_mariadb && !ConvertsLikeMariaDb(old.type, column.type) &&
+        HasValue(ordinal, std::not_fn(&types::Value::is_null)))
+      ThrowDivergentStatement(fmt::format(
+          "MariaDB has its own rules for converting column '{}' to this type", old.name));
+    const size_t limit = column.type.keyword == sql::TypeKeyword::kTinyText ? UINT8_MAX
+                         : column.type.keyword == sql::TypeKeyword::kText   ? UINT16_MAX
+                                                                            : SIZE_MAX;
+    const auto is_cut = [limit](const types::Value& value) {
+      return value.is_string() && value.bytes().size() > limit;
+    };
+    if (types::IsLargeObject(old.type) && old.type.IsString() &&
+        types::LargeObjectBytes(old.type.id) > limit && HasValue(ordinal, is_cut))
+      ThrowDivergentStatement(fmt::format(
+          "the source can have cut the values of column '{}' at another byte", old.name));
+    // Only MySQL 8.0 and later make this change in place, which keeps the trailing spaces.
+    const bool becomes_binary =
+        column.type.keyword == sql::TypeKeyword::kBinary || column.type.charset == "binary";
+    if (old.type.id == types::TypeId::kChar && becomes_binary &&
+        (dialect_.is_mariadb || dialect_.version < 80000))
+      alter_.algorithm = sql::DdlAlgorithm::kCopy;
+  }
+
+  static bool IsNumbered(const sql::ColumnDefinition& column) {
+    return column.auto_increment || column.type.keyword == sql::TypeKeyword::kSerial;
+  }
+
+  [[noreturn]] static void ThrowUnknownNumbers() {
+    ThrowDivergentStatement(
+        "the rows could be numbered differently from the source's, because their order is known "
+        "only for an InnoDB table with a primary key and without partitions");
+  }
+
+  bool HasRows() {
+    return HasValue(0, [](const types::Value&) { return true; });
+  }
+
+  /// Returns true if `matches` accepts the value of the column in any row.
+  bool HasValue(uint32_t ordinal, const std::function<bool(const types::Value&)>& matches) {
+    txn::Transaction& transaction = session_.OpenTransaction(/*explicitly=*/true);
+    transaction.BeginStatement();
+    txn::ScanRequest request;
+    request.columns = {&ordinal, 1};
+    auto reader = transaction.NewReader(table_);
+    reader->Open(request);
+    bool found = false;
+    for (types::RowBatch batch(1, types::kMaxBatchRows); !found && reader->Next(&batch);
+         batch.Reset()) {
+      for (uint32_t r = 0; r < batch.rows() && !found; ++r) found = matches(batch.at(0, r));
+      session_.CheckInterrupted();
+    }
+    reader.reset();
+    transaction.EndStatement();
+    return found;
+  }
+
+  Session& session_;
+  const binlog::SourceDialect& dialect_;
+  const std::string_view text_;
+  sql::AlterTableStatement& alter_;
+  const catalog::TablePtr table_;
+};
 
 }  // namespace
 
-void RequireSameEffectAsOnSource(Session& session, const sql::Statement& tree) {
-  if (const auto* alter = sql::TryAs<sql::AlterTableStatement>(&tree))
-    return RequireSameAlterEffect(session, *alter);
-  for (const sql::BaseTable* table : JoinedTables(tree))
-    RequireSamePartitionContents(session, table->name, table->partitions);
+void MatchEffectOnSource(ApplierSession& applier, const binlog::SourceDialect& dialect,
+                         std::string_view text, sql::Statement* tree) {
+  if (auto* alter = sql::TryAs<sql::AlterTableStatement>(tree)) {
+    const catalog::TablePtr table = applier.FindTable(alter->name);
+    if (table == nullptr) return;
+    AlterExamination examination(applier.session(), dialect, text, *alter, table);
+    for (const sql::AlterItem* item : alter->items) examination.Examine(*item);
+  }
+  if (const auto* truncate = sql::TryAs<sql::TruncateTableStatement>(tree)) {
+    const catalog::TablePtr table = applier.FindTable(truncate->table);
+    if (table != nullptr && table->merge.active)
+      ThrowDivergentStatement(
+          "truncating a MERGE table would not empty its underlying tables here");
+  }
+  for (const sql::BaseTable* table : JoinedTables(*tree))
+    RequireSamePartitionContents(applier.FindTable(table->name), table->partitions);
 }
 
 }  // namespace sixfold::server

@@ -1,6 +1,7 @@
 #include "core/server/replica/group_applier.h"
 
 #include "core/base/text.h"
+#include "core/binlog/decode/event_reader.h"
 #include "core/binlog/decode/transaction_decoder.h"
 #include "core/server/instance.h"
 #include "core/server/logs/logged_text.h"
@@ -18,9 +19,20 @@
 namespace sixfold::server {
 namespace {
 
+using replication::FilterResult;
+
 using binlog::SourceTransaction;
 
-constexpr uint64_t kAllowsNonLossyConversions = 2;  // ALL_NON_LOSSY in replica_type_conversions.
+/// MariaDB logs REPLACE as an update, and leaves the columns that got their defaults out of a
+/// partial image. They would keep their old values here.
+void RequireFullAfterImage(const binlog::RowsEvent& rows) {
+  for (size_t c = 0; rows.rows != 0 && c < rows.table->columns.size(); ++c) {
+    if (binlog::IsBitSet(rows.after_columns, c)) continue;
+    throw MakeError(ErrorCode::kReplicaFatalError,
+                    "MariaDB can leave changed columns out of a partial row image; set "
+                    "binlog_row_image to FULL on the source, and copy the table again");
+  }
+}
 
 /// Returns `error` with a description of the event that caused it.
 SqlError DescribeFailedChange(const SqlError& error, const binlog::SourceChange& change) {
@@ -43,13 +55,16 @@ SqlError DescribeFailedChange(const SqlError& error, const binlog::SourceChange&
 }  // namespace
 
 GroupApplier::GroupApplier(const ReplicaContext& context, const ReplicaConfiguration& configuration,
-                           ApplierSession& session, ApplierProgress progress)
+                           FilteredParents& parents, ApplierSession& session,
+                           ApplierProgress progress)
     : context_(context),
       configuration_(configuration),
       session_(session),
       progress_(std::move(progress)) {
-  rows_.emplace(session,
-                (context.Variable("replica_type_conversions") & kAllowsNonLossyConversions) != 0);
+  const uint64_t conversions = context.Variable("replica_type_conversions");
+  rows_.emplace(
+      session, parents,
+      TypeConversions{.lossy = (conversions & 1) != 0, .non_lossy = (conversions & 2) != 0});
   if (context.server.instance().transactions()->binlog().enabled())
     own_server_id_ = static_cast<uint32_t>(context.Variable("server_id"));
   session_.session().BeginClientStatement();
@@ -104,9 +119,10 @@ void GroupApplier::ApplyChanges(const SourceTransaction& transaction) {
     try {
       if (const auto* query = std::get_if<const binlog::QueryEvent*>(&change.event)) {
         rows_->Finish();
-        result = ApplySourceStatement(session_, configuration_.filter, **query);
+        result =
+            ApplySourceStatement(session_, configuration_.filter, transaction.dialect, **query);
       } else {
-        result = ApplyRows(std::get<binlog::RowsEvent>(change.event));
+        result = ApplyRows(std::get<binlog::RowsEvent>(change.event), transaction.dialect);
       }
     } catch (const SqlError& error) {
       // Any error is thrown again with a description of the event.
@@ -117,12 +133,16 @@ void GroupApplier::ApplyChanges(const SourceTransaction& transaction) {
   }
 }
 
-FilterResult GroupApplier::ApplyRows(const binlog::RowsEvent& rows) {
+FilterResult GroupApplier::ApplyRows(const binlog::RowsEvent& rows,
+                                     const binlog::SourceDialect& dialect) {
   const std::string_view schema = configuration_.filter.Rewrite(rows.table->schema);
   const FilterResult result = configuration_.filter.Check(schema, rows.table->name);
   if (result == FilterResult::kSystemSchema)
     ignored_system_tables_.insert(fmt::format("{}.{}", schema, rows.table->name));
+  if (result == FilterResult::kFiltered) rows_->Skip(rows, schema);
   if (result != FilterResult::kApply) return result;
+  if (dialect.is_mariadb && rows.kind == binlog::RowsEvent::Kind::kUpdate)
+    RequireFullAfterImage(rows);
   rows_->Apply(rows, schema);
   counts_.rows += rows.rows;
   return result;
@@ -142,8 +162,10 @@ void GroupApplier::EndPrepared(const SourceTransaction& decision, bool commits) 
   });
   if (!commits) return;
   if (!events) throw MakeError(ErrorCode::kXaerNota);
-  ApplyChanges(
-      *binlog::TransactionDecoder::DecodePrepared(*events, context_.MaxTransactionBytes()));
+  const auto prepared =
+      binlog::TransactionDecoder::DecodePrepared(*events, context_.MaxTransactionBytes());
+  prepared->dialect = decision.dialect;
+  ApplyChanges(*prepared);
 }
 
 void GroupApplier::ChangeRecords(const ReplicaStore::Body& body) {

@@ -31,7 +31,7 @@ class GroupApplier {
  public:
   /// The arguments other than `progress` must outlive this object.
   GroupApplier(const ReplicaContext& context, const ReplicaConfiguration& configuration,
-               ApplierSession& session, ApplierProgress progress);
+               FilteredParents& parents, ApplierSession& session, ApplierProgress progress);
   ~GroupApplier();
 
   /// Applies one transaction, or skips it if it has been executed. An error names the event.
@@ -48,7 +48,8 @@ class GroupApplier {
  private:
   bool Skips(const binlog::SourceTransaction& transaction);
   void ApplyChanges(const binlog::SourceTransaction& transaction);
-  FilterResult ApplyRows(const binlog::RowsEvent& rows);
+  replication::FilterResult ApplyRows(const binlog::RowsEvent& rows,
+                                      const binlog::SourceDialect& dialect);
   /// Commits or discards the changes of an XA transaction that was prepared earlier.
   void EndPrepared(const binlog::SourceTransaction& decision, bool commits);
   /// Calls `body` in a statement of the group's transaction, with the records locked.

@@ -37,7 +37,7 @@ txn::BinlogIdentity IdentityOfReplica(Instance& instance) {
 
 }  // namespace
 
-Receiver::Receiver(const ReplicaContext& context, SourceSettings settings)
+Receiver::Receiver(const ReplicaContext& context, replication::SourceSettings settings)
     : context_(context), settings_(std::move(settings)) {
   context_.status.Update([](ReplicaStatus& status) {
     status.receiver = {.running = true, .state = "Connecting to source"};
@@ -73,7 +73,7 @@ void Receiver::Run() {
 }
 
 bool Receiver::RunConnection() {
-  std::optional<SourceDescription> source;
+  std::optional<replication::SourceDescription> source;
   try {
     source = Connect();
     Receive(*source);
@@ -89,11 +89,11 @@ bool Receiver::RunConnection() {
   return false;
 }
 
-SourceDescription Receiver::Connect() {
+replication::SourceDescription Receiver::Connect() {
   const uint64_t timeout_s =
       std::max(context_.Variable("replica_net_timeout"), 2 * settings_.heartbeat_period_ms / 1000);
   const txn::BinlogIdentity identity = IdentityOfReplica(context_.server.instance());
-  SourceDescription source =
+  replication::SourceDescription source =
       connection_.Open(settings_, identity.server_id, identity.server_uuid.ToString(),
                        static_cast<unsigned>(std::min<uint64_t>(timeout_s, INT32_MAX / 1000)));
   const int64_t now_s = context_.server.clock().WallMicros() / 1'000'000;
@@ -105,7 +105,7 @@ SourceDescription Receiver::Connect() {
   return source;
 }
 
-void Receiver::RequestEvents(const SourceDescription& source) {
+void Receiver::RequestEvents(const replication::SourceDescription& source) {
   const GtidState gtids = GtidState::Read(*context_.server.instance().transactions());
   if (gtids.binlog_enabled && source.server_id == context_.Variable("server_id")) {
     throw MakeError(ErrorCode::kReplicaFatalError,
@@ -113,7 +113,7 @@ void Receiver::RequestEvents(const SourceDescription& source) {
   }
   TransactionQueue::Summary queued = context_.queue.Summarize();
   if (settings_.auto_position == 0) return connection_.RequestEvents(queued.received);
-  if (source.is_mariadb) {
+  if (source.dialect.is_mariadb) {
     throw MakeError(ErrorCode::kReplicaFatalError,
                     "SOURCE_AUTO_POSITION needs MySQL's GTIDs; for MariaDB, set it to 0 and give "
                     "SOURCE_LOG_FILE and SOURCE_LOG_POS");
@@ -122,7 +122,7 @@ void Receiver::RequestEvents(const SourceDescription& source) {
   connection_.RequestEvents(queued.received_gtids);
 }
 
-void Receiver::Receive(const SourceDescription& source) {
+void Receiver::Receive(const replication::SourceDescription& source) {
   RequestEvents(source);
   binlog::TransactionDecoder decoder({.start = context_.queue.Summarize().received,
                                       .checksums = source.checksums,
@@ -138,6 +138,7 @@ void Receiver::Receive(const SourceDescription& source) {
     bytes += event.size();
     std::unique_ptr<binlog::SourceTransaction> transaction = Decode(decoder, event);
     if (transaction == nullptr) continue;
+    transaction->dialect = source.dialect;
     context_.status.Update(
         [&](ReplicaStatus& status) { status.received_bytes += std::exchange(bytes, 0); });
     context_.queue.Push(std::move(transaction), stop_);

@@ -6,8 +6,8 @@
 #pragma once
 
 #include "core/base/runtime/background_thread.h"
+#include "core/replication/source_connection.h"
 #include "core/server/replica/replica_context.h"
-#include "core/server/replica/source_connection.h"
 #include "core/server/replica/stop_signal.h"
 
 namespace sixfold {
@@ -22,7 +22,7 @@ namespace sixfold::server {
 class Receiver {
  public:
   /// Starts the thread.
-  Receiver(const ReplicaContext& context, SourceSettings settings);
+  Receiver(const ReplicaContext& context, replication::SourceSettings settings);
   /// Stops the thread and waits for it.
   ~Receiver();
 
@@ -30,18 +30,18 @@ class Receiver {
   void Run();
   /// Connects and receives until that fails. Returns true if another attempt could succeed.
   bool RunConnection();
-  SourceDescription Connect();
-  void RequestEvents(const SourceDescription& source);
+  replication::SourceDescription Connect();
+  void RequestEvents(const replication::SourceDescription& source);
   /// Requests the events, and receives them until an error is thrown or the thread is stopped.
-  void Receive(const SourceDescription& source);
+  void Receive(const replication::SourceDescription& source);
   std::unique_ptr<binlog::SourceTransaction> Decode(binlog::TransactionDecoder& decoder,
                                                     std::string_view event);
   void ReportConnectionError(std::string_view activity, const SqlError& error);
 
   const ReplicaContext context_;
-  const SourceSettings settings_;
+  const replication::SourceSettings settings_;
   StopSignal stop_;
-  SourceConnection connection_;
+  replication::SourceConnection connection_;
   uint64_t failed_attempts_ = 0;  // Since a source last sent an event.
   BackgroundThread thread_;
 };

@@ -23,8 +23,8 @@ constexpr uint64_t kUnlimitedReplicaWaitMs = uint64_t{1} << 50;
 
 /// Applies the options of CHANGE REPLICATION SOURCE TO. As in MySQL, naming a host or a port means
 /// a new source, whose log is read from its start unless a position is given.
-void ApplySourceOptions(const ReplicaOptions& options, SourceSettings* source,
-                        binlog::SourcePosition* position) {
+void ApplySourceOptions(const replication::ReplicaOptions& options,
+                        replication::SourceSettings* source, binlog::SourcePosition* position) {
   std::optional<std::string> file;
   std::optional<uint64_t> offset;
   for (const auto& [name, value] : options) {
@@ -32,7 +32,7 @@ void ApplySourceOptions(const ReplicaOptions& options, SourceSettings* source,
     if (name == "SOURCE_LOG_FILE") {
       file = value;
     } else if (name == "SOURCE_LOG_POS") {
-      offset = ParseReplicaNumber(name, value, UINT32_MAX);
+      offset = replication::ParseReplicaNumber(name, value, UINT32_MAX);
     } else {
       source->Set(name, value);
     }
@@ -180,7 +180,7 @@ void Replica::Update(const Change& change) {
   });
 }
 
-void Replica::ChangeSource(const ReplicaOptions& options) {
+void Replica::ChangeSource(const replication::ReplicaOptions& options) {
   MutexLock lock(mutex_);
   BeginStatement();
   RequireStopped({});
@@ -203,7 +203,7 @@ void Replica::ChangeFilter(const FilterRules& rules) {
   });
 }
 
-bool Replica::Start(ReplicaThreads threads, const ReplicaOptions& until) {
+bool Replica::Start(ReplicaThreads threads, const replication::ReplicaOptions& until) {
   UntilCondition::Parse(until);
   MutexLock lock(mutex_);
   BeginStatement();

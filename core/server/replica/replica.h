@@ -55,12 +55,12 @@ class Replica final : public plan::ReplicationProgress {
 
   /// Throws ER_REPLICA_CHANNEL_MUST_STOP (3081) if a thread is running, and the errors of
   /// SourceSettings::Set().
-  void ChangeSource(const ReplicaOptions& options);
+  void ChangeSource(const replication::ReplicaOptions& options);
   /// Throws ER_REPLICA_CHANNEL_SQL_THREAD_MUST_STOP (3085) if the applier is running.
   void ChangeFilter(const FilterRules& rules);
   /// Returns false if the threads were already running. Throws ER_BAD_REPLICA (1200) if no source
   /// is configured.
-  bool Start(ReplicaThreads threads, const ReplicaOptions& until);
+  bool Start(ReplicaThreads threads, const replication::ReplicaOptions& until);
   /// Returns false if the threads were not running.
   bool Stop(ReplicaThreads threads);
   /// Forgets the position and, if `all` is true, the configuration, but keeps the GTIDs and the

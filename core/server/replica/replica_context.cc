@@ -4,6 +4,7 @@
 #include "core/server/server.h"
 #include "core/server/variables/session_variables.h"
 #include "core/server/variables/variable_ids.h"
+#include "core/types/text/message_text.h"
 
 namespace sixfold::server {
 
@@ -22,7 +23,7 @@ void ReplicaContext::ReportError(ReplicaThreadStatus ReplicaStatus::*thread, uin
   status.Update([&](ReplicaStatus& all) {
     repeated = (all.*thread).error_number == number;
     (all.*thread).error_number = number;
-    (all.*thread).error_message = message;
+    (all.*thread).error_message = types::WellFormedMessage(message);
     (all.*thread).error_time_us = now_us;
   });
   if (repeated || number == 0) return;

@@ -17,9 +17,9 @@
 namespace sixfold::server {
 namespace {
 
-ReplicaOptions EvaluateReplicaOptions(StatementContext& context,
-                                      const sql::ReplicaStatement& statement) {
-  ReplicaOptions options;
+replication::ReplicaOptions EvaluateReplicaOptions(StatementContext& context,
+                                                   const sql::ReplicaStatement& statement) {
+  replication::ReplicaOptions options;
   for (const sql::ReplicaOption& option : statement.options) {
     options.emplace_back(
         option.name, option.value == nullptr
@@ -40,7 +40,7 @@ Replica::FilterRules FilterRulesOf(const sql::ReplicaStatement& statement) {
 /// Returns the note for a statement that found nothing to do.
 std::optional<ErrorCode> PerformReplicaAction(Replica& replica,
                                               const sql::ReplicaStatement& statement,
-                                              const ReplicaOptions& options) {
+                                              const replication::ReplicaOptions& options) {
   using Action = sql::ReplicaStatement::Action;
   const ReplicaThreads threads{statement.io_thread, statement.sql_thread};
   const BlockingScope blocking;
@@ -72,7 +72,7 @@ exec::StatementResult ControlReplica(StatementContext& context,
       throw MakeError(ErrorCode::kNotSupportedYet, "replication from several sources");
     throw MakeError(ErrorCode::kReplicaChannelDoesNotExist, statement.channel);
   }
-  const ReplicaOptions options = EvaluateReplicaOptions(context, statement);
+  const replication::ReplicaOptions options = EvaluateReplicaOptions(context, statement);
   context.runner.committer().CommitAndWait();
   if (const auto note = PerformReplicaAction(context.server.replica(), statement, options))
     session.diagnostics().Add(types::Severity::kNote, MakeError(*note, ""));

@@ -40,7 +40,7 @@ std::string PreparedRecordName(std::string_view gtrid, std::string_view bqual) {
   return fmt::format("{}{}/{}/", kPreparedRecords, ToHex(gtrid), ToHex(bqual));
 }
 
-void PutReplicaOptions(std::string* out, const ReplicaOptions& options) {
+void PutReplicaOptions(std::string* out, const replication::ReplicaOptions& options) {
   PutVarint(out, options.size());
   for (const auto& [name, value] : options) {
     PutLengthPrefixed(out, name);
@@ -48,8 +48,8 @@ void PutReplicaOptions(std::string* out, const ReplicaOptions& options) {
   }
 }
 
-ReplicaOptions TakeReplicaOptions(ByteReader& in) {
-  ReplicaOptions options;
+replication::ReplicaOptions TakeReplicaOptions(ByteReader& in) {
+  replication::ReplicaOptions options;
   for (uint64_t count = in.Varint(); count > 0 && in.ok(); --count) {
     const std::string_view name = in.LengthPrefixed();
     options.emplace_back(name, in.LengthPrefixed());
@@ -66,13 +66,13 @@ binlog::GtidSet ParseUntilGtids(const std::string& text) {
 
 }  // namespace
 
-UntilCondition UntilCondition::Parse(const ReplicaOptions& options) {
+UntilCondition UntilCondition::Parse(const replication::ReplicaOptions& options) {
   UntilCondition until;
   std::optional<std::string> file;
   std::optional<uint64_t> offset;
   for (const auto& [name, value] : options) {
     if (name == "SOURCE_LOG_FILE") file = value;
-    if (name == "SOURCE_LOG_POS") offset = ParseReplicaNumber(name, value, UINT64_MAX);
+    if (name == "SOURCE_LOG_POS") offset = replication::ParseReplicaNumber(name, value, UINT64_MAX);
     if (name == "SQL_BEFORE_GTIDS") until.before_gtids = ParseUntilGtids(value);
     if (name == "SQL_AFTER_GTIDS") until.after_gtids = ParseUntilGtids(value);
   }
@@ -113,7 +113,7 @@ ReplicaConfiguration ReplicaStore::Configuration() {
   configuration.timeline = in.LengthPrefixed();
   for (const auto& [name, value] : TakeReplicaOptions(in)) configuration.source.Set(name, value);
   configuration.until = TakeReplicaOptions(in);
-  for (const std::string_view rule : ReplicationFilter::kRuleNames) {
+  for (const std::string_view rule : replication::ReplicationFilter::kRuleNames) {
     std::vector<std::string> items;
     for (uint64_t count = in.Varint(); count > 0 && in.ok(); --count)
       items.emplace_back(in.LengthPrefixed());
@@ -130,7 +130,7 @@ void ReplicaStore::SetConfiguration(const ReplicaConfiguration& configuration) {
   PutLengthPrefixed(&out, configuration.timeline);
   PutReplicaOptions(&out, configuration.source.Options());
   PutReplicaOptions(&out, configuration.until);
-  for (size_t rule = 0; rule < ReplicationFilter::kRuleCount; ++rule) {
+  for (size_t rule = 0; rule < replication::ReplicationFilter::kRuleCount; ++rule) {
     PutVarint(&out, configuration.filter.items(rule).size());
     for (const std::string& item : configuration.filter.items(rule)) PutLengthPrefixed(&out, item);
   }

@@ -9,8 +9,8 @@
 
 #include "core/binlog/decode/source_transaction.h"
 #include "core/binlog/gtid_set.h"
-#include "core/server/replica/replication_filter.h"
-#include "core/server/replica/source_settings.h"
+#include "core/replication/replication_filter.h"
+#include "core/replication/source_settings.h"
 
 namespace sixfold::txn {
 class Transaction;
@@ -25,14 +25,14 @@ struct UntilCondition {
   std::optional<binlog::GtidSet> before_gtids, after_gtids;
 
   /// Throws ER_BAD_REPLICA_UNTIL_COND (1277) if the options do not form one condition.
-  static UntilCondition Parse(const ReplicaOptions& options);
+  static UntilCondition Parse(const replication::ReplicaOptions& options);
 };
 
 /// The part of the state that statements change.
 struct ReplicaConfiguration {
-  SourceSettings source;
-  ReplicationFilter filter;
-  ReplicaOptions until;
+  replication::SourceSettings source;
+  replication::ReplicationFilter filter;
+  replication::ReplicaOptions until;
   /// True from START REPLICA to STOP REPLICA, even if an error has ended the thread.
   bool receiver_started = false, applier_started = false;
   /// The history of the volume in which the threads were started. A clone, a restore and a

@@ -6,32 +6,64 @@
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/sql_mode.h"
+#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::server {
 
-RowApplier::RowApplier(ApplierSession& session, bool may_widen)
-    : session_(session), may_widen_(may_widen) {}
+RowApplier::RowApplier(ApplierSession& session, FilteredParents& parents,
+                       TypeConversions conversions)
+    : session_(session), parents_(parents), conversions_(conversions) {}
 
 RowApplier::~RowApplier() = default;
 
 void RowApplier::Apply(const binlog::RowsEvent& event, std::string_view schema) {
   if (!event.table->unsupported.empty())
     throw MakeError(ErrorCode::kReplicaFatalError, event.table->unsupported);
-  // A table writer reads this setting when it is created.
-  if (session_.session().settings().foreign_key_checks() != event.foreign_key_checks) Finish();
+  UseSettings(event, NeedsForeignKeys(event, schema));
   session_.TransactionForChanges();
-  if (!in_statement_) BeginStatement(event.foreign_key_checks);
   ApplierFor(*event.table, schema).Apply(event);
   session_.session().CheckInterrupted();
 }
 
-void RowApplier::BeginStatement(bool foreign_key_checks) {
-  // The source has validated the values, so no mode may reject or replace them.
-  session_.SetVariable(
-      "sql_mode", {.integer = types::kSqlModeNoAutoValueOnZero | types::kSqlModeAllowInvalidDates});
-  session_.SetVariable("foreign_key_checks", {.integer = foreign_key_checks ? 1 : 0});
+void RowApplier::Skip(const binlog::RowsEvent& event, std::string_view schema) {
+  if (event.kind == binlog::RowsEvent::Kind::kInsert || !event.foreign_key_checks) return;
+  BeginStatement();
+  parents_.RequireNoAction(session_.session().transaction().catalog(), schema, event);
+}
+
+bool RowApplier::NeedsForeignKeys(const binlog::RowsEvent& event, std::string_view schema) {
+  if (!event.foreign_key_checks || !parents_.can_exist()) return event.foreign_key_checks;
+  // The source has found the parent row, which is not here.
+  BeginStatement();
+  const catalog::TablePtr table =
+      session_.session().transaction().catalog().FindPermanentTable(schema, event.table->name);
+  return table == nullptr || !parents_.MustSkipChecks(*table, event.kind);
+}
+
+void RowApplier::UseSettings(const binlog::RowsEvent& event, bool foreign_key_checks) {
+  // The source has validated the values, so no mode may reject or replace them. The source's other
+  // settings matter to virtual columns.
+  const uint64_t sql_mode = types::kSqlModeNoAutoValueOnZero | types::kSqlModeAllowInvalidDates |
+                            (event.sql_mode & (types::kSqlModeNoUnsignedSubtraction |
+                                               types::kSqlModeTimeTruncateFractional));
+  const SessionSettings& current = session_.session().settings();
+  const bool has_new_zone = !event.time_zone.empty() && event.time_zone != current.time_zone() &&
+                            types::TimeZone::Find(event.time_zone) != nullptr;
+  if (has_new_zone || current.sql_mode() != sql_mode ||
+      current.foreign_key_checks() != foreign_key_checks) {
+    Finish();  // A TableApplier reads the settings when it is created.
+    session_.SetVariable("sql_mode", {.integer = static_cast<int64_t>(sql_mode)});
+    session_.SetVariable("foreign_key_checks", {.integer = foreign_key_checks ? 1 : 0});
+    if (has_new_zone) session_.SetVariable("time_zone", {.text = std::string(event.time_zone)});
+  }
+  BeginStatement();
+}
+
+void RowApplier::BeginStatement() {
+  if (in_statement_) return;
+  txn::Transaction& transaction = session_.session().OpenTransaction(/*explicitly=*/true);
   session_.BeginStatement({}, /*time_us=*/0);
-  session_.session().transaction().BeginStatement();
+  transaction.BeginStatement();
   in_statement_ = true;
 }
 
@@ -46,7 +78,7 @@ TableApplier& RowApplier::ApplierFor(const binlog::SourceTable& source, std::str
   const catalog::TablePtr table =
       session_.session().transaction().catalog().FindPermanentTable(schema, source.name);
   if (table == nullptr) throw MakeError(ErrorCode::kNoSuchTable, schema, source.name);
-  applier = std::make_unique<TableApplier>(session_.session(), source, table, may_widen_);
+  applier = std::make_unique<TableApplier>(session_.session(), source, table, conversions_);
   return *applier;
 }
 

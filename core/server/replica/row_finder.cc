@@ -3,13 +3,28 @@
 #include <algorithm>
 #include <numeric>
 
+#include "core/exec/dml/pipeline/row_program.h"
 #include "core/plan/session_context.h"
 #include "core/txn/encoding/row_values.h"
 #include "core/types/compare.h"
+#include "core/types/json/json.h"
+#include "core/types/json/json_print.h"
+#include "core/types/json/json_view.h"
+#include "core/types/json/typed_json.h"
 
 namespace sixfold::server {
 
 using types::Value;
+
+namespace {
+
+/// Returns the document that results from printing and parsing `json`.
+std::string DumpedJson(const Value& json) {
+  const std::string text = types::PrintJson(types::JsonView(json.bytes()));
+  return types::EncodeJson(types::ParseTypedJson(text).value_or(types::Json()));
+}
+
+}  // namespace
 
 RowFinder::RowFinder(plan::SessionContext& session, catalog::TablePtr table)
     : session_(session),
@@ -63,14 +78,17 @@ RowFinder::Row RowFinder::Find(Row image, Arena* arena) {
 
 RowFinder::Row RowFinder::Search(Row image, uint32_t index, Row key, Arena* arena) {
   bool found = false;
-  Scan(index, key, [&](Row row) {
-    found = Matches(row, image);
-    if (found) {
-      for (Value& value : row_) value = types::CopyValue(value, arena);
-    }
-    return !found;
-  });
-  return found ? Row(row_) : Row();
+  for (const JsonMatch json : {JsonMatch::kIdentical, JsonMatch::kAsDumped}) {
+    Scan(index, key, [&](Row row) {
+      found = Matches(row, image, json);
+      if (found) {
+        for (Value& value : row_) value = types::CopyValue(value, arena);
+      }
+      return !found;
+    });
+    if (found) return row_;
+  }
+  return {};
 }
 
 RowFinder::Row RowFinder::TakeCollected(Row image) {
@@ -111,14 +129,16 @@ void RowFinder::Scan(uint32_t index, Row key, const std::function<bool(Row)>& vi
   }
 }
 
-bool RowFinder::Matches(Row row, Row image) const {
+bool RowFinder::Matches(Row row, Row image, JsonMatch json) const {
   for (size_t c = 0; c < known_.size(); ++c) {
     if (!known_[c] || txn::IdenticalValues(row[c], image[c])) continue;
-    // Equal JSON documents can have different encodings.
     const bool both_json =
         row[c].kind() == types::ValueKind::kJson && image[c].kind() == types::ValueKind::kJson;
-    if (!both_json || types::CompareSameType(row[c], image[c], table_->columns[c].type) != 0)
-      return false;
+    if (!both_json) return false;
+    const bool equal = json == JsonMatch::kIdentical
+                           ? exec::SameRow(row.subspan(c, 1), image.subspan(c, 1))
+                           : DumpedJson(row[c]) == DumpedJson(image[c]);
+    if (!equal) return false;
   }
   return true;
 }

@@ -4,6 +4,9 @@
 // 1. A lookup in a unique index. As in MySQL, the other columns are not compared.
 // 2. A search of an index for a row that equals the image.
 // 3. One scan of the table for all rows of the event, which are matched through a hash table.
+//
+// Methods 2 and 3 need identical values. Only if no row has them, a JSON document may match the
+// image's document in the form that a dump gives it, which lacks types such as DATE and DECIMAL.
 #pragma once
 
 #include <map>
@@ -40,13 +43,15 @@ class RowFinder {
   Row Find(Row image, Arena* arena);
 
  private:
+  enum class JsonMatch : uint8_t { kIdentical, kAsDumped };
+
   void ChooseIndex();
   Row Search(Row image, uint32_t index, Row key, Arena* arena);
   /// Returns a row that the scan has collected for `image`. Scans the table on the first call.
   Row TakeCollected(Row image);
   /// Calls `visit` for the rows whose index starts with `key`, until it returns false.
   void Scan(uint32_t index, Row key, const std::function<bool(Row)>& visit);
-  bool Matches(Row row, Row image) const;
+  bool Matches(Row row, Row image, JsonMatch json = JsonMatch::kIdentical) const;
   uint64_t Hash(Row image) const;
 
   plan::SessionContext& session_;

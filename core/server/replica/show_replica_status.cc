@@ -15,6 +15,8 @@
 namespace sixfold::server {
 namespace {
 
+using replication::ReplicationFilter;
+
 using ReplicaStatusFields = std::vector<std::pair<std::string, ResultCell>>;
 
 std::string ReplicaErrorTime(const ReplicaThreadStatus& thread) {
@@ -40,7 +42,7 @@ ResultCell RemainingReplicaDelay(const ReplicaReport& report) {
 
 ReplicaStatusFields FieldsOfReport(const ReplicaReport& report, uint64_t skip_counter,
                                    const std::string& executed_gtids) {
-  const SourceSettings& source = report.configuration.source;
+  const replication::SourceSettings& source = report.configuration.source;
   const ReplicationFilter& filter = report.configuration.filter;
   const ReplicaThreadStatus &receiver = report.status.receiver, &applier = report.status.applier;
   const UntilCondition until = UntilCondition::Parse(report.configuration.until);

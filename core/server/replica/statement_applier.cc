@@ -2,17 +2,17 @@
 
 #include <absl/cleanup/cleanup.h>
 
+#include "core/catalog/storage_engines.h"
 #include "core/exec/ddl.h"
 #include "core/server/instance.h"
 #include "core/server/limits/statement_crash_context.h"
 #include "core/server/mysql/client_text.h"
 #include "core/server/replica/applier_session.h"
 #include "core/server/replica/divergent_statements.h"
-#include "core/server/replica/statement_targets.h"
+#include "core/server/replica/source_statement.h"
 #include "core/server/server.h"
 #include "core/server/variables/variable_ids.h"
 #include "core/sql/ast/ast.h"
-#include "core/sql/lexer.h"
 #include "core/sql/parser.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
@@ -23,6 +23,8 @@
 
 namespace sixfold::server {
 namespace {
+
+using replication::FilterResult;
 
 using binlog::QueryEvent;
 
@@ -138,39 +140,22 @@ void UseStatementInputs(ApplierSession& applier, const binlog::StatementInputs& 
     session.SetUserVariable(variable.name, variable.value, TypeOfSourceVariable(variable));
 }
 
-/// Returns kApply if the statement changes any object that is replicated.
-FilterResult FilterSourceStatement(const ReplicationFilter& filter, const sql::Statement& tree,
-                                   std::string_view default_schema) {
-  if (ClassOfSourceStatement(tree) == SourceStatementClass::kSavepoint) return FilterResult::kApply;
-  if (exec::IsAccountStatement(tree))
-    return filter.Includes("mysql", "user") ? FilterResult::kApply : FilterResult::kFiltered;
-  FilterResult result = FilterResult::kApply;
-  for (const sql::TableName& name : StatementTargets(tree)) {
-    result = filter.Check(name.schema.empty() ? default_schema : name.schema, name.table);
-    if (result == FilterResult::kApply) break;
-  }
-  return result;
+/// The log has no session value of this variable, so the source's global value stands in for it.
+void UseSourceEngine(ApplierSession& applier, const binlog::SourceDialect& dialect) {
+  const catalog::StorageEngine* engine = catalog::FindStorageEngine(dialect.default_storage_engine);
+  applier.SetVariable("default_storage_engine",
+                      {.text = std::string(engine == nullptr ? "InnoDB" : engine->in_table)});
 }
 
-/// Turns MariaDB's executable comments, /*M!100100 ... */ and /*!100100 ... */, into those that
-/// always apply. A source removes the exclamation mark from a comment that it did not execute.
-void EnableMariaDbComments(uint64_t sql_mode, std::string* text) {
-  if (text->find("/*M!") == std::string::npos && text->find("/*!1") == std::string::npos) return;
-  sql::Lexer lexer(*text, sql_mode);
-  for (sql::Token token = lexer.Next();
-       token.type != sql::TokenType::kEnd && token.type != sql::TokenType::kInvalid;) {
-    token = lexer.Next();
-  }
-  for (const sql::SourceSpan& span : lexer.comments()) {
-    const std::string_view comment =
-        std::string_view(*text).substr(span.begin, span.end - span.begin);
-    if (!comment.starts_with("/*M!") && !comment.starts_with("/*!1")) continue;
-    const size_t version = comment.find('!') + 1;
-    const size_t digits =
-        std::min(comment.find_first_not_of("0123456789", version), comment.size()) - version;
-    const size_t marker_bytes = version + (digits < 5 ? 0 : std::min<size_t>(digits, 6));
-    text->replace(span.begin, marker_bytes, fmt::format("{:{}}", "/*!", marker_bytes));
-  }
+/// Removes the ALGORITHM and LOCK clauses, which the source has accepted. ALGORITHM = COPY stays,
+/// because it affects the conversion of values.
+template <typename Statement>
+void RemoveExecutionHints(sql::Statement* tree) {
+  auto* statement = sql::TryAs<Statement>(tree);
+  if (statement == nullptr) return;
+  if (statement->algorithm != sql::DdlAlgorithm::kCopy)
+    statement->algorithm = sql::DdlAlgorithm::kNotWritten;
+  statement->lock = sql::DdlLock::kNotWritten;
 }
 
 /// Returns the text in utf8mb4. MySQL logs CREATE TABLE ... SELECT with a clause that keeps the
@@ -180,7 +165,6 @@ std::string TextOfSourceStatement(const QueryEvent& query) {
   std::string text;
   CopyStatementText(query.text, SourceCollation(query.client_collation, types::kUtf8mb4Collation),
                     &text);
-  EnableMariaDbComments(query.sql_mode, &text);
   if (text.starts_with("CREATE TABLE ") && text.ends_with(kKeepsTransactionOpen))
     text.resize(text.size() - kKeepsTransactionOpen.size());
   return text;
@@ -231,40 +215,40 @@ void ExecuteSourceStatement(ApplierSession& applier, const sql::Statement& tree,
 
 }  // namespace
 
-FilterResult ApplySourceStatement(ApplierSession& session, const ReplicationFilter& filter,
-                                  const QueryEvent& query) {
-  const std::string_view schema = filter.Rewrite(query.schema);
-  Arena arena;
-  const std::string text = TextOfSourceStatement(query);
-  sql::ParseResult parsed;
-  try {
-    parsed = sql::Parse(text, {.sql_mode = query.sql_mode}, &arena);
-  } catch (const SqlError&) {
-    // Only its default database shows where a statement that cannot be parsed belongs.
-    if (schema.empty() || filter.Check(schema, {}) == FilterResult::kApply) throw;
-    return filter.Check(schema, {});
-  }
-  const FilterResult result = FilterSourceStatement(filter, *parsed.statement, schema);
-  if (result != FilterResult::kApply) return result;
-  if (query.error_code != 0 || !parsed.is_last) {
+FilterResult ApplySourceStatement(ApplierSession& session,
+                                  const replication::ReplicationFilter& filter,
+                                  const binlog::SourceDialect& dialect, const QueryEvent& query) {
+  SourceStatement statement(TextOfSourceStatement(query), query, dialect, filter,
+                            [&](const sql::TableName& name) { return session.FindTable(name); });
+  // The effects of a statement that is refused, such as ROLLBACK, are not confined to a database.
+  const SourceStatementClass kind = ClassOfSourceStatement(statement.tree());
+  const bool has_targets =
+      kind != SourceStatementClass::kSavepoint && kind != SourceStatementClass::kRefused;
+  const FilterResult result = has_targets ? statement.Filter() : FilterResult::kApply;
+  if (result != FilterResult::kApply || !statement.has_effect()) return result;
+  if (!statement.is_complete()) {
     throw MakeError(ErrorCode::kReplicaFatalError,
                     fmt::format("the statement did not complete on the source (error {}), so its "
                                 "effect there is unknown",
                                 query.error_code));
   }
-  if (query.has_mariadb_sql_mode &&
-      ClassOfSourceStatement(*parsed.statement) == SourceStatementClass::kChange) {
+  if (query.has_mariadb_sql_mode && kind == SourceStatementClass::kChange) {
     throw MakeError(ErrorCode::kReplicaFatalError,
                     "the statement depends on an SQL mode that only MariaDB has; set binlog_format "
                     "to ROW on the source");
   }
-  DisableReplicatedEvent(parsed.statement);
-  UseSourceCollations(session, query, schema);
+  sql::Statement& tree = statement.tree();
+  DisableReplicatedEvent(&tree);
+  RemoveExecutionHints<sql::AlterTableStatement>(&tree);
+  RemoveExecutionHints<sql::CreateIndexStatement>(&tree);
+  RemoveExecutionHints<sql::DropIndexStatement>(&tree);
+  UseSourceCollations(session, query, statement.schema());
   UseSourceSettings(session, query);
-  RequireSameEffectAsOnSource(session.session(), *parsed.statement);
-  session.BeginStatement(text, query.time_us);
+  UseSourceEngine(session, dialect);
+  MatchEffectOnSource(session, dialect, statement.text(), &tree);
+  session.BeginStatement(statement.text(), query.time_us);
   UseStatementInputs(session, query.inputs);
-  ExecuteSourceStatement(session, *parsed.statement, text);
+  ExecuteSourceStatement(session, tree, statement.text());
   return result;
 }
 

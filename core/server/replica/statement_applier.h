@@ -5,8 +5,8 @@
 // maintenance and FLUSH statements are exceptions: they commit by themselves, and may be repeated.
 #pragma once
 
-#include "core/binlog/decode/query_event.h"
-#include "core/server/replica/replication_filter.h"
+#include "core/binlog/decode/source_transaction.h"
+#include "core/replication/replication_filter.h"
 
 namespace sixfold::server {
 
@@ -14,7 +14,9 @@ class ApplierSession;
 
 /// Executes `query` unless `filter` excludes it, and returns which it did. Throws the statement's
 /// errors, and ER_REPLICA_FATAL_ERROR (13117) for a statement that a replica cannot repeat.
-FilterResult ApplySourceStatement(ApplierSession& session, const ReplicationFilter& filter,
-                                  const binlog::QueryEvent& query);
+replication::FilterResult ApplySourceStatement(ApplierSession& session,
+                                               const replication::ReplicationFilter& filter,
+                                               const binlog::SourceDialect& dialect,
+                                               const binlog::QueryEvent& query);
 
 }  // namespace sixfold::server

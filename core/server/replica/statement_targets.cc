@@ -1,5 +1,7 @@
 #include "core/server/replica/statement_targets.h"
 
+#include <algorithm>
+
 #include "core/exec/ddl.h"
 #include "core/sql/ast/ast.h"
 
@@ -18,6 +20,22 @@ TargetNames SchemaTarget(std::string_view schema) { return {sql::TableName{.sche
 TargetNames JoinedTargets(const sql::Statement& tree) {
   TargetNames names;
   for (const sql::BaseTable* table : JoinedTables(tree)) names.push_back(table->name);
+  return names;
+}
+
+TargetNames AlteredTargets(const sql::AlterTableStatement& alter) {
+  TargetNames names = {alter.name};
+  for (const sql::AlterItem* item : alter.items) {
+    if (item->action == sql::AlterAction::kRenameTable ||
+        item->action == sql::AlterAction::kExchangePartition)
+      names.push_back(item->table);
+  }
+  return names;
+}
+
+TargetNames EventTargets(const sql::EventStatement& event) {
+  TargetNames names = SchemaTarget(event.name.schema);
+  if (event.rename) names.push_back({.schema = event.new_name.schema});
   return names;
 }
 
@@ -44,6 +62,23 @@ std::vector<const sql::BaseTable*> JoinedTables(const sql::Statement& tree) {
   return tables;
 }
 
+std::vector<sql::TableName> ReferencedTables(const sql::Statement& tree) {
+  TargetNames names;
+  const auto add_parent = [&](const sql::KeyDefinition* key) {
+    if (key != nullptr && key->references != nullptr) names.push_back(key->references->table);
+  };
+  if (const auto* create = sql::TryAs<sql::CreateTableStatement>(&tree)) {
+    if (create->is_like) names.push_back(create->like);
+    std::ranges::for_each(create->keys, add_parent);
+  } else if (const auto* alter = sql::TryAs<sql::AlterTableStatement>(&tree)) {
+    for (const sql::AlterItem* item : alter->items) {
+      add_parent(item->key);
+      std::ranges::for_each(item->keys, add_parent);
+    }
+  }
+  return names;
+}
+
 std::vector<sql::TableName> StatementTargets(const sql::Statement& tree) {
   using Kind = sql::Statement::Kind;
   using sql::As;
@@ -57,7 +92,7 @@ std::vector<sql::TableName> StatementTargets(const sql::Statement& tree) {
     case Kind::kCreateTable:
       return {As<sql::CreateTableStatement>(tree).name};
     case Kind::kAlterTable:
-      return {As<sql::AlterTableStatement>(tree).name};
+      return AlteredTargets(As<sql::AlterTableStatement>(tree));
     case Kind::kDropTable:
       return ListedTargets(As<sql::DropTableStatement>(tree).tables);
     case Kind::kTruncateTable:
@@ -86,7 +121,7 @@ std::vector<sql::TableName> StatementTargets(const sql::Statement& tree) {
     case Kind::kDropDatabase:
       return SchemaTarget(As<sql::DropDatabaseStatement>(tree).name);
     case Kind::kEvent:
-      return SchemaTarget(As<sql::EventStatement>(tree).name.schema);
+      return EventTargets(As<sql::EventStatement>(tree));
     case Kind::kCreateRoutine:
       return SchemaTarget(As<sql::CreateRoutineStatement>(tree).name.schema);
     case Kind::kAlterRoutine:

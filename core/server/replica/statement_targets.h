@@ -12,6 +12,10 @@ namespace sixfold::server {
 /// counts as a change of mysql.user. Returns the default database if the targets are not known.
 std::vector<sql::TableName> StatementTargets(const sql::Statement& tree);
 
+/// Returns the other tables that a DDL statement names: the parents of its foreign keys, and the
+/// table of CREATE TABLE ... LIKE.
+std::vector<sql::TableName> ReferencedTables(const sql::Statement& tree);
+
 /// Returns the tables in the join of an UPDATE or DELETE, and none for any other statement.
 std::vector<const sql::BaseTable*> JoinedTables(const sql::Statement& tree);
 

@@ -2,8 +2,9 @@
 // replica, triggers do not run, because the source has logged their effects, and foreign key
 // actions do, because it has not.
 //
-// Columns correspond by position. Either side may have additional columns at the end: those of the
-// source are ignored, and those of the replica get their defaults.
+// Columns correspond by position. The replica may have additional columns at the end, which get
+// their defaults, if the names in the event prove that they are at the end or TypeConversions
+// permits them. Stored generated columns get the source's values.
 #pragma once
 
 #include <memory>
@@ -20,13 +21,13 @@ namespace sixfold::server {
 class TableApplier {
  public:
   /// The applier must not outlive the running statement of `session`. Throws the error of
-  /// ColumnConverter if the tables do not match.
+  /// ColumnConverter or ER_REPLICA_FATAL_ERROR (13117) if the tables do not match.
   TableApplier(plan::SessionContext& session, const binlog::SourceTable& source,
-               catalog::TablePtr table, bool may_widen);
+               catalog::TablePtr table, TypeConversions conversions);
 
   /// Returns true if the applier was made for a source table with the same columns.
   bool Accepts(const binlog::SourceTable& source) const {
-    return source.columns == source_columns_;
+    return source.columns == source_columns_ && source.optional_metadata == source_metadata_;
   }
 
   /// Throws ER_DUP_ENTRY (1062) or ER_KEY_NOT_FOUND (1032) if a row conflicts with the table, and
@@ -36,19 +37,19 @@ class TableApplier {
  private:
   using Image = std::span<const types::Value>;
 
-  /// Marks the replica's columns that `bitmap` includes, except for generated columns.
+  /// Marks the replica's columns that `bitmap` includes, except for virtual columns.
   void MarkColumns(std::string_view bitmap, std::vector<bool>* marks) const;
   void BeginSearch(const binlog::RowsEvent& event);
-  bool HasStoredGeneratedValue(std::string_view bitmap, size_t source_ordinal) const;
   Image ConvertBeforeImage(Image before);
   void ApplyRow(const binlog::RowsEvent& event, size_t row);
-  void Insert(const binlog::RowsEvent& event, Image after);
+  void Insert(Image after);
   /// Assigns the after image to the builder's row. `old_row` is empty for an insert.
-  void Assign(const binlog::RowsEvent& event, Image after, Image old_row);
+  void Assign(Image after, Image old_row);
 
   plan::SessionContext& session_;
   const catalog::TablePtr table_;
   const std::vector<binlog::SourceColumn> source_columns_;
+  const std::string source_metadata_;
   std::vector<ColumnConverter> converters_;  // Indexed by the source's ordinal.
   exec::StandaloneBuilder row_;
   exec::RowPipeline pipeline_;

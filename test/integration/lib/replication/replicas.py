@@ -1,5 +1,6 @@
 """Provides the base class of the tests in which a cluster replicates from a real MySQL or MariaDB server."""
 import contextlib
+import re
 
 import pymysql
 
@@ -33,6 +34,19 @@ def contents(server, database):
         return tables
 
 
+def exact_contents(connection, database, tables="%"):
+    """Returns the sorted rows of the tables that match a LIKE pattern, in a form that hides no padding or rounding."""
+    expressions = {"float": "{} * 1e0 + 0e0", "double": "{} * 1e0 + 0e0", "enum": "CONCAT({0} + 0, ':', HEX({0}))", "set": "{} + 0", "bit": "{} + 0",
+                   "json": "CONCAT_WS(' ', {0}, JSON_TYPE({0}->'$[0]'))"}
+    result = {}
+    for table, kind in run(connection, "SET time_zone = '+00:00', sql_mode = ''", f"SHOW FULL TABLES FROM {database} LIKE '{tables}'"):
+        if kind != "VIEW":
+            columns = [expressions.get(re.match("[a-z]+", column[1])[0], "CAST({} AS BINARY)").format(f"`{column[0]}`")
+                       for column in run(connection, f"SHOW COLUMNS FROM {database}.{table}")]
+            result[table] = sorted(run(connection, f"SELECT {', '.join(columns)} FROM {database}.{table}"), key=repr)
+    return result
+
+
 class ReplicaTest(IntegrationTest):
     """The tests of a class share `source` and `replica`."""
 
@@ -55,7 +69,7 @@ class ReplicaTest(IntegrationTest):
             return run(connection, *statements)
 
     def source_position(self):
-        return self.on_source("SHOW MASTER STATUS")[0][:2]
+        return self.on_source(self.source.position_statement)[0][:2]
 
     def follow(self, options=None):
         """Forgets the configuration, and starts replication with `options`, or else at the end of the source's log."""

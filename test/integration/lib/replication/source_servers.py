@@ -1,4 +1,4 @@
-"""Runs MySQL 5.7, MySQL 8.0 or MariaDB with a binary log, as the source of a migration.
+"""Runs MySQL 5.7, 8.0 or 8.4, or MariaDB with a binary log, as the source of a migration.
 
 Each has the account `migrator`, with all privileges and the password PASSWORD. A test is skipped if its server is not installed.
 """
@@ -13,7 +13,7 @@ import unittest
 import pymysql
 
 from lib.cluster import ROOT, eventually
-from lib.services.conda_programs import MYSQL_57
+from lib.services.conda_programs import MYSQL_57, MYSQL_84
 
 sys.path.insert(0, str(ROOT / "test/sql"))
 import mysql_server  # noqa: E402
@@ -23,6 +23,7 @@ USER, PASSWORD = "migrator", "it's s3cret"
 
 class SourceServer:
     """A server on a free port, for use as a context manager. `options` are passed to it, and its files are under `parent`."""
+    position_statement = "SHOW MASTER STATUS"
 
     def __init__(self, options=(), parent=None):
         self.programs = self.find_programs()
@@ -98,6 +99,14 @@ class MySql80(SourceServer):
         subprocess.run([*server, "--initialize-insecure"], check=True, capture_output=True)
         return [*server, "--mysqlx=0", "--gtid-mode=ON", "--enforce-gtid-consistency", "--character-set-server=utf8mb4",
                 "--collation-server=utf8mb4_0900_ai_ci"]
+
+
+class MySql84(MySql80):
+    """MySQL 8.4 with GTIDs."""
+    position_statement = "SHOW BINARY LOG STATUS"
+
+    def find_programs(self):
+        return pathlib.Path(MYSQL_84.require()).parent
 
 
 class MySql57(SourceServer):

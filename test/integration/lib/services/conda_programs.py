@@ -60,12 +60,13 @@ MINIO = CondaProgram("MinIO", "minio", ["minio-server"], "deps-test")
 MOTO = CondaProgram("moto", "moto_server", ["moto", "flask", "flask-cors"], "deps-services")
 VAULT = CondaProgram("Vault", "vault", ["vault"], "deps-services")
 MYSQL_57 = CondaProgram("MySQL57", "mysqld", ["mysql=5.7"], "deps-services", on_path=False)
+MYSQL_84 = CondaProgram("MySQL84", "mysqld", ["mysql-server=8.4", "mysql-client=8.4"], "deps-services", on_path=False)
 # The recorded requests are those of this version of the provider, which an OpenTofu on PATH would lack.
 OPENTOFU = CondaProgram("OpenTofu", "tofu", ["opentofu", "terraform-provider-aws=6.46"], "deps-services", on_path=False)
 
 
 def main(names):
-    programs = {program.title.lower(): program for program in (MINIO, MOTO, VAULT, MYSQL_57, OPENTOFU)}
+    programs = {program.title.lower(): program for program in (MINIO, MOTO, VAULT, MYSQL_57, MYSQL_84, OPENTOFU)}
     if not names or not set(names) <= programs.keys():
         return f"usage: conda_programs.py [{' | '.join(programs)}]..."
     failures = [f"{programs[name].title} could not be installed, so the tests that need it cannot run: {reason}"

@@ -1,4 +1,4 @@
-#include "core/server/replica/source_connection.h"
+#include "core/replication/source_connection.h"
 
 #include <errmsg.h>
 #include <fcntl.h>
@@ -14,7 +14,7 @@
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
-namespace sixfold::server {
+namespace sixfold::replication {
 namespace {
 
 constexpr uint8_t kComBinlogDump = 18, kComRegisterReplica = 21, kComBinlogDumpGtid = 30;
@@ -91,10 +91,14 @@ void SourceConnection::SetOptions(const SourceSettings& settings, unsigned read_
 SourceDescription SourceConnection::Introduce(const SourceSettings& settings,
                                               const std::string& server_uuid) {
   SourceDescription source;
-  source.is_mariadb = mariadb_connection(client_) != 0;
+  source.dialect = {.is_mariadb = mariadb_connection(client_) != 0,
+                    .version = static_cast<uint32_t>(mysql_get_server_version(client_)),
+                    .lower_case_table_names = static_cast<uint32_t>(
+                        std::atoi(Query("SELECT @@GLOBAL.lower_case_table_names").c_str())),
+                    .default_storage_engine = Query("SELECT @@GLOBAL.default_storage_engine")};
   source.server_id = static_cast<uint32_t>(std::atoll(Query("SELECT @@GLOBAL.server_id").c_str()));
   source.time_s = std::atoll(Query("SELECT UNIX_TIMESTAMP()").c_str());
-  if (!source.is_mariadb) source.uuid = Query("SELECT @@GLOBAL.server_uuid");
+  if (!source.dialect.is_mariadb) source.uuid = Query("SELECT @@GLOBAL.server_uuid");
   // The source reads these user variables, under names that depend on its version. Capability 4
   // makes MariaDB send its own events instead of substitutes.
   Query(fmt::format(
@@ -179,4 +183,4 @@ void SourceConnection::ThrowLastError() {
   throw ClientLibraryError(number == 0 ? CR_SERVER_LOST : number, mysql_error(client_));
 }
 
-}  // namespace sixfold::server
+}  // namespace sixfold::replication

@@ -1,4 +1,4 @@
-#include "core/server/replica/replication_filter.h"
+#include "core/replication/replication_filter.h"
 
 #include <fmt/ranges.h>
 
@@ -10,7 +10,13 @@
 #include "core/types/error/sql_error.h"
 #include "core/types/text/collation.h"
 
-namespace sixfold::server {
+namespace sixfold::replication {
+
+std::string LowerCaseName(std::string_view name) {
+  std::string lower;
+  types::MapCase(types::kUtf8mb4Charset, name, types::CaseMapping::kLower, &lower);
+  return lower;
+}
 
 void ReplicationFilter::Set(std::string_view name, std::vector<std::string> items) {
   const auto rule = static_cast<size_t>(std::ranges::find(kRuleNames, name) - kRuleNames.begin());
@@ -35,7 +41,7 @@ std::string ReplicationFilter::Text(Rule rule) const {
 std::string_view ReplicationFilter::Rewrite(std::string_view schema) const {
   const std::vector<std::string>& pairs = rules_[kRewriteDb];
   for (size_t i = 0; i + 1 < pairs.size(); i += 2) {
-    if (pairs[i] == schema) return pairs[i + 1];
+    if (IsSameName(pairs[i], schema)) return pairs[i + 1];
   }
   return schema;
 }
@@ -60,14 +66,37 @@ FilterResult ReplicationFilter::Check(std::string_view schema, std::string_view 
   return schema == "mysql" || schema == "sys" ? FilterResult::kSystemSchema : FilterResult::kApply;
 }
 
+bool ReplicationFilter::ExcludesAllOf(std::string_view schema) const {
+  if (schema == "mysql" || schema == "sys") return true;
+  if (rules_[kDoDb].empty() ? Lists(kIgnoreDb, schema) : !Lists(kDoDb, schema)) return true;
+  const std::string prefix = fmt::format("{}.", schema);
+  const auto can_match = [&](std::string_view item) {
+    return IsLike(prefix, item.substr(0, item.rfind('.') + 1));
+  };
+  if (std::ranges::any_of(rules_[kDoTable], can_match) ||
+      std::ranges::any_of(rules_[kWildDoTable], can_match))
+    return false;
+  return !rules_[kDoTable].empty() || !rules_[kWildDoTable].empty() ||
+         Matches(kWildIgnoreTable, prefix);
+}
+
+bool ReplicationFilter::IsSameName(std::string_view a, std::string_view b) const {
+  return a == b || (ignores_case_ && LowerCaseName(a) == LowerCaseName(b));
+}
+
+bool ReplicationFilter::IsLike(std::string_view name, std::string_view pattern) const {
+  return ignores_case_ ? types::kUtf8mb4Bin.Like(LowerCaseName(name), LowerCaseName(pattern))
+                       : types::kUtf8mb4Bin.Like(name, pattern);
+}
+
 bool ReplicationFilter::Lists(Rule rule, std::string_view name) const {
-  return std::ranges::count(rules_[rule], name) != 0;
+  return std::ranges::any_of(rules_[rule],
+                             [&](const std::string& item) { return IsSameName(item, name); });
 }
 
 bool ReplicationFilter::Matches(Rule rule, std::string_view name) const {
-  return std::ranges::any_of(rules_[rule], [&](const std::string& pattern) {
-    return types::kUtf8mb4Bin.Like(name, pattern);
-  });
+  return std::ranges::any_of(rules_[rule],
+                             [&](const std::string& pattern) { return IsLike(name, pattern); });
 }
 
-}  // namespace sixfold::server
+}  // namespace sixfold::replication

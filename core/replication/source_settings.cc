@@ -1,4 +1,4 @@
-#include "core/server/replica/source_settings.h"
+#include "core/replication/source_settings.h"
 
 #include <algorithm>
 #include <charconv>
@@ -8,7 +8,7 @@
 #include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 
-namespace sixfold::server {
+namespace sixfold::replication {
 namespace {
 
 constexpr size_t kMaxSourceOptionBytes = 1024;
@@ -111,4 +111,4 @@ bool SourceSettings::IgnoresServer(uint32_t server_id) const {
              std::string::npos;
 }
 
-}  // namespace sixfold::server
+}  // namespace sixfold::replication

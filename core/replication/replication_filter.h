@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace sixfold::server {
+namespace sixfold::replication {
 
 /// The treatment of one change of the source.
 enum class FilterResult : uint8_t {
@@ -15,6 +15,9 @@ enum class FilterResult : uint8_t {
   kFiltered,      // A rule excludes it.
   kSystemSchema,  // It changes an object in `mysql` or `sys`, which Sixfold provides itself.
 };
+
+/// Returns a name as a server with lower_case_table_names stores it.
+std::string LowerCaseName(std::string_view name);
 
 class ReplicationFilter {
  public:
@@ -37,23 +40,32 @@ class ReplicationFilter {
   /// Replaces the items of the rule with one of kRuleNames. Throws
   /// ER_INVALID_RPL_WILD_TABLE_FILTER_PATTERN (3067) if a pattern has no dot.
   void Set(std::string_view name, std::vector<std::string> items);
+  bool empty() const { return rules_ == decltype(rules_)(); }
   const std::vector<std::string>& items(size_t rule) const { return rules_[rule]; }
   /// Returns the items of a rule as SHOW REPLICA STATUS displays them.
   std::string Text(Rule rule) const;
+
+  /// Makes the rules match names in any letter case, for a source with lower_case_table_names.
+  void set_ignores_case(bool ignores) { ignores_case_ = ignores; }
 
   /// Returns the replica's name for a database of the source. The other functions take that name.
   std::string_view Rewrite(std::string_view schema) const;
   /// Returns true if the rules let a table pass. An empty `table` stands for the database itself
   /// and for its routines and events, which only the patterns that cover all its tables affect.
   bool Includes(std::string_view schema, std::string_view table) const;
+  /// Returns true if it is certain that no table of the database is replicated.
+  bool ExcludesAllOf(std::string_view schema) const;
   /// Works like Includes(), but also excludes the system schemas.
   FilterResult Check(std::string_view schema, std::string_view table) const;
 
  private:
+  bool IsSameName(std::string_view a, std::string_view b) const;
+  bool IsLike(std::string_view name, std::string_view pattern) const;
   bool Lists(Rule rule, std::string_view name) const;
   bool Matches(Rule rule, std::string_view name) const;
 
   std::array<std::vector<std::string>, kRuleCount> rules_;
+  bool ignores_case_ = false;
 };
 
-}  // namespace sixfold::server
+}  // namespace sixfold::replication

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-namespace sixfold::server {
+namespace sixfold::replication {
 
 /// Pairs of an option's name, as the parser spells it, and its value as text.
 using ReplicaOptions = std::vector<std::pair<std::string, std::string>>;
@@ -40,4 +40,4 @@ struct SourceSettings {
 /// of at most `highest`.
 uint64_t ParseReplicaNumber(std::string_view name, std::string_view value, uint64_t highest);
 
-}  // namespace sixfold::server
+}  // namespace sixfold::replication

@@ -11,16 +11,16 @@
 
 #include "core/base/mutex.h"
 #include "core/binlog/decode/source_transaction.h"
-#include "core/server/replica/source_settings.h"
+#include "core/replication/source_settings.h"
 
 struct st_mysql;
 
-namespace sixfold::server {
+namespace sixfold::replication {
 
 struct SourceDescription {
   uint32_t server_id = 0;
   std::string uuid;  // Empty for MariaDB.
-  bool is_mariadb = false;
+  binlog::SourceDialect dialect;
   bool checksums = false;
   int64_t time_s = 0;
 };
@@ -63,4 +63,4 @@ class SourceConnection {
   bool interrupted_ ABSL_GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace sixfold::server
+}  // namespace sixfold::replication
