@@ -1,6 +1,6 @@
-// sixfold-migrate carries out `sixfoldctl migrate`, and the jobs with which sixfoldd restores a
-// table. It reads a request from standard input. It is a separate program so that those two need no
-// MySQL client library.
+// sixfold-migrate carries out `sixfoldctl migrate`, `sixfoldctl replica verify`, and the jobs with
+// which sixfoldd restores a table. It reads a request from standard input. It is a separate program
+// so that those two need no MySQL client library.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -10,6 +10,7 @@
 
 #include "core/migrate/migration.h"
 #include "core/migrate/table_restore.h"
+#include "core/migrate/verify/replica_verification.h"
 #include "core/release/release.h"
 
 namespace sixfold::migrate {
@@ -20,7 +21,13 @@ std::string RunMigration(const Request& request) {
   Report report(request.as_json);
   std::string failure;
   try {
-    request.restore ? TableRestore(request, report).Run() : Migration(request, report).Run();
+    if (request.restore) {
+      TableRestore(request, report).Run();
+    } else if (request.verify_replica) {
+      VerifyReplica(request, report);
+    } else {
+      Migration(request, report).Run();
+    }
   } catch (const MigrationError& error) {
     failure = error.what();
     const bool interrupted = error.number() != 0 && !error.is_refusal();
@@ -44,6 +51,7 @@ int main(int argc, char** argv) {
     const std::string text(std::istreambuf_iterator<char>(std::cin), {});
     const auto request = sixfold::migrate::ParseRequest(text);
     if (request.restore) command = "restore-table";
+    if (request.verify_replica) command = "replica verify";
     failure = sixfold::migrate::RunMigration(request);
   } catch (const std::exception& error) {
     failure = error.what();

@@ -55,7 +55,8 @@ std::vector<std::unique_ptr<Command>> AddAllCommands(CLI::App& app) {
   commands.push_back(std::make_unique<UsageCommand>(app));
   commands.push_back(std::make_unique<MaintenanceCommands>(app));
   commands.push_back(std::make_unique<UpgradeCommands>(app));
-  commands.push_back(std::make_unique<MigrateCommand>(app));
+  commands.push_back(std::make_unique<MigrateCommand>(app, MigrateCommand::Kind::kMigrate));
+  commands.push_back(std::make_unique<MigrateCommand>(app, MigrateCommand::Kind::kVerifyReplica));
   commands.push_back(std::make_unique<SqlCommand>(app));
   commands.push_back(std::make_unique<ConsoleCommand>(app));
   commands.push_back(std::make_unique<SessionCommands>(app));

@@ -3,6 +3,8 @@
 #include <absl/strings/str_replace.h>
 #include <fmt/ranges.h>
 
+#include "core/sql/token_editor.h"
+
 namespace sixfold::migrate {
 namespace {
 
@@ -15,7 +17,66 @@ std::set<std::string> GlobalPrivileges(Connection& source) {
   return privileges;
 }
 
+/// A partial revoke can hide a database from an account that has the global privileges.
+void CheckPartialRevokes(Connection& source, const Request& request, Report& report) {
+  for (const auto& row : source.Query("SHOW GRANTS")) {
+    const sql::TokenEditor tokens(row[0]);
+    const size_t on = tokens.Find("ON", 0);
+    const std::string schema = tokens.Unquoted(on + 1);
+    if (tokens.Word(0) != "REVOKE" || IsSystemDatabase(schema) ||
+        (!request.databases.empty() && !request.databases.contains(schema)))
+      continue;
+    for (size_t i = 1; i < on; ++i) {
+      if (tokens.IsAnyOf(i, {"ALL", "SELECT", "SHOW", "TRIGGER", "EVENT"}))
+        report.Error(fmt::format(
+            "the source account cannot see all of database {}, because of a partial revoke. Grant "
+            "the privileges again, or select other databases with --database",
+            QuoteName(schema)));
+    }
+  }
+}
+
+void CheckBinaryLog(Connection& source, const SourceServer& server, Report& report) {
+  const auto require = [&](bool holds, std::string_view problem) {
+    if (!holds)
+      report.Error(fmt::format("{}, or copy without replication by using --no-follow", problem));
+  };
+  if (server.Variable("log_bin") != "ON")
+    return require(false, "the source has no binary log. Restart it with log_bin and server_id");
+  require(server.Variable("binlog_format") == "ROW",
+          "the source's binlog_format is not ROW. Set it, and reconnect the application");
+  require(!server.is_mariadb || server.Variable("binlog_row_image") == "FULL",
+          "the source's binlog_row_image is not FULL, so MariaDB does not log all columns that "
+          "REPLACE changes. Set it, and reconnect the application");
+  require(server.Variable("server_id") != "0", "the source's server_id is 0. Set it");
+  require(server.Variable("log_slave_updates") != "OFF" ||
+              source
+                  .TryQuery(server.is_mysql_8() && server.version >= 80022 ? "SHOW REPLICA STATUS"
+                                                                           : "SHOW SLAVE STATUS")
+                  .value_or(Rows())
+                  .empty(),
+          "the source is a replica that does not log what it applies. Restart it with "
+          "log_slave_updates");
+  for (const auto& status : source.TryQuery(BinlogStatusStatement(source)).value_or(Rows())) {
+    if (status.at(2).empty() && status.at(3).empty()) continue;
+    report.Warning(
+        "the source filters its binary log with binlog_do_db or binlog_ignore_db. "
+        "Changes that it does not log will not reach the cluster");
+  }
+}
+
+/// Returns a value in a form that does not depend on the version of the server.
+std::string ComparableSetting(const std::string& name, const std::string& value) {
+  std::vector<std::string> unknown;
+  if (name != "sql_mode") return absl::StrReplaceAll(value, {{"utf8_", "utf8mb3_"}});
+  const std::string known = KnownSqlModes(value, &unknown);
+  return unknown.empty() ? known : value;
+}
+
+}  // namespace
+
 void CheckSourcePrivileges(Connection& source, const Request& request, Report& report) {
+  CheckPartialRevokes(source, request, report);
   const std::set<std::string> held = GlobalPrivileges(source);
   if (held.contains("ALL PRIVILEGES")) return;
   for (const char* privilege : {"SELECT", "SHOW VIEW", "TRIGGER", "EVENT"}) {
@@ -34,45 +95,13 @@ void CheckSourcePrivileges(Connection& source, const Request& request, Report& r
   }
 }
 
-void CheckBinaryLog(Connection& source, const SourceServer& server, Report& report) {
-  const auto require = [&](bool holds, std::string_view problem) {
-    if (!holds)
-      report.Error(fmt::format("{}, or copy without replication by using --no-follow", problem));
-  };
-  if (server.Variable("log_bin") != "ON")
-    return require(false, "the source has no binary log. Restart it with log_bin and server_id");
-  require(server.Variable("binlog_format") == "ROW",
-          "the source's binlog_format is not ROW. Set it, and reconnect the application");
-  require(server.Variable("server_id") != "0", "the source's server_id is 0. Set it");
-  require(server.Variable("log_slave_updates") != "OFF" ||
-              source.TryQuery("SHOW SLAVE STATUS").value_or(Rows()).empty(),
-          "the source is a replica that does not log what it applies. Restart it with "
-          "log_slave_updates");
-  for (const auto& status : source.TryQuery("SHOW MASTER STATUS").value_or(Rows())) {
-    if (status.at(2).empty() && status.at(3).empty()) continue;
-    report.Warning(
-        "the source filters its binary log with binlog_do_db or binlog_ignore_db. "
-        "Changes that it does not log will not reach the cluster");
-  }
-}
-
-/// Returns a value in a form that does not depend on the version of the server.
-std::string ComparableSetting(const std::string& name, const std::string& value) {
-  std::vector<std::string> unknown;
-  if (name != "sql_mode") return absl::StrReplaceAll(value, {{"utf8_", "utf8mb3_"}});
-  const std::string known = KnownSqlModes(value, &unknown);
-  return unknown.empty() ? known : value;
-}
-
-}  // namespace
-
 void CheckSource(Connection& source, const SourceServer& server, const Request& request,
                  Report& report) {
   const bool supported = server.is_mariadb ? server.version >= 100400
-                                           : server.version >= 50708 && server.version < 80100;
+                                           : server.version >= 50708 && server.version < 80500;
   if (!supported) {
     throw MigrationError(
-        fmt::format("the source is {}, but it must be MySQL 5.7 or 8.0, or MariaDB "
+        fmt::format("the source is {}, but it must be MySQL 5.7 to 8.4, or MariaDB "
                     "10.4 or later. Move the data with mysqldump instead",
                     server.Title()));
   }
@@ -134,6 +163,25 @@ void CheckSettings(const SourceServer& server, Connection& target, Report& repor
   }
 }
 
+void CheckCascades(const Definitions& definitions, const std::set<ObjectName>& skipped,
+                   const Request& request, Report& report) {
+  for (const Table& table : definitions.tables) {
+    for (const Cascade& cascade : table.cascades) {
+      const bool is_selected =
+          request.databases.empty() || request.databases.contains(cascade.parent.schema);
+      if (skipped.contains(table.name) || (is_selected && !skipped.contains(cascade.parent)))
+        continue;
+      const std::string text = fmt::format(
+          "{} has a cascading foreign key to {}, which is not migrated. The changes that it causes "
+          "cannot be replicated",
+          table.name.Title(), cascade.parent.Title());
+      request.allow_outside_cascades
+          ? report.Warning(text)
+          : report.Error(text + ". Migrate that table too, or add --allow-outside-cascades");
+    }
+  }
+}
+
 void CheckDefinitions(const Definitions& definitions, const Request& request, Report& report) {
   for (const std::string& schema : request.databases) {
     if (!definitions.collations.contains(schema))
@@ -150,6 +198,14 @@ void CheckDefinitions(const Definitions& definitions, const Request& request, Re
       warn(
           "has no unique key, so one thread copies it, and replicating its updates and deletions "
           "is slow");
+    for (const Column& column : table.columns) {
+      if (column.depends_on_reader)
+        warn(fmt::format(
+            "has the virtual column {}, which depends on the time zone or locale. Sixfold computes "
+            "it when a row is written, and in UTC for the copied rows. It is not verified. To keep "
+            "its values, make it STORED on the source",
+            QuoteName(column.name)));
+    }
     if (table.definition.encrypted)
       warn("loses its encryption option. Sixfold encrypts whole clusters instead");
   }

@@ -9,6 +9,9 @@
 
 namespace sixfold::migrate {
 
+/// Checks that the source's account can see all objects and take a snapshot.
+void CheckSourcePrivileges(Connection& source, const Request& request, Report& report);
+
 /// Checks the source's version, the privileges of its account, and its binary log if that is
 /// needed.
 void CheckSource(Connection& source, const SourceServer& server, const Request& request,
@@ -21,6 +24,10 @@ void CheckTarget(Connection& target, const Definitions& definitions, const Migra
 /// Warns about the settings in which the cluster differs from the source and that applications
 /// notice.
 void CheckSettings(const SourceServer& server, Connection& target, Report& report);
+
+/// Checks that no foreign key action reaches a migrated table from one that is not migrated.
+void CheckCascades(const Definitions& definitions, const std::set<ObjectName>& skipped,
+                   const Request& request, Report& report);
 
 /// Warns about objects that carry over with a difference, or whose copy affects the source.
 void CheckDefinitions(const Definitions& definitions, const Request& request, Report& report);

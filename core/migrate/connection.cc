@@ -22,7 +22,7 @@ constexpr char kSessionSettings[] =
     "SET character_set_results = binary, time_zone = '+00:00', sql_mode = '', autocommit = 1, "
     "sql_quote_show_create = 1, sql_select_limit = 18446744073709551615, sql_big_selects = 1, "
     "sql_safe_updates = 0, sql_auto_is_null = 0, wait_timeout = 2147483, "
-    "net_read_timeout = 3600, net_write_timeout = 3600";
+    "net_read_timeout = 3600, net_write_timeout = 3600, group_concat_max_len = 1073741824";
 
 const char* NameOfSide(Side side) { return side == Side::kSource ? "source" : "cluster"; }
 
@@ -35,6 +35,7 @@ const char* NameOfSide(Side side) { return side == Side::kSource ? "source" : "c
   options["password"] = ::sql::SQLString(address.password);
   options["OPT_CHARSET_NAME"] = ::sql::SQLString("utf8mb4");
   options["OPT_CONNECT_TIMEOUT"] = kConnectTimeoutS;
+  if (address.read_timeout_s != 0) options["OPT_READ_TIMEOUT"] = address.read_timeout_s;
   options["OPT_RECONNECT"] = false;  // A new session would not have the snapshot.
   // A server that is allowed to ask for local files can read any file of this host.
   options["OPT_LOCAL_INFILE"] = side == Side::kTarget ? 1 : 0;
@@ -58,9 +59,14 @@ auto Connection::Translate(const Call& call) {
   try {
     return call();
   } catch (const ::sql::SQLException& error) {
-    throw MigrationError(fmt::format("error {} from the {}: {}", error.getErrorCode(),
-                                     NameOfSide(side_), error.what()),
-                         error.getErrorCode());
+    constexpr int kServerLost = 2013;
+    const bool is_lost =
+        error.getErrorCode() == kServerLost || error.getErrorCode() == kTlsHandshakeError;
+    throw MigrationError(
+        fmt::format("error {} from the {}{}: {}", error.getErrorCode(), NameOfSide(side_),
+                    is_lost ? ", which has closed the connection or has not answered in time" : "",
+                    error.what()),
+        error.getErrorCode());
   }
 }
 
@@ -73,7 +79,9 @@ Connection::Connection(const ServerAddress& address, Side side) : side_(side) {
     Open(address, /*with_tls=*/false);
   }
   Execute(kSessionSettings);
-  Execute("SET /*M! max_statement_time = 0, */ /*!50708 max_execution_time = 0, */ sql_notes = 0");
+  Execute(
+      "SET /*M! max_statement_time = 0, */ /*!50708 max_execution_time = 0, */ "
+      "/*!80030 show_gipk_in_create_table_and_information_schema = 1, */ sql_notes = 0");
   const Rows cipher = Query("SHOW SESSION STATUS LIKE 'Ssl_cipher'");
   uses_tls_ = !cipher.empty() && !cipher[0][1].empty();
   if (address.tls >= TlsMode::kRequired && !uses_tls_)

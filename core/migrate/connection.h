@@ -47,6 +47,7 @@ struct ServerAddress {
   std::string password;
   TlsMode tls = TlsMode::kPreferred;
   std::string ca_file;
+  int read_timeout_s = 0;  // 0 means no limit.
 };
 
 enum class Side : uint8_t { kSource, kTarget };

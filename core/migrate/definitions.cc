@@ -7,6 +7,8 @@
 #include <algorithm>
 
 #include "core/base/checksum.h"
+#include "core/catalog/session_dependence.h"
+#include "core/sql/printer.h"
 #include "core/types/sql_mode.h"
 
 namespace sixfold::migrate {
@@ -30,12 +32,15 @@ void ReadColumns(Connection& source, Table* table) {
   enum { kName, kType, kCollation, kNull, kKey, kDefault, kExtra };
   for (const auto& row : source.Query("SHOW FULL COLUMNS FROM " + table->name.Quoted())) {
     table->columns.push_back({.name = row[kName],
+                              .type = row[kType],
+                              .collation = row[kCollation],
                               .kind = KindOfColumnType(row[kType]),
                               .charset = row[kCollation].substr(0, row[kCollation].find('_')),
                               .nullable = row[kNull] == "YES",
-                              .generated = absl::StrContains(row[kExtra], "VIRTUAL GENERATED") ||
-                                           absl::StrContains(row[kExtra], "STORED GENERATED")});
+                              .is_virtual = absl::StrContains(row[kExtra], "VIRTUAL GENERATED")});
     Column& column = table->columns.back();
+    if (column.kind == ColumnKind::kJson && source.QueryValue("SELECT 0 /*!80004 + 1 */") == "0")
+      column.kind = ColumnKind::kUntypedJson;
     if (column.charset != "utf8mb4" && !column.charset.starts_with("utf16") &&
         column.charset != "utf32")
       continue;
@@ -48,7 +53,7 @@ void ReadColumns(Connection& source, Table* table) {
 
 /// Returns true if comparing the column with a literal agrees with the order of an index.
 bool CanDelimitChunks(const Column& column) {
-  return !column.nullable && !column.generated &&
+  return !column.nullable && !column.is_virtual &&
          (column.kind == ColumnKind::kNumber || column.kind == ColumnKind::kTemporal ||
           column.kind == ColumnKind::kString);
 }
@@ -77,8 +82,47 @@ void ChooseChunkKey(Connection& source, Table* table) {
   table->key = parts[table->key_name];
 }
 
+void FindCascades(const sql::CreateTableStatement& tree, Table* table) {
+  const auto acts = [](sql::ReferenceAction action) {
+    return action == sql::ReferenceAction::kCascade || action == sql::ReferenceAction::kSetNull;
+  };
+  for (const sql::KeyDefinition* key : tree.keys) {
+    const sql::ForeignKeyReference* parent = key->references;
+    if (parent == nullptr || !(acts(parent->on_delete) || acts(parent->on_update))) continue;
+    const std::string schema(parent->table.schema.empty() ? table->name.schema
+                                                          : parent->table.schema);
+    table->cascades.push_back({{"TABLE", schema, std::string(parent->table.table)},
+                               {parent->columns.begin(), parent->columns.end()},
+                               acts(parent->on_delete),
+                               acts(parent->on_update)});
+  }
+}
+
+void FindColumnsThatDependOnReader(const sql::CreateTableStatement& tree, Table* table) {
+  catalog::TableDef outline;
+  for (size_t c = 0; c < std::min(tree.columns.size(), table->columns.size()); ++c) {
+    const sql::ColumnDefinition& syntax = *tree.columns[c];
+    Column& column = table->columns[c];
+    const bool is_timestamp = syntax.type.keyword == sql::TypeKeyword::kTimestamp;
+    outline.columns.push_back(
+        {.name = column.name,
+         .type = {.id = is_timestamp ? types::TypeId::kTimestamp : types::TypeId::kInt}});
+    if (column.is_virtual && syntax.generated_as != nullptr)
+      outline.columns.back().generated = sql::PrintExpression(*syntax.generated_as);
+  }
+  // Such a column makes the virtual columns that read it vary as a TIMESTAMP column does.
+  for (size_t known = SIZE_MAX;;) {
+    const std::vector<uint32_t> dependent = catalog::SessionDependentColumns(outline);
+    if (std::exchange(known, dependent.size()) == dependent.size()) return;
+    for (const uint32_t c : dependent) {
+      table->columns[c].depends_on_reader = true;
+      outline.columns[c].type.id = types::TypeId::kTimestamp;
+    }
+  }
+}
+
 Table ReadSourceTable(Connection& source, const ObjectName& name) {
-  Table table{.name = name, .definition = ReadTableDefinition(source, name)};
+  Table table = ReadTable(source, name);
   for (const auto& row : source.Query(fmt::format(
            "SELECT TABLE_NAME, ENGINE, TABLE_ROWS, DATA_LENGTH FROM information_schema.TABLES "
            "WHERE TABLE_SCHEMA = {} AND TABLE_NAME = {}",
@@ -88,8 +132,12 @@ Table ReadSourceTable(Connection& source, const ObjectName& name) {
     table.estimated_rows = ToNumber(row[2]);
     table.estimated_bytes = ToNumber(row[3]);
   }
-  ReadColumns(source, &table);
   ChooseChunkKey(source, &table);
+  Arena arena;
+  if (const sql::CreateTableStatement* tree = ParseTable(table.definition, &arena)) {
+    FindCascades(*tree, &table);
+    FindColumnsThatDependOnReader(*tree, &table);
+  }
   return table;
 }
 
@@ -122,6 +170,7 @@ void ReadSourceObject(Connection& source, const ObjectName& name, Definitions* d
 }
 
 void ReadSourceDatabase(Connection& source, const std::string& schema, Definitions* definitions) {
+  definitions->target_schemas[schema] = schema;
   const std::vector<ObjectName> objects = ListObjects(source, schema);
   for (const ObjectName& name : objects)
     if (name.kind == "TABLE") ReadSourceObject(source, name, definitions);
@@ -175,6 +224,8 @@ uint64_t Definitions::Fingerprint() const {
 }
 
 void Definitions::Remove(const std::set<ObjectName>& objects) {
+  removed.insert(objects.begin(), objects.end());
+  std::erase_if(unreadable, [&](const auto& entry) { return objects.contains(entry.first); });
   std::erase_if(tables, [&](const Table& table) { return objects.contains(table.name); });
   std::erase_if(programs, [&](const Program& program) {
     const auto table = trigger_tables.find(program.name);
@@ -206,6 +257,14 @@ std::vector<ObjectName> ListObjects(Connection& connection, const std::string& s
       if (row[1] == schema) objects.push_back({row[0], schema, row[2]});
   }
   return objects;
+}
+
+Table ReadTable(Connection& connection, const ObjectName& name) {
+  Table table{.name = name,
+              .target_schema = name.schema,
+              .definition = ReadTableDefinition(connection, name)};
+  ReadColumns(connection, &table);
+  return table;
 }
 
 TranslatedTable ReadTableDefinition(Connection& connection, const ObjectName& table) {

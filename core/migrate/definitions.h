@@ -34,25 +34,39 @@ enum class ColumnKind : uint8_t {
   kBits,
   kEnum,
   kJson,
+  kUntypedJson,  // JSON in MySQL 5.7, which cannot list the types of the values in a document.
   kGeometry
 };
 
 struct Column {
   std::string name;
+  std::string type;  // As in SHOW COLUMNS.
+  std::string collation;
   ColumnKind kind = ColumnKind::kString;
   std::string charset;  // Empty unless the column holds text.
   bool nullable = false;
-  bool generated = false;
+  bool is_virtual = false;
+  /// True for a virtual column that the source computes with the settings of the reading session.
+  bool depends_on_reader = false;
   // A question mark in the definition of a Unicode column can stand for a four-byte character.
   bool question_mark_in_members = false;
   bool question_mark_in_default = false;
 };
 
+/// A foreign key whose action changes the rows of its table.
+struct Cascade {
+  ObjectName parent;
+  std::vector<std::string> parent_columns;
+  bool on_delete = false, on_update = false;
+};
+
 struct Table {
   ObjectName name;
+  std::string target_schema;  // It differs from the source's only under REPLICATE_REWRITE_DB.
   TranslatedTable definition;
   std::string engine;
   std::vector<Column> columns;
+  std::vector<Cascade> cascades;
   /// The positions in `columns` of a unique key whose order can divide the table into chunks. Empty
   /// if there is no such key.
   std::vector<size_t> key;
@@ -61,6 +75,9 @@ struct Table {
   uint64_t estimated_rows = 0;
   uint64_t estimated_bytes = 0;
 
+  ObjectName NameOn(Side side) const {
+    return side == Side::kSource ? name : ObjectName{name.kind, target_schema, name.name};
+  }
   /// Returns true if a consistent snapshot covers the table.
   bool is_transactional() const;
   /// Returns false if the engine keeps the rows in other tables.
@@ -87,18 +104,22 @@ struct Definitions {
   /// Removes the objects, and the triggers of the tables among them.
   void Remove(const std::set<ObjectName>& objects);
 
-  std::map<std::string, std::string> collations;  // By database.
+  std::map<std::string, std::string> collations;      // By database.
+  std::map<std::string, std::string> target_schemas;  // By database; see Table::target_schema.
   std::vector<Table> tables;
   std::vector<Program> programs;
   std::map<ObjectName, ObjectName> trigger_tables;
   /// The objects whose definitions the source did not reveal, with the reasons.
   std::map<ObjectName, std::string> unreadable;
+  std::set<ObjectName> removed;  // The objects that were passed to Remove().
 };
 
 /// Returns true for the databases that belong to a server or to the migration itself.
 bool IsSystemDatabase(std::string_view name);
 /// Lists the objects of a database on either side. Triggers are in the order of their activation.
 std::vector<ObjectName> ListObjects(Connection& connection, const std::string& schema);
+/// Reads the definition and the columns of a table on either side.
+Table ReadTable(Connection& connection, const ObjectName& name);
 /// Reads and translates the CREATE TABLE statement of a table on either side.
 TranslatedTable ReadTableDefinition(Connection& connection, const ObjectName& table);
 

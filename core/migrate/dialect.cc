@@ -8,79 +8,16 @@
 
 #include "core/base/arena.h"
 #include "core/migrate/connection.h"
-#include "core/sql/lexer.h"
+#include "core/replication/mariadb_statement.h"
 #include "core/sql/parser.h"
+#include "core/sql/token_editor.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/sql_mode.h"
 
 namespace sixfold::migrate {
 namespace {
 
-/// Holds the tokens of a statement and the changes to make to its text.
-class TokenEditor {
- public:
-  explicit TokenEditor(std::string_view text, uint64_t sql_mode = 0) : lexer_(text, sql_mode) {
-    int depth = 0;
-    for (sql::Token token = lexer_.Next();
-         token.type != sql::TokenType::kEnd && token.type != sql::TokenType::kInvalid;
-         token = lexer_.Next()) {
-      if (token.type == sql::TokenType::kRightParen) --depth;
-      tokens_.push_back(token);
-      depths_.push_back(depth);
-      if (token.type == sql::TokenType::kLeftParen) ++depth;
-    }
-  }
-
-  size_t size() const { return tokens_.size(); }
-  /// Returns the number of parentheses around a token. A parenthesis does not count for itself.
-  int depth(size_t i) const { return depths_[i]; }
-  /// Returns the text of a token with its quotes and in upper case, or "" past the end.
-  std::string Word(size_t i) const { return absl::AsciiStrToUpper(Text(i, i + 1)); }
-  /// Returns the text of the tokens [first, end).
-  std::string Text(size_t first, size_t end) const {
-    end = std::min(end, size());
-    if (first >= end) return "";
-    const uint32_t begin = tokens_[first].begin;
-    return std::string(lexer_.text().substr(begin, tokens_[end - 1].end - begin));
-  }
-  std::string Unquoted(size_t i) const {
-    Arena arena;
-    return i < size() ? std::string(lexer_.Value(tokens_[i], &arena)) : "";
-  }
-  /// Returns the first token from `first` on with this depth and text, or size().
-  size_t Find(std::string_view word, size_t first, int depth = 0) const {
-    while (first < size() && (depths_[first] != depth || Word(first) != word)) ++first;
-    return std::min(first, size());
-  }
-
-  void Replace(size_t i, std::string text) {
-    if (i < size()) replacements_[i] = std::move(text);
-  }
-  void Erase(size_t first, size_t count) {
-    for (size_t i = first; i < first + count; ++i) Replace(i, "");
-  }
-  void Parenthesize(size_t first, size_t last) {
-    Replace(first, "(" + Text(first, first + 1));
-    Replace(last, (first == last ? "(" : "") + Text(last, last + 1) + ")");
-  }
-  std::string Result() const {
-    std::string result;
-    size_t copied = 0;
-    for (const auto& [i, text] : replacements_) {
-      result.append(lexer_.text().substr(copied, tokens_[i].begin - copied));
-      if (text.empty() && result.ends_with(' ')) result.pop_back();
-      result.append(text);
-      copied = tokens_[i].end;
-    }
-    return result.append(lexer_.text().substr(copied));
-  }
-
- private:
-  sql::Lexer lexer_;
-  std::vector<sql::Token> tokens_;
-  std::vector<int> depths_;
-  std::map<size_t, std::string> replacements_;
-};
+using sql::TokenEditor;
 
 /// Translates the column or constraint that consists of the tokens [first, end).
 void TranslateTableElement(TokenEditor& tokens, size_t first, size_t end) {
@@ -88,16 +25,7 @@ void TranslateTableElement(TokenEditor& tokens, size_t first, size_t end) {
   if (tokens.Word(first) == "CONSTRAINT" && tokens.Word(first + 1).starts_with("`CONSTRAINT_") &&
       tokens.Word(first + 2) == "CHECK")
     tokens.Erase(first, 2);
-  size_t value = first;
-  while (value < end && (tokens.depth(value) != 1 || tokens.Word(value) != "DEFAULT")) ++value;
-  if (++value >= end) return;
-  const std::string type = tokens.Word(first + 1), word = tokens.Word(value);
-  if (word == "(" || word == "NULL" || word == "CURRENT_TIMESTAMP") return;
-  if (tokens.Word(value + 1) == "(") {
-    tokens.Parenthesize(value, tokens.Find(")", value, 1));
-  } else if (word.starts_with('`') || type.ends_with("TEXT") || type.ends_with("BLOB")) {
-    tokens.Parenthesize(value, word == "-" || word.starts_with('_') ? value + 1 : value);
-  }
+  replication::ParenthesizeDefault(tokens, first, end);
 }
 
 void TranslateTableOptions(TokenEditor& tokens, size_t first, TranslatedTable* table) {
@@ -133,6 +61,11 @@ TranslatedTable TranslateTable(std::string_view create_table) {
   TranslateTableOptions(tokens, close, &table);
   table.statement = tokens.Result();
   return table;
+}
+
+const sql::CreateTableStatement* ParseTable(const TranslatedTable& table, Arena* arena) {
+  if (SyntaxProblem(table.statement, /*sql_mode=*/0)) return nullptr;
+  return sql::TryAs<sql::CreateTableStatement>(sql::Parse(table.statement, {}, arena).statement);
 }
 
 std::string DisableEvent(std::string_view create_event, uint64_t sql_mode) {

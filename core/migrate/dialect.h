@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "core/sql/ast/ddl.h"
+
 namespace sixfold::migrate {
 
 struct TranslatedTable {
@@ -19,6 +21,9 @@ struct TranslatedTable {
 /// Removes the options that concern the source's files. Gives MariaDB's default expressions the
 /// parentheses that MySQL requires, and removes its generated names of CHECK constraints.
 TranslatedTable TranslateTable(std::string_view create_table);
+
+/// Returns the syntax tree, which points into `table`, or null if Sixfold cannot parse it.
+const sql::CreateTableStatement* ParseTable(const TranslatedTable& table, Arena* arena);
 
 /// Returns the statement with DISABLE ON SLAVE in place of ENABLE.
 std::string DisableEvent(std::string_view create_event, uint64_t sql_mode);

@@ -16,7 +16,31 @@ bool HasUncommittedChanges(Connection& source) {
               .empty();
 }
 
+bool IsReadOnly(Connection& source) {
+  return !source.Query("SELECT 1 FROM DUAL WHERE @@GLOBAL.read_only").empty();
+}
+
+void WarnOfWritableSource(Report& report) {
+  report.Warning(
+      "the source is not read-only. Whatever is written to it from now on will not reach the "
+      "cluster");
+}
+
 }  // namespace
+
+void RequireReadOnlyPrivilege(Connection& source) {
+  if (const auto error = source.TryExecute("SET GLOBAL read_only = @@GLOBAL.read_only"))
+    throw MigrationError(fmt::format("cannot use --set-read-only: {}", error->what()));
+}
+
+void RequireIdleSource(Connection& source, const BinlogPosition& position, Report& report) {
+  if (HasUncommittedChanges(source) ||
+      (!position.file.empty() && BinlogPosition::Current(source) != position))
+    throw MigrationError(
+        "no cutover: the source is still being written, and the cluster does not replicate from "
+        "it. Stop the application's writes, and use --resync");
+  if (!IsReadOnly(source)) WarnOfWritableSource(report);
+}
 
 void MakeSourceReadOnly(Connection& source, const SourceServer& server, Report& report) {
   const char* const variable = server.is_mariadb ? "read_only" : "super_read_only";
@@ -34,7 +58,7 @@ BinlogPosition WaitForLastTransaction(Connection& source, Replication& replicati
   for (double changed_s = MonotonicSeconds(); MonotonicSeconds() < deadline_s;
        absl::SleepFor(absl::Milliseconds(150))) {
     const bool applied = replication.WaitFor(last, deadline_s - MonotonicSeconds());
-    const bool read_only = !source.Query("SELECT 1 FROM DUAL WHERE @@GLOBAL.read_only").empty();
+    const bool read_only = IsReadOnly(source);
     const bool busy = HasUncommittedChanges(source);
     if (const BinlogPosition current = BinlogPosition::Current(source); busy || current != last) {
       last = current;
@@ -43,10 +67,7 @@ BinlogPosition WaitForLastTransaction(Connection& source, Replication& replicati
     if (!applied ||
         MonotonicSeconds() - changed_s < (read_only ? kIdleIfReadOnlyS : kIdleIfWritableS))
       continue;
-    if (!read_only)
-      report.Warning(
-          "the source is not read-only. Whatever is written to it from now on will not reach the "
-          "cluster");
+    if (!read_only) WarnOfWritableSource(report);
     return last;
   }
   if (!source.TryQuery("XA RECOVER").value_or(Rows()).empty())

@@ -7,6 +7,13 @@
 
 namespace sixfold::migrate {
 
+/// Throws if the account could not make the source read-only. Changes nothing.
+void RequireReadOnlyPrivilege(Connection& source);
+
+/// Throws if the source has uncommitted changes, or its binary log has grown since `position`.
+/// Warns if it is not read-only.
+void RequireIdleSource(Connection& source, const BinlogPosition& position, Report& report);
+
 /// Sets read_only on the source, and also super_read_only where that exists.
 void MakeSourceReadOnly(Connection& source, const SourceServer& server, Report& report);
 

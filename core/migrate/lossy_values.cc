@@ -23,7 +23,7 @@ bool HasWideCharacter(Connection& source, const std::string& value, const std::s
 std::vector<std::string> TypedJsonConditions(const Table& table) {
   std::vector<std::string> conditions;
   for (const Column& column : table.columns) {
-    if (column.kind != ColumnKind::kJson || column.generated) continue;
+    if (column.kind != ColumnKind::kUntypedJson || column.is_virtual) continue;
     conditions.push_back(
         fmt::format("{0} <> CAST(CAST({0} AS CHAR) AS JSON)", QuoteName(column.name)));
   }
@@ -55,8 +55,7 @@ ObjectProblems FindHiddenCharacters(Connection& source, const Definitions& defin
   return problems;
 }
 
-void WarnAboutTypedJson(Workers& workers, TableList tables, Report& report,
-                        const std::string& schema) {
+void WarnAboutTypedJson(Workers& workers, TableList tables, Report& report) {
   std::erase_if(tables, [](const Table* table) { return TypedJsonConditions(*table).empty(); });
   Mutex mutex;
   std::map<const Table*, uint64_t> counts;
@@ -74,12 +73,10 @@ void WarnAboutTypedJson(Workers& workers, TableList tables, Report& report,
     });
   }
   for (const auto& [table, count] : counts) {
-    ObjectName name = table->name;
-    if (!schema.empty()) name.schema = schema;
     report.Warning(fmt::format(
         "{} has {} rows with temporal, binary or long decimal values inside JSON documents. "
         "In the cluster they are strings and doubles, and a double keeps only 17 digits",
-        name.Title(), count));
+        table->name.Title(), count));
   }
 }
 

@@ -12,10 +12,8 @@ namespace sixfold::migrate {
 ObjectProblems FindHiddenCharacters(Connection& source, const Definitions& definitions,
                                     Report& report);
 
-/// Warns about the JSON documents that differ from their own text, because they hold a value of a
-/// SQL type such as DECIMAL, DATETIME or BLOB. The workers must be in a SourceSnapshot. If `schema`
-/// is set, the warnings name it instead of each table's database.
-void WarnAboutTypedJson(Workers& workers, TableList tables, Report& report,
-                        const std::string& schema = "");
+/// Warns about the JSON documents of MySQL 5.7 that differ from their own text, because they hold a
+/// value of a SQL type such as DECIMAL, DATETIME or BLOB. The workers must be in a SourceSnapshot.
+void WarnAboutTypedJson(Workers& workers, TableList tables, Report& report);
 
 }  // namespace sixfold::migrate

@@ -7,7 +7,7 @@
 #include "core/migrate/lossy_values.h"
 #include "core/migrate/row_copier.h"
 #include "core/migrate/snapshot.h"
-#include "core/migrate/verification.h"
+#include "core/migrate/verify/verification.h"
 
 namespace sixfold::migrate {
 namespace {
@@ -39,7 +39,7 @@ void Migration::Run() {
   if (phase() == kComplete && !request_.verify && !request_.cutover) state_.StartOver();
   if (!phase().empty()) AdoptStoredOptions();
   if (request_.cutover) return Cutover();
-  if (request_.verify) return Verify();
+  if (request_.verify) return void(Verify());
   if (request_.check) {
     Check(Definitions::Read(source_, request_.databases));
     return report_.Step("The source can be migrated.");
@@ -72,8 +72,8 @@ void Migration::AdoptStoredOptions() {
   report_.set_phase(phase());
   if (const std::string source = state_.Get("migration", "source"); source != server_.Identity()) {
     throw MigrationError(
-        fmt::format("the cluster has a migration from another source ({}). Use that source, "
-                    "or abandon the migration by dropping the database sixfold_migration",
+        fmt::format("the cluster has a migration from another source ({}). Use that source, or "
+                    "abandon the migration by dropping the database sixfold_migration",
                     source));
   }
   const std::set<std::string> stored = state_.Names("selection");
@@ -110,6 +110,9 @@ std::set<ObjectName> Migration::Check(const Definitions& definitions) {
   std::set<ObjectName> skipped;
   ObjectProblems problems = schema_.FindUnsupported(definitions);
   problems.merge(FindHiddenCharacters(source_, definitions, report_));
+  for (const auto& [object, reason] : problems)
+    if (request_.skip_unsupported) skipped.insert(object);
+  if (request_.follow) CheckCascades(definitions, skipped, request_, report_);
   Skip(problems, &skipped);
   return skipped;
 }
@@ -177,8 +180,8 @@ void Migration::BeginCopy() {
     state_.Set("migration", "accounts", request_.accounts ? "yes" : "no");
   } else {
     report_.Step(
-        "Resuming the copy. The migrated databases of the cluster will be changed to match the "
-        "source.");
+        "Copying from a new snapshot. The migrated databases of the cluster will be changed to "
+        "match the source.");
   }
   SetPhase(kCopying);
   if (state_.Has("migration", "replication")) replication_.Remove();
@@ -228,10 +231,11 @@ void Migration::Follow() {
         "replication from the source was removed. Use --resync to continue from a new snapshot");
   replication_.Start();
   const bool caught_up = replication_.WaitFor(BinlogPosition::Current(source_), request_.timeout_s);
-  report_.Step(fmt::format(
-      "The cluster {} and continues to replicate. To compare the cluster with the source, use "
-      "--verify. To finish the migration, stop the application's writes and use --cutover.",
-      caught_up ? "has caught up" : "is still behind"));
+  report_.Step(
+      fmt::format("The cluster {} and continues to replicate. To compare the cluster with the "
+                  "source, use --verify. To finish the migration, use --cutover while the "
+                  "application is running. It tells you when to stop the writes.",
+                  caught_up ? "has caught up" : "is still behind"));
 }
 
 Definitions Migration::MigratedDefinitions() {
@@ -245,34 +249,55 @@ Definitions Migration::MigratedDefinitions() {
                     QuoteName(schema)));
   }
   definitions.Remove(skipped);
-  for (const ObjectName& object : skipped) {
-    definitions.unreadable.erase(object);
+  for (const ObjectName& object : skipped)
     report_.Warning(object.Title() + " was left out of the migration");
-  }
   return definitions;
 }
 
-void Migration::Verify() {
+BinlogPosition Migration::Verify(const std::optional<BinlogPosition>& since) {
   if (phase() == kCopying) RequirePhase("--verify");
-  if (!VerifyCluster(request_, MigratedDefinitions(),
-                     phase() == kFollowing ? &replication_ : nullptr, report_)) {
-    throw MigrationError(fmt::format("the cluster differs from the source{}",
-                                     phase() == kFollowing || phase() == kCopied
-                                         ? ". Use --resync to copy the data again"
-                                         : ""));
+  request_.follow = phase() == kFollowing;
+  CheckSourcePrivileges(source_, request_, report_);
+  if (report_.error_count() != 0)
+    throw MigrationError("the source account lacks privileges for a comparison");
+  const auto position =
+      VerifyCluster(request_, MigratedDefinitions(),
+                    phase() == kFollowing ? &replication_ : nullptr, report_, since);
+  if (!position) {
+    throw MigrationError(fmt::format(
+        "{}the cluster differs from the source{}", request_.cutover ? "no cutover: " : "",
+        phase() == kFollowing || phase() == kCopied ? ". Use --resync to copy the data again"
+                                                    : ""));
   }
-  report_.Step(
-      "The cluster has the same objects and rows as the source. Indexes, default values and the "
-      "text of programs were not compared.");
+  report_.Step(since ? "The rows that have changed since the last comparison are equal too."
+                     : "The cluster has all objects of the source, with the same table definitions "
+                       "and rows. The text of views and programs was not compared.");
+  return *position;
+}
+
+BinlogPosition Migration::VerifyWhileWritable() {
+  constexpr int kMaxPasses = 4;
+  constexpr double kShortPassS = 3;
+  std::optional<BinlogPosition> verified;
+  for (int pass = 1;; ++pass) {
+    const double started_s = MonotonicSeconds();
+    verified = Verify(verified);
+    if (pass == kMaxPasses || MonotonicSeconds() - started_s < kShortPassS ||
+        BinlogPosition::Current(source_) == *verified)
+      return *verified;
+  }
 }
 
 void Migration::Cutover() {
   RequirePhase("--cutover");
   if (phase() == kComplete) return report_.Step("The migration is already complete.");
+  if (request_.set_read_only && phase() != kCutover) RequireReadOnlyPrivilege(source_);
+  if (request_.no_verify)
+    report_.Warning("the definitions and rows are not compared with the source");
   if (phase() == kFollowing) CatchUpForCutover();
   if (phase() == kCopied) {
     if (request_.set_read_only) MakeSourceReadOnly(source_, server_, report_);
-    Verify();  // Without replication, only a comparison can show that the source has not changed.
+    RequireIdleSource(source_, request_.no_verify ? BinlogPosition() : Verify(), report_);
   }
   SetPhase(kCutover);
   FinishCutover();
@@ -284,15 +309,27 @@ void Migration::CatchUpForCutover() {
   if (!replication_.WaitFor(BinlogPosition::Current(source_), request_.timeout_s))
     throw MigrationError(
         "no cutover: the cluster has not caught up with the source. Try again later");
-  if (request_.verify) Verify();
-  if (request_.set_read_only) MakeSourceReadOnly(source_, server_, report_);
-  const BinlogPosition last =
-      WaitForLastTransaction(source_, replication_, request_.timeout_s, report_);
-  report_.Step(
-      fmt::format("The cluster has applied the last transaction, at {}.", last.ToString()));
-  CompareObjectNames(MigratedDefinitions(), target_, report_);
-  if (report_.error_count() != 0)
-    throw MigrationError("no cutover: the cluster lacks objects of the source. Use --resync");
+  const auto verified = request_.no_verify ? std::nullopt : std::optional(VerifyWhileWritable());
+  request_.set_read_only ? MakeSourceReadOnly(source_, server_, report_)
+                         : report_.Step("Stop the application's writes now.");
+  AwaitLastTransaction(verified);
+}
+
+void Migration::AwaitLastTransaction(std::optional<BinlogPosition> verified) {
+  const double deadline_s = MonotonicSeconds() + request_.timeout_s;
+  BinlogPosition last;
+  do {
+    last = WaitForLastTransaction(source_, replication_, deadline_s - MonotonicSeconds(), report_);
+    report_.Step(
+        fmt::format("The cluster has applied the last transaction, at {}.", last.ToString()));
+    if (verified) {
+      verified = Verify(verified);
+    } else {
+      CompareObjectNames(MigratedDefinitions(), target_, report_);
+    }
+    if (report_.error_count() != 0)
+      throw MigrationError("no cutover: the cluster lacks objects of the source. Use --resync");
+  } while (BinlogPosition::Current(source_) != last);
 }
 
 void Migration::FinishCutover() {

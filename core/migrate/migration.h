@@ -15,6 +15,7 @@
 //      command again therefore resumes after an interruption at any point.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 
@@ -56,9 +57,13 @@ class Migration {
 
   /// Returns the source's current definitions without the skipped objects.
   Definitions MigratedDefinitions();
-  void Verify();
+  /// Returns the position at which the sides are equal, or throws. See VerifyCluster() for `since`.
+  BinlogPosition Verify(const std::optional<BinlogPosition>& since = {});
+  /// Verifies all rows, and then the changes that were made meanwhile, until few are left.
+  BinlogPosition VerifyWhileWritable();
   void Cutover();
   void CatchUpForCutover();
+  void AwaitLastTransaction(std::optional<BinlogPosition> verified);
   void FinishCutover();
 
   Request request_;

@@ -25,7 +25,7 @@ BinlogPosition AppliedPosition(std::map<std::string, std::string>& status) {
       status[status["Last_SQL_Error"].empty() ? "Last_IO_Error" : "Last_SQL_Error"];
   throw MigrationError(fmt::format(
       "replication from the source has stopped at {}: {}\nRemove the cause and run the command "
-      "again, or use --resync to continue from a new snapshot",
+      "again. A migration can also continue from a new snapshot with --resync",
       AppliedPosition(status).ToString(), error.empty() ? "it was stopped or reset" : error));
 }
 

@@ -19,6 +19,20 @@ nlohmann::ordered_json ChecksumJson(const TableChecksum& checksum) {
   return {{"rows", checksum.rows}, {"checksum", fmt::format("{:016x}", checksum.sum)}};
 }
 
+nlohmann::ordered_json ComparisonJson(const TableComparison& table) {
+  nlohmann::ordered_json json = {{"table", table.table},
+                                 {"equal", table.source == table.target},
+                                 {"source", ChecksumJson(table.source)},
+                                 {"cluster", ChecksumJson(table.target)}};
+  if (table.ranges.empty()) return json;
+  json["key"] = table.key;
+  for (const auto& [first, last, rows, problem] : table.ranges)
+    json["ranges"].push_back(
+        {{"first", first}, {"last", last}, {"rows", rows}, {"problem", problem}});
+  json["has_more_ranges"] = table.has_more_ranges;
+  return json;
+}
+
 void PrintJobLine(const char* key, const nlohmann::ordered_json& value) {
   fmt::print("{}\n", FormatJsonLossy(nlohmann::ordered_json{{key, value}}));
   std::fflush(stdout);
@@ -40,8 +54,10 @@ void Report::AddFinding(const char* level, const std::string& text,
 }
 
 void Report::AddComparison(const TableComparison& comparison) {
+  std::erase_if(comparisons_,
+                [&](const auto& earlier) { return earlier.table == comparison.table; });
   comparisons_.push_back(comparison);
-  const auto& [table, source, target] = comparison;
+  const auto& [table, source, target, key, ranges, has_more_ranges] = comparison;
   if (source == target)
     return Step(
         fmt::format("{}: equal, {} rows, checksum {:016x}", table, source.rows, source.sum));
@@ -49,6 +65,16 @@ void Report::AddComparison(const TableComparison& comparison) {
       fmt::format("table {} differs: the source has {} rows with checksum {:016x}, and the "
                   "cluster has {} rows with checksum {:016x}",
                   table, source.rows, source.sum, target.rows, target.sum));
+  for (const KeyRange& range : ranges) {
+    const char* const problem = range.problem == "missing" ? "missing from the cluster"
+                                : range.problem == "extra" ? "only in the cluster"
+                                                           : "different";
+    Step(range.rows == 1 ? fmt::format("  {} = {}: the row is {}", key, range.first, problem)
+                         : fmt::format("  {} from {} to {}: {} rows are {}", key, range.first,
+                                       range.last, range.rows, problem));
+  }
+  if (has_more_ranges) Step("  Further ranges differ.");
+  if (key.empty()) Step("  The rows that differ cannot be listed without a unique key.");
 }
 
 void Report::Finish(const std::string& failure) const {
@@ -57,12 +83,8 @@ void Report::Finish(const std::string& failure) const {
       {"ok", failure.empty()}, {"phase", phase_}, {"errors", errors_}, {"warnings", warnings_}};
   if (!failure.empty()) result["failure"] = failure;
   for (const auto& [name, amount] : counters_) result[name] = amount;
-  for (const auto& [table, source, target] : comparisons_) {
-    result["tables"].push_back({{"table", table},
-                                {"equal", source == target},
-                                {"source", ChecksumJson(source)},
-                                {"cluster", ChecksumJson(target)}});
-  }
+  for (const TableComparison& table : comparisons_)
+    result["tables"].push_back(ComparisonJson(table));
   fmt::print("{}\n", FormatJsonLossy(result, 2));
 }
 
@@ -90,7 +112,7 @@ void ProgressMeter::Show() {
   if (now_s - shown_s_ < (on_terminal_ ? 0.5 : 5)) return;
   shown_s_ = now_s;
   const double elapsed_s = now_s - started_s_;
-  const double done = static_cast<double>(bytes_) / std::max<uint64_t>(estimated_bytes_, 1);
+  const double done = estimated_bytes_ == 0 ? 0 : static_cast<double>(bytes_) / estimated_bytes_;
   std::string estimate;
   if (done >= 1) {
     estimate = ", more than the source's statistics predicted";

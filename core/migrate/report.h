@@ -19,10 +19,20 @@ struct TableChecksum {
   bool operator==(const TableChecksum&) const = default;
 };
 
+/// Consecutive rows that differ. The keys are SQL literals.
+struct KeyRange {
+  std::string first, last;
+  uint64_t rows = 0;
+  std::string problem;  // "different", "missing" from the cluster, or "extra" in the cluster.
+};
+
 struct TableComparison {
   std::string table;
   TableChecksum source;
   TableChecksum target;
+  std::string key;  // The columns that `ranges` refer to.
+  std::vector<KeyRange> ranges;
+  bool has_more_ranges = false;
 };
 
 /// Only the main thread may use a Report.

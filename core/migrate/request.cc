@@ -51,8 +51,13 @@ TlsMode TlsModeNamed(const std::string& name) {
 }
 
 ServerAddress SourceOfRequest(const nlohmann::json& json) {
-  ServerAddress source = ParseSourceUrl(json.at("from").get<std::string>());
+  const std::string url = json.at("from");
+  ServerAddress source =
+      url.empty() && json.contains("verify_replica") ? ServerAddress() : ParseSourceUrl(url);
   source.password = json.at("password");
+  constexpr uint64_t kLongerThanLockWaitsS = 35, kOneDayS = 86400;
+  source.read_timeout_s = static_cast<int>(
+      std::clamp(json.at("timeout_s").get<uint64_t>(), kLongerThanLockWaitsS, kOneDayS));
   source.ca_file = json.at("ssl_ca");
   const std::string mode = json.at("ssl_mode");
   source.tls = TlsModeNamed(!mode.empty()            ? mode
@@ -104,20 +109,24 @@ Request ParseRequest(const std::string& text) {
   try {
     const auto json = ParseJsonText(text);
     if (json.contains("job")) return ParseRestoreRequest(json);
+    const auto flag = [&](const char* name) { return json.value(name, false); };
     return {.source = SourceOfRequest(json),
             .target = ClusterOfRequest(json, "target"),
             .databases = json.at("databases"),
             .threads = std::clamp(json.at("threads").get<int>(), 1, kMaxThreads),
             .chunk_rows = json.at("chunk_rows"),
             .timeout_s = json.at("timeout_s"),
-            .check = json.at("check"),
-            .verify = json.at("verify"),
-            .cutover = json.at("cutover"),
-            .resync = json.at("resync"),
-            .follow = !json.at("no_follow"),
-            .accounts = !json.at("no_accounts"),
-            .skip_unsupported = json.at("skip_unsupported"),
-            .set_read_only = json.at("set_read_only"),
+            .check = flag("check"),
+            .verify = flag("verify"),
+            .verify_replica = flag("verify_replica"),
+            .no_verify = flag("no_verify"),
+            .cutover = flag("cutover"),
+            .resync = flag("resync"),
+            .follow = !flag("no_follow"),
+            .accounts = !flag("no_accounts"),
+            .skip_unsupported = flag("skip_unsupported"),
+            .allow_outside_cascades = flag("allow_outside_cascades"),
+            .set_read_only = flag("set_read_only"),
             .as_json = json.at("json")};
   } catch (const nlohmann::json::exception&) {
     // The library's message could quote a password.

@@ -35,11 +35,15 @@ struct Request {
   uint64_t timeout_s = 600;
   bool check = false;
   bool verify = false;
+  /// True for `sixfoldctl replica verify`. If `source` has no host, it is the replica's source.
+  bool verify_replica = false;
+  bool no_verify = false;
   bool cutover = false;
   bool resync = false;
   bool follow = true;
   bool accounts = true;
   bool skip_unsupported = false;
+  bool allow_outside_cascades = false;
   bool set_read_only = false;
   bool as_json = false;
 };

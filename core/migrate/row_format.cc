@@ -7,6 +7,8 @@
 #include <cstdlib>
 
 #include "core/base/checksum.h"
+#include "core/types/json/json_numbers.h"
+#include "core/types/json/typed_json.h"
 
 namespace sixfold::migrate {
 namespace {
@@ -37,6 +39,7 @@ std::string ReadExpression(const Column& column, bool with_member_names) {
   const std::string name = QuoteName(column.name);
   if (with_member_names && IsReadAsNumber(column) && !column.charset.empty())
     return fmt::format("CONCAT(CAST({0} AS UNSIGNED), ':', HEX(CONVERT({0} USING utf8mb4)))", name);
+  if (column.kind == ColumnKind::kJson) return types::TypedJsonExpression(name);
   if (column.kind == ColumnKind::kFloat) return name + " * 1e0";
   return IsReadAsNumber(column) ? fmt::format("CAST({} AS UNSIGNED)", name) : name;
 }
@@ -57,7 +60,8 @@ bool ExceedsDouble(std::string number) {
 uint64_t HashField(const Column& column, const Field& value, uint64_t seed) {
   if (!value) return Checksum64("", ~seed);
   if (column.kind == ColumnKind::kFloat) return Checksum64(CanonicalDouble(value->c_str()), seed);
-  if (column.kind == ColumnKind::kJson) return Checksum64(NormalizeJsonNumbers(*value), seed);
+  if (column.kind == ColumnKind::kUntypedJson)
+    return Checksum64(NormalizeJsonNumbers(*value), seed);
   return Checksum64(*value, seed);
 }
 
@@ -65,7 +69,8 @@ uint64_t HashField(const Column& column, const Field& value, uint64_t seed) {
 
 RowFormat::RowFormat(const Table& table, Purpose purpose) : table_(table), purpose_(purpose) {
   for (const Column& column : table.columns)
-    if (!column.generated || purpose == Purpose::kVerify) columns_.push_back(&column);
+    if (!column.is_virtual || (purpose == Purpose::kVerify && !column.depends_on_reader))
+      columns_.push_back(&column);
 }
 
 std::string RowFormat::Select(Side side, const std::string& condition) const {
@@ -76,10 +81,11 @@ std::string RowFormat::Select(Side side, const std::string& condition) const {
   // Without HIGH_PRIORITY, the read would queue behind a writer that waits for the snapshot's lock.
   const bool is_locked = side == Side::kSource && !table_.is_transactional();
   const std::string select = fmt::format("SELECT {}{} FROM {}", is_locked ? "HIGH_PRIORITY " : "",
-                                         fmt::join(items, ", "), table_.name.Quoted());
-  if (side == Side::kTarget || order.empty()) return fmt::format("{} WHERE {}", select, condition);
-  return fmt::format("{} FORCE INDEX ({}) WHERE {} ORDER BY {}", select, QuoteName(table_.key_name),
-                     condition, fmt::join(order, ", "));
+                                         fmt::join(items, ", "), table_.NameOn(side).Quoted());
+  if (order.empty()) return fmt::format("{} WHERE {}", select, condition);
+  const std::string hint =
+      side == Side::kSource ? " FORCE INDEX (" + QuoteName(table_.key_name) + ")" : "";
+  return fmt::format("{}{} WHERE {} ORDER BY {}", select, hint, condition, fmt::join(order, ", "));
 }
 
 uint64_t RowFormat::Hash(std::span<const Field> row) const {
@@ -88,34 +94,40 @@ uint64_t RowFormat::Hash(std::span<const Field> row) const {
   return hash;
 }
 
+std::string RowFormat::KeyValue(std::span<const Field> row, const Column& column) const {
+  return row[std::ranges::find(columns_, &column) - columns_.begin()].value_or("");
+}
+
+std::string RowFormat::KeyText(std::span<const Field> row) const {
+  std::vector<std::string> values;
+  for (const size_t part : table_.key) {
+    const Column& column = table_.columns[part];
+    const std::string value = KeyValue(row, column);
+    const bool is_plain_text =
+        column.kind == ColumnKind::kString &&
+        std::ranges::all_of(value, [](char c) { return c >= ' ' && c <= '~'; });
+    values.push_back(is_plain_text ? QuoteString(value) : KeyLiteral(column, value));
+  }
+  return values.size() == 1 ? values[0] : fmt::format("({})", fmt::join(values, ", "));
+}
+
 std::string RowFormat::KeyCondition(std::span<const Field> row) const {
   std::vector<std::string> terms;
   for (const size_t part : table_.key) {
     const Column& column = table_.columns[part];
-    const Field& value = row[std::ranges::find(columns_, &column) - columns_.begin()];
-    terms.push_back(QuoteName(column.name) + " = " + KeyLiteral(column, value.value_or("")));
+    terms.push_back(QuoteName(column.name) + " = " + KeyLiteral(column, KeyValue(row, column)));
   }
   return fmt::format("({})", fmt::join(terms, " AND "));
 }
 
 std::string RowFormat::LoadStatement(const std::string& path) const {
-  std::vector<std::string> fields, assignments;
-  for (const Column* column : columns_) {
-    const std::string name = QuoteName(column->name), variable = fmt::format("@f{}", fields.size());
-    const bool is_json = column->kind == ColumnKind::kJson;
-    if (is_json)
-      assignments.push_back(fmt::format("{} = CONVERT({} USING utf8mb4)", name, variable));
-    if (IsReadAsNumber(*column))
-      assignments.push_back(fmt::format("{} = CAST({} AS UNSIGNED)", name, variable));
-    fields.push_back(is_json || IsReadAsNumber(*column) ? variable : name);
-  }
-  return fmt::format("LOAD DATA LOCAL INFILE {} INTO TABLE {} CHARACTER SET binary ({}){}{}",
-                     QuoteString(path), table_.name.Quoted(), fmt::join(fields, ", "),
-                     assignments.empty() ? "" : " SET ", fmt::join(assignments, ", "));
+  std::vector<std::string> fields;
+  for (const Column* column : columns_) fields.push_back(QuoteName(column->name));
+  return fmt::format("LOAD DATA LOCAL INFILE {} INTO TABLE {} CHARACTER SET binary ({})",
+                     QuoteString(path), table_.name.Quoted(), fmt::join(fields, ", "));
 }
 
-uint64_t RowFormat::AppendLine(std::span<const Field> row, std::string* text) const {
-  uint64_t warnings = 0;
+void RowFormat::AppendLine(std::span<const Field> row, std::string* text) const {
   for (size_t i = 0; i < row.size(); ++i) {
     if (row[i]) {
       AppendEscapedField(*row[i], text);
@@ -123,9 +135,7 @@ uint64_t RowFormat::AppendLine(std::span<const Field> row, std::string* text) co
       text->append("\\N");
     }
     text->push_back(i + 1 < row.size() ? '\t' : '\n');
-    if (columns_[i]->kind == ColumnKind::kEnum && row[i] == "0") ++warnings;
   }
-  return warnings;
 }
 
 std::string KeyLiteral(const Column& column, const std::string& value) {
@@ -136,21 +146,11 @@ std::string KeyLiteral(const Column& column, const std::string& value) {
 }
 
 std::string NormalizeJsonNumbers(const std::string& json) {
-  std::string result;
-  for (size_t i = 0, end = 0; i < json.size(); i = end) {
-    end = i + 1;
-    bool is_double = false;
-    if (json[i] == '"') {
-      while (end < json.size() && json[end] != '"') end += json[end] == '\\' ? 2 : 1;
-      ++end;
-    } else if (json[i] >= '0' && json[i] <= '9') {
-      end = std::min(json.find_first_not_of("0123456789.eE+-", i), json.size());
-      is_double =
-          json.find_first_not_of("0123456789", i) < end && !ExceedsDouble(json.substr(i, end - i));
-    }
-    result += is_double ? CanonicalDouble(&json[i]) : json.substr(i, end - i);
-  }
-  return result;
+  return types::RewriteJsonNumbers(json, [](std::string_view text) {
+    const std::string sign = text.starts_with('-') ? "-" : "", number(text.substr(sign.size()));
+    const bool is_double = number.find_first_of(".eE") != number.npos && !ExceedsDouble(number);
+    return sign + (is_double ? CanonicalDouble(number.c_str()) : number);
+  });
 }
 
 }  // namespace sixfold::migrate

@@ -5,7 +5,8 @@
 //   geometry          the SRID and the WKB             the same bytes
 //   FLOAT, DOUBLE     a DOUBLE with all its digits     text; FLOAT alone would show six digits
 //   BIT, SET, ENUM    the number                       the number, because a name can be a numeral
-//   JSON              text                             utf8mb4 text
+//   JSON              text with the types of values    the same (core/types/json/typed_json.h)
+//   stored generated  like any other column            the same; it is not computed again
 //   TIMESTAMP         text in UTC                      text in UTC
 #pragma once
 
@@ -19,27 +20,31 @@ namespace sixfold::migrate {
 
 class RowFormat {
  public:
-  /// Verification also reads generated columns, and the names of ENUM and SET members.
+  /// Verification also reads virtual columns, and the names of ENUM and SET members.
   enum class Purpose : uint8_t { kLoad, kVerify };
 
   /// `table` must outlive the object.
   RowFormat(const Table& table, Purpose purpose);
 
-  /// Returns the query for the rows that satisfy `condition`. On the source, their order is that of
-  /// the table's key.
+  /// Returns the query for the rows that satisfy `condition`. Their order is that of the table's
+  /// key.
   std::string Select(Side side, const std::string& condition) const;
   /// Returns a hash that is the same on both sides if the rows are equal.
   uint64_t Hash(std::span<const Field> row) const;
   /// Returns the condition that selects this row by its key. The table must have a key.
   std::string KeyCondition(std::span<const Field> row) const;
 
+  /// Returns the key of this row for messages, such as (7, 'a').
+  std::string KeyText(std::span<const Field> row) const;
+
   /// Returns the LOAD DATA statement for a file of lines from AppendLine().
   std::string LoadStatement(const std::string& path) const;
-  /// Appends the row as one line. Returns the number of warnings that loading it must cause, which
-  /// is that of its ENUM columns that hold the error value.
-  uint64_t AppendLine(std::span<const Field> row, std::string* text) const;
+  /// Appends the row as one line.
+  void AppendLine(std::span<const Field> row, std::string* text) const;
 
  private:
+  std::string KeyValue(std::span<const Field> row, const Column& column) const;
+
   const Table& table_;
   const Purpose purpose_;
   std::vector<const Column*> columns_;

@@ -27,7 +27,7 @@ RowLoader::RowLoader(Connection& target, const RowFormat& format)
 }
 
 uint64_t RowLoader::Add(std::span<const Field> row) {
-  expected_warnings_ += format_.AppendLine(row, &text_);
+  format_.AppendLine(row, &text_);
   return ++rows_ >= kBatchRows || text_.size() >= kBatchBytes ? Flush() : 0;
 }
 
@@ -46,7 +46,6 @@ uint64_t RowLoader::Flush() {
     }
   }
   text_.clear();
-  expected_warnings_ = 0;
   return std::exchange(rows_, 0);
 }
 
@@ -64,7 +63,7 @@ void RowLoader::LoadFile() {
   const uint64_t loaded =
       target_.Execute(format_.LoadStatement(fmt::format("/proc/self/fd/{}", file_.get())));
   const uint64_t warnings = ToNumber(target_.QueryValue("SHOW COUNT(*) WARNINGS"));
-  if (loaded == rows_ && warnings == expected_warnings_) return void(target_.Execute("COMMIT"));
+  if (loaded == rows_ && warnings == 0) return void(target_.Execute("COMMIT"));
   std::string reasons;
   for (const auto& row : target_.Query("SHOW WARNINGS LIMIT 3"))
     reasons += fmt::format(" {} ({}).", row[2], row[1]);

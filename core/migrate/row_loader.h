@@ -1,7 +1,7 @@
 // Loads rows into one table of the cluster, in batches that are one transaction each.
 //
 // A batch is sent with LOAD DATA LOCAL from a file in memory. That statement turns errors into
-// warnings, so a batch commits only if every row was inserted without an unexpected warning.
+// warnings, so a batch commits only if every row was inserted without a warning.
 #pragma once
 
 #include <span>
@@ -32,7 +32,6 @@ class RowLoader {
   const UniqueFd file_;
   std::string text_;
   uint64_t rows_ = 0;
-  uint64_t expected_warnings_ = 0;
 };
 
 }  // namespace sixfold::migrate

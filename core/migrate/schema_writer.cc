@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/checksum.h"
+#include "core/migrate/verify/definition_comparison.h"
 #include "core/types/sql_mode.h"
 
 namespace sixfold::migrate {
@@ -86,11 +87,14 @@ void SchemaWriter::CreateDatabase(const std::string& name, const std::string& co
 
 std::set<ObjectName> SchemaWriter::DropOutdated(const std::string& schema,
                                                 const Definitions& definitions) {
-  std::set<ObjectName> current, kept;
+  std::map<ObjectName, const Table*> current;
+  std::set<ObjectName> kept;
   for (const Table& table : definitions.tables)
-    if (table.name.schema == schema && IsCurrent(table)) current.insert(table.name);
+    if (table.name.schema == schema && IsCurrent(table)) current[table.name] = &table;
   for (const ObjectName& object : ListObjects(target_, schema)) {
-    if (current.contains(object)) {
+    // The table can have been altered in the cluster since it was created.
+    if (current.contains(object) &&
+        CompareDefinitions(*current[object], ReadTable(target_, object)).error.empty()) {
       kept.insert(object);
     } else {
       target_.Execute(fmt::format("DROP {} IF EXISTS {}", object.kind, object.Quoted()));

@@ -17,6 +17,15 @@ std::string LockTablesStatement(std::initializer_list<const TableList*> lists) {
   return items.empty() ? "DO 0" : fmt::format("LOCK TABLES {}", fmt::join(items, ", "));
 }
 
+bool HasLongStatement(Connection& source) {
+  return !source
+              .Query(
+                  "SELECT 1 FROM information_schema.PROCESSLIST WHERE COMMAND IN ('Query', "
+                  "'Execute', 'Connect') AND INFO IS NOT NULL AND TIME > 0 AND ID <> "
+                  "CONNECTION_ID()")
+              .empty();
+}
+
 bool IsAccessDenied(const MigrationError& error) {
   return error.number() == 1044 || error.number() == 1045 || error.number() == 1227;
 }
@@ -51,10 +60,12 @@ SourceSnapshot::SourceSnapshot(const ServerAddress& source, const Definitions& d
 }
 
 std::string SourceSnapshot::BlockWrites() {
-  auto error = global_lock_.TryExecute("FLUSH TABLES WITH READ LOCK");
-  if (error && IsAccessDenied(*error))
+  // A flush that meets a long statement blocks its tables until that ends, even after a timeout.
+  const bool flushes = !HasLongStatement(global_lock_);
+  auto error = flushes ? global_lock_.TryExecute("FLUSH TABLES WITH READ LOCK") : std::nullopt;
+  if (!flushes || (error && IsAccessDenied(*error)))
     error = global_lock_.TryExecute(LockTablesStatement({&transactional_, &others_}));
-  if (error && IsAccessDenied(*error))
+  if (flushes && error && IsAccessDenied(*error))
     throw MigrationError(
         "cannot take a snapshot: the source account needs the RELOAD or LOCK TABLES privilege");
   if (error) return fmt::format("{}. Try again when no long statement is running", error->what());
@@ -70,7 +81,7 @@ void SourceSnapshot::Start(const ServerAddress& source, Workers& workers) {
     worker->source.Execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
     worker->source.Execute("SAVEPOINT snapshot");
   }
-  if (global_lock_.TryQuery("SHOW MASTER STATUS"))
+  if (global_lock_.TryQuery(BinlogStatusStatement(global_lock_)))
     position_ = BinlogPosition::Current(global_lock_);
   if (others_.empty()) return;
   table_lock_ = std::make_unique<Connection>(source, Side::kSource);

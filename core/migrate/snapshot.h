@@ -2,9 +2,9 @@
 //
 // Writes to the source are blocked while each worker starts a transaction with a consistent
 // snapshot, which normally takes a few milliseconds. The lock is FLUSH TABLES WITH READ LOCK, or
-// LOCK TABLES on the migrated tables where that is not permitted, as on Amazon RDS. Tables of
-// engines without transactions stay locked until they have been read. Each lock belongs to a
-// connection, so it does not outlive the process.
+// LOCK TABLES on the migrated tables where that is not permitted, as on Amazon RDS, or while a long
+// statement runs. Tables of engines without transactions stay locked until they have been read.
+// Each lock belongs to a connection, so it does not outlive the process.
 #pragma once
 
 #include <functional>

@@ -32,8 +32,13 @@ std::string SourceServer::Identity() const {
                      Variable("port"));
 }
 
+std::string BinlogStatusStatement(Connection& source) {
+  return source.QueryValue("SELECT 0 /*!80200 + 1 */") == "1" ? "SHOW BINARY LOG STATUS"
+                                                              : "SHOW MASTER STATUS";
+}
+
 BinlogPosition BinlogPosition::Current(Connection& source) {
-  auto status = source.QueryRecord("SHOW MASTER STATUS");
+  auto status = source.QueryRecord(BinlogStatusStatement(source));
   std::erase(status["Executed_Gtid_Set"], '\n');
   return {status["File"], ToNumber(status["Position"]), status["Executed_Gtid_Set"]};
 }

@@ -26,6 +26,9 @@ struct SourceServer {
   std::map<std::string, std::string> variables;
 };
 
+/// Returns SHOW MASTER STATUS, or the statement that replaces it in MySQL 8.4.
+std::string BinlogStatusStatement(Connection& source);
+
 struct BinlogPosition {
   /// Returns the end of the source's binary log. The file is empty if the log is off.
   static BinlogPosition Current(Connection& source);

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstring>
 
-#include "core/migrate/lossy_values.h"
 #include "core/migrate/row_copier.h"
 
 namespace sixfold::migrate {
@@ -188,7 +187,6 @@ uint64_t TableRestore::CopyRows(const Definitions& staged) {
   TableList tables;
   for (const Table& table : staged.tables)
     if (table.has_own_rows()) tables.push_back(&table);
-  WarnAboutTypedJson(workers, tables, report_, names_.schema);
   RowCopier copier(workers, target_);
   copier.Copy(tables);
   return copier.rows_copied();

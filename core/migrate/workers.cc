@@ -93,10 +93,10 @@ bool ReadUnderDefinition(Connection& source, const Table& table,
 
 Worker::Worker(const Request& request, int number)
     : source(request.source, Side::kSource), target(request.target, Side::kTarget) {
-  if (!request.restore) MigrationState::RegisterWorker(target, number);
+  if (!request.restore && !request.verify_replica) MigrationState::RegisterWorker(target, number);
   target.Execute(
       "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', foreign_key_checks = 0, "
-      "transaction_isolation = 'READ-COMMITTED'");
+      "transaction_isolation = 'READ-COMMITTED', pseudo_replica_mode = 1");
 }
 
 uint64_t EstimatedBytes(const TableList& tables) {

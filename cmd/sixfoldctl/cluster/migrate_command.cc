@@ -33,19 +33,37 @@ Status ReplaceStandardInput(const std::string& text) {
   return OkStatus();
 }
 
+CLI::App* AddMigrateSubcommand(CLI::App& app, MigrateCommand::Kind kind) {
+  if (kind == MigrateCommand::Kind::kMigrate)
+    return app.add_subcommand(
+        "migrate", "Copy a MySQL or MariaDB server into the cluster and replicate its changes");
+  return app.add_subcommand("replica", "Examine replication from a MySQL or MariaDB server")
+      ->require_subcommand(1)
+      ->add_subcommand("verify",
+                       "Compare the replicated tables with the source while replication runs");
+}
+
 }  // namespace
 
-MigrateCommand::MigrateCommand(CLI::App& app)
-    : command_(app.add_subcommand(
-          "migrate", "Copy a MySQL or MariaDB server into the cluster and replicate its changes")) {
+MigrateCommand::MigrateCommand(CLI::App& app, Kind kind)
+    : command_(AddMigrateSubcommand(app, kind)) {
+  const bool migrates = kind == Kind::kMigrate;
+  command_
+      ->add_option(
+          "--from", from_,
+          migrates
+              ? "Migrate from this server, as mysql://USER@HOST:PORT"
+              : "Log in to the source as mysql://USER@HOST:PORT (default: the replica's settings)")
+      ->required(migrates)
+      ->type_name("URL");
   AddConnectionOptions();
   command_
       ->add_option("--database", databases_,
-                   "Migrate only this database; may be repeated (default: all)")
+                   "Include only this database; may be repeated (default: all)")
       ->type_name("NAME");
   command_
       ->add_option("--threads", threads_,
-                   "Read and write with this many connections, up to 64 (default: 4)")
+                   "Use this many connections to each side, up to 64 (default: 4)")
       ->type_name("COUNT")
       ->check(CLI::Range(1, 64).description(""));
   command_
@@ -53,16 +71,18 @@ MigrateCommand::MigrateCommand(CLI::App& app)
                    "Read this many rows with one query (default: about 8 MiB)")
       ->type_name("COUNT");
   command_
-      ->add_option("--timeout", timeout_s_,
-                   "Wait this long for the cluster to catch up (default: 600)")
+      ->add_option(
+          "--timeout", timeout_s_,
+          "Wait this long for the cluster to catch up, or the source to answer (default: 600)")
       ->type_name("SECONDS");
-  AddFlags();
+  if (migrates) {
+    AddFlags();
+  } else {
+    flags_["verify_replica"] = true;
+  }
 }
 
 void MigrateCommand::AddConnectionOptions() {
-  command_->add_option("--from", from_, "Migrate from this server, as mysql://USER@HOST:PORT")
-      ->required()
-      ->type_name("URL");
   command_
       ->add_option("--password-file", password_file_,
                    "Read the source's password from this file (default: MYSQL_PWD, or a prompt)")
@@ -86,9 +106,11 @@ void MigrateCommand::AddFlags() {
     std::ranges::replace(name, '-', '_');
     return command_->add_flag(option, flags_[name], help);
   };
-  auto* const verify = add("verify", "Compare the checksums of all tables with the source");
-  auto* const cutover = add(
-      "cutover", "Finish the migration: apply the source's last transaction and stop replication");
+  auto* const verify =
+      add("verify", "Compare the definitions and rows of all tables with the source");
+  auto* const cutover =
+      add("cutover",
+          "Finish the migration: verify, wait for the last transaction and stop replication");
   auto* const check =
       add("check", "Only report what cannot be migrated")->excludes(verify)->excludes(cutover);
   add("resync", "Copy again from a new snapshot, discarding changes made in the cluster")
@@ -96,6 +118,8 @@ void MigrateCommand::AddFlags() {
       ->excludes(cutover)
       ->excludes(check);
   add("set-read-only", "Make the source read-only for the cutover")->needs(cutover);
+  add("no-verify", "Cut over without comparing the tables")->needs(cutover)->excludes(verify);
+  add("allow-outside-cascades", "Accept cascading foreign keys to tables that are not migrated");
   add("no-follow", "Copy the data, but do not replicate later changes");
   add("no-accounts", "Do not copy accounts and privileges");
   add("skip-unsupported", "Leave out the objects that Sixfold cannot create");

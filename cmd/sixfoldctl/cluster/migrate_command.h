@@ -1,5 +1,6 @@
-// `sixfoldctl migrate`: replaces sixfoldctl with sixfold-migrate, which does the work. The request
-// and its passwords reach that program in a file that exists only in memory.
+// `sixfoldctl migrate` and `sixfoldctl replica verify`: replaces sixfoldctl with sixfold-migrate,
+// which does the work. The request and its passwords reach that program in a file that exists only
+// in memory.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -13,7 +14,9 @@ namespace sixfold::control {
 
 class MigrateCommand final : public Command {
  public:
-  explicit MigrateCommand(CLI::App& app);
+  enum class Kind { kMigrate, kVerifyReplica };
+
+  MigrateCommand(CLI::App& app, Kind kind);
 
   bool parsed() const override { return command_->parsed(); }
   /// Returns only if sixfold-migrate cannot be started.

@@ -47,6 +47,22 @@ def pipe_dump(programs, source, target):
     require(dump.returncode, 0, "the exit status of mysqldump")
 
 
+def cutover_pause(command, source, rows):
+    """Changes 1% of the rows after the cutover has verified all of them. Returns the seconds for which the source is read-only."""
+    with contextlib.closing(source.connect()) as connection, connection.cursor() as cursor:
+        cursor.execute("BEGIN")  # The cutover waits for this transaction.
+        for n in range(TABLES):
+            require(cursor.execute(f"UPDATE sbtest.sbtest{n + 1} SET k = k + 1 WHERE id % 100 = 0"), rows // 100, "the changed rows")
+        with subprocess.Popen([*command, "--cutover"], env=ENVIRONMENT, stdout=subprocess.PIPE, text=True) as cutover:
+            require(any("Stop the application's writes" in line for line in cutover.stdout), True, "the end of the first verification")
+            cursor.execute("COMMIT")
+            start = time.monotonic()
+            cursor.execute("SET GLOBAL read_only = ON")
+            cutover.communicate()
+    require(cutover.returncode, 0, "the exit status of the cutover")
+    return time.monotonic() - start
+
+
 def measure(options):
     directory, rows = options.out / "migration", options.migration_megabytes * 1_000_000 // ROW_BYTES // TABLES
     installation = MySqlInstallation(directory / "empty")
@@ -57,4 +73,9 @@ def measure(options):
         with running_cluster(options, directory / "sixfold") as cluster:
             command = [options.bin / "sixfoldctl", "--config", cluster.config, "migrate", "--from", f"mysql://{USER}@{HOST}:{source.port}"]
             migrate_s = timed_copy(source, cluster, lambda: subprocess.run(command, env=ENVIRONMENT, stdout=subprocess.DEVNULL, check=True), rows)
-    return f"{dump_s / migrate_s:.2f} ({options.migration_megabytes:,} MB in {migrate_s:.1f} s, against {dump_s:.1f} s)"
+            start = time.monotonic()
+            subprocess.run([*command, "--verify"], env=ENVIRONMENT, stdout=subprocess.DEVNULL, check=True)
+            verify_s = time.monotonic() - start
+            pause_s = cutover_pause(command, source, rows)
+    return (f"{dump_s / migrate_s:.2f} ({options.migration_megabytes:,} MB in {migrate_s:.1f} s, against {dump_s:.1f} s); "
+            f"verifying takes {verify_s / migrate_s:.2f} of the time of the copy (at most 1), and the cutover pauses writes for {pause_s:.1f} s (goal 5)")

@@ -93,6 +93,7 @@ class EverySource:
                 eventually(lambda: self.source.query("SELECT 1 FROM information_schema.processlist WHERE info LIKE 'LOCK TABLES%'"), 120, "the lock")
                 connection.commit()
             self.assertEqual(resync.returncode, 0)
+        self.assertIn("cannot use --set-read-only", self.migrate("--cutover", "--set-read-only", succeeds=False)["failure"])
         self.migrate("--cutover", "--verify")
         self.assert_same_contents(*AWKWARD_DATABASES)
 
@@ -112,11 +113,39 @@ class FromMySql80(EverySource, MigrationTest):
 
     def test_values_that_text_cannot_carry_are_reported(self):
         self.source.run_script("CREATE DATABASE shop; USE shop; CREATE TABLE mood (a ENUM('😀', 'x')); INSERT INTO mood VALUES (1);"
-                               "CREATE TABLE answer (a ENUM('yes', '?')); INSERT INTO answer VALUES ('?');"
-                               "CREATE TABLE typed (j JSON); INSERT INTO typed VALUES (JSON_ARRAY(1234567890.123456789012345)), ('[1.5]')")
+                               "CREATE TABLE answer (a ENUM('yes', '?')); INSERT INTO answer VALUES ('?')")
         self.assertEqual([error.split(" cannot")[0] for error in self.migrate(succeeds=False)["errors"]], ["table `shop`.`mood`"])
-        self.assert_reported(self.migrate("--skip-unsupported")["warnings"], "`typed` has 1 rows with temporal, binary or long decimal values")
-        self.assertEqual([error.split(" differs")[0] for error in self.migrate("--verify", succeeds=False)["errors"]], ["table `shop`.`typed`"])
+        self.assert_reported(self.migrate("--skip-unsupported")["warnings"], "`answer` has '?'")
+
+    def test_stored_values_and_hidden_keys_are_copied(self):
+        self.source.query("SET GLOBAL show_gipk_in_create_table_and_information_schema = OFF")
+        self.addCleanup(self.source.query, "SET GLOBAL show_gipk_in_create_table_and_information_schema = ON")
+        self.source.run_script("""CREATE DATABASE shop; USE shop; SET sql_generate_invisible_primary_key = ON, time_zone = '+09:00';
+            CREATE TABLE t (ts TIMESTAMP, day DATE AS (DATE(ts)) STORED, d DOUBLE, j JSON);
+            INSERT INTO t (ts, d, j) VALUES ('2020-01-02 03:00:00', 1.23456, JSON_ARRAY(1234567890.123456789012345, 1.50, 1e300, CAST(1 AS UNSIGNED), NULL,
+                JSON_OBJECT('a', JSON_ARRAY(ts, DATE(ts)), 'b', TIME '-100:00:01', 'c"', '2020-01-02'), NOW(), REPEAT(X'00FF', 50))), (NULL, 0, 'null');
+            ALTER TABLE t MODIFY d DOUBLE(9, 2)""")
+        self.migrate()
+        self.source.query("INSERT INTO shop.t (d) VALUES (7)")
+        self.migrate("--cutover", "--set-read-only")
+        types = ", ".join(f"JSON_TYPE(j->'${path}')" for path in (*(f"[{n}]" for n in range(8)), "[5].a[0]", "[5].a[1]", "[5].b"))
+        query = f"SELECT my_row_id, day, d * 1e0, CAST(j AS CHAR), {types} FROM shop.t ORDER BY 1"
+        self.assertEqual(self.target.query(query), self.source.query(query))
+
+    def test_a_database_that_a_partial_revoke_hides_is_an_error(self):
+        self.source.run_script(f"SET GLOBAL partial_revokes = ON; CREATE DATABASE shop; CREATE USER blind IDENTIFIED BY \"{source_servers.PASSWORD}\";"
+                               "GRANT ALL ON *.* TO blind; REVOKE ALL ON shop.* FROM blind")
+        self.addCleanup(self.source.run_script, "DROP USER blind; SET GLOBAL partial_revokes = OFF")
+        self.user = "blind"
+        for option in ("--check", "--verify"):
+            self.assert_reported(self.migrate(option, succeeds=False)["errors"], "cannot see all of database `shop`")
+
+    def test_a_long_query_does_not_block_the_snapshot(self):
+        self.source.run_script("CREATE DATABASE shop; CREATE TABLE shop.t (id INT PRIMARY KEY); INSERT INTO shop.t VALUES (1)")
+        with subprocess.Popen([*self.source.client("mysql"), "-e", "DO (SELECT SLEEP(120) FROM shop.t)"], stderr=subprocess.DEVNULL):
+            reader = eventually(lambda: self.source.query("SELECT id FROM information_schema.processlist WHERE info LIKE 'DO%' AND time > 0"))[0][0]
+            self.assertEqual(self.migrate()["rows_copied"], 1)
+            self.source.query(f"KILL {reader}")
 
     def test_the_certificate_is_verified(self):
         self.assertIn("certificate", self.migrate("--check", "--ssl-ca", "/etc/ssl/certs/ca-certificates.crt", succeeds=False)["failure"])
@@ -126,9 +155,20 @@ class FromMySql80(EverySource, MigrationTest):
 
 
 @slow
+class FromMySql84(FromMySql80):
+    source_class = source_servers.MySql84
+
+
+@slow
 class FromMySql57(EverySource, MigrationTest):
     source_class = source_servers.MySql57
     role_script = ""
+
+    def test_typed_json_values_are_reported(self):
+        self.source.run_script("CREATE DATABASE shop; CREATE TABLE shop.typed (j JSON);"
+                               "INSERT INTO shop.typed VALUES (JSON_ARRAY(1234567890.123456789012345)), ('[1.5]')")
+        self.assert_reported(self.migrate()["warnings"], "`typed` has 1 rows with temporal, binary or long decimal values")
+        self.assertEqual([error.split(" differs")[0] for error in self.migrate("--verify", succeeds=False)["errors"]], ["table `shop`.`typed`"])
 
 
 @slow

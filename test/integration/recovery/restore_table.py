@@ -49,7 +49,7 @@ class RestoreTable(IntegrationTest):
         self.assertEqual((list(listed(cluster)), cluster.query("SHOW DATABASES LIKE 'sixfold_restore%'")), ([cluster.id], ()))
         self.assertEqual(list(cluster.directory.glob("var/*/master_password.*")), [])
 
-    def test_a_prepared_transaction_and_typed_json_values_are_reported(self):
+    def test_a_prepared_transaction_is_reported_and_typed_json_values_are_kept(self):
         with self.cluster(settings=WINDOW, change=one_instance) as cluster:
             create_shop(cluster)
             cluster.query("UPDATE shop.orders SET note = JSON_OBJECT('day', DATE '2026-03-01') WHERE id = 2")
@@ -62,7 +62,7 @@ class RestoreTable(IntegrationTest):
             output = cluster.ctl("restore-table", "shop.orders", "--time", time, "--as", "shop.old").stdout
             self.assertEqual(orders(cluster, "shop.old"), rows)
             self.assertIn("XA transaction X'61', X'6263', 7 was prepared", output)
-            self.assertIn("`shop`.`orders` has 1 rows with temporal", output)
+            self.assertEqual(cluster.query("SELECT JSON_TYPE(note->'$.day') FROM shop.old WHERE id = 2"), (("DATE",),))
 
     def test_a_table_returns_from_the_window_under_either_name(self):
         def with_binary_log(config):

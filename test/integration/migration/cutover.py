@@ -1,0 +1,84 @@
+"""Tests that a cutover finishes only if the cluster equals the source."""
+import contextlib
+import json
+import signal
+import subprocess
+
+from lib.replication import source_servers
+from lib.replication.migration import MigrationTest
+from lib.test_case import slow
+
+SHOP = """CREATE DATABASE shop; USE shop;
+          CREATE TABLE item (id INT PRIMARY KEY, n INT); INSERT INTO item SELECT CAST(seq AS SIGNED) - 50, 0 FROM seq_1_to_100;
+          CREATE TABLE tag (code BINARY(3), id INT, PRIMARY KEY (code, id), FOREIGN KEY (id) REFERENCES item (id) ON DELETE CASCADE);
+          INSERT INTO tag VALUES ('a', 1), ('b', 2);"""
+
+
+class Cutover(MigrationTest):
+    source_class = source_servers.MariaDb
+
+    def cut_over_after(self, on_source, on_target="DO 0"):
+        """Makes changes after the cutover has verified all rows. An open transaction keeps it waiting meanwhile."""
+        with contextlib.closing(self.source.connect(autocommit=False, database="shop")) as connection:
+            for statement in on_source:
+                connection.cursor().execute(statement)
+            with subprocess.Popen(self.command("--cutover"), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as cutover:
+                self.assertTrue(any("Stop the application's writes" in line for line in cutover.stderr))
+                self.target.query(on_target)
+                connection.commit()
+                self.source.query("SET GLOBAL read_only = ON")
+                return json.loads(cutover.communicate(timeout=120)[0])
+
+    def test_a_difference_prevents_it_before_writes_stop(self):
+        self.source.run_script(SHOP)
+        self.migrate()
+        self.target.query("UPDATE shop.item SET n = 1 WHERE id = 7")
+        self.target.query("ALTER TABLE shop.tag DROP FOREIGN KEY tag_ibfk_1")
+        errors = self.migrate("--cutover", "--set-read-only", succeeds=False)["errors"]
+        self.assert_reported(errors, "`item` differs")
+        self.assert_reported(errors, "only the source has FOREIGN KEY (`id`)")
+        self.assertEqual(self.source.query("SELECT 1 FROM DUAL WHERE @@read_only"), ())
+        self.migrate("--resync")
+        self.migrate("--verify")
+        self.target.query("DELETE FROM shop.tag")
+        self.assert_reported(self.migrate("--cutover", "--set-read-only", "--no-verify")["warnings"], "are not compared")
+
+    def test_only_the_changed_rows_are_compared_after_writes_stop(self):
+        self.source.run_script(SHOP)
+        self.migrate()
+        result = self.cut_over_after(["UPDATE item SET n = 1 WHERE id BETWEEN -2 AND 2", "UPDATE tag SET code = 'c' WHERE id = 2"])
+        self.assertEqual((result["phase"], result["changed_rows_verified"]), ("complete", 6))
+
+    def test_a_late_difference_prevents_it(self):
+        self.source.run_script(SHOP)
+        self.migrate()
+        result = self.cut_over_after(["DELETE FROM item WHERE id = 1"], "UPDATE shop.tag SET id = 3 WHERE id = 1")
+        self.assertEqual((result["ok"], result["phase"]), (False, "following"))
+        self.assert_reported(result["errors"], "`tag` differs")
+
+    def test_without_replication_an_open_transaction_prevents_it(self):
+        self.source.run_script(SHOP)
+        self.migrate("--no-follow")
+        with contextlib.closing(self.source.connect(autocommit=False)) as connection:
+            connection.cursor().execute("DELETE FROM shop.tag")
+            self.assertIn("still being written", self.migrate("--cutover", succeeds=False)["failure"])
+
+    @slow
+    def test_a_source_that_hangs_ends_it(self):
+        self.source.run_script(SHOP)
+        self.migrate()
+        with subprocess.Popen(self.command("--cutover", "--timeout", "20"), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as cutover:
+            self.assertTrue(any("Waiting for the source" in line for line in cutover.stderr))
+            self.source.process.send_signal(signal.SIGSTOP)
+            try:
+                self.assertIn("has not answered in time", cutover.communicate(timeout=120)[0])
+            finally:
+                self.source.process.send_signal(signal.SIGCONT)
+
+    def test_a_cascade_from_outside_the_selection_is_refused(self):
+        self.source.run_script(SHOP + "CREATE DATABASE part; CREATE TABLE part.t (id INT PRIMARY KEY REFERENCES shop.item (id) ON UPDATE CASCADE)")
+        self.assert_reported(self.migrate("--database", "part", succeeds=False)["errors"], "cascading foreign key to table `shop`.`item`")
+        self.migrate("--database", "part", "--allow-outside-cascades")
+        self.source.query("INSERT INTO part.t VALUES (1)")
+        self.migrate("--cutover", "--set-read-only")
+        self.assert_same_contents("part")
