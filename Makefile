@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .PHONY: help deps deps-test deps-services deps-drivers deps-clang build programs build-single build-slow build-sim build-asan build-tsan build-portable \
   run check test test-full test-status test-slow test-slow-control test-slow-hosts test-slow-replication test-slow-storage test-browser \
-  test-sim test-asan test-asan-unit test-asan-cluster test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential \
+  test-sim test-asan test-asan-unit test-asan-cluster test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential fuzz-replication \
   sanitize lint tidy format bench \
   bench-control-plane bench-pause bench-insights bench-recovery bench-replication bench-report bench-scale-out bench-scaling bench-services bench-storage bench-upgrade \
   deb test-deb test-systemd rpm test-rpm packages reproducible clean
@@ -33,9 +33,9 @@ deps-test: deps
 	@packaging/install_packages.sh test
 	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py minio
 
-# The same applies to moto, Vault, MySQL 5.7 and OpenTofu, which only the slow tests need.
+# The same applies to moto, Vault, MySQL 5.7, MySQL 8.4 and OpenTofu, which only the slow tests need.
 deps-services: deps-test
-	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py moto vault mysql57 opentofu
+	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py moto vault mysql57 mysql84 opentofu
 
 deps-clang: deps-test
 	@packaging/install_packages.sh clang
@@ -151,6 +151,10 @@ fuzz-sql: deps-clang ## Run random statements against a cluster under ASan and U
 fuzz-differential: deps-test programs ## Compare random scripts with MySQL: SECONDS=n (default: 60) or STATEMENTS=n, SEED=n (default: 1)
 	@$(PYTHON) test/integration/differential/run_stateful_fuzzer.py --build $(RELEASE) --jobs $(JOBS) --first-seed $(or $(SEED),1) \
 	  $(if $(SECONDS),--seconds $(SECONDS)) $(if $(STATEMENTS),--statements $(STATEMENTS)) --output $(RELEASE)/fuzz-differential
+
+fuzz-replication: deps-services programs ## Replicate random scripts from and to MySQL: STATEMENTS=n for each direction (default: 5000), SEED=n
+	@$(PYTHON) test/integration/differential/run_replication_fuzzer.py --build $(RELEASE) --first-seed $(or $(SEED),1) \
+	  $(if $(STATEMENTS),--statements $(STATEMENTS))
 
 lint: deps-test ## Check formatting, include direction and the project's style rules
 	@$(PYTHON) test/tools/lint.py

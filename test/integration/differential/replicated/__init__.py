@@ -1,0 +1,1 @@
+"""Runs the scripts of the differential fuzzer on one server, and compares its replica with it."""
