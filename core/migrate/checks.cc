@@ -17,25 +17,6 @@ std::set<std::string> GlobalPrivileges(Connection& source) {
   return privileges;
 }
 
-/// A partial revoke can hide a database from an account that has the global privileges.
-void CheckPartialRevokes(Connection& source, const Request& request, Report& report) {
-  for (const auto& row : source.Query("SHOW GRANTS")) {
-    const sql::TokenEditor tokens(row[0]);
-    const size_t on = tokens.Find("ON", 0);
-    const std::string schema = tokens.Unquoted(on + 1);
-    if (tokens.Word(0) != "REVOKE" || IsSystemDatabase(schema) ||
-        (!request.databases.empty() && !request.databases.contains(schema)))
-      continue;
-    for (size_t i = 1; i < on; ++i) {
-      if (tokens.IsAnyOf(i, {"ALL", "SELECT", "SHOW", "TRIGGER", "EVENT"}))
-        report.Error(fmt::format(
-            "the source account cannot see all of database {}, because of a partial revoke. Grant "
-            "the privileges again, or select other databases with --database",
-            QuoteName(schema)));
-    }
-  }
-}
-
 void CheckBinaryLog(Connection& source, const SourceServer& server, Report& report) {
   const auto require = [&](bool holds, std::string_view problem) {
     if (!holds)
@@ -75,8 +56,28 @@ std::string ComparableSetting(const std::string& name, const std::string& value)
 
 }  // namespace
 
+void RequireNoPartialRevokes(Connection& source, const Request& request, Report& report) {
+  const auto errors_before = report.error_count();
+  for (const auto& row : source.Query("SHOW GRANTS")) {
+    const sql::TokenEditor tokens(row[0]);
+    const size_t on = tokens.Find("ON", 0);
+    const std::string schema = tokens.Unquoted(on + 1);
+    if (tokens.Word(0) != "REVOKE" || IsSystemDatabase(schema) ||
+        (!request.databases.empty() && !request.databases.contains(schema)))
+      continue;
+    for (size_t i = 1; i < on; ++i) {
+      if (tokens.IsAnyOf(i, {"ALL", "SELECT", "SHOW", "TRIGGER", "EVENT"}))
+        report.Error(fmt::format(
+            "the source account cannot see all of database {}, because of a partial revoke. Grant "
+            "the privileges again, or select other databases with --database",
+            QuoteName(schema)));
+    }
+  }
+  if (report.error_count() != errors_before)
+    throw MigrationError("the source account lacks privileges");
+}
+
 void CheckSourcePrivileges(Connection& source, const Request& request, Report& report) {
-  CheckPartialRevokes(source, request, report);
   const std::set<std::string> held = GlobalPrivileges(source);
   if (held.contains("ALL PRIVILEGES")) return;
   for (const char* privilege : {"SELECT", "SHOW VIEW", "TRIGGER", "EVENT"}) {

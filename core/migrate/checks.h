@@ -9,6 +9,10 @@
 
 namespace sixfold::migrate {
 
+/// Reports each selected database that a partial revoke hides from the source account, and throws
+/// MigrationError if there is one. Reading the definitions would fail on it or overlook it.
+void RequireNoPartialRevokes(Connection& source, const Request& request, Report& report);
+
 /// Checks that the source's account can see all objects and take a snapshot.
 void CheckSourcePrivileges(Connection& source, const Request& request, Report& report);
 

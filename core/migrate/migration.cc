@@ -38,6 +38,7 @@ void Migration::Run() {
   // The data of a completed migration belongs to the application, like any other data.
   if (phase() == kComplete && !request_.verify && !request_.cutover) state_.StartOver();
   if (!phase().empty()) AdoptStoredOptions();
+  RequireNoPartialRevokes(source_, request_, report_);
   if (request_.cutover) return Cutover();
   if (request_.verify) return void(Verify());
   if (request_.check) {

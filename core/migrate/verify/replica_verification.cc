@@ -85,6 +85,7 @@ void VerifyReplica(Request request, Report& report) {
     throw MigrationError(fmt::format("--from does not name the replica's source, which is {}:{}",
                                      status["Source_Host"], status["Source_Port"]));
   request.follow = false;  // The account does not have to read the binary log.
+  RequireNoPartialRevokes(source, request, report);
   CheckSourcePrivileges(source, request, report);
   if (report.error_count() != 0)
     throw MigrationError(
