@@ -2,6 +2,8 @@
 
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "core/sql/printer.h"
 
 namespace sixfold::replication {
@@ -102,8 +104,7 @@ class MariaDbTranslator {
         AlterItem(i, end);
         ReplaceJsonCheck(i, end);
       } else {
-        tokens_.Erase(i, end - i);
-        tokens_.Replace(i, "LOCK = DEFAULT");  // This clause changes nothing.
+        tokens_.Replace(i, end, "LOCK = DEFAULT");  // This clause changes nothing.
       }
     }
   }
@@ -115,8 +116,7 @@ class MariaDbTranslator {
       if (Exists("PARTITION", tokens_.Unquoted(i))) names.push_back(tokens_.Text(i));
     has_effect_ = !names.empty();
     if (!has_effect_) return;
-    tokens_.Erase(first, tokens_.size());
-    tokens_.Replace(first, fmt::format("{}", fmt::join(names, ", ")));
+    tokens_.Replace(first, tokens_.size(), fmt::format("{}", fmt::join(names, ", ")));
   }
 
   bool Exists(std::string_view kind, std::string_view name) const {
@@ -217,9 +217,8 @@ class MariaDbTranslator {
     if (references == position || version_ < kFirstWithInlineReferences) return;
     const std::string column = "(" + tokens_.Text(first) + ")";
     const size_t parent_end = references + (tokens_.Word(references + 2) == "." ? 4 : 2);
-    tokens_.Erase(constraint, end - constraint);
     tokens_.Replace(
-        constraint,
+        constraint, end,
         fmt::format("{}, {}{} FOREIGN KEY {} {} {} {}", tokens_.Text(position, end),
                     tokens_.depth(first) == 0 ? "ADD " : "", tokens_.Text(constraint, references),
                     column, tokens_.Text(references, parent_end),

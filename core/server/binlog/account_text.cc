@@ -12,8 +12,6 @@
 namespace sixfold::server {
 namespace {
 
-using sql::Keyword;
-
 /// An account of the statement that has an IDENTIFIED clause.
 struct IdentifiedAccount {
   sql::AccountName name;
@@ -55,24 +53,24 @@ std::string AlterPasswordText(const IdentifiedAccount& account, bool retains_cur
 }
 
 /// Returns the index after the IDENTIFIED clause that starts at `index`.
-size_t EndOfIdentifiedClause(const StatementTokens& tokens, size_t index) {
+size_t EndOfIdentifiedClause(const sql::TokenEditor& tokens, size_t index) {
   ++index;
-  if (tokens.Is(index, {Keyword::kWith})) index += 2;
-  if (tokens.Is(index, {Keyword::kBy, Keyword::kAs}))
-    index += tokens.Is(index + 1, {Keyword::kRandom, Keyword::kPassword}) ? 3 : 2;
-  return tokens.Is(index, {Keyword::kReplace}) ? index + 2 : index;
+  if (tokens.Is(index, "WITH")) index += 2;
+  if (tokens.IsAnyOf(index, {"BY", "AS"}))
+    index += tokens.IsAnyOf(index + 1, {"RANDOM", "PASSWORD"}) ? 3 : 2;
+  return tokens.Is(index, "REPLACE") ? index + 2 : index;
 }
 
 /// Replaces the IDENTIFIED clauses of the statement, in order, with `clauses`.
-void ReplaceIdentifiedClauses(const std::vector<std::string>& clauses, StatementTokens* tokens) {
+void ReplaceIdentifiedClauses(const std::vector<std::string>& clauses, sql::TokenEditor* tokens) {
   auto clause = clauses.begin();
   for (size_t i = 0; i < tokens->size() && clause != clauses.end(); ++i) {
-    if (tokens->Is(i, {Keyword::kIdentified}) && tokens->Is(i + 1, {Keyword::kBy, Keyword::kWith}))
+    if (tokens->Is(i, "IDENTIFIED") && tokens->IsAnyOf(i + 1, {"BY", "WITH"}))
       tokens->Replace(i, EndOfIdentifiedClause(*tokens, i), *clause++);
   }
 }
 
-std::string WithHashes(const sql::List<sql::UserSpecification>& users, StatementTokens tokens,
+std::string WithHashes(const sql::List<sql::UserSpecification>& users, sql::TokenEditor tokens,
                        const AccountTextContext& context) {
   std::vector<std::string> clauses;
   for (const sql::UserSpecification& user : users) {
@@ -83,10 +81,10 @@ std::string WithHashes(const sql::List<sql::UserSpecification>& users, Statement
     if (clauses.back().empty()) clauses.back() = "IDENTIFIED BY ''";
   }
   ReplaceIdentifiedClauses(clauses, &tokens);
-  return tokens.Text();
+  return tokens.Result();
 }
 
-std::vector<std::string> LoggedGrant(const sql::GrantStatement& grant, StatementTokens tokens,
+std::vector<std::string> LoggedGrant(const sql::GrantStatement& grant, sql::TokenEditor tokens,
                                      const AccountTextContext& context) {
   std::vector<std::string> statements, removed;
   for (size_t i = 0; i < grant.grantee_auths.size(); ++i) {
@@ -100,7 +98,7 @@ std::vector<std::string> LoggedGrant(const sql::GrantStatement& grant, Statement
     removed.emplace_back();
   }
   ReplaceIdentifiedClauses(removed, &tokens);
-  statements.push_back(tokens.Text());
+  statements.push_back(tokens.Result());
   return statements;
 }
 
@@ -110,13 +108,13 @@ std::string LoggedAccountName(const sql::AccountName& name) {
   return sql::PrintIdentifier(name.user) + '@' + sql::PrintIdentifier(name.host);
 }
 
-void ResolveCurrentUser(size_t index, const sql::AccountName& name, StatementTokens* tokens) {
-  if (!tokens->Is(index, {Keyword::kCurrentUser})) return;
-  tokens->Replace(index, index + (tokens->HasText(index + 1, "(") ? 3 : 1),
-                  LoggedAccountName(name));
+void ResolveCurrentUser(size_t index, const sql::AccountName& name, sql::TokenEditor* tokens) {
+  if (!tokens->Is(index, "CURRENT_USER")) return;
+  tokens->Replace(index, index + (tokens->Is(index + 1, "(") ? 3 : 1), LoggedAccountName(name));
 }
 
-std::vector<std::string> LoggedAccountStatements(const sql::Statement& tree, StatementTokens tokens,
+std::vector<std::string> LoggedAccountStatements(const sql::Statement& tree,
+                                                 sql::TokenEditor tokens,
                                                  const AccountTextContext& context) {
   // The applier of a MySQL replica has no account, and crashes on some uses of CURRENT_USER.
   for (size_t i = 0; i < tokens.size(); ++i) ResolveCurrentUser(i, context.current_user, &tokens);
@@ -130,7 +128,7 @@ std::vector<std::string> LoggedAccountStatements(const sql::Statement& tree, Sta
     return {AlterPasswordText({name}, set->retain_current, context)};
   }
   const auto* alter = sql::TryAs<sql::AlterUserStatement>(&tree);
-  if (alter == nullptr) return {tokens.Text()};
+  if (alter == nullptr) return {tokens.Result()};
   if (!alter->current_user_function) return {WithHashes(alter->users, std::move(tokens), context)};
   const sql::AuthOption& auth = alter->users[0].auth;
   if (!auth.discard_old)

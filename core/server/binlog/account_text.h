@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "core/catalog/accounts.h"
-#include "core/server/binlog/statement_tokens.h"
 #include "core/sql/ast/statement.h"
+#include "core/sql/token_editor.h"
 
 namespace sixfold::server {
 
@@ -19,11 +19,12 @@ struct AccountTextContext {
 
 /// Returns the statements that have the effect of `tree` on a MySQL 8.0 replica. There are several
 /// only for GRANT ... IDENTIFIED BY, which MySQL 8.0 does not accept.
-std::vector<std::string> LoggedAccountStatements(const sql::Statement& tree, StatementTokens tokens,
+std::vector<std::string> LoggedAccountStatements(const sql::Statement& tree,
+                                                 sql::TokenEditor tokens,
                                                  const AccountTextContext& context);
 
 /// Replaces the token at `index` with `name` if it is CURRENT_USER, with or without parentheses.
-void ResolveCurrentUser(size_t index, const sql::AccountName& name, StatementTokens* tokens);
+void ResolveCurrentUser(size_t index, const sql::AccountName& name, sql::TokenEditor* tokens);
 
 /// Returns the name of an account with both parts quoted as identifiers.
 std::string LoggedAccountName(const sql::AccountName& name);

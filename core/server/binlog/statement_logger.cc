@@ -11,6 +11,7 @@
 #include "core/server/statements/table_lock_statements.h"
 #include "core/server/variables/variable_ids.h"
 #include "core/sql/printer.h"
+#include "core/sql/token_editor.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/diagnostics.h"
@@ -22,7 +23,6 @@
 namespace sixfold::server {
 namespace {
 
-using sql::Keyword;
 using sql::TryAs;
 
 binlog::QuerySettings LoggedSettings(Session& session) {
@@ -68,12 +68,13 @@ std::string_view SubjectDatabase(const sql::Statement& tree) {
 
 /// Makes a statement that defines a view or a stored program name its definer.
 void NameDefiner(const sql::Statement& tree, const sql::AccountName& user,
-                 StatementTokens* tokens) {
-  const size_t object = tokens->Find({Keyword::kSql, Keyword::kView, Keyword::kTrigger,
-                                      Keyword::kProcedure, Keyword::kFunction, Keyword::kEvent});
-  if (OmitsDefiner(tree)) return tokens->InsertBefore(object, "DEFINER=" + LoggedAccountName(user));
-  const size_t definer = tokens->Find({Keyword::kDefiner});
-  if (definer < object && object < tokens->size() && tokens->HasText(definer + 1, "="))
+                 sql::TokenEditor* tokens) {
+  const size_t object =
+      tokens->FindAnyOf({"SQL", "VIEW", "TRIGGER", "PROCEDURE", "FUNCTION", "EVENT"}, 0);
+  if (OmitsDefiner(tree))
+    return tokens->Surround(object, object, "DEFINER=" + LoggedAccountName(user) + " ", "");
+  const size_t definer = tokens->Find("DEFINER", 0);
+  if (definer < object && object < tokens->size() && tokens->Is(definer + 1, "="))
     ResolveCurrentUser(definer + 2, user, tokens);
 }
 
@@ -88,20 +89,19 @@ std::string ScheduleClause(catalog::EventDef event) {
 
 /// Replaces the schedule with its value, because its expressions may refer to variables.
 void EvaluateSchedule(Session& session, const sql::EventStatement& statement,
-                      StatementTokens* tokens) {
+                      sql::TokenEditor* tokens) {
   const sql::EventSchedule& schedule = statement.schedule;
   if (!schedule.written) return;
   uint32_t last_end = 0;
   for (const sql::Expression* part : {schedule.at, schedule.every, schedule.starts, schedule.ends})
     if (part != nullptr) last_end = std::max(last_end, part->span.end);
-  const size_t end = tokens->Find({Keyword::kOn, Keyword::kRename, Keyword::kEnable,
-                                   Keyword::kDisable, Keyword::kComment, Keyword::kDo},
-                                  tokens->IndexAt(last_end));
+  const size_t end = tokens->FindAnyOf({"ON", "RENAME", "ENABLE", "DISABLE", "COMMENT", "DO"},
+                                       tokens->FindAtOffset(last_end));
   const FullName name =
       ResolvedName(session, statement.rename ? statement.new_name : statement.name);
   for (const catalog::EventPtr& event : session.transaction().catalog().ListEvents(name.first)) {
     if (catalog::SameName(event->name, name.second))
-      tokens->Replace(tokens->Find({Keyword::kOn}), end, ScheduleClause(*event));
+      tokens->Replace(tokens->Find("ON", 0), end, ScheduleClause(*event));
   }
 }
 
@@ -267,7 +267,7 @@ std::string StatementLogger::DefinitionOfCreatedTable(binlog::LoggedQuery* query
 std::vector<std::string> StatementLogger::Rewrite(binlog::LoggedQuery* query) {
   if (!drop_text_.empty()) return {drop_text_};
   if (logs_definition_) return {DefinitionOfCreatedTable(query)};
-  StatementTokens tokens(text_, tree_.span, session_.sql_mode());
+  sql::TokenEditor tokens(text_, tree_.span, session_.sql_mode());
   if (exec::IsAccountStatement(tree_)) {
     const catalog::AccountSetPtr accounts = session_.transaction().catalog().Accounts();
     return LoggedAccountStatements(tree_, std::move(tokens),
@@ -281,7 +281,7 @@ std::vector<std::string> StatementLogger::Rewrite(binlog::LoggedQuery* query) {
     query->uses_schema = false;
   }
   const auto* alter = TryAs<sql::AlterTableStatement>(&tree_);
-  return {tokens.Text() + (alter == nullptr ? "" : NumberingOrderClause(session_, *alter))};
+  return {tokens.Result() + (alter == nullptr ? "" : NumberingOrderClause(session_, *alter))};
 }
 
 void StatementLogger::Log() {
@@ -323,10 +323,10 @@ std::string_view UnrepeatableDefaultFunction(const sql::ColumnDefinition& column
   constexpr std::string_view kUnsafeFunctions[] = {
       "current_user", "rand", "random_bytes", "sysdate", "user", "uuid", "uuid_short", "version"};
   if (column.default_value == nullptr) return {};
-  const StatementTokens tokens(text, column.default_value->span, sql_mode);
+  const sql::TokenEditor tokens(text, column.default_value->span, sql_mode);
   for (size_t i = 0; i < tokens.size(); ++i) {
     for (const std::string_view function : kUnsafeFunctions)
-      if (tokens.HasText(i, function) && tokens.HasText(i + 1, "(")) return function;
+      if (tokens.HasWords(i, {function, "("})) return function;
   }
   return {};
 }

@@ -2,16 +2,17 @@
 
 #include <algorithm>
 
-#include "core/server/binlog/statement_tokens.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/programs/program_run.h"
 #include "core/server/programs/session_programs.h"
 #include "core/server/replica/replica_statements.h"
 #include "core/server/session/session.h"
 #include "core/sql/ast/ast.h"
+#include "core/sql/token_editor.h"
 #include "core/txn/state/temporary_tables.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
+#include "core/types/names.h"
 
 namespace sixfold::server {
 namespace {
@@ -25,13 +26,11 @@ using StatementKind = sql::Statement::Kind;
 }
 
 /// Returns true if one of `tokens` is `name`, with or without quotes.
-bool HasName(const StatementTokens& tokens, std::string_view name) {
-  for (const char quote : {'`', '"'}) {
-    std::string quoted(1, quote);
-    for (const char c : name) quoted.append(c == quote ? 2 : 1, c);
-    quoted += quote;
-    for (size_t i = 0; i < tokens.size(); ++i)
-      if (tokens.HasText(i, name) || tokens.HasText(i, quoted)) return true;
+bool HasName(const sql::TokenEditor& tokens, std::string_view name) {
+  for (size_t i = 0; i < tokens.size(); ++i) {
+    const bool is_name = tokens.type(i) == sql::TokenType::kIdentifier ||
+                         tokens.type(i) == sql::TokenType::kQuotedIdentifier;
+    if (is_name && EqualNames(tokens.Unquoted(i), name)) return true;
   }
   return false;
 }
@@ -40,7 +39,7 @@ bool HasName(const StatementTokens& tokens, std::string_view name) {
 /// On the coordinator, such a name would refer to the permanent table that it hides.
 bool NamesTemporaryTable(Session& session, const StatementRequest& request) {
   if (session.resources().empty()) return false;
-  const StatementTokens tokens(request.text, request.tree->span, session.sql_mode());
+  const sql::TokenEditor tokens(request.text, request.tree->span, session.sql_mode());
   return std::ranges::any_of(session.resources().temporary_tables().All(),
                              [&](const auto& table) { return HasName(tokens, table->name); });
 }
@@ -48,7 +47,7 @@ bool NamesTemporaryTable(Session& session, const StatementRequest& request) {
 bool NamesProgramVariable(StatementRunner& runner, const StatementRequest& request) {
   const ProgramRun* const run = runner.programs().running();
   if (run == nullptr || request.slot.owner != PlanSlot::Owner::kStoredProgram) return false;
-  const StatementTokens tokens(request.text, request.tree->span, runner.session().sql_mode());
+  const sql::TokenEditor tokens(request.text, request.tree->span, runner.session().sql_mode());
   return std::ranges::any_of(run->code().program->variables,
                              [&](const auto& variable) { return HasName(tokens, variable.name); });
 }

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "core/base/log.h"
-#include "core/server/binlog/statement_tokens.h"
 #include "core/server/connection_registry.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
@@ -18,6 +17,7 @@
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/sql/ast/ast.h"
+#include "core/sql/token_editor.h"
 #include "core/types/error/error_codes.h"
 
 namespace sixfold::server {
@@ -35,7 +35,7 @@ forwarding::ForwardedStatement FormForCoordinator(StatementRunner& runner,
   const ProgramRun* const program = runner.programs().running();
   const uint64_t sql_mode = runner.session().sql_mode();
   if (program == nullptr && !request.statement_text.empty()) return ForwardedForm(request);
-  *text = StatementTokens(request.text, request.tree->span, sql_mode).Text();
+  *text = sql::TokenEditor(request.text, request.tree->span, sql_mode).Result();
   forwarding::ForwardedStatement statement{.text = *text, .prepared_sql_mode = sql_mode};
   // The parameters of the program's own statements are its variables, which this one does not use.
   statement.is_prepared =
