@@ -82,6 +82,7 @@ void GroupApplier::Add(const SourceTransaction& transaction) {
   progress_.position = transaction.end;
   if (transaction.kind == Kind::kPosition || (gtid && progress_.executed.Contains(*gtid))) return;
   if (transaction.origin.server_id == own_server_id_) return;  // It has come back around a ring.
+  if (gtid && !gtid->tag.empty() && !progress_.applied.HasTags()) context_.RequireTaggedGtids();
   session_.BeginSourceTransaction(transaction.origin);
   const bool skips = Skips(transaction);
   if (transaction.kind == Kind::kXaCommit || transaction.kind == Kind::kXaRollback) {

@@ -257,6 +257,7 @@ void Replica::SetGtidPurged(std::string_view text) {
   RequireStopped({.receiver = false});
   ReplicaStore::Update(transactions(), [&](ReplicaStore& store) {
     binlog::GtidSet gtids = GtidsAddedToPurged(text, GtidState::Read(transactions()));
+    if (gtids.HasTags()) context_.RequireTaggedGtids();
     gtids.Add(store.AppliedGtids());
     store.SetAppliedGtids(gtids);
   });

@@ -1,9 +1,13 @@
 #include "core/server/replica/replica_context.h"
 
 #include "core/base/log.h"
+#include "core/release/feature_level.h"
+#include "core/server/instance.h"
 #include "core/server/server.h"
 #include "core/server/variables/session_variables.h"
 #include "core/server/variables/variable_ids.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/text/message_text.h"
 
 namespace sixfold::server {
@@ -14,6 +18,14 @@ size_t ReplicaContext::MaxTransactionBytes() const {
 
 uint64_t ReplicaContext::Variable(std::string_view name) const {
   return static_cast<uint64_t>(server.globals().Get(vars::Resolve(name)).integer);
+}
+
+void ReplicaContext::RequireTaggedGtids() const {
+  const std::string& data_dir = server.instance().cluster().data_dir;
+  if (ReadFeatureLevel(data_dir).value_or(0) >= feature_level::kTaggedGtids) return;
+  throw MakeError(ErrorCode::kReplicaFatalError,
+                  "the cluster cannot store tagged GTIDs until all its hosts have been upgraded; "
+                  "finish the upgrade, and try again");
 }
 
 void ReplicaContext::ReportError(ReplicaThreadStatus ReplicaStatus::*thread, uint16_t number,

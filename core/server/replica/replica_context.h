@@ -20,6 +20,9 @@ struct ReplicaContext {
   size_t MaxTransactionBytes() const;
   /// Returns the value of the numeric global variable `name`.
   uint64_t Variable(std::string_view name) const;
+  /// Throws ER_REPLICA_FATAL_ERROR (13117) if the cluster can still return to a release that cannot
+  /// read tagged GTIDs. Call it before storing one. It reads a small file.
+  void RequireTaggedGtids() const;
   /// Shows an error in the status of a thread. Logs it, unless it repeats the previous one.
   void ReportError(ReplicaThreadStatus ReplicaStatus::*thread, uint16_t number,
                    const std::string& message) const;

@@ -1,8 +1,12 @@
-"""Tests MySQL 8.4 as the source and as the replica of a cluster, in one chain."""
+"""Tests MySQL 8.4 as the source and as the replica of a cluster, including its tagged GTIDs."""
+import signal
 import subprocess
+import tempfile
 
+from lib.cluster import Cluster, eventually
+from lib.releases import Releases
 from lib.replication.binlog import enable_binlog
-from lib.replication.replicas import ReplicaTest, contents
+from lib.replication.replicas import ReplicaTest, contents, one_instance
 from lib.replication.source_servers import MySql84
 from lib.test_case import slow
 
@@ -41,3 +45,27 @@ class Chain(ReplicaTest):
         self.assertIn(self.on_source("SELECT @@gtid_executed")[0][0], self.on_replica("SELECT @@gtid_executed")[0][0])
         self.assertIn(":batch_1:1-3", self.downstream.query("SELECT @@gtid_executed")[0][0])
         self.replicate_changes("all_types")
+
+
+@slow
+class DuringAnUpgrade(ReplicaTest):
+    def test_tagged_gtids_are_refused_until_the_feature_level_has_risen(self):
+        releases = Releases(self.build, self.enterContext(tempfile.TemporaryDirectory()))
+        self.source = self.enterContext(MySql84())
+        cluster = Cluster(self.build, change=lambda config: (one_instance(config), config.update(upgrade="immediate")))
+        self.replica = self.enterContext(releases.prepare(cluster, releases.previous))
+        self.replica.allow_error("replication applier: ")
+        with self.assertSqlError(13117):
+            self.on_replica("SET GLOBAL gtid_purged = '3e11fa47-71ca-11e1-9e33-c80aa9429562:early:1'")
+        self.follow()
+        self.on_source("CREATE DATABASE shop", "SET gtid_next = 'AUTOMATIC:batch'", "CREATE TABLE shop.t (id INT)")
+        self.assertIn("finish the upgrade", self.await_error("SQL", 13117))
+        self.assertNotIn("batch", self.on_replica("SELECT @@gtid_executed")[0][0])
+
+        releases.install(releases.current, self.replica.programs)
+        self.replica.daemon.send_signal(signal.SIGUSR2)
+        level = self.replica.directory / "var/feature_level"
+        eventually(lambda: int(level.read_text()) == releases.current.max_level, 120, "the feature level to rise")
+        self.on_replica("START REPLICA")
+        self.assert_replicated("shop")
+        self.assertIn(":batch:1", self.on_replica("SELECT @@gtid_executed")[0][0])
