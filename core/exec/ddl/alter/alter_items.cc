@@ -103,6 +103,7 @@ void AlterItemApplier::SetConvertedCollation(const sql::AlterItem& item) {
   const bool names_collation = !item.collation.empty() || item.charset.empty();
   builder_.SetCollation(collation->charset->name, names_collation ? collation->name : "");
   converted_collation_ = collation;
+  change_.options.insert(sql::TableOptionKind::kCharset);
 }
 
 void AlterItemApplier::ConvertCharset(ColumnDef* column) {
@@ -283,8 +284,7 @@ void AlterItemApplier::Apply(const sql::AlterItem& item) {
       change_.new_name = ResolveDdlName(session_, item.table);
       return;
     case AlterAction::kOption:
-      if (item.option.kind == sql::TableOptionKind::kAutoIncrement)
-        change_.sets_auto_increment = true;
+      change_.options.insert(item.option.kind);
       return builder_.ApplyOption(item.option);
     case AlterAction::kForce:
       change_.force = true;

@@ -2,6 +2,7 @@
 // applied to a TableBuilder; nothing is written to the catalog.
 #pragma once
 
+#include <set>
 #include <span>
 
 #include "core/exec/ddl/partition/alter_partitions.h"
@@ -20,13 +21,18 @@ struct Alteration {
   bool force = false;
   bool orders_rows = false;     // True for ORDER BY.
   bool is_maintenance = false;  // True for OPTIMIZE TABLE and similar statements.
-  bool sets_auto_increment =
-      false;  // True for AUTO_INCREMENT = n, which may also lower the counter.
+  /// The kinds of the table options that the statement names. CONVERT TO counts as kCharset.
+  std::set<sql::TableOptionKind> options;
   /// The storage ids of the columns that CHANGE, MODIFY or RENAME COLUMN names.
   std::vector<uint32_t> redefined_columns;
   PartitionChange partitions;
   sql::DdlAlgorithm algorithm = sql::DdlAlgorithm::kNotWritten;
   sql::DdlLock lock = sql::DdlLock::kNotWritten;
+
+  /// Returns true for AUTO_INCREMENT = n, which may also lower the counter.
+  bool sets_auto_increment() const {
+    return options.contains(sql::TableOptionKind::kAutoIncrement);
+  }
 };
 
 using AlterItems = std::span<const sql::AlterItem* const>;

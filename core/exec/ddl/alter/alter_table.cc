@@ -169,7 +169,7 @@ uint64_t AlterExecutor::Replace(const TableDef& next) {
   if (next_value > 1 && final_table->AutoIncrementColumn() >= 0) {
     const uint64_t wanted = next.initial_auto_increment;
     writer.SetAutoIncrement(*final_table,
-                            change_.sets_auto_increment ? wanted : std::max(next_value, wanted));
+                            change_.sets_auto_increment() ? wanted : std::max(next_value, wanted));
   }
   return plan_.reports_row_count ? copied : 0;
 }
@@ -196,7 +196,7 @@ void AlterExecutor::Redefine(TableDef next) {
     RunWithUndo([&] { writer.BuildIndexes(replaced, to_build, plan_.build_options); },
                 [&] { writer.ReplaceTable(*replaced, *table_); });
   }
-  if (change_.sets_auto_increment)
+  if (change_.sets_auto_increment())
     writer.SetAutoIncrement(*replaced, change_.next.initial_auto_increment);
 }
 

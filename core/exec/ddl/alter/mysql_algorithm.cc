@@ -49,12 +49,16 @@ bool KeepsColumnPositions(const TableDef& from, const TableDef& to) {
 bool ChangesOnlyMetadata(const Alteration& change) {
   const TableDef &from = *change.table, &to = change.next;
   const auto changes = [&](const ColumnDef& old, const ColumnDef& column) {
-    return ChangesStoredForm(old, column) || !SameGeneratedValues(from, old, to, column) ||
+    return ChangesStoredForm(old, column) || old.invisible != column.invisible ||
+           !SameGeneratedValues(from, old, to, column) ||
            (IsVariableLength(old) && old.type.length != column.type.length);
   };
-  return !change.force && !change.sets_auto_increment && !change.partitions.redefined &&
-         !change.partitions.rebuild && !HasNewChecks(from, to) && from.engine == to.engine &&
-         from.row_format == to.row_format && from.collation == to.collation &&
+  using enum sql::TableOptionKind;
+  for (const auto option : {kAutoIncrement, kCharset, kChecksum, kCollation, kDelayKeyWrite,
+                            kEngine, kMaxRows, kPackKeys})
+    if (change.options.contains(option)) return false;
+  return !change.force && !change.partitions.redefined && !change.partitions.rebuild &&
+         !HasNewChecks(from, to) && from.engine == to.engine && from.row_format == to.row_format &&
          from.indexes.size() == to.indexes.size() && IndexesToBuild(to).empty() &&
          SameClusteredIndex(from, to) && from.columns.size() == to.columns.size() &&
          KeepsColumnPositions(from, to) && !AnyKeptColumn(change, changes);
