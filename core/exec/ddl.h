@@ -69,6 +69,7 @@ struct ShowStyle {
   uint64_t sql_mode = 0;
   bool always_quoted = true;  // If false, identifiers are quoted only where necessary.
   const types::TimeZone* time_zone = nullptr;  // For TIMESTAMP defaults. Null means SYSTEM.
+  bool shows_generated_key = true;             // False omits a generated invisible primary key.
 };
 
 /// Returns the CREATE TABLE statement that SHOW CREATE TABLE displays.

@@ -16,6 +16,19 @@ constexpr char kCopying[] = "copying", kCopied[] = "copied", kFollowing[] = "fol
                kCutover[] = "cutover", kComplete[] = "complete";
 constexpr int kCopyAttempts = 3;
 
+/// Keeps the generated keys, which are always copied, from appearing as new columns to an
+/// application that reads the definitions of its tables.
+void HideGeneratedKeysLikeSource(const SourceServer& source, Connection& target, Report& report) {
+  constexpr char kVariable[] = "show_gipk_in_create_table_and_information_schema";
+  if (source.Variable(kVariable) != "OFF" ||
+      SourceServer::Read(target).Variable(kVariable) == "OFF")
+    return;
+  target.Execute(fmt::format("SET PERSIST {} = OFF", kVariable));
+  report.Step(fmt::format(
+      "The source hides generated primary keys. SET PERSIST has turned {} off in the cluster too.",
+      kVariable));
+}
+
 }  // namespace
 
 Migration::Migration(Request request, Report& report)
@@ -192,6 +205,7 @@ void Migration::BeginCopy() {
 void Migration::CreateObjects(const Definitions& definitions, std::set<ObjectName>* skipped) {
   if (request_.accounts) accounts_.CreateAccounts();
   schema_.CreateTables(definitions);
+  HideGeneratedKeysLikeSource(server_, target_, report_);
   Skip(schema_.CreatePrograms(definitions, {"FUNCTION", "PROCEDURE"}), skipped);
   // A view can be built on another view only once that view's definer has its privileges.
   const auto grant = [&] {

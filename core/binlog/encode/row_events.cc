@@ -5,6 +5,7 @@
 #include "core/base/bytes.h"
 #include "core/binlog/encode/column_image.h"
 #include "core/binlog/encode/packed_integer.h"
+#include "core/catalog/generated_key.h"
 #include "core/types/geometry/column_type.h"
 #include "core/types/text/collation.h"
 
@@ -125,16 +126,6 @@ void AppendTableNumber(const TableDef& table, std::string* out) {
   PutLittleEndian(out, table.version, kTableNumberBytes);
 }
 
-/// Returns true for the key of sql_generate_invisible_primary_key. A replica that is not told of it
-/// assumes that it has added the column itself.
-bool HasGeneratedPrimaryKey(const TableDef& table) {
-  const ColumnDef& first = table.columns[0];
-  return first.invisible && first.auto_increment && first.type.id == TypeId::kBigInt &&
-         first.type.is_unsigned && catalog::SameName(first.name, "my_row_id") &&
-         table.indexes[0].kind == catalog::IndexKind::kPrimary && !table.implicit_row_id &&
-         table.indexes[0].parts[0].column == 0;
-}
-
 void AppendTerminatedName(std::string_view name, std::string* out) {
   PutPackedString(out, name);
   out->push_back('\0');
@@ -144,8 +135,9 @@ void AppendTerminatedName(std::string_view name, std::string* out) {
 
 void AppendTableMapBody(const TableDef& table, RowMetadata metadata, std::string* out) {
   AppendTableNumber(table, out);
-  PutFixed<uint16_t>(out, kTableExactBitLengths |
-                              (HasGeneratedPrimaryKey(table) ? kTableHasGeneratedPrimaryKey : 0));
+  PutFixed<uint16_t>(
+      out, kTableExactBitLengths |
+               (catalog::HasGeneratedPrimaryKey(table) ? kTableHasGeneratedPrimaryKey : 0));
   AppendTerminatedName(table.schema, out);
   AppendTerminatedName(table.name, out);
   PutPackedInteger(out, LoggedColumnCount(table));

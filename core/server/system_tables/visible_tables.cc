@@ -1,5 +1,6 @@
 #include "core/server/system_tables/visible_tables.h"
 
+#include "core/catalog/generated_key.h"
 #include "core/exec/statement.h"
 #include "core/sql/parser.h"
 #include "core/sql/printer.h"
@@ -27,6 +28,14 @@ std::vector<std::string> SchemaNames(Session& session, std::string_view wanted) 
     if (can_see(schema->name)) names.push_back(schema->name);
   }
   return names;
+}
+
+bool ShowsGeneratedKeys(Session& session) {
+  return session.UnsignedVariable("show_gipk_in_create_table_and_information_schema") != 0;
+}
+
+bool HidesGeneratedKey(Session& session, const catalog::TableDef& table) {
+  return catalog::HasGeneratedPrimaryKey(table) && !ShowsGeneratedKeys(session);
 }
 
 void WithPlan(Session& session, const std::string& query,

@@ -29,6 +29,12 @@ txn::CatalogView& CatalogOf(Session& session);
 /// returns at most that schema.
 std::vector<std::string> SchemaNames(Session& session, std::string_view wanted);
 
+/// Returns the session's show_gipk_in_create_table_and_information_schema.
+bool ShowsGeneratedKeys(Session& session);
+/// Returns true if the first column and index of `table` are a generated invisible primary key that
+/// the session does not see.
+bool HidesGeneratedKey(Session& session, const catalog::TableDef& table);
+
 /// Plans `query` without running it, and passes the plan to `inspect`. Throws SqlError if parsing
 /// or planning fails.
 void WithPlan(Session& session, const std::string& query,

@@ -115,6 +115,7 @@ constexpr std::string_view kEffectiveVariables[] = {
     "server_audit_output_type",
     "session_track_schema",
     "session_track_system_variables",
+    "show_gipk_in_create_table_and_information_schema",
     "sixfold_lambda_async_mode",
     "sixfold_max_temporary_bytes",
     "sixfold_optimizer",

@@ -131,6 +131,8 @@ class FromMySql80(EverySource, MigrationTest):
         types = ", ".join(f"JSON_TYPE(j->'${path}')" for path in (*(f"[{n}]" for n in range(8)), "[5].a[0]", "[5].a[1]", "[5].b"))
         query = f"SELECT my_row_id, day, d * 1e0, CAST(j AS CHAR), {types} FROM shop.t ORDER BY 1"
         self.assertEqual(self.target.query(query), self.source.query(query))
+        self.addCleanup(self.target.query, "SET PERSIST show_gipk_in_create_table_and_information_schema = ON")
+        self.assertEqual([row[0] for row in self.target.query("SHOW COLUMNS FROM shop.t")], ["ts", "day", "d", "j"])
 
     def test_a_database_that_a_partial_revoke_hides_is_an_error(self):
         self.source.run_script(f"SET GLOBAL partial_revokes = ON; CREATE DATABASE shop; CREATE USER blind IDENTIFIED BY \"{source_servers.PASSWORD}\";"

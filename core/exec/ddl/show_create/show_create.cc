@@ -2,6 +2,7 @@
 #include "core/base/arena.h"
 #include "core/base/bytes.h"
 #include "core/catalog/definitions.h"
+#include "core/catalog/generated_key.h"
 #include "core/catalog/timestamp_default.h"
 #include "core/exec/ddl.h"
 #include "core/exec/ddl/show_create/show_partitions.h"
@@ -32,17 +33,20 @@ bool OmitsMysqlOptions(ShowStyle style) { return (style.sql_mode & types::kSqlMo
 class TableText {
  public:
   TableText(const TableDef& table, uint64_t next_auto_increment, ShowStyle style)
-      : table_(table), next_auto_increment_(next_auto_increment), style_(style) {}
+      : table_(table),
+        next_auto_increment_(next_auto_increment),
+        style_(style),
+        hides_key_(!style.shows_generated_key && catalog::HasGeneratedPrimaryKey(table)) {}
 
   std::string Print() {
     out_ = table_.temporary ? "CREATE TEMPORARY TABLE " : "CREATE TABLE ";
     Name(table_.name);
     out_ += " (\n";
-    for (const ColumnDef& column : table_.columns) {
+    for (const ColumnDef& column : std::span(table_.columns).subspan(hides_key_ ? 1 : 0)) {
       if (!column.hidden) Item([&] { Column(column); });
     }
     for (const IndexDef& index : table_.indexes) {
-      if (table_.implicit_row_id && &index == &table_.indexes.front()) continue;
+      if ((table_.implicit_row_id || hides_key_) && &index == &table_.indexes.front()) continue;
       Item([&] { Index(index); });
     }
     for (const auto& foreign_key : table_.foreign_keys) Item([&] { ForeignKey(foreign_key); });
@@ -262,7 +266,8 @@ class TableText {
   void Options() {
     Placement();
     if (!table_.engine.empty()) out_ += fmt::format(" ENGINE={}", table_.engine);
-    if (next_auto_increment_ > 1) out_ += fmt::format(" AUTO_INCREMENT={}", next_auto_increment_);
+    if (next_auto_increment_ > 1 && !hides_key_)
+      out_ += fmt::format(" AUTO_INCREMENT={}", next_auto_increment_);
     const types::Collation& collation = *table_.collation;
     out_ += fmt::format(" DEFAULT CHARSET={}", collation.charset->name);
     if (!collation.is_default || std::string_view(collation.charset->name) == "utf8mb4") {
@@ -305,6 +310,7 @@ class TableText {
   const TableDef& table_;
   uint64_t next_auto_increment_;
   ShowStyle style_;
+  bool hides_key_;
   std::string out_;
   bool first_ = true;
 };

@@ -8,6 +8,7 @@
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
+#include "core/server/system_tables/visible_tables.h"
 #include "core/sql/printer.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -47,7 +48,7 @@ void RequireVisibleSchema(StatementContext& context, std::string_view schema) {
 
 exec::ShowStyle ShowStyleOf(Session& session) {
   return {session.sql_mode(), session.UnsignedVariable("sql_quote_show_create") != 0,
-          types::TimeZone::Find(session.time_zone())};
+          types::TimeZone::Find(session.time_zone()), ShowsGeneratedKeys(session)};
 }
 
 }  // namespace sixfold::server

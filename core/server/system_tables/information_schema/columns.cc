@@ -177,7 +177,7 @@ void FillColumns(Session& session, const VirtualHints& hints, VirtualRow& row) {
   const std::string_view name = hints.Get("TABLE_NAME");
   const std::string_view wanted = hints.Get("COLUMN_NAME");
   ForEachTable(session, schema, name, [&](const TableDef& table, bool) {
-    for (uint32_t i = 0; i < table.columns.size(); ++i) {
+    for (uint32_t i = HidesGeneratedKey(session, table) ? 1 : 0; i < table.columns.size(); ++i) {
       if (table.columns[i].hidden) continue;
       if (!wanted.empty() && !types::EqualsIgnoreAsciiCase(wanted, table.columns[i].name)) continue;
       const std::string privileges =

@@ -31,8 +31,9 @@ constexpr Column kStatistics[] = {{"TABLE_CATALOG", Type::kText, 64, false},
                                   {"IS_VISIBLE", Type::kText, 3, false},
                                   {"EXPRESSION", Type::kLongText}};
 
-bool IsShownIndex(const TableDef& table, const IndexDef& index) {
-  return !(table.implicit_row_id && &index == &table.indexes[0]);
+bool IsShownIndex(Session& session, const TableDef& table, const IndexDef& index) {
+  return &index != &table.indexes[0] ||
+         !(table.implicit_row_id || HidesGeneratedKey(session, table));
 }
 
 std::string_view IndexTypeText(const IndexDef& index) {
@@ -51,7 +52,7 @@ void FillStatistics(Session& session, const VirtualHints& hints, VirtualRow& row
         if (is_virtual) return;
         const uint64_t rows = CatalogOf(session).EstimatedRows(table);
         for (const IndexDef& index : table.indexes) {
-          if (!IsShownIndex(table, index)) continue;
+          if (!IsShownIndex(session, table, index)) continue;
           for (size_t part = 0; part < index.parts.size(); ++part) {
             const catalog::KeyPart& key = index.parts[part];
             const catalog::ColumnDef& column = table.columns[key.column];
@@ -96,7 +97,7 @@ void FillKeyColumnsOf(Session& session, const TableDef& table, VirtualRow& row) 
     return true;
   };
   for (const IndexDef& index : table.indexes) {
-    if (!index.unique() || !IsShownIndex(table, index)) continue;
+    if (!index.unique() || !IsShownIndex(session, table, index)) continue;
     for (size_t part = 0; part < index.parts.size(); ++part) {
       if (begin(index.name, index.parts[part].column, part + 1)) row.Nulls(4).Send();
     }
@@ -138,7 +139,7 @@ void FillTableConstraints(Session& session, const VirtualHints& hints, VirtualRo
           row.Text(type).Text(enforced ? "YES" : "NO").Send();
         };
         for (const IndexDef& index : table.indexes) {
-          if (!index.unique() || !IsShownIndex(table, index)) continue;
+          if (!index.unique() || !IsShownIndex(session, table, index)) continue;
           add(index.name, index.kind == IndexKind::kPrimary ? "PRIMARY KEY" : "UNIQUE", true);
         }
         for (const auto& key : table.foreign_keys) add(key.name, "FOREIGN KEY", true);
