@@ -259,8 +259,8 @@ struct TableDef {
   /// The schema and name of each table that has a foreign key referring to this one.
   std::vector<std::pair<std::string, std::string>> referenced_by;
   std::vector<CheckDef> checks;
-  /// The engine named in CREATE TABLE. It does not affect storage: the rows of every engine are
-  /// stored in the same way as those of InnoDB.
+  /// The engine named in CREATE TABLE. Except for MERGE and BLACKHOLE, which have no rows of
+  /// their own, every engine stores its rows in the same way as InnoDB.
   std::string engine = "InnoDB";
   const types::Collation* collation = nullptr;
   std::string row_format;
@@ -306,6 +306,7 @@ struct TableDef {
   const IndexDef* FindFulltext(std::vector<uint32_t> columns) const;
   /// Returns the ordinal of the AUTO_INCREMENT column, or -1 if there is none.
   int AutoIncrementColumn() const;
+  bool is_blackhole() const { return engine == "BLACKHOLE"; }
   /// Describes a grouped AUTO_INCREMENT column, as in MyISAM. The column is not the first part of
   /// any index, and each distinct value of the key parts before it has its own sequence.
   struct AutoIncrementGrouping {

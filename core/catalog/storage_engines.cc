@@ -18,7 +18,7 @@ constexpr StorageEngine kEngines[] = {
     {"MRG_MYISAM", "MRG_MyISAM", "MERGE", "Collection of identical tables"},
     {"CSV", "CSV", "", kStoredInVolume},
     {"ARCHIVE", "ARCHIVE", "", kStoredInVolume},
-    {"BLACKHOLE", "BLACKHOLE", "", kStoredInVolume},
+    {"BLACKHOLE", "BLACKHOLE", "", "Discards the rows that are written to it"},
     {"FEDERATED", "FEDERATED", "", ""},
     {"ndbcluster", "ndbcluster", "NDB", ""},
     {"Aria", "Aria", "", ""}};

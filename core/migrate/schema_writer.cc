@@ -48,7 +48,7 @@ ObjectProblems SchemaWriter::FindUnsupported(const Definitions& definitions) {
 }
 
 std::optional<std::string> SchemaWriter::Rehearse(const Table& table) {
-  for (const char* engine : {"FEDERATED", "CONNECT", "SPIDER", "BLACKHOLE"})
+  for (const char* engine : {"FEDERATED", "CONNECT", "SPIDER"})
     if (table.engine == engine) return fmt::format("Sixfold does not have the {} engine", engine);
   if (IsCurrent(table)) return std::nullopt;
   if (const auto error = target_.TryExecute(table.definition.statement)) return error->what();

@@ -13,6 +13,7 @@
 #include "core/txn/online_ddl/unfinished_keys.h"
 #include "core/txn/state/past_views.h"
 #include "core/txn/state/temporary_tables.h"
+#include "core/txn/table/blackhole_writer.h"
 #include "core/txn/table/fulltext_index.h"
 #include "core/txn/table/grouped_auto_increment.h"
 #include "core/txn/table/key_slice.h"
@@ -318,6 +319,7 @@ std::unique_ptr<TableWriter> VolumeTransaction::NewWriter(const catalog::TablePt
   } else {
     writer = std::make_unique<VolumeTableWriter>(parts_, table);
   }
+  if (table->is_blackhole()) writer = std::make_unique<BlackholeWriter>(std::move(writer));
   if (!WritesBinlog() || table->temporary || options().binlog->omits_rows) return writer;
   return std::make_unique<LoggingTableWriter>(std::move(writer), table, changes_.binlog(),
                                               *options().binlog,

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/exec/ddl.h"
+#include "core/replication/row_placement.h"
 #include "core/server/binlog/account_text.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/instance.h"
@@ -17,6 +18,7 @@
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
+#include "core/types/names.h"
 #include "core/types/sql_mode.h"
 #include "core/types/text/collation.h"
 
@@ -105,26 +107,40 @@ void EvaluateSchedule(Session& session, const sql::EventStatement& statement,
   }
 }
 
-/// Warns if the statement removes or replaces the rows of single partitions that a hash has chosen.
-void WarnIfPartitionsMayDiffer(Session& session, const sql::AlterTableStatement& alter) {
-  using Method = catalog::PartitionMethod;
-  const auto selects_rows = [](const sql::AlterItem* item) {
-    return item->action == sql::AlterAction::kExchangePartition ||
-           (item->action == sql::AlterAction::kTruncatePartition && !item->all_partitions);
-  };
-  if (std::ranges::none_of(alter.items, selects_rows)) return;
+/// Resets the ALGORITHM and LOCK clauses, because MySQL rejects some that Sixfold accepts.
+/// ALGORITHM = COPY stays, because it affects the conversion of values.
+void ResetExecutionHints(sql::TokenEditor* tokens) {
+  for (size_t i = 0; (i = tokens->FindAnyOf({"ALGORITHM", "LOCK"}, i)) < tokens->size(); ++i) {
+    const size_t value = i + (tokens->Is(i + 1, "=") ? 2 : 1);
+    // These words can also be names, as in CHANGE algorithm instant INT.
+    const bool ends_clause =
+        value + 1 == tokens->size() ||
+        tokens->IsAnyOf(value + 1, {",", "ALGORITHM", "LOCK", "PARTITION", "REMOVE"});
+    const std::string name = UpperName(tokens->Unquoted(value));
+    const bool is_hint = tokens->Is(i, "LOCK") || name == "INPLACE" || name == "INSTANT";
+    if (is_hint && ends_clause) tokens->Replace(value, "DEFAULT");
+  }
+}
+
+/// Returns the committed definition of the table that `alter` changes, or null.
+catalog::TablePtr TableBeforeAlter(Session& session, const sql::AlterTableStatement& alter) {
   const FullName name = ResolvedName(session, alter.name);
-  const auto table = session.transaction().catalog().FindPermanentTable(name.first, name.second);
-  const auto hashes = [](Method method) {
-    return method == Method::kHash || method == Method::kKey;
-  };
-  if (table == nullptr ||
-      !(hashes(table->partitioning.by.method) || hashes(table->partitioning.sub_by.method)))
-    return;
-  session.diagnostics().Add(
-      types::Severity::kWarning, ErrorCode::kBinlogUnsafeStatement,
-      "The statement is unsafe for replication: a MySQL replica may keep other rows in a HASH or "
-      "KEY partition. Compare the table with the replica, and use DELETE ... PARTITION instead");
+  txn::TransactionManager& transactions = *session.server().instance().transactions();
+  return transactions.catalog().Table(name.first, name.second).definition;
+}
+
+/// Refuses to remove or replace the rows of partitions that can hold other rows on a replica.
+void RequireSamePartitions(Session& session, const sql::AlterTableStatement& alter) {
+  const catalog::TablePtr table = TableBeforeAlter(session, alter);
+  if (table == nullptr) return;
+  for (const sql::AlterItem* item : alter.items) {
+    if (!replication::ChangesDifferentRows(*table, *item)) continue;
+    throw SqlError(
+        ErrorCode::kBinlogUnsafeStatement, "HY000",
+        fmt::format("Statement is unsafe because a MySQL replica may assign different rows to the "
+                    "partitions of '{}'. Remove the rows with DELETE ... PARTITION instead",
+                    table->name));
+  }
 }
 
 /// Refuses a new column whose default would give the existing rows other values on a replica.
@@ -165,13 +181,7 @@ bool NumbersRows(const sql::AlterTableStatement& alter, const catalog::TableDef&
 /// Returns the clause that makes a MySQL replica number the rows in Sixfold's order, if it needs
 /// one. Warns if no clause can do that.
 std::string NumberingOrderClause(Session& session, const sql::AlterTableStatement& alter) {
-  const FullName name = ResolvedName(session, alter.name);
-  const catalog::TablePtr table = session.server()
-                                      .instance()
-                                      .transactions()
-                                      ->catalog()
-                                      .Table(name.first, name.second)
-                                      .definition;
+  const catalog::TablePtr table = TableBeforeAlter(session, alter);
   if (table == nullptr || !NumbersRows(alter, *table)) return "";
   const bool has_key_order = !table->implicit_row_id && !table->partitioning.active();
   if (has_key_order && table->engine == "InnoDB") return "";
@@ -184,7 +194,8 @@ std::string NumberingOrderClause(Session& session, const sql::AlterTableStatemen
   if (!has_key_order || std::ranges::any_of(alter.items, prevents_clause)) {
     session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kBinlogUnsafeStatement,
                               "The statement is unsafe for replication: a MySQL replica may number "
-                              "the rows in another order. Compare the table with the replica");
+                              "the rows in another order. Compare the table with the replica, and "
+                              "copy it again if it differs");
     return "";
   }
   std::string clause;
@@ -212,8 +223,10 @@ StatementLogger::StatementLogger(Session& session, const sql::Statement& tree,
   const auto* create = TryAs<sql::CreateTableStatement>(&tree);
   is_logged_ = session.transaction().WritesBinlog() && !IsExcludedFromBinlog(session, tree);
   const auto* alter = TryAs<sql::AlterTableStatement>(&tree);
-  if (is_logged_ && alter != nullptr && !session.binlog().origin)
+  if (is_logged_ && alter != nullptr && !session.binlog().origin) {
     RequireRepeatableDefaults(*alter, text, session.sql_mode());
+    RequireSamePartitions(session, *alter);
+  }
   if (is_logged_) {
     account_ = session.account();  // RENAME USER can change it.
     const size_t at = std::min(account_.rfind('@'), account_.size());
@@ -280,6 +293,9 @@ std::vector<std::string> StatementLogger::Rewrite(binlog::LoggedQuery* query) {
     query->schema = database;
     query->uses_schema = false;
   }
+  using enum sql::Statement::Kind;
+  if (tree_.kind == kAlterTable || tree_.kind == kCreateIndex || tree_.kind == kDropIndex)
+    ResetExecutionHints(&tokens);
   const auto* alter = TryAs<sql::AlterTableStatement>(&tree_);
   return {tokens.Result() + (alter == nullptr ? "" : NumberingOrderClause(session_, *alter))};
 }
@@ -291,8 +307,6 @@ void StatementLogger::Log() {
                             tree_.kind == sql::Statement::Kind::kEvent;
   if (needs_effect && !session_.binlog().origin && !session_.transaction().has_permanent_changes())
     return;
-  if (const auto* alter = TryAs<sql::AlterTableStatement>(&tree_))
-    WarnIfPartitionsMayDiffer(session_, *alter);
   binlog::LoggedQuery query{
       .schema = session_.current_schema(),
       .connection_id = static_cast<uint32_t>(session_.connection_id().value()),

@@ -5,6 +5,7 @@
 //
 // - CREATE TABLE is logged as the resulting definition if it has a query, copies a temporary table
 //   or may generate a primary key.
+// - ALTER TABLE and the index statements leave the algorithm and the lock to the replica.
 // - DROP TABLE is logged without the temporary tables.
 // - Views and stored programs get a DEFINER clause, and events get their schedule as constants.
 // - Account statements get hashes instead of passwords (account_text.h).
@@ -32,7 +33,8 @@ class StatementLogger {
  public:
   /// Create it in the statement's transaction, before the statement runs. While it exists, the
   /// rows that the statement copies are not logged. `tree` was parsed from `text`.
-  /// Throws ER_BINLOG_UNSAFE_STATEMENT (1592) if a replica could not repeat the statement.
+  /// Throws ER_BINLOG_UNSAFE_STATEMENT (1592) or ER_BINLOG_UNSAFE_SYSTEM_FUNCTION (1674) if a
+  /// replica could not repeat the statement.
   StatementLogger(Session& session, const sql::Statement& tree, std::string_view text);
   ~StatementLogger();
   StatementLogger(const StatementLogger&) = delete;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "core/replication/row_placement.h"
 #include "core/server/binlog/statement_logger.h"
 #include "core/server/replica/applier_session.h"
 #include "core/server/replica/statement_targets.h"
@@ -17,55 +18,17 @@
 namespace sixfold::server {
 namespace {
 
-using PartitionNames = sql::List<std::string_view>;
+using replication::HasKnownRowOrder;
 
 [[noreturn]] void ThrowDivergentStatement(std::string_view problem) {
   throw MakeError(
       ErrorCode::kReplicaFatalError,
-      fmt::format("{}; follow \"Copy a table again\" in the replication guide", problem));
+      fmt::format("{}; follow \"Copy a table again\" in docs/how-to/replicate-from-mysql.md",
+                  problem));
 }
 
-/// Returns true for the East Asian collations (docs/reference/compatibility.md).
-bool SortsDifferently(const types::DataType& type) {
-  if (type.collation == nullptr) return false;
-  const std::string_view name = type.collation->name;
-  if (name.starts_with("utf") || name.starts_with("ucs2"))
-    return name.find("_ja_") != name.npos || name.find("_zh_") != name.npos;
-  return type.collation->charset->mbmaxlen > 1;
-}
-
-/// Returns true if MySQL may put a row into another partition (docs/reference/compatibility.md).
-bool PlacesRowsDifferently(const catalog::TableDef& table,
-                           const catalog::PartitionFunction& function) {
-  if (function.method == catalog::PartitionMethod::kHash)
-    return table.columns[function.columns[0]].type.nullable;
-  return function.method == catalog::PartitionMethod::kKey ||
-         std::ranges::any_of(function.columns,
-                             [&](uint32_t c) { return SortsDifferently(table.columns[c].type); });
-}
-
-void RequireSamePartitionContents(const catalog::TablePtr& table, const PartitionNames& selected) {
-  if (selected.empty() || table == nullptr) return;
-  const catalog::Partitioning& partitioning = table->partitioning;
-  const bool whole_partitions = std::ranges::all_of(selected, [&](std::string_view wanted) {
-    return std::ranges::any_of(partitioning.partitions,
-                               [&](const catalog::PartitionDef& partition) {
-                                 return catalog::SameName(partition.name, wanted);
-                               });
-  });
-  if (PlacesRowsDifferently(*table, partitioning.by) ||
-      (!whole_partitions && PlacesRowsDifferently(*table, partitioning.sub_by)))
-    ThrowDivergentStatement(
-        "a partition of this table can hold other rows here than on the source");
-}
-
-/// Returns true if the source scans the rows in the order of the clustered index. Otherwise, the
-/// order depends on the history of its files.
-bool HasKnownRowOrder(const catalog::TableDef& table) {
-  return table.engine == "InnoDB" && !table.implicit_row_id && !table.partitioning.active() &&
-         std::ranges::none_of(table.indexes[0].parts, [&](const catalog::KeyPart& part) {
-           return SortsDifferently(table.columns[part.column].type);
-         });
+[[noreturn]] void ThrowDifferentPartition() {
+  ThrowDivergentStatement("a partition of this table can hold other rows here than on the source");
 }
 
 /// Returns true for the changes of type that MariaDB is known to make as MySQL does.
@@ -126,16 +89,11 @@ class AlterExamination {
 
   void Examine(const sql::AlterItem& item) {
     using enum sql::AlterAction;
-    if (item.action == kTruncatePartition || item.action == kExchangePartition ||
-        item.action == kDropPartition)
-      RequireSamePartitionContents(table_, item.partitions);
-    if (item.action == kMaintainPartition &&
-        (item.new_name == "DISCARD" || item.new_name == "IMPORT"))
+    if (replication::ChangesDifferentRows(*table_, item)) ThrowDifferentPartition();
+    if (item.action == kDiscardTablespace || item.action == kImportTablespace ||
+        (item.action == kMaintainPartition &&
+         (item.new_name == "DISCARD" || item.new_name == "IMPORT")))
       ThrowDivergentStatement("the rows of a tablespace file are not in the binary log");
-    if (item.action == kOption && item.option.kind == sql::TableOptionKind::kEngine &&
-        catalog::SameName(item.option.text, "BLACKHOLE") && HasRows())
-      ThrowDivergentStatement(
-          "the BLACKHOLE engine empties the table on the source, but not in the cluster");
     for (const sql::ColumnDefinition* column : item.columns) ExamineNewColumn(*column);
     if (item.action == kAddColumn) ExamineNewColumn(*item.column);
     if (item.action != kChangeColumn && item.action != kModifyColumn) return;
@@ -180,7 +138,8 @@ class AlterExamination {
     if (types::IsLargeObject(old.type) && old.type.IsString() &&
         types::LargeObjectBytes(old.type.id) > limit && HasValue(ordinal, is_cut))
       ThrowDivergentStatement(fmt::format(
-          "the source can have cut the values of column '{}' at another byte", old.name));
+          "the source may have truncated the values of column '{}' to a different length",
+          old.name));
     // Only MySQL 8.0 and later make this change in place, which keeps the trailing spaces.
     const bool becomes_binary =
         column.type.keyword == sql::TypeKeyword::kBinary || column.type.charset == "binary";
@@ -239,14 +198,11 @@ void MatchEffectOnSource(ApplierSession& applier, const binlog::SourceDialect& d
     AlterExamination examination(applier.session(), dialect, text, *alter, table);
     for (const sql::AlterItem* item : alter->items) examination.Examine(*item);
   }
-  if (const auto* truncate = sql::TryAs<sql::TruncateTableStatement>(tree)) {
-    const catalog::TablePtr table = applier.FindTable(truncate->table);
-    if (table != nullptr && table->merge.active)
-      ThrowDivergentStatement(
-          "truncating a MERGE table would not empty its underlying tables here");
+  for (const sql::BaseTable* joined : JoinedTables(*tree)) {
+    const catalog::TablePtr table = applier.FindTable(joined->name);
+    if (table != nullptr && replication::PartitionsCanDiffer(*table, joined->partitions))
+      ThrowDifferentPartition();
   }
-  for (const sql::BaseTable* table : JoinedTables(*tree))
-    RequireSamePartitionContents(applier.FindTable(table->name), table->partitions);
 }
 
 }  // namespace sixfold::server

@@ -57,7 +57,7 @@ TableApplier::TableApplier(plan::SessionContext& session, const binlog::SourceTa
       before_(table_->columns.size()) {}
 
 void TableApplier::Apply(const RowsEvent& event) {
-  if (table_->engine == "BLACKHOLE") return;  // The source has logged the rows and discarded them.
+  if (table_->is_blackhole()) return;  // The source has logged the rows and discarded them.
   txn::Transaction& transaction = session_.transaction();
   if (event.kind != RowsEvent::Kind::kDelete) MarkColumns(event.after_columns, &in_after_);
   if (event.kind != RowsEvent::Kind::kInsert) BeginSearch(event);

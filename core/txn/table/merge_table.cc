@@ -33,6 +33,12 @@ bool SameColumns(const TableDef& a, const TableDef& b) {
   return true;
 }
 
+size_t InsertOrdinal(const TableDef& merge) {
+  return merge.merge.insert == catalog::MergeInsert::kFirst ? 0 : merge.merge.tables.size() - 1;
+}
+
+}  // namespace
+
 std::vector<TablePtr> UnderlyingTables(Transaction& transaction, const TableDef& merge) {
   std::vector<TablePtr> tables;
   for (const auto& [schema, name] : merge.merge.tables) {
@@ -45,12 +51,6 @@ std::vector<TablePtr> UnderlyingTables(Transaction& transaction, const TableDef&
   }
   return tables;
 }
-
-size_t InsertOrdinal(const TableDef& merge) {
-  return merge.merge.insert == catalog::MergeInsert::kFirst ? 0 : merge.merge.tables.size() - 1;
-}
-
-}  // namespace
 
 TablePtr MergeInsertTable(CatalogView& definitions, const TableDef& table) {
   if (!table.merge.active || table.merge.tables.empty() ||

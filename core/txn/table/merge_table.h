@@ -14,6 +14,10 @@
 
 namespace sixfold::txn {
 
+/// Returns the underlying tables of a MERGE table. Throws ER_WRONG_MRG_TABLE (1168).
+std::vector<catalog::TablePtr> UnderlyingTables(Transaction& transaction,
+                                                const catalog::TableDef& merge);
+
 /// Returns the underlying table that receives the inserts into a MERGE table. Returns null if
 /// `table` is not a MERGE table or does not accept inserts.
 catalog::TablePtr MergeInsertTable(CatalogView& definitions, const catalog::TableDef& table);

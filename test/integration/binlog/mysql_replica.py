@@ -54,6 +54,11 @@ class Statements(BinlogTest):
                        "ALTER TABLE p ADD a VARCHAR(9) DEFAULT _utf8mb4'é', ADD b VARCHAR(9) DEFAULT 'é'", "CREATE TABLE c (p INT)",
                        "ALTER TABLE c ADD FOREIGN KEY (p) REFERENCES p (id) ON DELETE CASCADE", "INSERT INTO c VALUES (1)", "DELETE FROM p WHERE id = 1")
 
+    def test_a_hint_that_only_the_cluster_accepts_does_not_stop_the_replica(self):
+        self.replicate("CREATE TABLE t (id INT KEY, algorithm INT) ENGINE = MyISAM", "INSERT INTO t VALUES (1, 2)", "ALTER TABLE t ADD n INT, ALGORITHM = INSTANT",
+                       "CREATE INDEX k ON t (n) ALGORITHM INPLACE LOCK NONE", "DROP INDEX k ON t LOCK = `none`",
+                       "ALTER TABLE t LOCK = NONE, CHANGE algorithm instant INT, ADD KEY (n)")
+
     def test_rows_are_numbered_in_the_same_order_or_with_a_warning(self):
         self.replicate("CREATE TABLE t (k INT KEY) ENGINE = MyISAM", "INSERT INTO t VALUES (3), (1), (2)", "ALTER TABLE t ADD n SERIAL")
         self.assertEqual([row[1] for row in run(self.source, "CREATE TABLE u (k INT)", "ALTER TABLE u ADD n SERIAL", "SHOW WARNINGS")], [1592])
@@ -138,9 +143,22 @@ class Statements(BinlogTest):
             run(self.source, "ALTER TABLE t ADD u CHAR(36) DEFAULT (UUID())")
         self.replicate("ALTER TABLE t ADD u CHAR(36)", "ALTER TABLE t ALTER u SET DEFAULT (UUID())", "INSERT INTO t (id) VALUES (2)")
 
-    def test_truncating_a_hash_partition_warns(self):
-        run(self.source, "CREATE TABLE t (id INT) PARTITION BY KEY (id) PARTITIONS 2", "ALTER TABLE t TRUNCATE PARTITION p1")
-        self.assertEqual([row[1] for row in run(self.source, "SHOW WARNINGS")], [1592])
+    def test_a_partition_that_mysql_fills_differently_cannot_be_truncated_or_exchanged(self):
+        rows = ", ".join(f"({n})" for n in range(200, 220))
+        run(self.source, "CREATE TABLE plain (id INT NOT NULL)", *(statement for method in ("KEY", "HASH") for statement in (
+            f"CREATE TABLE by_{method} (id INT NOT NULL) PARTITION BY {method} (id) PARTITIONS 2", f"INSERT INTO by_{method} VALUES {rows}")))
+        for change in ("TRUNCATE PARTITION p1", "EXCHANGE PARTITION p0 WITH TABLE plain"):
+            with self.assertSqlError(1592, "DELETE ... PARTITION"):
+                run(self.source, f"ALTER TABLE by_KEY {change}")
+            self.replicate(f"ALTER TABLE by_HASH {change}")
+        self.replicate("DELETE FROM by_KEY PARTITION (p1)", "ALTER TABLE by_KEY TRUNCATE PARTITION ALL")
+
+    def test_merge_and_blackhole_tables_stay_equal(self):
+        self.replicate("CREATE TABLE part (id INT) ENGINE = MyISAM", "CREATE TABLE m (id INT) ENGINE = MERGE UNION = (part)", "INSERT INTO part VALUES (1)",
+                       "TRUNCATE m", "CREATE TABLE hole (id INT)", "INSERT INTO hole VALUES (1)", "ALTER TABLE hole ENGINE = BLACKHOLE")
+        start = position_of(self.source)
+        self.replicate("INSERT INTO hole VALUES (0x41424344)")
+        self.assertIn(b"DCBA", b"".join(event.raw for event in dump(self.server.connect(), *start)), "the discarded row is logged")
 
     def test_temporary_tables_and_unlogged_changes_stay_behind(self):
         self.replicate("CREATE TABLE gone (a INT)", "CREATE TEMPORARY TABLE scratch (a INT)", "ALTER TABLE scratch ADD b INT",

@@ -71,8 +71,9 @@ class FromMySql(SameMeaning):
     def test_engines_keep_their_rules(self):
         self.assert_equal_after(*PARENT, "CREATE TABLE c (p INT) ENGINE = MyISAM", "ALTER TABLE c ADD FOREIGN KEY (p) REFERENCES p (id) ON DELETE CASCADE",
                                 "INSERT INTO c VALUES (1)", "DELETE FROM p", "CREATE TABLE b (n INT) ENGINE = BLACKHOLE", "INSERT INTO b VALUES (1)")
-        self.assert_stops(FATAL, "MERGE", "CREATE TABLE m (p INT) ENGINE = MERGE UNION = (c)", "TRUNCATE m")
-        self.assert_stops(FATAL, "BLACKHOLE", "ALTER TABLE c ENGINE = BLACKHOLE")
+        self.assert_equal_after("CREATE TABLE m (p INT) ENGINE = MERGE UNION = (c)", "TRUNCATE m", "INSERT INTO c VALUES (2)",
+                                "INSERT INTO p VALUES (3)", "ALTER TABLE p ENGINE = BLACKHOLE")
+        self.assert_stops(FATAL, "tablespace file", "CREATE TABLE d (n INT)", "ALTER TABLE d DISCARD TABLESPACE")
         self.assert_stops(FATAL, "numbered differently", "ALTER TABLE c ADD n SERIAL")
 
     def test_alter_table_numbers_pads_and_rounds_as_on_the_source(self):
@@ -100,7 +101,7 @@ class FromMySql(SameMeaning):
         self.assert_equal_after("CREATE TABLE t (j TEXT)", "INSERT INTO t VALUES " + ", ".join(f"('[{n}]')" for n in (*numbers, "1.5e-310", "3e300", '"0.10"')),
                                 "ALTER TABLE t MODIFY j JSON", "CREATE TABLE u (t TEXT)", "INSERT INTO u VALUES (REPEAT('é', 200))")
         self.assertEqual(self.verify()["errors"], [])
-        self.assert_stops(FATAL, "at another byte", "SET sql_mode = ''", "ALTER TABLE u MODIFY t TINYTEXT")
+        self.assert_stops(FATAL, "to a different length", "SET sql_mode = ''", "ALTER TABLE u MODIFY t TINYTEXT")
 
     def test_stored_values_are_copied_and_survive_maintenance(self):
         self.assert_equal_after("SET time_zone = '+09:00', sql_mode = NO_UNSIGNED_SUBTRACTION",

@@ -86,7 +86,7 @@ class AlterPlanner {
     // A copy would bring along the rows of partitions that the statement drops or empties.
     if (change_.algorithm == DdlAlgorithm::kCopy && !change_.partitions.drops_rows) return true;
     if (change_.force || change_.partitions.rebuild || from_.merge.active != to_.merge.active ||
-        !SameClusteredIndex(from_, to_) || HasNewChecks(from_, to_))
+        BecomesBlackhole() || !SameClusteredIndex(from_, to_) || HasNewChecks(from_, to_))
       return true;
     if (session_.UnsignedVariable("foreign_key_checks") != 0 && !NewForeignKeys(from_, to_).empty())
       return true;
@@ -95,6 +95,8 @@ class AlterPlanner {
       return IsNewVirtual(column) || IsReadAsStored(from_, to_, column);
     });
   }
+
+  bool BecomesBlackhole() const { return to_.is_blackhole() && !from_.is_blackhole(); }
 
   /// Returns true if MySQL would compute stored values again with the settings of this session.
   bool RecomputesStoredValues() const {
@@ -109,8 +111,8 @@ class AlterPlanner {
     plan_.reports_row_count = MySqlCopiesRows(session_, change_);
     plan_.checked_keys = KeysToCheck(session_, change_);
     // Checked parent rows stay unchanged only under locks that are held until the commit.
-    const bool needs_copy =
-        from_.temporary || from_.merge.active || to_.merge.active || !plan_.checked_keys.empty();
+    const bool needs_copy = from_.temporary || from_.merge.active || to_.merge.active ||
+                            BecomesBlackhole() || !plan_.checked_keys.empty();
     plan_.strategy = needs_copy ? AlterStrategy::kCopy : AlterStrategy::kRebuild;
   }
 

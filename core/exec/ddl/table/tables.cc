@@ -1,4 +1,6 @@
 // Implements DROP, TRUNCATE and RENAME TABLE, and the lookups that all DDL statements share.
+#include <algorithm>
+
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/table/check_names.h"
 #include "core/exec/ddl/table/table_builder.h"
@@ -6,6 +8,7 @@
 #include "core/plan/virtual_table.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/catalog/catalog_writer.h"
+#include "core/txn/table/merge_table.h"
 #include "core/txn/transaction.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
@@ -89,6 +92,42 @@ void RenameOneTable(SessionContext& session, const DdlName& from, const DdlName&
   const TablePtr table = catalog.FindPermanentTable(from.schema, from.table);
   if (table == nullptr) throw MakeError(ErrorCode::kNoSuchTable, from.schema, from.table);
   RenameDefinition(session, table, to);
+}
+
+void RequireNoReferencingKey(txn::CatalogView& catalog, const TableDef& table) {
+  for (const auto& [schema, child] : table.referenced_by) {
+    const TablePtr referencing = catalog.FindPermanentTable(schema, child);
+    if (referencing == nullptr) continue;
+    for (const catalog::ForeignKeyDef& key : referencing->foreign_keys) {
+      if (key.parent_table != table.name || key.parent_schema != table.schema) continue;
+      throw MakeError(ErrorCode::kTruncateIllegalFk,
+                      fmt::format("`{}`.`{}`, CONSTRAINT `{}`", schema, child, key.name));
+    }
+  }
+}
+
+void TruncateOneTable(SessionContext& session, const TableDef& table) {
+  txn::Transaction& transaction = session.transaction();
+  if (session.UnsignedVariable("foreign_key_checks") != 0)
+    RequireNoReferencingKey(transaction.catalog(), table);
+  TableDef fresh = table;
+  ResetIds(&fresh);
+  fresh.initial_auto_increment = 1;
+  transaction.catalog_writer().DropTable(table);
+  transaction.catalog_writer().CreateTable(std::move(fresh));
+}
+
+void TruncateMergeTable(SessionContext& session, const TableDef& merge) {
+  for (const auto& [schema, name] : merge.merge.tables) LockTableForDdl(session, {schema, name});
+  txn::Transaction& transaction = session.transaction();
+  const std::vector<TablePtr> tables = txn::UnderlyingTables(transaction, merge);
+  // The binary log omits the statement for a temporary table, and has it for a permanent one.
+  if (std::ranges::count(tables, !merge.temporary, &TableDef::temporary) != 0)
+    throw MakeError(ErrorCode::kNotSupportedYet,
+                    "TRUNCATE of a MERGE table that mixes temporary and permanent tables");
+  // A table can be listed twice, and has a new definition after the first time.
+  for (const TablePtr& table : tables)
+    TruncateOneTable(session, *transaction.catalog().FindTable(table->schema, table->name));
 }
 
 }  // namespace
@@ -205,22 +244,7 @@ StatementResult TruncateTable(SessionContext& session, const sql::TruncateTableS
   const TablePtr table = transaction.catalog().FindTable(name.schema, name.table);
   if (table == nullptr)  // A view is also reported as a missing table.
     throw MakeError(ErrorCode::kNoSuchTable, name.schema, name.table);
-  if (session.UnsignedVariable("foreign_key_checks") != 0) {
-    for (const auto& [schema, child] : table->referenced_by) {
-      const TablePtr referencing = transaction.catalog().FindPermanentTable(schema, child);
-      if (referencing == nullptr) continue;
-      for (const catalog::ForeignKeyDef& key : referencing->foreign_keys) {
-        if (key.parent_table != table->name || key.parent_schema != table->schema) continue;
-        throw MakeError(ErrorCode::kTruncateIllegalFk,
-                        fmt::format("`{}`.`{}`, CONSTRAINT `{}`", schema, child, key.name));
-      }
-    }
-  }
-  TableDef fresh = *table;
-  ResetIds(&fresh);
-  fresh.initial_auto_increment = 1;
-  transaction.catalog_writer().DropTable(*table);
-  transaction.catalog_writer().CreateTable(std::move(fresh));
+  table->merge.active ? TruncateMergeTable(session, *table) : TruncateOneTable(session, *table);
   return {};
 }
 

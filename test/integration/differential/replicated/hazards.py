@@ -31,7 +31,8 @@ class Hazards:
     def statements(self):
         """Returns the statements of one hazard, on new tables."""
         generate = self.form.weighted({self.conversion: 6, self.numbering: 2, self.foreign_key: 2, self.similar_rows: 2, self.generated: 2,
-                                       self.introducer: 1, self.condition: 1, self.two_databases: 0.5})
+                                       self.introducer: 1, self.condition: 1, self.partitions: 1, self.special_engines: 0.5,
+                                       self.two_databases: 0.5})
         settings = ", ".join(f"{name} = {self.form.choice(values)}" for name, values in SETTINGS.items())
         return [f"SET {settings}", *generate(f"h{next(self.numbers)}")]
 
@@ -79,7 +80,23 @@ class Hazards:
         yield f"CREATE TABLE {t} (id INT PRIMARY KEY, ts TIMESTAMP NULL, u INT UNSIGNED, n INT, g {self.form.choice(GENERATED)} STORED) {self.engine()}"
         yield f"INSERT INTO {t} (id, ts, u) VALUES (1, '2020-01-02 03:00:00', {self.form.one_of(1, 5)}), (2, '2020-01-02 22:00:00', 3)"
         yield f"SET time_zone = {self.form.choice(SETTINGS['time_zone'])}"
-        yield self.form.one_of(f"UPDATE {t} SET n = 1", f"OPTIMIZE TABLE {t}", f"ALTER TABLE {t} ADD v INT AS (id + 1){self.hint()}", f"ALTER TABLE {t} FORCE")
+        yield self.form.one_of(f"UPDATE {t} SET n = 1", f"OPTIMIZE TABLE {t}", f"ALTER TABLE {t} ADD v INT AS (id + 1){self.hint()}", f"ALTER TABLE {t} FORCE",
+                               f"ALTER TABLE {t} CONVERT TO CHARACTER SET {self.form.one_of('latin1', 'utf8mb4')}")
+
+    def partitions(self, t):
+        method = self.form.one_of("HASH (k) PARTITIONS 3", "LINEAR HASH (k) PARTITIONS 3", "KEY (k) PARTITIONS 3",
+                                  "RANGE (k) (PARTITION p0 VALUES LESS THAN (0), PARTITION p1 VALUES LESS THAN MAXVALUE)")
+        column = f"k BIGINT {self.form.one_of('PRIMARY KEY', 'NOT NULL', '')}"
+        yield from (f"CREATE TABLE {t} ({column}) PARTITION BY {method}", f"CREATE TABLE {t}x ({column})")
+        yield f"INSERT IGNORE INTO {t} VALUES (NULL), {', '.join(f'({k})' for k in self.form.sample(range(-500, 500), 8))}"
+        yield f"ALTER TABLE {t} {self.form.one_of('TRUNCATE PARTITION p1', f'EXCHANGE PARTITION p0 WITH TABLE {t}x', 'REBUILD PARTITION p0')}"
+
+    def special_engines(self, t):
+        yield from (f"CREATE TABLE {t} (k INT) ENGINE = MyISAM", f"CREATE TABLE {t}m (k INT) ENGINE = MERGE UNION = ({t}) INSERT_METHOD = LAST")
+        yield f"INSERT INTO {t}{self.form.one_of('', 'm')} VALUES (1), (2)"
+        yield from self.form.one_of([f"TRUNCATE {t}m"], [f"DELETE FROM {t}m WHERE k = 1"],
+                                    [f"DROP TABLE {t}m", f"ALTER TABLE {t} ENGINE = {self.form.one_of('BLACKHOLE', 'MEMORY')}"])
+        yield f"INSERT INTO {t} VALUES (3)"
 
     def introducer(self, t):
         literal = self.form.one_of("_utf8mb4", "_latin1", "_binary", "N", "") + "'café'"
