@@ -6,6 +6,19 @@
 #include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
+namespace {
+
+/// Returns true if `event`, which changes a table in the database of the key's parent, can run an
+/// action of the key. The keys of filtered tables are unknown, so the parent may be a child of that
+/// table. A deletion there can then delete the parent's rows or update them.
+bool CanRunAction(const catalog::ForeignKeyDef& key, const binlog::RowsEvent& event) {
+  const bool on_delete = key.on_delete >= catalog::ReferentialAction::kCascade;
+  const bool on_update = key.on_update >= catalog::ReferentialAction::kCascade;
+  if (event.kind != binlog::RowsEvent::Kind::kDelete) return on_update;
+  return on_delete || (on_update && key.parent_table != event.table->name);
+}
+
+}  // namespace
 
 bool FilteredParents::HasFilteredParent(const catalog::TableDef& table) const {
   return std::ranges::any_of(table.foreign_keys, [this](const catalog::ForeignKeyDef& key) {
@@ -34,16 +47,15 @@ void FilteredParents::RequireNoAction(txn::CatalogView& catalog, std::string_vie
   }
   for (const catalog::TablePtr& child : *children_) {
     for (const catalog::ForeignKeyDef& key : child->foreign_keys) {
-      const auto action =
-          event.kind == binlog::RowsEvent::Kind::kDelete ? key.on_delete : key.on_update;
-      if (key.parent_schema != schema || key.parent_table != event.table->name ||
-          action < catalog::ReferentialAction::kCascade)
+      if (key.parent_schema != schema || filter_.Includes(key.parent_schema, key.parent_table) ||
+          !CanRunAction(key, event))
         continue;
       throw MakeError(
           ErrorCode::kReplicaFatalError,
-          fmt::format("the table is not replicated, but the foreign key '{}' can carry this change "
-                      "to {}.{}; replicate both tables, and copy them again",
-                      key.name, child->schema, child->name));
+          fmt::format("this change of a filtered table can have cascaded to {0}.{1}, through its "
+                      "foreign key '{2}' to {3}.{4}; replicate {3}.{4} too, and copy {3}.{4} and "
+                      "{0}.{1} again",
+                      child->schema, child->name, key.name, key.parent_schema, key.parent_table));
     }
   }
 }

@@ -24,7 +24,8 @@ class FilteredParents {
   bool MustSkipChecks(const catalog::TableDef& table, binlog::RowsEvent::Kind kind) const;
 
   /// Throws ER_REPLICA_FATAL_ERROR (13117) if `event`, which updates or deletes rows of a filtered
-  /// table in `schema`, can have changed a replicated child table. The first call reads all tables.
+  /// table in `schema`, can have changed a replicated child table, directly or through other tables
+  /// of that database. The first call reads all tables.
   void RequireNoAction(txn::CatalogView& catalog, std::string_view schema,
                        const binlog::RowsEvent& event);
 

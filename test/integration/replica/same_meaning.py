@@ -129,7 +129,14 @@ class FromMySql(SameMeaning):
         self.assert_equal_after("USE other", *PARENT, "SET foreign_key_checks = 0",
                                 "CREATE TABLE shop.c (p INT, FOREIGN KEY (p) REFERENCES other.p (id) ON DELETE CASCADE)", "SET foreign_key_checks = 1",
                                 "INSERT INTO shop.c VALUES (1)", "UPDATE p SET id = 3 WHERE id = 2")
-        self.assert_stops(FATAL, "can carry this change to shop.c", "DELETE FROM other.p")
+        self.assert_stops(FATAL, "can have cascaded to shop.c", "DELETE FROM other.p")
+
+    def test_a_cascade_through_several_filtered_tables_stops_it(self):
+        self.set_filter("REPLICATE_DO_DB = (shop)")
+        self.assert_equal_after("USE other", *PARENT, "CREATE TABLE middle (id INT KEY, FOREIGN KEY (id) REFERENCES p (id) ON DELETE CASCADE)",
+                                "INSERT INTO middle VALUES (1)", "SET foreign_key_checks = 0",
+                                "CREATE TABLE shop.c (m INT, FOREIGN KEY (m) REFERENCES other.middle (id) ON DELETE CASCADE)", "INSERT INTO shop.c VALUES (1)")
+        self.assert_stops(FATAL, "its foreign key 'c_ibfk_1' to other.middle", "DELETE FROM other.p")
 
     def test_a_rewritten_database_is_replicated_and_verified(self):
         self.set_filter("REPLICATE_REWRITE_DB = ((shop, other)), REPLICATE_IGNORE_TABLE = (other.skipped)")
