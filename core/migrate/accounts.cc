@@ -160,7 +160,8 @@ void AccountCopier::GrantPrivileges(Refusals refusals) {
         target_.TryExecute(fmt::format("SET DEFAULT ROLE {} TO {}", account.default_roles, name)))
       refused.push_back("its default roles");
     if (!refused.empty() && refusals == Refusals::kReport)
-      report_.Warning(fmt::format("account {} was not granted {}", name, fmt::join(refused, "; ")));
+      report_.Warning(fmt::format("the cluster has refused to grant account {} the following: {}",
+                                  name, fmt::join(refused, "; ")));
   }
 }
 
@@ -179,9 +180,8 @@ void AccountCopier::GrantTo(const Account& account, const Grant& grant,
   for (const std::string& item : grant.items)
     if (!succeeds(item)) failed.push_back(item);
   if (failed.empty()) return;
-  refused->push_back(failed.front() == "PROXY"
-                         ? "the PROXY privilege, which Sixfold does not support"
-                         : fmt::format("{}{}", fmt::join(failed, ", "), on));
+  refused->push_back(failed.front() == "PROXY" ? "PROXY"
+                                               : fmt::format("{}{}", fmt::join(failed, ", "), on));
 }
 
 }  // namespace sixfold::migrate

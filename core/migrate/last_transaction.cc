@@ -37,7 +37,8 @@ void RequireIdleSource(Connection& source, const BinlogPosition& position, Repor
   if (HasUncommittedChanges(source) ||
       (!position.file.empty() && BinlogPosition::Current(source) != position))
     throw MigrationError(
-        "no cutover: the source is still being written, and the cluster does not replicate from "
+        "the cutover was canceled: the source is still being written, and the cluster does not "
+        "replicate from "
         "it. Stop the application's writes, and use --resync");
   if (!IsReadOnly(source)) WarnOfWritableSource(report);
 }
@@ -72,9 +73,11 @@ BinlogPosition WaitForLastTransaction(Connection& source, Replication& replicati
   }
   if (!source.TryQuery("XA RECOVER").value_or(Rows()).empty())
     throw MigrationError(
-        "no cutover: the source has prepared XA transactions. Commit them or roll them back");
+        "the cutover was canceled: the source has prepared XA transactions. Commit them or roll "
+        "them back");
   throw MigrationError(
-      "no cutover: the source is still being written, or the cluster has not caught up. "
+      "the cutover was canceled: the source is still being written, or the cluster has not caught "
+      "up. "
       "Replication "
       "continues. Stop the application's writes or use --set-read-only, or raise --timeout");
 }

@@ -49,6 +49,9 @@ void Migration::Run() {
         "The migration is already complete. To start another, name its databases with --database.");
   }
   // The data of a completed migration belongs to the application, like any other data.
+  if (phase() == kComplete && request_.resync)
+    throw MigrationError(
+        "a cutover has completed the migration, so --resync is no longer possible");
   if (phase() == kComplete && !request_.verify && !request_.cutover) state_.StartOver();
   if (!phase().empty()) AdoptStoredOptions();
   RequireNoPartialRevokes(source_, request_, report_);
@@ -96,6 +99,7 @@ void Migration::AdoptStoredOptions() {
         "the migration was started with other databases. Omit --database to continue it");
   request_.databases = stored;
   if (state_.Get("migration", "accounts") == "no") request_.accounts = false;
+  request_.allow_outside_cascades |= state_.Has("migration", "outside_cascades");
 }
 
 void Migration::RequirePhase(const char* option) const {
@@ -197,6 +201,7 @@ void Migration::BeginCopy() {
         "Copying from a new snapshot. The migrated databases of the cluster will be changed to "
         "match the source.");
   }
+  if (request_.allow_outside_cascades) state_.Set("migration", "outside_cascades");
   SetPhase(kCopying);
   if (state_.Has("migration", "replication")) replication_.Remove();
   state_.Erase("migration", "replication");
@@ -233,10 +238,11 @@ BinlogPosition Migration::CopyRows(const Definitions& definitions, uint64_t fing
   report_.Count("rows_copied", copier.rows_copied());
   report_.Count("rows_kept", copier.rows_kept());
   report_.Step(fmt::format(
-      "Copied {} rows in {}{}.", copier.rows_copied(), DurationText(MonotonicSeconds() - started_s),
+      "Copied {} in {}{}.", RowCountText(copier.rows_copied()),
+      DurationText(MonotonicSeconds() - started_s),
       copier.rows_kept() == 0
           ? ""
-          : fmt::format(", and kept {} rows of the earlier run", copier.rows_kept())));
+          : fmt::format(", and kept {} of the earlier run", RowCountText(copier.rows_kept()))));
   return position;
 }
 
@@ -279,10 +285,11 @@ BinlogPosition Migration::Verify(const std::optional<BinlogPosition>& since) {
       VerifyCluster(request_, MigratedDefinitions(),
                     phase() == kFollowing ? &replication_ : nullptr, report_, since);
   if (!position) {
-    throw MigrationError(fmt::format(
-        "{}the cluster differs from the source{}", request_.cutover ? "no cutover: " : "",
-        phase() == kFollowing || phase() == kCopied ? ". Use --resync to copy the data again"
-                                                    : ""));
+    throw MigrationError(fmt::format("{}the cluster differs from the source{}",
+                                     request_.cutover ? "the cutover was canceled: " : "",
+                                     phase() == kFollowing || phase() == kCopied
+                                         ? ". Use --resync to copy the data again"
+                                         : ""));
   }
   report_.Step(since ? "The rows that have changed since the last comparison are equal too."
                      : "The cluster has all objects of the source, with the same table definitions "
@@ -323,7 +330,7 @@ void Migration::CatchUpForCutover() {
   // The slow steps come first, so that they do not lengthen the pause in writes.
   if (!replication_.WaitFor(BinlogPosition::Current(source_), request_.timeout_s))
     throw MigrationError(
-        "no cutover: the cluster has not caught up with the source. Try again later");
+        "the cutover was canceled: the cluster has not caught up with the source. Try again later");
   const auto verified = request_.no_verify ? std::nullopt : std::optional(VerifyWhileWritable());
   request_.set_read_only ? MakeSourceReadOnly(source_, server_, report_)
                          : report_.Step("Stop the application's writes now.");
@@ -343,7 +350,8 @@ void Migration::AwaitLastTransaction(std::optional<BinlogPosition> verified) {
       CompareObjectNames(MigratedDefinitions(), target_, report_);
     }
     if (report_.error_count() != 0)
-      throw MigrationError("no cutover: the cluster lacks objects of the source. Use --resync");
+      throw MigrationError(
+          "the cutover was canceled: the cluster lacks objects of the source. Use --resync");
   } while (BinlogPosition::Current(source_) != last);
 }
 

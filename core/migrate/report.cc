@@ -40,6 +40,10 @@ void PrintJobLine(const char* key, const nlohmann::ordered_json& value) {
 
 }  // namespace
 
+std::string RowCountText(uint64_t rows) {
+  return fmt::format("{} row{}", rows, rows == 1 ? "" : "s");
+}
+
 void Report::Step(const std::string& text) const {
   std::FILE* const stream = as_json_ ? stderr : stdout;
   fmt::print(stream, "{}\n", text);
@@ -59,12 +63,12 @@ void Report::AddComparison(const TableComparison& comparison) {
   comparisons_.push_back(comparison);
   const auto& [table, source, target, key, ranges, has_more_ranges] = comparison;
   if (source == target)
-    return Step(
-        fmt::format("{}: equal, {} rows, checksum {:016x}", table, source.rows, source.sum));
-  Error(
-      fmt::format("table {} differs: the source has {} rows with checksum {:016x}, and the "
-                  "cluster has {} rows with checksum {:016x}",
-                  table, source.rows, source.sum, target.rows, target.sum));
+    return Step(fmt::format("{}: the contents are equal ({}, checksum {:016x})", table,
+                            RowCountText(source.rows), source.sum));
+  Error(fmt::format(
+      "table {} differs: the source has {} with checksum {:016x}, and the "
+      "cluster has {} with checksum {:016x}",
+      table, RowCountText(source.rows), source.sum, RowCountText(target.rows), target.sum));
   for (const KeyRange& range : ranges) {
     const char* const problem = range.problem == "missing" ? "missing from the cluster"
                                 : range.problem == "extra" ? "only in the cluster"

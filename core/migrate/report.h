@@ -97,4 +97,7 @@ double MonotonicSeconds();
 /// Formats a duration, such as "2 min 5 s".
 std::string DurationText(double seconds);
 
+/// Returns text such as "1 row" or "20 rows".
+std::string RowCountText(uint64_t rows);
+
 }  // namespace sixfold::migrate

@@ -184,7 +184,7 @@ DefinitionDifferences CompareDefinitions(const Table& source, const Table& targe
                         found = PartsOf(target, *target_tree, *source_tree);
   DefinitionDifferences result;
   if (expected.structure != found.structure)
-    result.error = fmt::format("{} has another definition: {}", title,
+    result.error = fmt::format("the definition of {} differs: {}", title,
                                DescribeDifference(expected.structure, found.structure));
   if (expected.expressions != found.expressions)
     result.warning = fmt::format("{} has expressions that do not read the same: {}", title,

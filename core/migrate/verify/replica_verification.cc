@@ -35,8 +35,10 @@ Definitions ReplicatedDefinitions(Connection& source, const Request& request,
                 [&](const auto& entry) { return filter.ExcludesAllOf(entry.second); });
   for (const std::string& schema : request.databases) {
     if (!definitions.target_schemas.contains(schema))
-      throw MigrationError(fmt::format("database {} does not exist on the source, or is filtered",
-                                       QuoteName(schema)));
+      throw MigrationError(fmt::format("database {} {}", QuoteName(schema),
+                                       definitions.collations.contains(schema)
+                                           ? "is excluded by the replication filters"
+                                           : "does not exist on the source"));
   }
   const auto is_excluded = [&](const ObjectName& object) {
     const auto trigger = definitions.trigger_tables.find(object);

@@ -79,6 +79,8 @@ class Cutover(MigrationTest):
         self.source.run_script(SHOP + "CREATE DATABASE part; CREATE TABLE part.t (id INT PRIMARY KEY REFERENCES shop.item (id) ON UPDATE CASCADE)")
         self.assert_reported(self.migrate("--database", "part", succeeds=False)["errors"], "cascading foreign key to table `shop`.`item`")
         self.migrate("--database", "part", "--allow-outside-cascades")
+        self.migrate("--resync")
         self.source.query("INSERT INTO part.t VALUES (1)")
         self.migrate("--cutover", "--set-read-only")
         self.assert_same_contents("part")
+        self.assertIn("no longer possible", self.migrate("--resync", succeeds=False)["failure"])

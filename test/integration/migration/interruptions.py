@@ -155,7 +155,7 @@ class LiveSysbench(MigrationTest):
                     time.sleep(delay_s)  # The point of the interruption is meant to be arbitrary.
             self.assertEqual(self.migrate()["phase"], "following")
             self.assertEqual([table["cluster"]["rows"] for table in self.migrate("--verify")["tables"]], [15000, 15000])
-            self.assertIn("no cutover", self.migrate("--cutover", "--timeout", "6", succeeds=False)["failure"])
+            self.assertIn("the cutover was canceled", self.migrate("--cutover", "--timeout", "6", succeeds=False)["failure"])
             self.assertIsNone(load.poll())
         self.assert_reported(self.migrate("--cutover")["warnings"], "the source is not read-only")
         self.assert_same_contents("sbtest")
