@@ -96,8 +96,10 @@ int64_t ResumeTime(const EventDef& event, int64_t last_run_us, int64_t now_us) {
     const int64_t next_us = NextScheduledTime(event, now_us);
     if (next_us != 0 && next_us < last_run_us) return next_us;
   }
-  return NextScheduledTime(event,
-                           std::max({last_run_us, event.starts_us - 1, now_us - kCatchUpWindowUs}));
+  const int64_t altered_us = std::min(event.altered_us, now_us);
+  const int64_t first_us =
+      std::max(event.starts_us, altered_us - altered_us % types::kMicrosPerSecond);
+  return NextScheduledTime(event, std::max({last_run_us, first_us - 1, now_us - kCatchUpWindowUs}));
 }
 
 }  // namespace sixfold::catalog

@@ -26,7 +26,8 @@ inline constexpr int64_t kClockToleranceUs = 60'000'000;
 
 /// Returns the time of the event's first run after the scheduler loads it, or 0 if it is disabled
 /// or has no runs left. `last_run_us` is 0 if it has never run. The result is in the past if a run
-/// is overdue, but a recurring event skips runs that were missed more than a minute ago.
+/// is overdue, but a recurring event skips runs that were missed more than a minute ago, or
+/// before it was created or last altered. Another server may have performed those.
 ///
 /// If `last_run_us` is more than kClockToleranceUs after `now_us`, the clock has been set back. A
 /// recurring event then continues in one of two ways:

@@ -36,6 +36,16 @@ TEST(EventSchedule, DoesNotRepeatADailyRunAfterTheClockWasSetBackAnHour) {
   EXPECT_EQ(ResumeTime(event, At(2030, 5, 1, 12), At(2030, 5, 1, 11, 10)), At(2030, 5, 2, 12));
 }
 
+TEST(EventSchedule, DoesNotCatchUpOnARunFromBeforeItWasEnabled) {
+  constexpr int64_t kSecond = types::kMicrosPerSecond;
+  EventDef event = Every("1", types::IntervalUnit::kDay, At(2030, 1, 1));
+  const int64_t due = At(2030, 5, 1);
+  event.altered_us = due + kSecond / 2;
+  EXPECT_EQ(ResumeTime(event, 0, due + 20 * kSecond), due);
+  event.altered_us = due + 10 * kSecond;
+  EXPECT_EQ(ResumeTime(event, 0, due + 20 * kSecond), At(2030, 5, 2));
+}
+
 TEST(EventSchedule, OneTimeEventRunsOnce) {
   EventDef event;
   event.at_us = At(2030, 1, 1);
