@@ -3,7 +3,7 @@
 #include "core/base/bytes.h"
 #include "core/catalog/definitions.h"
 #include "core/catalog/generated_key.h"
-#include "core/catalog/timestamp_default.h"
+#include "core/catalog/literal_default.h"
 #include "core/exec/ddl.h"
 #include "core/exec/ddl/show_create/show_partitions.h"
 #include "core/sql/parser.h"

@@ -124,6 +124,22 @@ std::string WithBytesAsSent(const sql::Expression& expression, const types::Char
   return tokens.Result();
 }
 
+/// Returns a hexadecimal literal for a string that is the whole default of a binary column, if the
+/// stored text would lose its bytes in the connection's character set.
+std::optional<std::string> HexOfBinaryDefault(SessionContext& session, const sql::Expression& value,
+                                              const ColumnDef& column) {
+  const auto* literal = sql::TryAs<sql::Literal>(&value);
+  const types::Collation* collation = column.type.collation;
+  const bool is_binary = column.type.IsString() && (collation == nullptr || collation->IsBinary());
+  if (!is_binary || literal == nullptr || !literal->introducer.empty() ||
+      !HasOwnCharset(session, *literal))
+    return std::nullopt;
+  std::string bytes;
+  types::ConvertCharset(literal->text, types::kUtf8mb4Charset,
+                        *session.connection_collation()->charset, &bytes);
+  return "0x" + ToHex(bytes);
+}
+
 /// Prints column names without their table and schema.
 class UnqualifiedNames final : public sql::PrintNames {
  public:
@@ -192,7 +208,8 @@ void SetColumnDefault(SessionContext& session, const sql::Expression* value, boo
   }
   const bool large = types::IsLargeObject(column->type) || column->type.id == TypeId::kJson;
   if (is_expression) {
-    column->default_expression = StoredText(session, *value);
+    column->default_expression =
+        HexOfBinaryDefault(session, *value, *column).value_or(StoredText(session, *value));
     return;
   }
   if (IsNullLiteral(value)) {

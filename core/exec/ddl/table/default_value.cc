@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/arena.h"
-#include "core/catalog/timestamp_default.h"
+#include "core/catalog/literal_default.h"
 #include "core/exec/functions/registry.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/session_context.h"
@@ -63,8 +63,8 @@ uint64_t BigEndian(std::string_view bytes) {
   return number;
 }
 
-/// Returns the value and type of a literal that has a character set introducer.
-TypedValue IntroducedText(SessionContext& session, const sql::Literal& literal, Arena* arena) {
+/// Returns the value and type of a literal for which HasOwnCharset() is true.
+TypedValue TextInOwnCharset(SessionContext& session, const sql::Literal& literal, Arena* arena) {
   plan::PlanMemory memory;
   plan::Binder binder(session, BuiltinFunctions(), memory, {}, {});
   auto* scope = memory.arena.New<plan::Scope>();
@@ -138,6 +138,12 @@ std::string BitText(uint64_t bits) {
 
 }  // namespace
 
+bool HasOwnCharset(SessionContext& session, const sql::Literal& literal) {
+  return !literal.introducer.empty() ||
+         (literal.type == sql::LiteralType::kString && !types::IsAscii(literal.text) &&
+          !session.connection_collation()->charset->IsUtf8());
+}
+
 std::string CanonicalDefault(SessionContext& session, const sql::Expression& expression,
                              const ColumnDef& column) {
   const auto* unary = sql::TryAs<sql::Unary>(&expression);
@@ -146,9 +152,9 @@ std::string CanonicalDefault(SessionContext& session, const sql::Expression& exp
   if (literal == nullptr) throw MakeError(ErrorCode::kInvalidDefault, column.name);
   Arena arena;
   types::Diagnostics warnings;
-  const TypedValue typed = literal->introducer.empty()
-                               ? LiteralValue(*literal, negative, column, &arena)
-                               : IntroducedText(session, *literal, &arena);
+  const TypedValue typed = HasOwnCharset(session, *literal)
+                               ? TextInOwnCharset(session, *literal, &arena)
+                               : LiteralValue(*literal, negative, column, &arena);
   const types::StoreContext store = StoreContextForDefinition(session, &warnings, &arena);
   Value stored;
   try {
@@ -169,6 +175,7 @@ std::string CanonicalDefault(SessionContext& session, const sql::Expression& exp
     return catalog::EncodeTimestampDefault(stored.int_value(), column.type.scale,
                                            *store.conversion.time_zone);
   }
+  if (catalog::ShowsRoundedDefault(column)) return fmt::format("{}", stored.double_value());
   // The catalog stores text as utf8mb4. The bytes of a binary default are left unchanged.
   return std::string(
       types::ToTextIn(stored, column.type, types::kUtf8mb4Charset, store.conversion));

@@ -2,7 +2,7 @@
 #include "core/server/system_tables/information_schema/columns.h"
 
 #include "core/base/bytes.h"
-#include "core/catalog/timestamp_default.h"
+#include "core/catalog/literal_default.h"
 #include "core/exec/statement.h"
 #include "core/server/system_tables/visible_tables.h"
 #include "core/types/error/error_classes.h"
@@ -132,10 +132,10 @@ std::string ColumnPrivileges(Session& session, std::string_view schema, std::str
 /// Returns the column's literal default. MySQL shows a binary one in hexadecimal, up to its first
 /// zero byte.
 std::string LiteralDefaultText(const catalog::ColumnDef& column) {
-  const std::string_view text = catalog::DefaultAsDefined(column);
+  std::string text = catalog::DefaultAsDefined(column);
   const bool binary = column.type.IsString() &&
                       (column.type.collation == nullptr || column.type.collation->IsBinary());
-  if (!binary || text.empty()) return std::string(text);
+  if (!binary || text.empty()) return text;
   return "0x" + ToUpperHex(text.substr(0, text.find('\0')));
 }
 

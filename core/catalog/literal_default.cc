@@ -1,9 +1,11 @@
-#include "core/catalog/timestamp_default.h"
+#include "core/catalog/literal_default.h"
 
 #include <fmt/format.h>
 
 #include <cstdlib>
 
+#include "core/types/format.h"
+#include "core/types/metadata.h"
 #include "core/types/temporal/temporal.h"
 
 namespace sixfold::catalog {
@@ -35,16 +37,23 @@ std::string EncodeTimestampDefault(int64_t packed_utc, int scale, const types::T
                      std::abs(minutes) % 60);
 }
 
-std::string_view DefaultAsDefined(const ColumnDef& column) {
-  std::string_view text = *column.default_literal;
-  if (HasUtcOffset(column)) text.remove_suffix(kUtcOffsetChars);
+bool ShowsRoundedDefault(const ColumnDef& column) {
+  return column.type.id == types::TypeId::kFloat && column.type.scale == types::kNotFixedDecimals;
+}
+
+std::string DefaultAsDefined(const ColumnDef& column) {
+  const std::string& stored = *column.default_literal;
+  if (HasUtcOffset(column)) return stored.substr(0, stored.size() - kUtcOffsetChars);
+  if (!ShowsRoundedDefault(column)) return stored;
+  std::string text;
+  types::AppendFloat(std::strtod(stored.c_str(), nullptr), column.type.scale, &text);
   return text;
 }
 
 std::string DefaultInTimeZone(const ColumnDef& column, const types::TimeZone& zone) {
   types::ParsedTemporal parsed;
   if (!HasUtcOffset(column) || !types::ParseDatetime(*column.default_literal, {}, &parsed))
-    return *column.default_literal;
+    return DefaultAsDefined(column);
   const int64_t utc_us = types::UnixMicrosOfDatetime(types::PackDatetime(parsed.value)) -
                          parsed.offset_seconds * types::kMicrosPerSecond;
   std::string text;
