@@ -76,11 +76,26 @@ txn::BinlogFile RequestedFile(txn::BinlogStore& store, std::string_view name) {
   return *file;
 }
 
+/// Returns true if the client has transactions that the cluster logged under an earlier identity
+/// and no longer has, as after a restore. Identities whose files were purged are not known.
+bool HasUndoneTransactions(txn::BinlogStore& store, const binlog::GtidSet& executed,
+                           const txn::BinlogHead& head) {
+  for (auto file = store.LastFile(); file; file = store.FileBefore(file->number)) {
+    const Uuid& uuid = file->identity.server_uuid;
+    if (executed.LastNumber(uuid) > head.gtids.LastNumber(uuid)) return true;
+  }
+  return false;
+}
+
 /// Returns the error message for a request that starts after the end of the log, or else nothing.
-std::string_view WhyClientIsAhead(const DumpRequest& request, const txn::BinlogHead& head) {
+std::string_view WhyClientIsAhead(txn::BinlogStore& store, const DumpRequest& request,
+                                  const txn::BinlogHead& head) {
   const Uuid& own = head.file.identity.server_uuid;
   if (request.executed && request.executed->LastNumber(own) > head.gtids.LastNumber(own))
     return "Replica has more GTIDs than the source has, using the source's SERVER_UUID.";
+  if (request.executed && HasUndoneTransactions(store, *request.executed, head))
+    return "Replica has transactions that the source has lost in a restore, a clone or a failover. "
+           "Copy the data again.";
   const uint64_t file = txn::ParseBinlogFileName(request.file).value_or(0);
   if (file > head.file.number) return kUnknownBinlogFile;
   if (file == head.file.number && request.position > head.end.end_position)
@@ -173,7 +188,7 @@ bool BinlogDump::Start(storage::ReadView& view, OutputBuffer* out) {
         "Replica can not handle replication events with the checksum that source is "
         "configured to log; set @source_binlog_checksum = @@global.binlog_checksum first");
   }
-  if (const std::string_view reason = WhyClientIsAhead(request_, *head); !reason.empty()) {
+  if (const std::string_view reason = WhyClientIsAhead(store, request_, *head); !reason.empty()) {
     if (session_.server().instance().is_writer() ||
         session_.clock().MonotonicMillis() >= started_ms_ + kReaderCatchUpMs)
       FailDump(reason);

@@ -1,5 +1,9 @@
 """Tests the binary log of a clone, and of a global database across a switchover."""
-from lib.replication.binlog import BinlogTest, MySqlReplica, dump, enable_binlog
+import functools
+
+import pymysql
+
+from lib.replication.binlog import BinlogTest, MySqlReplica, dump, enable_binlog, gtid_numbers
 from lib.cluster import eventually
 from lib.regions import Regions
 from lib.runtime_clusters import address_of, query_at
@@ -17,6 +21,10 @@ class Copies(BinlogTest):
             (uuid, executed), = query_at(clone, "CREATE DATABASE e", "SELECT @@server_uuid, @@gtid_executed")
             self.assertEqual(executed.split(",\n"), sorted([f"{original}:1", f"{uuid}:1"]))
             self.assertEqual(len(query_at(clone, "SHOW BINARY LOGS")), 2)
+            connect = functools.partial(pymysql.connect, host=clone[0], port=clone[1], user="admin", password="secret")
+            self.assertEqual(gtid_numbers(dump(connect(), gtids=f"{original}:1")), [1])
+            with self.assertSqlError(1236, "transactions that the source has lost"):
+                dump(connect(), gtids=f"{original}:1-2")
             cluster.ctl("cluster", "delete", f"{cluster.id}-c", "--skip-final-snapshot", timeout_s=180)
 
     def test_a_replica_of_the_secondary_follows_a_switchover(self):
