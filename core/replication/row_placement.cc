@@ -1,37 +1,46 @@
 #include "core/replication/row_placement.h"
 
 #include <algorithm>
+#include <array>
 
 #include "core/types/text/collation.h"
 
 namespace sixfold::replication {
 namespace {
 
-/// Returns true for the East Asian collations.
-bool SortsDifferently(const types::DataType& type) {
-  if (type.collation == nullptr) return false;
-  const std::string_view name = type.collation->name;
-  if (name.starts_with("utf") || name.starts_with("ucs2"))
-    return name.find("_ja_") != name.npos || name.find("_zh_") != name.npos;
-  return type.collation->charset->mbmaxlen > 1;
-}
-
 bool PlacesRowsDifferently(const catalog::TableDef& table,
                            const catalog::PartitionFunction& function) {
   if (function.method == catalog::PartitionMethod::kHash)
     return table.columns[function.columns[0]].type.nullable;
   return function.method == catalog::PartitionMethod::kKey ||
-         std::ranges::any_of(function.columns,
-                             [&](uint32_t c) { return SortsDifferently(table.columns[c].type); });
+         std::ranges::any_of(function.columns, [&](uint32_t c) {
+           return SortsDifferently(table.columns[c].type.collation);
+         });
 }
 
 }  // namespace
 
+bool SortsDifferently(const types::Collation* collation) {
+  if (collation == nullptr) return false;
+  const std::string_view name = collation->name;
+  if (!name.starts_with("utf") && !name.starts_with("ucs2"))
+    return collation->charset->mbmaxlen > 1 && !name.ends_with("_bin");
+  return std::ranges::any_of(std::array{"_ja_", "_zh_", "_tolower_", "_mysql500_"},
+                             [&](const char* part) { return name.find(part) != name.npos; });
+}
+
+bool OrdersRowsDifferently(const catalog::TableDef& table) {
+  const auto sorts_differently = [&](const catalog::KeyPart& part) {
+    return SortsDifferently(table.columns[part.column].type.collation);
+  };
+  return PlacesRowsDifferently(table, table.partitioning.by) ||
+         PlacesRowsDifferently(table, table.partitioning.sub_by) ||
+         (!table.implicit_row_id && std::ranges::any_of(table.indexes[0].parts, sorts_differently));
+}
+
 bool HasKnownRowOrder(const catalog::TableDef& table) {
   return table.engine == "InnoDB" && !table.implicit_row_id && !table.partitioning.active() &&
-         std::ranges::none_of(table.indexes[0].parts, [&](const catalog::KeyPart& part) {
-           return SortsDifferently(table.columns[part.column].type);
-         });
+         !OrdersRowsDifferently(table);
 }
 
 bool PartitionsCanDiffer(const catalog::TableDef& table, const sql::List<std::string_view>& names) {
@@ -46,13 +55,6 @@ bool PartitionsCanDiffer(const catalog::TableDef& table, const sql::List<std::st
   return PlacesRowsDifferently(table, partitioning.by) ||
          (!std::ranges::all_of(names, is_whole_partition) &&
           PlacesRowsDifferently(table, partitioning.sub_by));
-}
-
-bool ChangesDifferentRows(const catalog::TableDef& table, const sql::AlterItem& item) {
-  using enum sql::AlterAction;
-  return (item.action == kTruncatePartition || item.action == kExchangePartition ||
-          item.action == kDropPartition) &&
-         PartitionsCanDiffer(table, item.partitions);
 }
 
 }  // namespace sixfold::replication

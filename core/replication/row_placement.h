@@ -6,9 +6,16 @@
 #include <string_view>
 
 #include "core/catalog/definitions.h"
-#include "core/sql/ast/ddl.h"
+#include "core/sql/ast/node.h"
 
 namespace sixfold::replication {
+
+/// Returns true if the other server sorts strings of this collation, which may be null,
+/// differently.
+bool SortsDifferently(const types::Collation* collation);
+
+/// Returns true if the clustered index or the partitions give the rows another order there.
+bool OrdersRowsDifferently(const catalog::TableDef& table);
 
 /// Returns true if the other server scans the rows in the order of the clustered index. Otherwise,
 /// the order depends on the history of its files.
@@ -17,8 +24,5 @@ bool HasKnownRowOrder(const catalog::TableDef& table);
 /// Returns true if the partitions or subpartitions with these names can hold other rows on the
 /// other server.
 bool PartitionsCanDiffer(const catalog::TableDef& table, const sql::List<std::string_view>& names);
-
-/// Returns true if `item` removes or replaces the rows of partitions that can differ.
-bool ChangesDifferentRows(const catalog::TableDef& table, const sql::AlterItem& item);
 
 }  // namespace sixfold::replication

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/exec/ddl.h"
+#include "core/replication/alter_effects.h"
 #include "core/replication/row_placement.h"
 #include "core/server/binlog/account_text.h"
 #include "core/server/dispatch/statements.h"
@@ -129,24 +130,11 @@ catalog::TablePtr TableBeforeAlter(Session& session, const sql::AlterTableStatem
   return transactions.catalog().Table(name.first, name.second).definition;
 }
 
-/// Refuses to remove or replace the rows of partitions that can hold other rows on a replica.
-void RequireSamePartitions(Session& session, const sql::AlterTableStatement& alter) {
-  const catalog::TablePtr table = TableBeforeAlter(session, alter);
-  if (table == nullptr) return;
-  for (const sql::AlterItem* item : alter.items) {
-    if (!replication::ChangesDifferentRows(*table, *item)) continue;
-    throw SqlError(
-        ErrorCode::kBinlogUnsafeStatement, "HY000",
-        fmt::format("Statement is unsafe because a MySQL replica may assign different rows to the "
-                    "partitions of '{}'. Remove the rows with DELETE ... PARTITION instead",
-                    table->name));
-  }
-}
-
 /// Refuses a new column whose default would give the existing rows other values on a replica.
 void RequireRepeatableDefault(const sql::ColumnDefinition& column, std::string_view text,
                               uint64_t sql_mode) {
-  const std::string_view function = UnrepeatableDefaultFunction(column, text, sql_mode);
+  const std::string_view function =
+      replication::UnrepeatableDefaultFunction(column, text, sql_mode);
   if (function.empty()) return;
   throw SqlError(ErrorCode::kBinlogUnsafeSystemFunction, "HY000",
                  fmt::format("Statement is unsafe because {}() may return a different value on the "
@@ -164,46 +152,60 @@ void RequireRepeatableDefaults(const sql::AlterTableStatement& alter, std::strin
   }
 }
 
-/// Returns true if the statement gives `table` an AUTO_INCREMENT column.
-bool NumbersRows(const sql::AlterTableStatement& alter, const catalog::TableDef& table) {
-  const auto is_numbered = [](const sql::ColumnDefinition* column) {
-    return column != nullptr &&
-           (column->auto_increment || column->type.keyword == sql::TypeKeyword::kSerial);
+/// Refuses a statement that would leave other rows on a MySQL replica.
+void RequireRepeatableEffects(Session& session, const sql::AlterTableStatement& alter) {
+  const catalog::TablePtr table = TableBeforeAlter(session, alter);
+  if (table == nullptr) return;
+  const auto refuse = [&](std::string_view difference, std::string_view remedy) {
+    throw SqlError(
+        ErrorCode::kBinlogUnsafeStatement, "HY000",
+        fmt::format("Statement is unsafe for table '{}' because a MySQL replica may {}. {}",
+                    table->name, difference, remedy));
   };
-  return std::ranges::any_of(alter.items, [&](const sql::AlterItem* item) {
-    const bool can_be_new =
-        item->action == sql::AlterAction::kAddColumn || table.AutoIncrementColumn() < 0;
-    return (can_be_new && is_numbered(item->column)) ||
-           std::ranges::any_of(item->columns, is_numbered);
-  });
+  const auto effects = replication::AlterEffects::Of(alter, *table);
+  if (effects.changes_different_rows)
+    refuse("assign different rows to its partitions",
+           "Remove the rows with DELETE ... PARTITION instead");
+  if (effects.numbers_rows && (effects.sorts_rows || replication::OrdersRowsDifferently(*table)))
+    refuse("number its rows in another order",
+           "Add the column to a copy of the table, and fill that with INSERT ... SELECT");
+  if (effects.can_detach_children)
+    refuse("lose the foreign keys that refer to it", "Rename the table in a separate statement");
 }
 
-/// Returns the clause that makes a MySQL replica number the rows in Sixfold's order, if it needs
-/// one. Warns if no clause can do that.
-std::string NumberingOrderClause(Session& session, const sql::AlterTableStatement& alter) {
+/// Returns the clauses that make a MySQL replica number the rows as Sixfold does, if it needs any.
+/// Warns if no clause can give them Sixfold's order.
+std::string NumberingClauses(Session& session, const sql::AlterTableStatement& alter) {
   const catalog::TablePtr table = TableBeforeAlter(session, alter);
-  if (table == nullptr || !NumbersRows(alter, *table)) return "";
-  const bool has_key_order = !table->implicit_row_id && !table->partitioning.active();
-  if (has_key_order && table->engine == "InnoDB") return "";
-  const auto prevents_clause = [](const sql::AlterItem* item) {
+  if (table == nullptr) return "";
+  const auto effects = replication::AlterEffects::Of(alter, *table);
+  if (!effects.numbers_rows) return "";
+  const bool prevents_clauses = std::ranges::any_of(alter.items, [](const sql::AlterItem* item) {
     return item->action == sql::AlterAction::kOrderBy ||
            item->action == sql::AlterAction::kPartitionBy ||
-           (item->action == sql::AlterAction::kOption &&
-            item->option.kind == sql::TableOptionKind::kEngine);
+           item->action == sql::AlterAction::kRemovePartitioning;
+  });
+  const auto changes_engine = [](const sql::AlterItem* item) {
+    return item->action == sql::AlterAction::kOption &&
+           item->option.kind == sql::TableOptionKind::kEngine;
   };
-  if (!has_key_order || std::ranges::any_of(alter.items, prevents_clause)) {
+  const std::string counter = effects.continues_counter ? ", AUTO_INCREMENT = 1" : "";
+  const bool has_order = replication::HasKnownRowOrder(*table);
+  if (has_order && (counter.empty() || !prevents_clauses)) return counter;
+  if (prevents_clauses || table->implicit_row_id || table->partitioning.active() ||
+      std::ranges::any_of(alter.items, changes_engine)) {
     session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kBinlogUnsafeStatement,
                               "The statement is unsafe for replication: a MySQL replica may number "
-                              "the rows in another order. Compare the table with the replica, and "
+                              "the rows differently. Compare the table with the replica, and "
                               "copy it again if it differs");
-    return "";
+    return prevents_clauses ? "" : counter;
   }
   std::string clause;
   for (const catalog::KeyPart& part : table->indexes[0].parts)
     clause += (clause.empty() ? ", ORDER BY " : ", ") +
               sql::PrintIdentifier(table->columns[part.column].name) +
               (part.descending ? " DESC" : "");
-  return clause;
+  return counter + clause;
 }
 
 bool IsExcludedFromBinlog(Session& session, const sql::Statement& tree) {
@@ -225,7 +227,7 @@ StatementLogger::StatementLogger(Session& session, const sql::Statement& tree,
   const auto* alter = TryAs<sql::AlterTableStatement>(&tree);
   if (is_logged_ && alter != nullptr && !session.binlog().origin) {
     RequireRepeatableDefaults(*alter, text, session.sql_mode());
-    RequireSamePartitions(session, *alter);
+    RequireRepeatableEffects(session, *alter);
   }
   if (is_logged_) {
     account_ = session.account();  // RENAME USER can change it.
@@ -297,7 +299,7 @@ std::vector<std::string> StatementLogger::Rewrite(binlog::LoggedQuery* query) {
   if (tree_.kind == kAlterTable || tree_.kind == kCreateIndex || tree_.kind == kDropIndex)
     ResetExecutionHints(&tokens);
   const auto* alter = TryAs<sql::AlterTableStatement>(&tree_);
-  return {tokens.Result() + (alter == nullptr ? "" : NumberingOrderClause(session_, *alter))};
+  return {tokens.Result() + (alter == nullptr ? "" : NumberingClauses(session_, *alter))};
 }
 
 void StatementLogger::Log() {
@@ -330,19 +332,6 @@ void StatementLogger::Log() {
     query.settings.client_collation = client->id;
     session_.transaction().LogStatement(query);
   }
-}
-
-std::string_view UnrepeatableDefaultFunction(const sql::ColumnDefinition& column,
-                                             std::string_view text, uint64_t sql_mode) {
-  constexpr std::string_view kUnsafeFunctions[] = {
-      "current_user", "rand", "random_bytes", "sysdate", "user", "uuid", "uuid_short", "version"};
-  if (column.default_value == nullptr) return {};
-  const sql::TokenEditor tokens(text, column.default_value->span, sql_mode);
-  for (size_t i = 0; i < tokens.size(); ++i) {
-    for (const std::string_view function : kUnsafeFunctions)
-      if (tokens.HasWords(i, {function, "("})) return function;
-  }
-  return {};
 }
 
 void LogServerStatement(txn::Transaction& transaction, std::string text, int64_t time_us) {

@@ -65,9 +65,4 @@ class StatementLogger {
 /// Does nothing unless `transaction` writes the binary log.
 void LogServerStatement(txn::Transaction& transaction, std::string text, int64_t time_us);
 
-/// Returns the name of a function in the column's default whose result differs between servers, or
-/// an empty string. `text` is the statement from which `column` was parsed.
-std::string_view UnrepeatableDefaultFunction(const sql::ColumnDefinition& column,
-                                             std::string_view text, uint64_t sql_mode);
-
 }  // namespace sixfold::server

@@ -1,10 +1,11 @@
 #include "core/server/replica/divergent_statements.h"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 
+#include "core/replication/alter_effects.h"
 #include "core/replication/row_placement.h"
-#include "core/server/binlog/statement_logger.h"
 #include "core/server/replica/applier_session.h"
 #include "core/server/replica/statement_targets.h"
 #include "core/sql/ast/ast.h"
@@ -13,12 +14,11 @@
 #include "core/txn/transaction.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
+#include "core/types/sql_mode.h"
 #include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {
-
-using replication::HasKnownRowOrder;
 
 [[noreturn]] void ThrowDivergentStatement(std::string_view problem) {
   throw MakeError(
@@ -76,6 +76,18 @@ bool HasIntroducedNonAsciiString(std::string_view text, uint64_t sql_mode) {
   return false;
 }
 
+/// Returns true if the text builds a JSON object from arguments. MariaDB does not sort its keys.
+bool BuildsJsonObject(std::string_view text, uint64_t sql_mode) {
+  const sql::TokenEditor tokens(text, sql_mode);
+  for (size_t i = 0; i < tokens.size(); ++i) {
+    if (tokens.IsAnyOf(i, {"JSON_OBJECT", "JSON_INSERT", "JSON_REMOVE", "JSON_REPLACE", "JSON_SET",
+                           "JSON_MERGE", "JSON_MERGE_PATCH", "JSON_MERGE_PRESERVE"}) &&
+        tokens.Is(i + 1, "(") && !tokens.Is(i + 2, ")"))
+      return true;
+  }
+  return false;
+}
+
 /// Examines the items of one ALTER TABLE statement.
 class AlterExamination {
  public:
@@ -85,11 +97,20 @@ class AlterExamination {
         dialect_(dialect),
         text_(text),
         alter_(alter),
-        table_(std::move(table)) {}
+        table_(std::move(table)),
+        effects_(replication::AlterEffects::Of(alter, *table_)) {}
 
+  void Run() {
+    if (effects_.changes_different_rows) ThrowDifferentPartition();
+    if (effects_.can_detach_children)
+      ThrowDivergentStatement(
+          "the foreign keys of the source may not have followed the renamed table");
+    for (const sql::AlterItem* item : alter_.items) Examine(*item);
+  }
+
+ private:
   void Examine(const sql::AlterItem& item) {
     using enum sql::AlterAction;
-    if (replication::ChangesDifferentRows(*table_, item)) ThrowDifferentPartition();
     if (item.action == kDiscardTablespace || item.action == kImportTablespace ||
         (item.action == kMaintainPartition &&
          (item.new_name == "DISCARD" || item.new_name == "IMPORT")))
@@ -102,15 +123,18 @@ class AlterExamination {
     if (ordinal >= 0) ExamineChangedColumn(ordinal, *item.column);
   }
 
- private:
   void ExamineNewColumn(const sql::ColumnDefinition& column) {
-    if (IsNumbered(column) && !HasKnownRowOrder(*table_) && HasRows()) ThrowUnknownNumbers();
+    if (replication::IsAutoIncrement(column) && !HasKnownNumbers() && HasRows())
+      ThrowUnknownNumbers();
     if (dialect_.is_mariadb && (column.generated_as != nullptr || column.default_is_expression) &&
-        HasIntroducedNonAsciiString(text_, session_.sql_mode()) && HasRows())
+        (HasIntroducedNonAsciiString(text_, session_.sql_mode()) ||
+         BuildsJsonObject(text_, session_.sql_mode())) &&
+        HasRows())
       ThrowDivergentStatement(
-          "MariaDB has its own rules for a string with an introducer in an expression");
+          "MariaDB has its own rules for a JSON object or a string with an introducer in an "
+          "expression");
     const std::string_view function =
-        UnrepeatableDefaultFunction(column, text_, session_.sql_mode());
+        replication::UnrepeatableDefaultFunction(column, text_, session_.sql_mode());
     if (!function.empty() && HasRows())
       ThrowDivergentStatement(
           fmt::format("{}() would give the new column '{}' other values than on the source",
@@ -122,11 +146,10 @@ class AlterExamination {
     const auto gets_number = [&](const types::Value& value) {
       return value.is_null() || !old.type.IsInteger() || value.int_value() == 0;
     };
-    if (IsNumbered(column) && !old.auto_increment && !HasKnownRowOrder(*table_) &&
+    if (replication::IsAutoIncrement(column) && !old.auto_increment && !HasKnownNumbers() &&
         HasValue(ordinal, gets_number))
       ThrowUnknownNumbers();
-    if (dialect_.is_mariadb && !ConvertsLikeMariaDb(old.type, column.type) &&
-        HasValue(ordinal, std::not_fn(&types::Value::is_null)))
+    if (dialect_.is_mariadb && MariaDbConvertsDifferently(ordinal, column.type))
       ThrowDivergentStatement(fmt::format(
           "MariaDB has its own rules for converting column '{}' to this type", old.name));
     const size_t limit = column.type.keyword == sql::TypeKeyword::kTinyText ? UINT8_MAX
@@ -148,14 +171,36 @@ class AlterExamination {
       alter_.algorithm = sql::DdlAlgorithm::kCopy;
   }
 
-  static bool IsNumbered(const sql::ColumnDefinition& column) {
-    return column.auto_increment || column.type.keyword == sql::TypeKeyword::kSerial;
+  bool MariaDbConvertsDifferently(uint32_t ordinal, const sql::TypeSyntax& to) {
+    const types::DataType& from = table_->columns[ordinal].type;
+    if (!ConvertsLikeMariaDb(from, to))
+      return HasValue(ordinal, std::not_fn(&types::Value::is_null));
+    // Outside strict mode, MariaDB replaces invalid bytes where MySQL truncates the value.
+    using enum sql::TypeKeyword;
+    const bool becomes_text =
+        std::ranges::count(std::array{kChar, kVarChar, kTinyText, kText, kMediumText, kLongText},
+                           to.keyword) != 0;
+    return from.IsString() && (from.collation == nullptr || from.collation->IsBinary()) &&
+           becomes_text && (session_.sql_mode() & types::kSqlModeStrict) == 0 &&
+           HasValue(ordinal, [](const types::Value& value) {
+             return !value.is_null() &&
+                    types::WellFormedBytes(types::kUtf8mb4Charset, value.bytes()) <
+                        value.bytes().size();
+           });
   }
 
-  [[noreturn]] static void ThrowUnknownNumbers() {
+  bool HasKnownNumbers() const {
+    return replication::HasKnownRowOrder(*table_) && !effects_.sorts_rows &&
+           !effects_.continues_counter;
+  }
+
+  [[noreturn]] void ThrowUnknownNumbers() const {
     ThrowDivergentStatement(
-        "the rows could be numbered differently from the source's, because their order is known "
-        "only for an InnoDB table with a primary key and without partitions");
+        effects_.continues_counter
+            ? "the rows could be numbered differently from the source's, because it continues the "
+              "counter of the former AUTO_INCREMENT column"
+            : "the rows could be numbered differently from the source's, because their order on "
+              "the source is not known");
   }
 
   bool HasRows() {
@@ -186,6 +231,7 @@ class AlterExamination {
   const std::string_view text_;
   sql::AlterTableStatement& alter_;
   const catalog::TablePtr table_;
+  const replication::AlterEffects effects_;
 };
 
 }  // namespace
@@ -195,8 +241,7 @@ void MatchEffectOnSource(ApplierSession& applier, const binlog::SourceDialect& d
   if (auto* alter = sql::TryAs<sql::AlterTableStatement>(tree)) {
     const catalog::TablePtr table = applier.FindTable(alter->name);
     if (table == nullptr) return;
-    AlterExamination examination(applier.session(), dialect, text, *alter, table);
-    for (const sql::AlterItem* item : alter->items) examination.Examine(*item);
+    AlterExamination(applier.session(), dialect, text, *alter, table).Run();
   }
   for (const sql::BaseTable* joined : JoinedTables(*tree)) {
     const catalog::TablePtr table = applier.FindTable(joined->name);

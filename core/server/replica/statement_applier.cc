@@ -170,6 +170,18 @@ std::string TextOfSourceStatement(const QueryEvent& query) {
   return text;
 }
 
+/// Throws if ORACLE, EMPTY_STRING_IS_NULL or another mode of MariaDB can change the statement's
+/// values or column types.
+void RequireIndependenceFromSqlMode(const sql::Statement& tree) {
+  using enum sql::Statement::Kind;
+  const bool is_change = ClassOfSourceStatement(tree) == SourceStatementClass::kChange;
+  if (!is_change && tree.kind != kCreateTable && tree.kind != kAlterTable) return;
+  throw MakeError(ErrorCode::kReplicaFatalError,
+                  fmt::format("the statement depends on an SQL mode that only MariaDB has; {}",
+                              is_change ? "set binlog_format to ROW on the source"
+                                        : "run an equivalent statement, and skip the transaction"));
+}
+
 /// Keeps an event from running here, because the source logs what it does.
 void DisableReplicatedEvent(sql::Statement* tree) {
   auto* event = sql::TryAs<sql::EventStatement>(tree);
@@ -232,12 +244,8 @@ FilterResult ApplySourceStatement(ApplierSession& session,
                                 "effect there is unknown",
                                 query.error_code));
   }
-  if (query.has_mariadb_sql_mode && kind == SourceStatementClass::kChange) {
-    throw MakeError(ErrorCode::kReplicaFatalError,
-                    "the statement depends on an SQL mode that only MariaDB has; set binlog_format "
-                    "to ROW on the source");
-  }
   sql::Statement& tree = statement.tree();
+  if (query.has_mariadb_sql_mode) RequireIndependenceFromSqlMode(tree);
   DisableReplicatedEvent(&tree);
   RemoveExecutionHints<sql::AlterTableStatement>(&tree);
   RemoveExecutionHints<sql::CreateIndexStatement>(&tree);

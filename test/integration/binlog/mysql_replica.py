@@ -61,6 +61,9 @@ class Statements(BinlogTest):
 
     def test_rows_are_numbered_in_the_same_order_or_with_a_warning(self):
         self.replicate("CREATE TABLE t (k INT KEY) ENGINE = MyISAM", "INSERT INTO t VALUES (3), (1), (2)", "ALTER TABLE t ADD n SERIAL")
+        self.replicate("ALTER TABLE t MODIFY n BIGINT, ADD m SERIAL", "ALTER TABLE t ENGINE = InnoDB", "ALTER TABLE t MODIFY m BIGINT, ADD o SERIAL")
+        with self.assertSqlError(1592, "in another order"):
+            run(self.source, "CREATE TABLE chinese (k CHAR(1) CHARSET gbk KEY)", "ALTER TABLE chinese ADD n SERIAL")
         self.assertEqual([row[1] for row in run(self.source, "CREATE TABLE u (k INT)", "ALTER TABLE u ADD n SERIAL", "SHOW WARNINGS")], [1592])
 
     def test_a_setting_that_the_log_would_ignore_is_refused(self):
@@ -110,6 +113,8 @@ class Statements(BinlogTest):
             "INSERT INTO audit VALUES (OLD.id), ('not a number'); INSERT INTO audit VALUES (-OLD.id); END",
             "INSERT INTO t VALUES (1, NULL), (2, 1), (3, 2)", "INSERT INTO child VALUES (1), (3)", "DELETE FROM t WHERE id < 3",
             "SET foreign_key_checks = 0", "INSERT INTO child VALUES (9)")
+        with self.assertSqlError(1592, "separate statement"):
+            run(self.source, "ALTER TABLE t RENAME u, FORCE")
 
     def test_definitions_arrive_with_their_session_settings(self):
         self.replicate(

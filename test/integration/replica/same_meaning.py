@@ -85,6 +85,23 @@ class FromMySql(SameMeaning):
         self.assert_equal_after("ALTER TABLE t ADD v INT AS (id + 1), ALGORITHM = INSTANT", "ALTER TABLE t ADD x INT /*M! , ADD y INT */", "SET NAMES latin1",
                                 "ALTER TABLE t ADD a TEXT DEFAULT (_utf8mb4'é'), ADD b TEXT AS (_latin1'é') STORED")
 
+    def test_a_new_auto_increment_column_starts_as_on_the_source_or_stops_it(self):
+        self.assert_equal_after("CREATE TABLE t (id INT KEY, k INT) AUTO_INCREMENT = 40", "INSERT INTO t VALUES (1, 2), (2, 1)", "ALTER TABLE t ADD a SERIAL",
+                                "ALTER TABLE t MODIFY a BIGINT, ADD b SERIAL, AUTO_INCREMENT = 7", "ALTER TABLE t DROP b, ADD c SERIAL")
+        self.assert_stops(FATAL, "continues the counter", "ALTER TABLE t MODIFY c BIGINT, ADD d SERIAL")
+        self.assert_stops(FATAL, "order on the source", "CREATE TABLE u (id INT KEY, k INT) SELECT id, k FROM t",
+                          "ALTER TABLE u ADD n SERIAL, ENGINE = MyISAM, ORDER BY k")
+
+    def test_defaults_keep_their_digits_and_bytes(self):
+        self.assert_equal_after(*PARENT, "ALTER TABLE p ADD f FLOAT DEFAULT 1.23456789", "SET NAMES latin1",
+                                b"ALTER TABLE p ADD a VARBINARY(4) DEFAULT '\xe9', ADD b BLOB DEFAULT ('\xe9'), ADD c CHAR(2) DEFAULT '\xe9'")
+        self.assertIn("`f` float DEFAULT '1.23457'", self.on_replica("SHOW CREATE TABLE shop.p")[0][1])
+
+    def test_a_rename_that_can_detach_foreign_keys_stops_it(self):
+        self.assert_equal_after(*PARENT, "CREATE TABLE c (p INT, FOREIGN KEY (p) REFERENCES p (id) ON DELETE CASCADE)", "INSERT INTO c VALUES (1)",
+                                "ALTER TABLE p RENAME q", "DELETE FROM q")
+        self.assert_stops(FATAL, "renamed table", "ALTER TABLE q RENAME p, FORCE")
+
     def test_values_change_only_where_the_source_copies_the_table(self):
         scale, binary = "MODIFY d DOUBLE(9, 2)", "MODIFY c BINARY(4)"
         for engine, items in (("InnoDB", "ADD v INT AS (id), FORCE"), ("InnoDB", "MODIFY s VARCHAR(300)"), ("InnoDB", f"{scale}, ORDER BY s"),
@@ -198,5 +215,9 @@ class FromMariaDb(SameMeaning):
         self.assert_stops(FATAL, "partial row image", "SET binlog_row_image = MINIMAL", "REPLACE INTO t (id) VALUES (1)")
         self.assert_stops(FATAL, "its own rules", "ALTER TABLE t MODIFY d TIME")
         self.assert_stops(FATAL, "an introducer", "ALTER TABLE t ADD g TEXT AS (_binary'é') STORED")
+        self.assert_stops(FATAL, "a JSON object", "ALTER TABLE t ADD j JSON DEFAULT JSON_OBJECT('bb', 1, 'a', 2)")
+        self.assert_stops(FATAL, "only MariaDB has", "SET sql_mode = EMPTY_STRING_IS_NULL", "ALTER TABLE t ADD e CHAR(1) DEFAULT ''")
+        self.assert_stops(FATAL, "converting column 'b'", "CREATE TABLE bytes (b BLOB) SELECT 0x61ff62 AS b", "SET sql_mode = ''",
+                          "ALTER TABLE bytes MODIFY b TEXT CHARSET utf8mb4")
         self.assert_stops(FATAL, "uuid()", "ALTER TABLE t ADD u TEXT DEFAULT UUID()")
         self.assert_stops(SYNTAX_ERROR, "INET6", "USE mysql", "SET NAMES latin1", b"ALTER TABLE shop.t ADD a INET6 COMMENT '\xe9'")

@@ -22,6 +22,13 @@ using catalog::ColumnDef;
 using sql::AlterAction;
 using types::TypeId;
 
+/// Returns true if the AUTO_INCREMENT column of `to` is new, or was not that of `from`.
+bool HasOtherAutoIncrementColumn(const catalog::TableDef& from, const catalog::TableDef& to) {
+  const int before = from.AutoIncrementColumn(), after = to.AutoIncrementColumn();
+  return after >= 0 &&
+         (before < 0 || from.columns[before].storage_id != to.columns[after].storage_id);
+}
+
 class AlterItemApplier {
  public:
   AlterItemApplier(SessionContext& session, const catalog::TablePtr& table)
@@ -182,6 +189,8 @@ Alteration AlterItemApplier::ApplyAll(AlterItems items) {
   ApplyAdditions(rest);
   if (builder_.table().columns.empty()) throw MakeError(ErrorCode::kCantRemoveAllFields);
   change_.next = builder_.Finish();
+  if (!change_.sets_auto_increment() && HasOtherAutoIncrementColumn(*table_, change_.next))
+    change_.next.initial_auto_increment = 1;
   return std::move(change_);
 }
 

@@ -159,7 +159,8 @@ uint64_t AlterExecutor::Replace(const TableDef& next) {
   const TablePtr created = writer.CreateTable(std::move(copy));
   const uint64_t copied = Fill(created);
   // Read this only now, because concurrent inserts may have advanced the counter.
-  const uint64_t next_value = writer.PeekAutoIncrement(*table_);
+  const uint64_t next_value =
+      table_->AutoIncrementColumn() < 0 ? 1 : writer.PeekAutoIncrement(*table_);
   CopyHistograms(*created);
   writer.DropTable(*table_);
   TableDef named = *created;

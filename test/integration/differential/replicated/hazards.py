@@ -31,7 +31,7 @@ class Hazards:
     def statements(self):
         """Returns the statements of one hazard, on new tables."""
         generate = self.form.weighted({self.conversion: 6, self.numbering: 2, self.foreign_key: 2, self.similar_rows: 2, self.generated: 2,
-                                       self.introducer: 1, self.condition: 1, self.partitions: 1, self.special_engines: 0.5,
+                                       self.introducer: 1, self.default: 2, self.condition: 1, self.partitions: 1, self.special_engines: 0.5,
                                        self.two_databases: 0.5})
         settings = ", ".join(f"{name} = {self.form.choice(values)}" for name, values in SETTINGS.items())
         return [f"SET {settings}", *generate(f"h{next(self.numbers)}")]
@@ -53,10 +53,20 @@ class Hazards:
             yield f"ALTER TABLE {t} MODIFY c {new}{self.form.one_of('', '', ' NOT NULL')}{self.hint()}"
 
     def numbering(self, t):
-        yield f"CREATE TABLE {t} (k INT {self.form.one_of('PRIMARY KEY', 'PRIMARY KEY', 'NOT NULL UNIQUE', '')}, m INT) {self.engine()}"
+        key = self.form.one_of("PRIMARY KEY", "PRIMARY KEY", "NOT NULL UNIQUE", "")
+        yield f"CREATE TABLE {t} (k INT {key}, m INT) {self.engine()}{self.form.one_of('', '', ' AUTO_INCREMENT = 30')}"
         yield f"INSERT INTO {t} VALUES {', '.join(f'({k}, {self.form.one_of(0, 0, k * 10)})' for k in self.form.sample(range(9), 4))}"
         yield f"ALTER TABLE {t} {self.form.one_of('ADD n', 'ADD n', 'MODIFY m')} INT AUTO_INCREMENT UNIQUE{self.form.one_of('', ', AUTO_INCREMENT = 20')}" \
             + self.hint()
+        if self.form.chance(0.3):
+            yield f"ALTER TABLE {t} {self.form.one_of('DROP n', 'MODIFY n INT', 'MODIFY m INT')}, ADD o SERIAL{self.form.one_of('', ', AUTO_INCREMENT = 50')}"
+
+    def default(self, t):
+        column_type = self.form.choice(TYPES)
+        yield from (f"CREATE TABLE {t} (id INT PRIMARY KEY) {self.engine()}", f"INSERT INTO {t} VALUES (1)")
+        for name in "ab":
+            value = self.form.choice([*column_type.values, *column_type.unusual_values, "1.23456789"])
+            yield f"ALTER TABLE {t} ADD {name} {column_type.sql} {self.form.one_of(f'DEFAULT {value}', f'DEFAULT {value}', 'NOT NULL')}{self.hint()}"
 
     def foreign_key(self, t):
         reference = f"REFERENCES {t}p (id) ON DELETE {self.form.one_of('CASCADE', 'SET NULL')} ON UPDATE CASCADE"
@@ -66,7 +76,8 @@ class Hazards:
             yield f"CREATE TABLE {t} (id INT PRIMARY KEY, {clause}) {self.engine()}"
         else:
             yield from (f"CREATE TABLE {t} (id INT PRIMARY KEY) {self.engine()}", f"ALTER TABLE {t} ADD {clause.replace(', ', ', ADD ')}")
-        yield from (f"INSERT INTO {t}p VALUES (1), (2)", f"INSERT INTO {t} VALUES (1, 1), (2, 2)", f"DELETE FROM {t}p WHERE id = 1", f"UPDATE {t}p SET id = 3")
+        yield from (f"INSERT INTO {t}p VALUES (1), (2)", f"INSERT INTO {t} VALUES (1, 1), (2, 2)", f"DELETE FROM {t}p WHERE id = 1")
+        yield from (f"ALTER TABLE {t}p RENAME {t}q{self.hint() if self.form.chance(0.2) else ''}", f"UPDATE {t}q SET id = 3")
 
     def similar_rows(self, t):
         column_type, values = self.form.choice(list(SIMILAR_VALUES.items()))
