@@ -8,8 +8,10 @@
 
 #include "core/base/checksum.h"
 #include "core/catalog/session_dependence.h"
+#include "core/replication/row_placement.h"
 #include "core/sql/printer.h"
 #include "core/types/sql_mode.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::migrate {
 namespace {
@@ -51,8 +53,10 @@ void ReadColumns(Connection& source, Table* table) {
   }
 }
 
-/// Returns true if comparing the column with a literal agrees with the order of an index.
+/// Returns true if comparing the column with a literal agrees with the order of an index, and
+/// selects the same rows on both sides.
 bool CanDelimitChunks(const Column& column) {
+  if (replication::SortsDifferently(types::FindCollation(column.collation))) return false;
   return !column.nullable && !column.is_virtual &&
          (column.kind == ColumnKind::kNumber || column.kind == ColumnKind::kTemporal ||
           column.kind == ColumnKind::kString);

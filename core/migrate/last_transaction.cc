@@ -38,8 +38,7 @@ void RequireIdleSource(Connection& source, const BinlogPosition& position, Repor
       (!position.file.empty() && BinlogPosition::Current(source) != position))
     throw MigrationError(
         "the cutover was canceled: the source is still being written, and the cluster does not "
-        "replicate from "
-        "it. Stop the application's writes, and use --resync");
+        "replicate from it. Stop the application's writes, and use --resync");
   if (!IsReadOnly(source)) WarnOfWritableSource(report);
 }
 
@@ -77,9 +76,8 @@ BinlogPosition WaitForLastTransaction(Connection& source, Replication& replicati
         "them back");
   throw MigrationError(
       "the cutover was canceled: the source is still being written, or the cluster has not caught "
-      "up. "
-      "Replication "
-      "continues. Stop the application's writes or use --set-read-only, or raise --timeout");
+      "up. Replication continues. Stop the application's writes or use --set-read-only, or raise "
+      "--timeout");
 }
 
 }  // namespace sixfold::migrate

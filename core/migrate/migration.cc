@@ -61,7 +61,7 @@ void Migration::Run() {
     Check(Definitions::Read(source_, request_.databases));
     return report_.Step("The source can be migrated.");
   }
-  if (phase() == kCutover)
+  if (phase() == kCutover && !request_.resync)
     throw MigrationError("the cutover was interrupted. Finish it with --cutover");
   if (phase().empty() || phase() == kCopying || request_.resync) Copy();
   if (phase() == kFollowing) return Follow();
@@ -222,7 +222,7 @@ void Migration::CreateObjects(const Definitions& definitions, std::set<ObjectNam
 BinlogPosition Migration::CopyRows(const Definitions& definitions, uint64_t fingerprint) {
   const double started_s = MonotonicSeconds();
   Workers workers(request_);
-  SourceSnapshot snapshot(request_.source, definitions, workers);
+  SourceSnapshot snapshot(request_, definitions, workers);
   // Definitions are not part of a snapshot, so they must be the same before and after it was taken.
   if (Definitions::Read(source_, request_.databases).Fingerprint() != fingerprint)
     throw DefinitionChanged("a schema change on the source");
@@ -285,11 +285,10 @@ BinlogPosition Migration::Verify(const std::optional<BinlogPosition>& since) {
       VerifyCluster(request_, MigratedDefinitions(),
                     phase() == kFollowing ? &replication_ : nullptr, report_, since);
   if (!position) {
-    throw MigrationError(fmt::format("{}the cluster differs from the source{}",
-                                     request_.cutover ? "the cutover was canceled: " : "",
-                                     phase() == kFollowing || phase() == kCopied
-                                         ? ". Use --resync to copy the data again"
-                                         : ""));
+    throw MigrationError(fmt::format(
+        "{}the cluster differs from the source{}",
+        request_.cutover ? "the cutover was canceled: " : "",
+        phase() != kComplete && !phase().empty() ? ". Use --resync to copy the data again" : ""));
   }
   report_.Step(since ? "The rows that have changed since the last comparison are equal too."
                      : "The cluster has all objects of the source, with the same table definitions "
@@ -310,34 +309,54 @@ BinlogPosition Migration::VerifyWhileWritable() {
   }
 }
 
-void Migration::Cutover() {
+void Migration::Cutover() try {
   RequirePhase("--cutover");
   if (phase() == kComplete) return report_.Step("The migration is already complete.");
-  if (request_.set_read_only && phase() != kCutover) RequireReadOnlyPrivilege(source_);
+  if (request_.set_read_only) RequireReadOnlyPrivilege(source_);
   if (request_.no_verify)
     report_.Warning("the definitions and rows are not compared with the source");
-  if (phase() == kFollowing) CatchUpForCutover();
-  if (phase() == kCopied) {
-    if (request_.set_read_only) MakeSourceReadOnly(source_, server_, report_);
-    RequireIdleSource(source_, request_.no_verify ? BinlogPosition() : Verify(), report_);
+  if (phase() == kCutover) {
+    StopWrites();
+  } else {
+    state_.SetLastPosition(phase() == kFollowing ? CatchUpForCutover() : VerifyIdleSource());
+    SetPhase(kCutover);
   }
-  SetPhase(kCutover);
   FinishCutover();
+} catch (const MigrationError& error) {
+  if (!made_read_only_) throw;
+  throw MigrationError(
+      fmt::format(
+          "{}\nThe source remains read-only. To undo that, run SET GLOBAL read_only = OFF on it.",
+          error.what()),
+      error.number());
 }
 
-void Migration::CatchUpForCutover() {
+void Migration::StopWrites() {
+  if (request_.set_read_only) MakeSourceReadOnly(source_, server_, report_);
+  made_read_only_ = request_.set_read_only;
+}
+
+BinlogPosition Migration::VerifyIdleSource() {
+  StopWrites();
+  const BinlogPosition last = request_.no_verify ? BinlogPosition() : Verify();
+  CopyCountersAndAccounts();
+  RequireIdleSource(source_, last, report_);
+  return last;
+}
+
+BinlogPosition Migration::CatchUpForCutover() {
   replication_.Start();
   // The slow steps come first, so that they do not lengthen the pause in writes.
   if (!replication_.WaitFor(BinlogPosition::Current(source_), request_.timeout_s))
     throw MigrationError(
         "the cutover was canceled: the cluster has not caught up with the source. Try again later");
   const auto verified = request_.no_verify ? std::nullopt : std::optional(VerifyWhileWritable());
-  request_.set_read_only ? MakeSourceReadOnly(source_, server_, report_)
-                         : report_.Step("Stop the application's writes now.");
-  AwaitLastTransaction(verified);
+  if (!request_.set_read_only) report_.Step("Stop the application's writes now.");
+  StopWrites();
+  return AwaitLastTransaction(verified);
 }
 
-void Migration::AwaitLastTransaction(std::optional<BinlogPosition> verified) {
+BinlogPosition Migration::AwaitLastTransaction(std::optional<BinlogPosition> verified) {
   const double deadline_s = MonotonicSeconds() + request_.timeout_s;
   BinlogPosition last;
   do {
@@ -352,18 +371,31 @@ void Migration::AwaitLastTransaction(std::optional<BinlogPosition> verified) {
     if (report_.error_count() != 0)
       throw MigrationError(
           "the cutover was canceled: the cluster lacks objects of the source. Use --resync");
+    CopyCountersAndAccounts();
   } while (BinlogPosition::Current(source_) != last);
+  return last;
+}
+
+void Migration::CopyCountersAndAccounts() {
+  schema_.RaiseCounters(MigratedDefinitions());
+  if (!request_.accounts) return;
+  accounts_.Read();
+  accounts_.CreateAccounts();
+  accounts_.GrantPrivileges(AccountCopier::Refusals::kReport);
+}
+
+void Migration::RequireNoLateChanges() {
+  const BinlogPosition last = state_.LastPosition();
+  if (last.file.empty() || BinlogPosition::Current(source_) == last) return;
+  report_.Warning("the source has been written since the cluster stopped replicating from it");
+  if (!request_.no_verify) RequireIdleSource(source_, Verify(last), report_);
+  CopyCountersAndAccounts();
 }
 
 void Migration::FinishCutover() {
   if (state_.Has("migration", "replication")) replication_.Remove();
   const Definitions definitions = MigratedDefinitions();
-  schema_.RaiseCounters(definitions);
-  if (request_.accounts) {
-    accounts_.Read();
-    accounts_.CreateAccounts();
-    accounts_.GrantPrivileges(AccountCopier::Refusals::kReport);
-  }
+  RequireNoLateChanges();
   report_.Count("events_enabled", schema_.EnableEvents(source_, definitions));
   SetPhase(kComplete);
   report_.Step("The migration is complete. Point the application to the cluster endpoint.");

@@ -3,14 +3,14 @@
 //   (none) -> copying -> following -> cutover -> complete
 //                ^    \> copied    /
 //                |          |
-//                +----------+  --resync, which is also possible while following
+//                +----------+  --resync, which is also possible in `following` and `cutover`
 //
 // Invariants:
 //   1. In `copying`, the cluster's rows can be from any number of snapshots, and replication is not
 //      running. The phase ends only after one run has made all tables equal to its one snapshot.
 //   2. In `following`, replication is configured to start at that snapshot's position.
-//   3. From `cutover` on, the cluster has the source's last transaction, and rows are never
-//   written.
+//   3. In `cutover`, the cluster has the source's transactions up to a stored position. The phase
+//      ends only if the source has changed no migrated table since, or with --no-verify.
 //   4. A phase is stored before its first action, and each action can be repeated. Running the same
 //      command again therefore resumes after an interruption at any point.
 #pragma once
@@ -62,8 +62,17 @@ class Migration {
   /// Verifies all rows, and then the changes that were made meanwhile, until few are left.
   BinlogPosition VerifyWhileWritable();
   void Cutover();
-  void CatchUpForCutover();
-  void AwaitLastTransaction(std::optional<BinlogPosition> verified);
+  /// Makes the source read-only if the request asks for that.
+  void StopWrites();
+  /// These three return the source's position after its last transaction, which the cluster has.
+  /// Its file is empty if it is unknown.
+  BinlogPosition VerifyIdleSource();
+  BinlogPosition CatchUpForCutover();
+  BinlogPosition AwaitLastTransaction(std::optional<BinlogPosition> verified);
+  void CopyCountersAndAccounts();
+  /// Throws if the migrated tables have changed on the source since that position, as they can
+  /// after an interrupted cutover.
+  void RequireNoLateChanges();
   void FinishCutover();
 
   Request request_;
@@ -75,6 +84,7 @@ class Migration {
   SchemaWriter schema_;
   AccountCopier accounts_;
   Replication replication_;
+  bool made_read_only_ = false;
 };
 
 }  // namespace sixfold::migrate

@@ -7,8 +7,6 @@ namespace sixfold::migrate {
 namespace {
 
 constexpr int kSnapshotAttempts = 5;
-// The application's writes queue up behind a waiting lock, so the wait must be short.
-constexpr char kShortLockTimeouts[] = "SET lock_wait_timeout = 3, innodb_lock_wait_timeout = 3";
 
 std::string LockTablesStatement(std::initializer_list<const TableList*> lists) {
   std::vector<std::string> items;
@@ -32,21 +30,21 @@ bool IsAccessDenied(const MigrationError& error) {
 
 }  // namespace
 
-SourceSnapshot::SourceSnapshot(const ServerAddress& source, const Definitions& definitions,
+SourceSnapshot::SourceSnapshot(const Request& request, const Definitions& definitions,
                                Workers& workers, const std::function<void()>& before_lock,
                                const std::function<bool(const BinlogPosition&)>& while_locked)
-    : global_lock_(source, Side::kSource) {
+    : workers_(workers), global_lock_(request.source, Side::kSource) {
   for (const Table& table : definitions.tables)
     if (table.has_own_rows())
       (table.is_transactional() ? transactional_ : others_).push_back(&table);
-  global_lock_.Execute(kShortLockTimeouts);
+  UseShortLockTimeouts(global_lock_);
   global_lock_.Execute("SET autocommit = 0");  // Otherwise InnoDB takes no table locks.
   for (int attempt = 1;; ++attempt) {
     if (before_lock) before_lock();
     // If this process or the cluster hangs, the source ends the session and so releases the lock.
-    global_lock_.Execute("SET wait_timeout = 30");
+    global_lock_.Execute(fmt::format("SET wait_timeout = {}", kLockHolderTimeoutS));
     std::string obstacle = BlockWrites();
-    if (obstacle.empty()) Start(source, workers);
+    if (obstacle.empty()) Start(request);
     if (obstacle.empty() && while_locked && !while_locked(position_))
       obstacle = "the cluster did not catch up while the source's writes were paused";
     global_lock_.Execute("UNLOCK TABLES");  // Throws if the lock was lost.
@@ -75,25 +73,29 @@ std::string SourceSnapshot::BlockWrites() {
   return "";
 }
 
-void SourceSnapshot::Start(const ServerAddress& source, Workers& workers) {
-  for (const auto& worker : workers.all()) {
+void SourceSnapshot::Start(const Request& request) {
+  for (const auto& worker : workers_.all()) {
     worker->source.Execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
     worker->source.Execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
     worker->source.Execute("SAVEPOINT snapshot");
   }
   if (global_lock_.TryQuery(BinlogStatusStatement(global_lock_)))
     position_ = BinlogPosition::Current(global_lock_);
-  if (others_.empty()) return;
-  table_lock_ = std::make_unique<Connection>(source, Side::kSource);
-  table_lock_->Execute(kShortLockTimeouts);
-  table_lock_->Execute(LockTablesStatement({&others_}));
+  if (!others_.empty()) table_lock_.emplace(request, LockTablesStatement({&others_}));
 }
 
 void SourceSnapshot::ReadTables(const std::function<void(const TableList&)>& read) {
+  const auto execute_on_source = [this](const std::string& statement) {
+    for (const auto& worker : workers_.all()) worker->source.Execute(statement);
+  };
   if (table_lock_) {
+    // A query blocks the writes to such a table until its result has been read.
+    execute_on_source(fmt::format("SET @usual = @@net_write_timeout, net_write_timeout = {}",
+                                  kLockHolderTimeoutS));
     read(others_);
-    table_lock_->Execute("UNLOCK TABLES");  // Throws if the locks were lost with the connection.
+    table_lock_->Release();
     table_lock_.reset();
+    execute_on_source("SET net_write_timeout = @usual");
   }
   read(transactional_);
 }

@@ -4,13 +4,14 @@
 // snapshot, which normally takes a few milliseconds. The lock is FLUSH TABLES WITH READ LOCK, or
 // LOCK TABLES on the migrated tables where that is not permitted, as on Amazon RDS, or while a long
 // statement runs. Tables of engines without transactions stay locked until they have been read.
-// Each lock belongs to a connection, so it does not outlive the process.
+// Each lock belongs to a connection, which the source closes if this process or the cluster hangs.
 #pragma once
 
 #include <functional>
-#include <memory>
+#include <optional>
 
 #include "core/migrate/source_server.h"
+#include "core/migrate/table_lock.h"
 #include "core/migrate/workers.h"
 
 namespace sixfold::migrate {
@@ -20,7 +21,7 @@ class SourceSnapshot {
   /// Takes the snapshot. `while_locked` may be null. It is called while writes are blocked, and
   /// returns false to have the lock released and the snapshot taken again. `before_lock` may be
   /// null, and is called before each attempt. Throws if no attempt succeeds.
-  SourceSnapshot(const ServerAddress& source, const Definitions& definitions, Workers& workers,
+  SourceSnapshot(const Request& request, const Definitions& definitions, Workers& workers,
                  const std::function<void()>& before_lock = nullptr,
                  const std::function<bool(const BinlogPosition&)>& while_locked = nullptr);
 
@@ -34,12 +35,13 @@ class SourceSnapshot {
  private:
   /// Returns the reason why writes could not be blocked, or an empty string.
   std::string BlockWrites();
-  void Start(const ServerAddress& source, Workers& workers);
+  void Start(const Request& request);
 
+  Workers& workers_;
   TableList transactional_;
   TableList others_;
   Connection global_lock_;
-  std::unique_ptr<Connection> table_lock_;  // Holds the locks on `others_`.
+  std::optional<TableLock> table_lock_;  // Holds the locks on `others_`.
   BinlogPosition position_;
 };
 

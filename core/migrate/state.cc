@@ -88,6 +88,16 @@ void MigrationState::SetSkippedObjects(const std::set<ObjectName>& objects) {
     Set("skipped", object.kind + '\0' + object.schema + '\0' + object.name);
 }
 
+BinlogPosition MigrationState::LastPosition() const {
+  return {Get("position", "file"), ToNumber(Get("position", "offset")), Get("position", "gtids")};
+}
+
+void MigrationState::SetLastPosition(const BinlogPosition& position) {
+  Set("position", "file", position.file);
+  Set("position", "offset", std::to_string(position.offset));
+  Set("position", "gtids", position.gtids);
+}
+
 void MigrationState::StartOver() { values_.clear(); }
 
 }  // namespace sixfold::migrate

@@ -3,6 +3,7 @@
 //
 //   kind        name                          value
 //   migration   phase, source, ...            see migration.cc
+//   position    file, offset, gtids           the source's position at the cutover
 //   selection   a database of --database
 //   database    a database that the migration owns
 //   ignored     a database of the cluster that replication leaves alone
@@ -20,6 +21,7 @@
 
 #include "core/migrate/definitions.h"
 #include "core/migrate/request.h"
+#include "core/migrate/source_server.h"
 
 namespace sixfold::migrate {
 
@@ -44,6 +46,10 @@ class MigrationState {
 
   std::set<ObjectName> SkippedObjects() const;
   void SetSkippedObjects(const std::set<ObjectName>& objects);
+
+  /// Returns the source's position at the cutover. Its file is empty if none is stored.
+  BinlogPosition LastPosition() const;
+  void SetLastPosition(const BinlogPosition& position);
 
   /// Forgets the state of a completed migration. The stored one is replaced by the next Set().
   void StartOver();

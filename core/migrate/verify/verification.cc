@@ -116,7 +116,7 @@ std::optional<BinlogPosition> VerifyCluster(const Request& request, const Defini
   Workers workers(request);
   Connection source(request.source, Side::kSource);
   SourceSnapshot snapshot(
-      request.source, definitions, workers,
+      request, definitions, workers,
       [&] {
         if (replication != nullptr) WaitForSmallLag(source, *replication, request.timeout_s);
       },

@@ -1,9 +1,11 @@
 """Tests that a cutover finishes only if the cluster equals the source."""
 import contextlib
 import json
+import os
 import signal
 import subprocess
 
+from lib.cluster import eventually
 from lib.replication import source_servers
 from lib.replication.migration import MigrationTest
 from lib.test_case import slow
@@ -55,6 +57,42 @@ class Cutover(MigrationTest):
         result = self.cut_over_after(["DELETE FROM item WHERE id = 1"], "UPDATE shop.tag SET id = 3 WHERE id = 1")
         self.assertEqual((result["ok"], result["phase"]), (False, "following"))
         self.assert_reported(result["errors"], "`tag` differs")
+
+    def test_a_repeated_cutover_notices_writes_since_its_interruption(self):
+        self.source.run_script(SHOP)
+        self.migrate()
+        self.migrate("--cutover", "--set-read-only")
+        self.target.query("UPDATE sixfold_migration.state SET value = 'cutover' WHERE name = 'phase'")
+        self.source.run_script("SET GLOBAL read_only = OFF; INSERT INTO shop.item VALUES (1000, 0)")
+        result = self.migrate("--cutover", "--set-read-only", succeeds=False)
+        self.assert_reported(result["errors"], "`item` differs")
+        self.assertRegex(result["failure"], "(?s)Use --resync.*The source remains read-only")
+        self.migrate("--resync")
+        self.assertEqual(self.migrate("--cutover", "--set-read-only")["phase"], "complete")
+        self.assert_same_contents("shop")
+
+    def test_a_key_that_the_cluster_sorts_differently_does_not_divide_the_table(self):
+        self.source.run_script("CREATE DATABASE shop; USE shop; CREATE TABLE t (k CHAR(1) CHARSET gbk PRIMARY KEY);"
+                               "INSERT INTO t SELECT CONVERT(CHAR(0x4e00 + seq * 97 USING ucs2) USING gbk) FROM seq_1_to_100")
+        self.migrate("--chunk-rows", "3")
+        self.migrate("--resync", "--chunk-rows", "3")
+        self.assert_same_contents("shop")
+        self.migrate("--cutover", "--set-read-only", "--chunk-rows", "3")
+
+    @slow
+    def test_a_table_lock_lasts_only_while_the_command_and_the_cluster_respond(self):
+        self.source.run_script("CREATE DATABASE shop; USE shop; CREATE TABLE t (id INT PRIMARY KEY) ENGINE = MyISAM; INSERT INTO t SELECT seq FROM seq_1_to_5000")
+        self.migrate()
+        for hangs in ("command", "cluster"):
+            with self.subTest(hangs), subprocess.Popen(self.command("--verify", "--chunk-rows", "1"), stdout=subprocess.PIPE, start_new_session=True) as verify:
+                eventually(lambda: self.source.query("SELECT 1 FROM information_schema.processlist WHERE info LIKE 'SELECT HIGH\\_PRIORITY%'"),
+                           what="the comparison of the rows")
+                with contextlib.ExitStack() as resume:
+                    for pid in [-verify.pid] if hangs == "command" else [self.target.daemon.pid, self.target.pids()["db-1"]]:
+                        os.kill(pid, signal.SIGSTOP)
+                        resume.callback(os.kill, pid, signal.SIGCONT)
+                    self.source.query("SET STATEMENT lock_wait_timeout = 50 FOR DELETE FROM shop.t LIMIT 1")
+                self.assertFalse(json.loads(verify.communicate(timeout=300)[0])["ok"])
 
     def test_without_replication_an_open_transaction_prevents_it(self):
         self.source.run_script(SHOP)
