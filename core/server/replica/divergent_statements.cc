@@ -117,6 +117,10 @@ class AlterExamination {
       ThrowDivergentStatement("the rows of a tablespace file are not in the binary log");
     for (const sql::ColumnDefinition* column : item.columns) ExamineNewColumn(*column);
     if (item.action == kAddColumn) ExamineNewColumn(*item.column);
+    if (item.action == kAddKey && item.key->type == sql::KeyType::kPrimary) {
+      for (const sql::KeyPart& part : item.key->parts)
+        ExamineNewNotNull(table_->ColumnOrdinal(part.column));
+    }
     if (item.action != kChangeColumn && item.action != kModifyColumn) return;
     const int ordinal =
         table_->ColumnOrdinal(item.action == kChangeColumn ? item.old_name : item.column->name);
@@ -149,6 +153,9 @@ class AlterExamination {
     if (replication::IsAutoIncrement(column) && !old.auto_increment && !HasKnownNumbers() &&
         HasValue(ordinal, gets_number))
       ThrowUnknownNumbers();
+    if (column.nullable == sql::YesNo::kNo || column.key == sql::ColumnKey::kPrimary ||
+        column.key == sql::ColumnKey::kKey)
+      ExamineNewNotNull(static_cast<int>(ordinal));
     if (dialect_.is_mariadb && MariaDbConvertsDifferently(ordinal, column.type))
       ThrowDivergentStatement(fmt::format(
           "MariaDB has its own rules for converting column '{}' to this type", old.name));
@@ -169,6 +176,16 @@ class AlterExamination {
     if (old.type.id == types::TypeId::kChar && becomes_binary &&
         (dialect_.is_mariadb || dialect_.version < 80000))
       alter_.algorithm = sql::DdlAlgorithm::kCopy;
+  }
+
+  /// `ordinal` is negative for a column that the statement adds.
+  void ExamineNewNotNull(int ordinal) {
+    if (!dialect_.is_mariadb || ordinal < 0) return;
+    const catalog::ColumnDef& old = table_->columns[ordinal];
+    if (old.type.nullable && (old.default_literal || old.default_expression) &&
+        HasValue(ordinal, &types::Value::is_null))
+      ThrowDivergentStatement(
+          fmt::format("MariaDB can replace NULL in column '{}' with its former default", old.name));
   }
 
   bool MariaDbConvertsDifferently(uint32_t ordinal, const sql::TypeSyntax& to) {

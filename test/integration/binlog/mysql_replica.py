@@ -60,7 +60,7 @@ class Statements(BinlogTest):
                        "ALTER TABLE t LOCK = NONE, CHANGE algorithm instant INT, ADD KEY (n)")
 
     def test_rows_are_numbered_in_the_same_order_or_with_a_warning(self):
-        self.replicate("CREATE TABLE t (k INT KEY) ENGINE = MyISAM", "INSERT INTO t VALUES (3), (1), (2)", "ALTER TABLE t ADD n SERIAL")
+        self.replicate("CREATE TABLE t (k INT KEY) ENGINE = MyISAM AUTO_INCREMENT = 30", "INSERT INTO t VALUES (3), (1), (2)", "ALTER TABLE t ADD n SERIAL")
         self.replicate("ALTER TABLE t MODIFY n BIGINT, ADD m SERIAL", "ALTER TABLE t ENGINE = InnoDB", "ALTER TABLE t MODIFY m BIGINT, ADD o SERIAL")
         with self.assertSqlError(1592, "in another order"):
             run(self.source, "CREATE TABLE chinese (k CHAR(1) CHARSET gbk KEY)", "ALTER TABLE chinese ADD n SERIAL")

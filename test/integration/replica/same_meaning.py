@@ -105,12 +105,13 @@ class FromMySql(SameMeaning):
     def test_values_change_only_where_the_source_copies_the_table(self):
         scale, binary = "MODIFY d DOUBLE(9, 2)", "MODIFY c BINARY(4)"
         for engine, items in (("InnoDB", "ADD v INT AS (id), FORCE"), ("InnoDB", "MODIFY s VARCHAR(300)"), ("InnoDB", f"{scale}, ORDER BY s"),
-                              ("InnoDB", f"{scale}, ADD v INT AS (id)"), ("InnoDB", f"{binary}, DROP s"), ("MyISAM", scale), ("MyISAM", "ADD KEY (s)")):
+                              ("InnoDB", f"{scale}, ADD v INT AS (id)"), ("InnoDB", f"{binary}, DROP s"), ("MyISAM", scale), ("MyISAM", "ADD KEY (s)"),
+                              ("MyISAM", "CONVERT TO CHARSET latin1"), ("MyISAM", f"ADD KEY (d); ALTER TABLE t {scale}")):
             with self.subTest(f"{engine}: {items}"):
                 self.assert_equal_after("DROP TABLE IF EXISTS t", "SET time_zone = '+00:00'",
                                         "CREATE TABLE t (id INT KEY, d DOUBLE, c CHAR(4), s VARCHAR(9), ts TIMESTAMP, h INT AS (HOUR(ts)) STORED) "
                                         f"CHARSET latin1 ENGINE {engine}", "INSERT INTO t (id, d, c, ts) VALUES (1, 1.2345, 'a', '2020-01-01')",
-                                        "SET time_zone = '+01:00'", f"ALTER TABLE t {items}")
+                                        "SET time_zone = '+01:00'", *f"ALTER TABLE t {items}".split("; "))
 
     def test_text_becomes_the_same_json_or_is_not_cut(self):
         draw = random.Random(1)
@@ -215,6 +216,8 @@ class FromMariaDb(SameMeaning):
         self.assert_stops(FATAL, "partial row image", "SET binlog_row_image = MINIMAL", "REPLACE INTO t (id) VALUES (1)")
         self.assert_stops(FATAL, "its own rules", "ALTER TABLE t MODIFY d TIME")
         self.assert_stops(FATAL, "an introducer", "ALTER TABLE t ADD g TEXT AS (_binary'é') STORED")
+        self.assert_stops(FATAL, "its former default", "CREATE TABLE n (a INT DEFAULT 3)", "INSERT INTO n VALUES (NULL)", "SET sql_mode = ''",
+                          "ALTER TABLE n MODIFY a INT NOT NULL")
         self.assert_stops(FATAL, "a JSON object", "ALTER TABLE t ADD j JSON DEFAULT JSON_OBJECT('bb', 1, 'a', 2)")
         self.assert_stops(FATAL, "only MariaDB has", "SET sql_mode = EMPTY_STRING_IS_NULL", "ALTER TABLE t ADD e CHAR(1) DEFAULT ''")
         self.assert_stops(FATAL, "converting column 'b'", "CREATE TABLE bytes (b BLOB) SELECT 0x61ff62 AS b", "SET sql_mode = ''",

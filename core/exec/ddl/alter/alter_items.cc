@@ -22,11 +22,13 @@ using catalog::ColumnDef;
 using sql::AlterAction;
 using types::TypeId;
 
-/// Returns true if the AUTO_INCREMENT column of `to` is new, or was not that of `from`.
-bool HasOtherAutoIncrementColumn(const catalog::TableDef& from, const catalog::TableDef& to) {
+/// Returns true if `to` has another AUTO_INCREMENT column than `from`, to which the option of
+/// `from` does not apply. Only InnoDB forgets the option of a table that has no such column.
+bool RestartsAutoIncrement(const catalog::TableDef& from, const catalog::TableDef& to) {
   const int before = from.AutoIncrementColumn(), after = to.AutoIncrementColumn();
   return after >= 0 &&
-         (before < 0 || from.columns[before].storage_id != to.columns[after].storage_id);
+         (before < 0 ? from.engine == "InnoDB"
+                     : from.columns[before].storage_id != to.columns[after].storage_id);
 }
 
 class AlterItemApplier {
@@ -189,7 +191,7 @@ Alteration AlterItemApplier::ApplyAll(AlterItems items) {
   ApplyAdditions(rest);
   if (builder_.table().columns.empty()) throw MakeError(ErrorCode::kCantRemoveAllFields);
   change_.next = builder_.Finish();
-  if (!change_.sets_auto_increment() && HasOtherAutoIncrementColumn(*table_, change_.next))
+  if (!change_.sets_auto_increment() && RestartsAutoIncrement(*table_, change_.next))
     change_.next.initial_auto_increment = 1;
   return std::move(change_);
 }

@@ -5,6 +5,7 @@
 #include "core/exec/ddl/alter/copy_reason.h"
 #include "core/exec/ddl/alter/table_changes.h"
 #include "core/exec/ddl/table/table_builder.h"
+#include "core/types/metadata.h"
 #include "core/types/text/collation.h"
 
 namespace sixfold::exec {
@@ -45,12 +46,23 @@ bool KeepsColumnPositions(const TableDef& from, const TableDef& to) {
              .in1 == from.columns.end();
 }
 
+bool ChangesIndexedScale(const TableDef& table, const ColumnDef& old, const ColumnDef& column) {
+  const auto is_column = [&](const catalog::KeyPart& part) {
+    return &table.columns[part.column] == &old;
+  };
+  return old.type.scale != column.type.scale && column.type.scale != types::kNotFixedDecimals &&
+         table.engine == "MyISAM" &&
+         std::ranges::any_of(table.indexes, [&](const catalog::IndexDef& index) {
+           return std::ranges::any_of(index.parts, is_column);
+         });
+}
+
 /// Engines other than InnoDB copy the rows for any change but these.
 bool ChangesOnlyMetadata(const Alteration& change) {
   const TableDef &from = *change.table, &to = change.next;
   const auto changes = [&](const ColumnDef& old, const ColumnDef& column) {
     return ChangesStoredForm(old, column) || old.invisible != column.invisible ||
-           !SameGeneratedValues(from, old, to, column) ||
+           ChangesIndexedScale(from, old, column) || !SameGeneratedValues(from, old, to, column) ||
            (IsVariableLength(old) && old.type.length != column.type.length);
   };
   using enum sql::TableOptionKind;

@@ -66,6 +66,8 @@ class Hazards:
         yield from (f"CREATE TABLE {t} (id INT PRIMARY KEY) {self.engine()}", f"INSERT INTO {t} VALUES (1)")
         for name in "ab":
             value = self.form.choice([*column_type.values, *column_type.unusual_values, "1.23456789"])
+            if value == "1e3" and "utf16" in column_type.sql:  # MySQL stores the ASCII digits of this default without converting them.
+                continue
             yield f"ALTER TABLE {t} ADD {name} {column_type.sql} {self.form.one_of(f'DEFAULT {value}', f'DEFAULT {value}', 'NOT NULL')}{self.hint()}"
 
     def foreign_key(self, t):
