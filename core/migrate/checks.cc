@@ -164,6 +164,22 @@ void CheckSettings(const SourceServer& server, Connection& target, Report& repor
   }
 }
 
+void CheckClocks(Connection& source, Connection& target, const Definitions& definitions,
+                 Report& report) {
+  const auto is_event = [](const Program& program) { return program.name.kind == "EVENT"; };
+  if (std::ranges::none_of(definitions.programs, is_event)) return;
+  const auto now_s = [](Connection& side) {
+    return ToNumber(side.QueryValue("SELECT UNIX_TIMESTAMP()"));
+  };
+  const uint64_t before_s = now_s(target), source_s = now_s(source), after_s = now_s(target);
+  constexpr uint64_t kToleranceS = 1;
+  if (source_s + kToleranceS >= before_s && source_s <= after_s + kToleranceS) return;
+  report.Warning(fmt::format(
+      "the cluster's clock is {} the source's, so an event can {}. Synchronize the clocks",
+      source_s > after_s ? "behind" : "ahead of",
+      source_s > after_s ? "run on both sides" : "miss a run"));
+}
+
 void CheckCascades(const Definitions& definitions, const std::set<ObjectName>& skipped,
                    const Request& request, Report& report) {
   for (const Table& table : definitions.tables) {

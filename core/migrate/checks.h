@@ -29,6 +29,10 @@ void CheckTarget(Connection& target, const Definitions& definitions, const Migra
 /// notice.
 void CheckSettings(const SourceServer& server, Connection& target, Report& report);
 
+/// Warns if there are events and the clocks of the two sides differ.
+void CheckClocks(Connection& source, Connection& target, const Definitions& definitions,
+                 Report& report);
+
 /// Checks that no foreign key action reaches a migrated table from one that is not migrated.
 void CheckCascades(const Definitions& definitions, const std::set<ObjectName>& skipped,
                    const Request& request, Report& report);

@@ -56,7 +56,7 @@ void ReadColumns(Connection& source, Table* table) {
 /// Returns true if comparing the column with a literal agrees with the order of an index, and
 /// selects the same rows on both sides.
 bool CanDelimitChunks(const Column& column) {
-  if (replication::SortsDifferently(types::FindCollation(column.collation))) return false;
+  if (replication::CanSortDifferently(types::FindCollation(column.collation))) return false;
   return !column.nullable && !column.is_virtual &&
          (column.kind == ColumnKind::kNumber || column.kind == ColumnKind::kTemporal ||
           column.kind == ColumnKind::kString);

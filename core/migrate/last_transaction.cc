@@ -37,8 +37,8 @@ void RequireIdleSource(Connection& source, const BinlogPosition& position, Repor
   if (HasUncommittedChanges(source) ||
       (!position.file.empty() && BinlogPosition::Current(source) != position))
     throw MigrationError(
-        "the cutover was canceled: the source is still being written, and the cluster does not "
-        "replicate from it. Stop the application's writes, and use --resync");
+        "the cutover was canceled: the source has newer or uncommitted changes, and the cluster "
+        "does not replicate from it. Stop the application's writes, and use --resync");
   if (!IsReadOnly(source)) WarnOfWritableSource(report);
 }
 

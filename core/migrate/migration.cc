@@ -121,6 +121,7 @@ std::set<ObjectName> Migration::Check(const Definitions& definitions) {
   if (request_.follow && !state_.Has("migration", "replication") && replication_.IsConfigured())
     report_.Error("the cluster already has a replication source. Remove it with RESET REPLICA ALL");
   CheckSettings(server_, target_, report_);
+  CheckClocks(source_, target_, definitions, report_);
   CheckDefinitions(definitions, request_, report_);
   if (request_.accounts) accounts_.Read();
   if (!request_.accounts && !definitions.programs.empty())
@@ -174,6 +175,7 @@ void Migration::CopyOnce() {
   Skip(schema_.CreatePrograms(definitions, {"TRIGGER", "EVENT"}), &skipped);
   if (request_.accounts) accounts_.GrantPrivileges(AccountCopier::Refusals::kReport);
   state_.SetSkippedObjects(skipped);
+  state_.SetLastPosition(position);
   if (!request_.follow) return SetPhase(kCopied);
   if (position.file.empty())
     throw MigrationError("the source did not reveal the position of its binary log");
@@ -338,7 +340,7 @@ void Migration::StopWrites() {
 
 BinlogPosition Migration::VerifyIdleSource() {
   StopWrites();
-  const BinlogPosition last = request_.no_verify ? BinlogPosition() : Verify();
+  const BinlogPosition last = request_.no_verify ? state_.LastPosition() : Verify();
   CopyCountersAndAccounts();
   RequireIdleSource(source_, last, report_);
   return last;
@@ -388,13 +390,14 @@ void Migration::RequireNoLateChanges() {
   const BinlogPosition last = state_.LastPosition();
   if (last.file.empty() || BinlogPosition::Current(source_) == last) return;
   report_.Warning("the source has been written since the cluster stopped replicating from it");
-  if (!request_.no_verify) RequireIdleSource(source_, Verify(last), report_);
+  RequireIdleSource(source_, request_.no_verify ? last : Verify(last), report_);
   CopyCountersAndAccounts();
 }
 
 void Migration::FinishCutover() {
   if (state_.Has("migration", "replication")) replication_.Remove();
   const Definitions definitions = MigratedDefinitions();
+  CheckClocks(source_, target_, definitions, report_);
   RequireNoLateChanges();
   report_.Count("events_enabled", schema_.EnableEvents(source_, definitions));
   SetPhase(kComplete);

@@ -10,7 +10,7 @@
 //      running. The phase ends only after one run has made all tables equal to its one snapshot.
 //   2. In `following`, replication is configured to start at that snapshot's position.
 //   3. In `cutover`, the cluster has the source's transactions up to a stored position. The phase
-//      ends only if the source has changed no migrated table since, or with --no-verify.
+//      ends only if the source has changed no migrated table since.
 //   4. A phase is stored before its first action, and each action can be repeated. Running the same
 //      command again therefore resumes after an interruption at any point.
 #pragma once

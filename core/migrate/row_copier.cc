@@ -57,6 +57,18 @@ void RowCopier::Repair(const TableList& tables) {
   workers_.ForEach(work.chunks, copying, [&](Worker& worker, size_t i) {
     Load(worker, work.chunks[i], work.missing[i], copying);
   });
+  for (const Table* table : tables) RequireSourceRowCount(*table);
+}
+
+void RowCopier::RequireSourceRowCount(const Table& table) {
+  const uint64_t found =
+      ToNumber(target_.QueryValue("SELECT COUNT(*) FROM " + table.name.Quoted()));
+  const MutexLock lock(mutex_);
+  if (found == source_rows_[&table]) return;
+  throw MigrationError(
+      fmt::format("{} has {} in the cluster after the copy, and {} on the source. Truncate it in "
+                  "the cluster, and run the command again",
+                  table.name.Title(), RowCountText(found), source_rows_[&table]));
 }
 
 void RowCopier::CompareByKey(Worker& worker, const Chunk& chunk, ProgressMeter& progress) {
@@ -79,28 +91,28 @@ void RowCopier::CompareByKey(Worker& worker, const Chunk& chunk, ProgressMeter& 
     kept = std::ranges::count(missing, false);
   }
   DeleteOutdatedRows(worker.target, *chunk.table, unmatched);
-  if (kept < rows) NoteIncomplete(chunk, std::move(missing), rows - kept);
-  rows_kept_ += kept;
-  progress.Advance(rows, rows * chunk.table->bytes_per_row());
+  NoteCompared(chunk, rows, kept, std::move(missing), progress);
 }
 
 void RowCopier::CompareWholeTable(Worker& worker, const Chunk& chunk, ProgressMeter& progress) {
   const TableChecksum source =
       ChecksumChunk(worker, Side::kSource, chunk, RowFormat::Purpose::kLoad);
-  if (source == ChecksumChunk(worker, Side::kTarget, chunk, RowFormat::Purpose::kLoad)) {
-    rows_kept_ += source.rows;
-  } else {
-    worker.target.Execute("TRUNCATE TABLE " + chunk.table->name.Quoted());
-    NoteIncomplete(chunk, {}, source.rows);
-  }
-  progress.Advance(source.rows, source.rows * chunk.table->bytes_per_row());
+  const bool is_equal =
+      source == ChecksumChunk(worker, Side::kTarget, chunk, RowFormat::Purpose::kLoad);
+  if (!is_equal) worker.target.Execute("TRUNCATE TABLE " + chunk.table->name.Quoted());
+  NoteCompared(chunk, source.rows, is_equal ? source.rows : 0, {}, progress);
 }
 
-void RowCopier::NoteIncomplete(const Chunk& chunk, MissingRows missing, uint64_t count) {
+void RowCopier::NoteCompared(const Chunk& chunk, uint64_t rows, uint64_t kept, MissingRows missing,
+                             ProgressMeter& progress) {
+  rows_kept_ += kept;
+  progress.Advance(rows, rows * chunk.table->bytes_per_row());
   const MutexLock lock(mutex_);
+  source_rows_[chunk.table] += rows;
+  if (kept == rows) return;
   incomplete_.chunks.push_back(chunk);
   incomplete_.missing.push_back(std::move(missing));
-  incomplete_.bytes += count * chunk.table->bytes_per_row();
+  incomplete_.bytes += (rows - kept) * chunk.table->bytes_per_row();
 }
 
 void RowCopier::Load(Worker& worker, const Chunk& chunk, const MissingRows& missing,

@@ -13,6 +13,7 @@
 #pragma once
 
 #include <atomic>
+#include <map>
 #include <vector>
 
 #include "core/base/mutex.h"
@@ -39,7 +40,11 @@ class RowCopier {
   void Repair(const TableList& tables);
   void CompareByKey(Worker& worker, const Chunk& chunk, ProgressMeter& progress);
   void CompareWholeTable(Worker& worker, const Chunk& chunk, ProgressMeter& progress);
-  void NoteIncomplete(const Chunk& chunk, MissingRows missing, uint64_t count);
+  /// Records that the source has `rows` in the chunk, of which the cluster has `kept`.
+  void NoteCompared(const Chunk& chunk, uint64_t rows, uint64_t kept, MissingRows missing,
+                    ProgressMeter& progress);
+  /// Throws if a repair has lost or added rows, as it would if the sides sorted a key differently.
+  void RequireSourceRowCount(const Table& table);
   void Load(Worker& worker, const Chunk& chunk, const MissingRows& missing,
             ProgressMeter& progress);
 
@@ -55,6 +60,7 @@ class RowCopier {
   };
   Mutex mutex_;
   Incomplete incomplete_ ABSL_GUARDED_BY(mutex_);
+  std::map<const Table*, uint64_t> source_rows_ ABSL_GUARDED_BY(mutex_);
 };
 
 /// Returns the checksum of the rows that one side has in a chunk.

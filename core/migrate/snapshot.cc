@@ -1,12 +1,19 @@
 #include "core/migrate/snapshot.h"
 
+#include <absl/synchronization/notification.h>
 #include <absl/time/clock.h>
 #include <fmt/ranges.h>
+
+#include <thread>
 
 namespace sixfold::migrate {
 namespace {
 
 constexpr int kSnapshotAttempts = 5;
+/// The seconds after which the source ends a silent session that blocks writes.
+constexpr int kLockHolderTimeoutS = 30;
+// The application's writes queue up behind a waiting lock, so the wait must be short.
+constexpr char kShortLockTimeouts[] = "SET lock_wait_timeout = 3, innodb_lock_wait_timeout = 3";
 
 std::string LockTablesStatement(std::initializer_list<const TableList*> lists) {
   std::vector<std::string> items;
@@ -28,7 +35,57 @@ bool IsAccessDenied(const MigrationError& error) {
   return error.number() == 1044 || error.number() == 1045 || error.number() == 1227;
 }
 
+ServerAddress WithLockHolderTimeout(ServerAddress address) {
+  address.read_timeout_s = kLockHolderTimeoutS;
+  return address;
+}
+
 }  // namespace
+
+/// Holds locks on tables of the source for as long as this process and the cluster respond. If
+/// either hangs, the source ends the locking session, and the application's writes continue.
+class SourceSnapshot::TableLock {
+ public:
+  TableLock(const Request& request, const std::string& lock_tables)
+      : source_(request.source, Side::kSource),
+        target_(WithLockHolderTimeout(request.target), Side::kTarget) {
+    source_.Execute(kShortLockTimeouts);
+    source_.Execute(fmt::format("SET wait_timeout = {}", kLockHolderTimeoutS));
+    source_.Execute(lock_tables);
+    renewer_ = std::thread([this] { Renew(); });
+  }
+  ~TableLock() { StopRenewing(); }
+
+  /// Unlocks the tables. Throws if the locks can have been lost meanwhile.
+  void Release() {
+    StopRenewing();
+    if (error_) throw MigrationError(*error_);
+    source_.Execute("UNLOCK TABLES");
+  }
+
+ private:
+  void Renew() try {
+    while (!stopping_.WaitForNotificationWithTimeout(absl::Seconds(kLockHolderTimeoutS) / 10)) {
+      target_.Execute("DO 0");
+      source_.Execute("DO 0");
+    }
+  } catch (const MigrationError& error) {
+    error_ = error;
+  }
+
+  void StopRenewing() {
+    if (!renewer_.joinable()) return;
+    stopping_.Notify();
+    renewer_.join();
+  }
+
+  // Only `renewer_` uses these three members while it runs.
+  Connection source_;
+  Connection target_;
+  std::optional<MigrationError> error_;
+  absl::Notification stopping_;
+  std::thread renewer_;
+};
 
 SourceSnapshot::SourceSnapshot(const Request& request, const Definitions& definitions,
                                Workers& workers, const std::function<void()>& before_lock,
@@ -37,7 +94,7 @@ SourceSnapshot::SourceSnapshot(const Request& request, const Definitions& defini
   for (const Table& table : definitions.tables)
     if (table.has_own_rows())
       (table.is_transactional() ? transactional_ : others_).push_back(&table);
-  UseShortLockTimeouts(global_lock_);
+  global_lock_.Execute(kShortLockTimeouts);
   global_lock_.Execute("SET autocommit = 0");  // Otherwise InnoDB takes no table locks.
   for (int attempt = 1;; ++attempt) {
     if (before_lock) before_lock();
@@ -56,6 +113,8 @@ SourceSnapshot::SourceSnapshot(const Request& request, const Definitions& defini
     absl::SleepFor(absl::Seconds(attempt));
   }
 }
+
+SourceSnapshot::~SourceSnapshot() = default;
 
 std::string SourceSnapshot::BlockWrites() {
   // A flush that meets a long statement blocks its tables until that ends, even after a timeout.
@@ -81,7 +140,8 @@ void SourceSnapshot::Start(const Request& request) {
   }
   if (global_lock_.TryQuery(BinlogStatusStatement(global_lock_)))
     position_ = BinlogPosition::Current(global_lock_);
-  if (!others_.empty()) table_lock_.emplace(request, LockTablesStatement({&others_}));
+  if (!others_.empty())
+    table_lock_ = std::make_unique<TableLock>(request, LockTablesStatement({&others_}));
 }
 
 void SourceSnapshot::ReadTables(const std::function<void(const TableList&)>& read) {

@@ -8,10 +8,9 @@
 #pragma once
 
 #include <functional>
-#include <optional>
+#include <memory>
 
 #include "core/migrate/source_server.h"
-#include "core/migrate/table_lock.h"
 #include "core/migrate/workers.h"
 
 namespace sixfold::migrate {
@@ -24,6 +23,7 @@ class SourceSnapshot {
   SourceSnapshot(const Request& request, const Definitions& definitions, Workers& workers,
                  const std::function<void()>& before_lock = nullptr,
                  const std::function<bool(const BinlogPosition&)>& while_locked = nullptr);
+  ~SourceSnapshot();
 
   /// Returns the position of the snapshot. Its file is empty if the source has no binary log, or if
   /// the account may not read the position.
@@ -33,6 +33,8 @@ class SourceSnapshot {
   void ReadTables(const std::function<void(const TableList&)>& read);
 
  private:
+  class TableLock;
+
   /// Returns the reason why writes could not be blocked, or an empty string.
   std::string BlockWrites();
   void Start(const Request& request);
@@ -41,7 +43,7 @@ class SourceSnapshot {
   TableList transactional_;
   TableList others_;
   Connection global_lock_;
-  std::optional<TableLock> table_lock_;  // Holds the locks on `others_`.
+  std::unique_ptr<TableLock> table_lock_;  // Holds the locks on `others_`.
   BinlogPosition position_;
 };
 

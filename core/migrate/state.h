@@ -3,9 +3,8 @@
 //
 //   kind        name                          value
 //   migration   phase, source, ...            see migration.cc
-//   position    file, offset, gtids           the source's position at the cutover
-//   selection   a database of --database
-//   database    a database that the migration owns
+//   position    file, offset, gtids           the source's position at the copy, and later at the
+//   cutover selection   a database of --database database    a database that the migration owns
 //   ignored     a database of the cluster that replication leaves alone
 //   table       its quoted name               the hash of the definition from which it was created
 //   account     its quoted name               the hash of its statements, or "" while it is created
@@ -47,7 +46,8 @@ class MigrationState {
   std::set<ObjectName> SkippedObjects() const;
   void SetSkippedObjects(const std::set<ObjectName>& objects);
 
-  /// Returns the source's position at the cutover. Its file is empty if none is stored.
+  /// Returns the source's position at the end of the copy or of replication. Its file is empty if
+  /// none is stored.
   BinlogPosition LastPosition() const;
   void SetLastPosition(const BinlogPosition& position);
 

@@ -14,24 +14,25 @@ bool PlacesRowsDifferently(const catalog::TableDef& table,
     return table.columns[function.columns[0]].type.nullable;
   return function.method == catalog::PartitionMethod::kKey ||
          std::ranges::any_of(function.columns, [&](uint32_t c) {
-           return SortsDifferently(table.columns[c].type.collation);
+           return CanSortDifferently(table.columns[c].type.collation);
          });
 }
 
 }  // namespace
 
-bool SortsDifferently(const types::Collation* collation) {
+bool CanSortDifferently(const types::Collation* collation) {
   if (collation == nullptr) return false;
   const std::string_view name = collation->name;
   if (!name.starts_with("utf") && !name.starts_with("ucs2"))
-    return collation->charset->mbmaxlen > 1 && !name.ends_with("_bin");
+    return !(collation->IsBinary() || name.ends_with("_bin") || name.starts_with("latin1_") ||
+             name.starts_with("ascii_"));
   return std::ranges::any_of(std::array{"_ja_", "_zh_", "_tolower_", "_mysql500_"},
                              [&](const char* part) { return name.find(part) != name.npos; });
 }
 
 bool OrdersRowsDifferently(const catalog::TableDef& table) {
   const auto sorts_differently = [&](const catalog::KeyPart& part) {
-    return SortsDifferently(table.columns[part.column].type.collation);
+    return CanSortDifferently(table.columns[part.column].type.collation);
   };
   return PlacesRowsDifferently(table, table.partitioning.by) ||
          PlacesRowsDifferently(table, table.partitioning.sub_by) ||

@@ -10,9 +10,9 @@
 
 namespace sixfold::replication {
 
-/// Returns true if the other server sorts strings of this collation, which may be null,
-/// differently.
-bool SortsDifferently(const types::Collation* collation);
+/// Returns false only for null, and for the collations that are known to sort as on the other
+/// server: the binary ones, those of latin1 and ascii, and most of Unicode's.
+bool CanSortDifferently(const types::Collation* collation);
 
 /// Returns true if the clustered index or the partitions give the rows another order there.
 bool OrdersRowsDifferently(const catalog::TableDef& table);

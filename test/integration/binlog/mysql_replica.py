@@ -55,8 +55,8 @@ class Statements(BinlogTest):
                        "ALTER TABLE c ADD FOREIGN KEY (p) REFERENCES p (id) ON DELETE CASCADE", "INSERT INTO c VALUES (1)", "DELETE FROM p WHERE id = 1")
 
     def test_a_hint_that_only_the_cluster_accepts_does_not_stop_the_replica(self):
-        self.replicate("CREATE TABLE t (id INT KEY, algorithm INT) ENGINE = MyISAM", "INSERT INTO t VALUES (1, 2)", "ALTER TABLE t ADD n INT, ALGORITHM = INSTANT",
-                       "CREATE INDEX k ON t (n) ALGORITHM INPLACE LOCK NONE", "DROP INDEX k ON t LOCK = `none`",
+        self.replicate("CREATE TABLE t (id INT KEY, algorithm INT) ENGINE = MyISAM", "INSERT INTO t VALUES (1, 2)",
+                       "ALTER TABLE t ADD n INT, ALGORITHM = INSTANT", "CREATE INDEX k ON t (n) ALGORITHM INPLACE LOCK NONE", "DROP INDEX k ON t LOCK = `none`",
                        "ALTER TABLE t LOCK = NONE, CHANGE algorithm instant INT, ADD KEY (n)")
 
     def test_rows_are_numbered_in_the_same_order_or_with_a_warning(self):

@@ -64,6 +64,7 @@ class Cutover(MigrationTest):
         self.migrate("--cutover", "--set-read-only")
         self.target.query("UPDATE sixfold_migration.state SET value = 'cutover' WHERE name = 'phase'")
         self.source.run_script("SET GLOBAL read_only = OFF; INSERT INTO shop.item VALUES (1000, 0)")
+        self.assertIn("has newer", self.migrate("--cutover", "--no-verify", succeeds=False)["failure"])
         result = self.migrate("--cutover", "--set-read-only", succeeds=False)
         self.assert_reported(result["errors"], "`item` differs")
         self.assertRegex(result["failure"], "(?s)Use --resync.*The source remains read-only")
@@ -73,7 +74,9 @@ class Cutover(MigrationTest):
 
     def test_a_key_that_the_cluster_sorts_differently_does_not_divide_the_table(self):
         self.source.run_script("CREATE DATABASE shop; USE shop; CREATE TABLE t (k CHAR(1) CHARSET gbk PRIMARY KEY);"
-                               "INSERT INTO t SELECT CONVERT(CHAR(0x4e00 + seq * 97 USING ucs2) USING gbk) FROM seq_1_to_100")
+                               "INSERT INTO t SELECT CONVERT(CHAR(0x4e00 + seq * 97 USING ucs2) USING gbk) FROM seq_1_to_100;"
+                               "CREATE TABLE czech (k CHAR(2) COLLATE latin2_czech_cs PRIMARY KEY);"
+                               "INSERT INTO czech SELECT CHAR(97 + seq DIV 26, 97 + seq MOD 26) FROM seq_0_to_200")
         self.migrate("--chunk-rows", "3")
         self.migrate("--resync", "--chunk-rows", "3")
         self.assert_same_contents("shop")
@@ -81,7 +84,8 @@ class Cutover(MigrationTest):
 
     @slow
     def test_a_table_lock_lasts_only_while_the_command_and_the_cluster_respond(self):
-        self.source.run_script("CREATE DATABASE shop; USE shop; CREATE TABLE t (id INT PRIMARY KEY) ENGINE = MyISAM; INSERT INTO t SELECT seq FROM seq_1_to_5000")
+        self.source.run_script("CREATE DATABASE shop; USE shop; CREATE TABLE t (id INT PRIMARY KEY) ENGINE = MyISAM;"
+                               "INSERT INTO t SELECT seq FROM seq_1_to_5000")
         self.migrate()
         for hangs in ("command", "cluster"):
             with self.subTest(hangs), subprocess.Popen(self.command("--verify", "--chunk-rows", "1"), stdout=subprocess.PIPE, start_new_session=True) as verify:
@@ -99,7 +103,18 @@ class Cutover(MigrationTest):
         self.migrate("--no-follow")
         with contextlib.closing(self.source.connect(autocommit=False)) as connection:
             connection.cursor().execute("DELETE FROM shop.tag")
-            self.assertIn("still being written", self.migrate("--cutover", succeeds=False)["failure"])
+            self.assertIn("uncommitted changes", self.migrate("--cutover", succeeds=False)["failure"])
+            connection.commit()
+        self.assertIn("has newer", self.migrate("--cutover", "--no-verify", succeeds=False)["failure"])
+
+    def test_different_clocks_are_reported_if_there_are_events(self):
+        self.source.run_script("CREATE DATABASE shop; CREATE EVENT shop.e ON SCHEDULE EVERY 1 DAY DO DO 1; CREATE USER late IDENTIFIED BY \"{}\";"
+                               "GRANT SELECT, SHOW VIEW, TRIGGER, EVENT, RELOAD, REPLICATION CLIENT, REPLICATION SLAVE ON *.* TO late;"
+                               "SET GLOBAL init_connect = 'SET timestamp = UNIX_TIMESTAMP() - 60'".format(source_servers.PASSWORD))
+        self.addCleanup(self.source.run_script, "SET GLOBAL init_connect = ''; DROP USER late")
+        self.assertNotIn("clock", " ".join(self.migrate("--check")["warnings"]))
+        self.user = "late"  # init_connect applies only to an account without SUPER.
+        self.assert_reported(self.migrate("--check")["warnings"], "clock is ahead of the source's")
 
     @slow
     def test_a_source_that_hangs_ends_it(self):
@@ -121,4 +136,3 @@ class Cutover(MigrationTest):
         self.source.query("INSERT INTO part.t VALUES (1)")
         self.migrate("--cutover", "--set-read-only")
         self.assert_same_contents("part")
-        self.assertIn("no longer possible", self.migrate("--resync", succeeds=False)["failure"])

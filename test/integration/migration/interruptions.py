@@ -37,7 +37,7 @@ class Interruptions(MigrationTest):
         self.migrate("--cutover")
         self.target.query("DELETE FROM shop.item WHERE id > 1")
         self.assertEqual(self.migrate()["phase"], "complete")
-        self.assert_reported(self.migrate("--resync", succeeds=False)["errors"], "database `shop` already exists in the cluster")
+        self.assertIn("--resync is no longer possible", self.migrate("--resync", succeeds=False)["failure"])
         self.assertEqual(self.target.query("SELECT COUNT(*) FROM shop.item"), ((1,),))
 
     def test_unsupported_objects_are_reported(self):
