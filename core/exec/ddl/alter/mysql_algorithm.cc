@@ -5,7 +5,6 @@
 #include "core/exec/ddl/alter/copy_reason.h"
 #include "core/exec/ddl/alter/table_changes.h"
 #include "core/exec/ddl/table/table_builder.h"
-#include "core/types/metadata.h"
 #include "core/types/text/collation.h"
 
 namespace sixfold::exec {
@@ -46,11 +45,14 @@ bool KeepsColumnPositions(const TableDef& from, const TableDef& to) {
              .in1 == from.columns.end();
 }
 
+/// MyISAM rebuilds an index if a certain bit changes in the scale of one of its columns, as it does
+/// between 2 and 4, but not between 2 and 10.
 bool ChangesIndexedScale(const TableDef& table, const ColumnDef& old, const ColumnDef& column) {
+  constexpr uint8_t kComparedScaleBit = 4;
   const auto is_column = [&](const catalog::KeyPart& part) {
     return &table.columns[part.column] == &old;
   };
-  return old.type.scale != column.type.scale && column.type.scale != types::kNotFixedDecimals &&
+  return ((old.type.scale ^ column.type.scale) & kComparedScaleBit) != 0 &&
          table.engine == "MyISAM" &&
          std::ranges::any_of(table.indexes, [&](const catalog::IndexDef& index) {
            return std::ranges::any_of(index.parts, is_column);
