@@ -94,7 +94,8 @@ class FromMySql(SameMeaning):
 
     def test_defaults_keep_their_digits_and_bytes(self):
         self.assert_equal_after(*PARENT, "ALTER TABLE p ADD f FLOAT DEFAULT 1.23456789", "SET NAMES latin1",
-                                b"ALTER TABLE p ADD a VARBINARY(4) DEFAULT '\xe9', ADD b BLOB DEFAULT ('\xe9'), ADD c CHAR(2) DEFAULT '\xe9'")
+                                b"ALTER TABLE p ADD a VARBINARY(4) DEFAULT '\xe9', ADD b BLOB DEFAULT ('\xe9'), ADD c CHAR(2) DEFAULT '\xe9'",
+                                b"ALTER TABLE p ADD d CHAR(32) AS (MD5(CONCAT('\xe9', id))) STORED, ADD e CHAR(2) AS ('\xe9') STORED")
         self.assertIn("`f` float DEFAULT '1.23457'", self.on_replica("SHOW CREATE TABLE shop.p")[0][1])
 
     def test_a_rename_that_can_detach_foreign_keys_stops_it(self):
@@ -106,7 +107,8 @@ class FromMySql(SameMeaning):
         scale, binary = "MODIFY d DOUBLE(9, 2)", "MODIFY c BINARY(4)"
         for engine, items in (("InnoDB", "ADD v INT AS (id), FORCE"), ("InnoDB", "MODIFY s VARCHAR(300)"), ("InnoDB", f"{scale}, ORDER BY s"),
                               ("InnoDB", f"{scale}, ADD v INT AS (id)"), ("InnoDB", f"{binary}, DROP s"), ("MyISAM", scale), ("MyISAM", "ADD KEY (s)"),
-                              ("MyISAM", "CONVERT TO CHARSET latin1"), ("MyISAM", f"ADD KEY (d); ALTER TABLE t {scale}")):
+                              ("MyISAM", "CONVERT TO CHARSET latin1"), ("MyISAM", f"ADD KEY (d); ALTER TABLE t {scale}"),
+                              ("MyISAM", f"MODIFY d DOUBLE(20, 10), ADD KEY (d); ALTER TABLE t {scale}")):
             with self.subTest(f"{engine}: {items}"):
                 self.assert_equal_after("DROP TABLE IF EXISTS t", "SET time_zone = '+00:00'",
                                         "CREATE TABLE t (id INT KEY, d DOUBLE, c CHAR(4), s VARCHAR(9), ts TIMESTAMP, h INT AS (HOUR(ts)) STORED) "

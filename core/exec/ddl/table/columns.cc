@@ -109,35 +109,28 @@ bool ApplyEmptyLargeDefault(SessionContext& session, const sql::ColumnDefinition
   return true;
 }
 
-/// Returns the text of `expression`, in which each string that has an introducer is replaced by the
-/// bytes that the client sent for it, unless those are ASCII.
-std::string WithBytesAsSent(const sql::Expression& expression, const types::Charset& client) {
+/// Returns the text of `expression`, in which each string that is not ASCII has its own bytes in
+/// hexadecimal, unless those are UTF-8. They are the bytes that the client sent if the string has
+/// an introducer, and otherwise those of the connection's character set.
+std::string WithOwnBytes(const sql::Expression& expression, const types::Charset& client,
+                         const types::Charset& connection) {
   const std::string text = sql::PrintExpression(expression);
   sql::TokenEditor tokens(text);
-  for (size_t i = 1; i < tokens.size(); ++i) {
-    if (tokens.type(i - 1) != sql::TokenType::kIntroducer || types::IsAscii(tokens.Text(i)))
+  for (size_t i = 0; i < tokens.size(); ++i) {
+    const bool is_introduced = tokens.type(i - 1) == sql::TokenType::kIntroducer;
+    const types::Charset& charset = is_introduced ? client : connection;
+    if (tokens.type(i) != sql::TokenType::kString || charset.IsUtf8() ||
+        types::IsAscii(tokens.Text(i)))
       continue;
-    std::string sent;
-    types::ConvertCharset(tokens.Unquoted(i), types::kUtf8mb4Charset, client, &sent);
-    tokens.Replace(i, " 0x" + ToHex(sent));
+    const std::string value = tokens.Unquoted(i);
+    // The grammar of JSON_VALUE() accepts a path only in quotes.
+    if (!is_introduced && value.starts_with('$')) continue;
+    std::string bytes;
+    types::ConvertCharset(value, types::kUtf8mb4Charset, charset, &bytes);
+    tokens.Replace(i, fmt::format("{} 0x{}", is_introduced ? "" : fmt::format("_{}", charset.name),
+                                  ToHex(bytes)));
   }
   return tokens.Result();
-}
-
-/// Returns a hexadecimal literal for a string that is the whole default of a binary column, if the
-/// stored text would lose its bytes in the connection's character set.
-std::optional<std::string> HexOfBinaryDefault(SessionContext& session, const sql::Expression& value,
-                                              const ColumnDef& column) {
-  const auto* literal = sql::TryAs<sql::Literal>(&value);
-  const types::Collation* collation = column.type.collation;
-  const bool is_binary = column.type.IsString() && (collation == nullptr || collation->IsBinary());
-  if (!is_binary || literal == nullptr || !literal->introducer.empty() ||
-      !HasOwnCharset(session, *literal))
-    return std::nullopt;
-  std::string bytes;
-  types::ConvertCharset(literal->text, types::kUtf8mb4Charset,
-                        *session.connection_collation()->charset, &bytes);
-  return "0x" + ToHex(bytes);
 }
 
 /// Prints column names without their table and schema.
@@ -187,13 +180,15 @@ void CheckTableName(std::string_view name) {
 }
 
 std::string StoredText(SessionContext& session, const sql::Expression& expression) {
-  const std::string_view charset = session.connection_collation()->charset->name;
-  std::string text = UnqualifiedText(expression, charset);
-  const types::Collation* client = session.client_collation();
-  if (client == nullptr || client->charset->IsUtf8() || types::IsAscii(text)) return text;
+  const types::Charset& connection = *session.connection_collation()->charset;
+  const types::Collation* client_collation = session.client_collation();
+  const types::Charset& client =
+      client_collation == nullptr ? types::kUtf8mb4Charset : *client_collation->charset;
+  std::string text = UnqualifiedText(expression, connection.name);
+  if ((client.IsUtf8() && connection.IsUtf8()) || types::IsAscii(text)) return text;
   Arena arena;
-  text = WithBytesAsSent(expression, *client->charset);
-  return UnqualifiedText(*sql::ParseExpression(text, {}, &arena), charset);
+  text = WithOwnBytes(expression, client, connection);
+  return UnqualifiedText(*sql::ParseExpression(text, {}, &arena), connection.name);
 }
 
 void SetColumnDefault(SessionContext& session, const sql::Expression* value, bool is_expression,
@@ -208,8 +203,7 @@ void SetColumnDefault(SessionContext& session, const sql::Expression* value, boo
   }
   const bool large = types::IsLargeObject(column->type) || column->type.id == TypeId::kJson;
   if (is_expression) {
-    column->default_expression =
-        HexOfBinaryDefault(session, *value, *column).value_or(StoredText(session, *value));
+    column->default_expression = StoredText(session, *value);
     return;
   }
   if (IsNullLiteral(value)) {

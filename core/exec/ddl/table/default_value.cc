@@ -63,6 +63,13 @@ uint64_t BigEndian(std::string_view bytes) {
   return number;
 }
 
+/// Returns true if the bytes of a literal can differ from those in the statement's utf8mb4 text.
+bool HasOwnCharset(SessionContext& session, const sql::Literal& literal) {
+  return !literal.introducer.empty() ||
+         (literal.type == sql::LiteralType::kString && !types::IsAscii(literal.text) &&
+          !session.connection_collation()->charset->IsUtf8());
+}
+
 /// Returns the value and type of a literal for which HasOwnCharset() is true.
 TypedValue TextInOwnCharset(SessionContext& session, const sql::Literal& literal, Arena* arena) {
   plan::PlanMemory memory;
@@ -137,12 +144,6 @@ std::string BitText(uint64_t bits) {
 }
 
 }  // namespace
-
-bool HasOwnCharset(SessionContext& session, const sql::Literal& literal) {
-  return !literal.introducer.empty() ||
-         (literal.type == sql::LiteralType::kString && !types::IsAscii(literal.text) &&
-          !session.connection_collation()->charset->IsUtf8());
-}
 
 std::string CanonicalDefault(SessionContext& session, const sql::Expression& expression,
                              const ColumnDef& column) {

@@ -36,7 +36,4 @@ std::string CurrentTimestampText(uint64_t digits);
 types::Value ValueForExistingRows(SessionContext& session, const catalog::ColumnDef& column,
                                   Arena* arena);
 
-/// Returns true if the bytes of a literal can differ from those in the statement's utf8mb4 text.
-bool HasOwnCharset(SessionContext& session, const sql::Literal& literal);
-
 }  // namespace sixfold::exec
