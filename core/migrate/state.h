@@ -3,8 +3,9 @@
 //
 //   kind        name                          value
 //   migration   phase, source, ...            see migration.cc
-//   position    file, offset, gtids           the source's position at the copy, and later at the
-//   cutover selection   a database of --database database    a database that the migration owns
+//   position    file, offset, gtids           the source's position at the copy or the cutover
+//   selection   a database of --database
+//   database    a database that the migration owns
 //   ignored     a database of the cluster that replication leaves alone
 //   table       its quoted name               the hash of the definition from which it was created
 //   account     its quoted name               the hash of its statements, or "" while it is created
