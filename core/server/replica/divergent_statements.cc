@@ -64,16 +64,31 @@ bool ConvertsLikeMariaDb(const types::DataType& from, const sql::TypeSyntax& to)
   }
 }
 
-/// Returns true if a string that is not ASCII has an introducer. MariaDB garbles it in an
-/// expression.
-bool HasIntroducedNonAsciiString(std::string_view text, uint64_t sql_mode) {
-  const sql::TokenEditor tokens(text, sql_mode);
+/// Returns true if a string that is not ASCII has an introducer, or the connection does not use
+/// UTF-8. MariaDB changes the bytes of such a string in an expression.
+bool HasStringWithOwnCharset(Session& session, std::string_view text) {
+  if (!session.connection_collation()->charset->IsUtf8()) return !types::IsAscii(text);
+  const sql::TokenEditor tokens(text, session.sql_mode());
   for (size_t i = 1; i < tokens.size(); ++i) {
     const bool is_introduced = tokens.type(i - 1) == sql::TokenType::kIntroducer ||
                                tokens.type(i) == sql::TokenType::kNationalString;
     if (is_introduced && !types::IsAscii(tokens.Text(i))) return true;
   }
   return false;
+}
+
+/// Throws if the source may lack the engine that `option` names, and may have used another one.
+void RequireSameEngine(Session& session, const binlog::SourceDialect& dialect,
+                       const sql::TableOption& option) {
+  if (option.kind != sql::TableOptionKind::kEngine ||
+      (session.sql_mode() & types::kSqlModeNoEngineSubstitution) != 0)
+    return;
+  if (catalog::SameName(option.text, "BLACKHOLE") ||
+      catalog::SameName(option.text, dialect.is_mariadb ? "ARCHIVE" : "Aria"))
+    ThrowDivergentStatement(
+        fmt::format("the source may have substituted another engine for {}, because the SQL mode "
+                    "lacks NO_ENGINE_SUBSTITUTION",
+                    option.text));
 }
 
 /// Returns true if the text builds a JSON object from arguments. MariaDB does not sort its keys.
@@ -115,6 +130,7 @@ class AlterExamination {
         (item.action == kMaintainPartition &&
          (item.new_name == "DISCARD" || item.new_name == "IMPORT")))
       ThrowDivergentStatement("the rows of a tablespace file are not in the binary log");
+    if (item.action == kOption) RequireSameEngine(session_, dialect_, item.option);
     for (const sql::ColumnDefinition* column : item.columns) ExamineNewColumn(*column);
     if (item.action == kAddColumn) ExamineNewColumn(*item.column);
     if (item.action == kAddKey && item.key->type == sql::KeyType::kPrimary) {
@@ -131,12 +147,12 @@ class AlterExamination {
     if (replication::IsAutoIncrement(column) && !HasKnownNumbers() && HasRows())
       ThrowUnknownNumbers();
     if (dialect_.is_mariadb && (column.generated_as != nullptr || column.default_is_expression) &&
-        (HasIntroducedNonAsciiString(text_, session_.sql_mode()) ||
+        (HasStringWithOwnCharset(session_, text_) ||
          BuildsJsonObject(text_, session_.sql_mode())) &&
         HasRows())
       ThrowDivergentStatement(
-          "MariaDB has its own rules for a JSON object or a string with an introducer in an "
-          "expression");
+          "MariaDB has its own rules for a JSON object, an introducer or a string that is not "
+          "UTF-8 in an expression");
     const std::string_view function =
         replication::UnrepeatableDefaultFunction(column, text_, session_.sql_mode());
     if (!function.empty() && HasRows())
@@ -255,6 +271,10 @@ class AlterExamination {
 
 void MatchEffectOnSource(ApplierSession& applier, const binlog::SourceDialect& dialect,
                          std::string_view text, sql::Statement* tree) {
+  if (const auto* create = sql::TryAs<sql::CreateTableStatement>(tree)) {
+    for (const sql::TableOption& option : create->options)
+      RequireSameEngine(applier.session(), dialect, option);
+  }
   if (auto* alter = sql::TryAs<sql::AlterTableStatement>(tree)) {
     const catalog::TablePtr table = applier.FindTable(alter->name);
     if (table == nullptr) return;

@@ -220,6 +220,9 @@ class FromMariaDb(SameMeaning):
         self.assert_stops(FATAL, "an introducer", "ALTER TABLE t ADD g TEXT AS (_binary'é') STORED")
         self.assert_stops(FATAL, "its former default", "CREATE TABLE n (a INT DEFAULT 3)", "INSERT INTO n VALUES (NULL)", "SET sql_mode = ''",
                           "ALTER TABLE n MODIFY a INT NOT NULL")
+        self.assert_stops(FATAL, "not UTF-8", "SET NAMES latin1", b"ALTER TABLE t ADD h BLOB AS ('\xe9') STORED")
+        self.assert_stops(FATAL, "substituted another engine", "SET sql_mode = ''", "ALTER TABLE t ENGINE = BLACKHOLE")
+        self.assert_stops(FATAL, "substituted another engine", "SET sql_mode = ''", "CREATE TABLE hole (a INT) ENGINE = BLACKHOLE")
         self.assert_stops(FATAL, "a JSON object", "ALTER TABLE t ADD j JSON DEFAULT JSON_OBJECT('bb', 1, 'a', 2)")
         self.assert_stops(FATAL, "only MariaDB has", "SET sql_mode = EMPTY_STRING_IS_NULL", "ALTER TABLE t ADD e CHAR(1) DEFAULT ''")
         self.assert_stops(FATAL, "converting column 'b'", "CREATE TABLE bytes (b BLOB) SELECT 0x61ff62 AS b", "SET sql_mode = ''",
