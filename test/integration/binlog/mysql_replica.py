@@ -61,7 +61,8 @@ class Statements(BinlogTest):
 
     def test_rows_are_numbered_in_the_same_order_or_with_a_warning(self):
         self.replicate("CREATE TABLE t (k INT KEY) ENGINE = MyISAM AUTO_INCREMENT = 30", "INSERT INTO t VALUES (3), (1), (2)", "ALTER TABLE t ADD n SERIAL")
-        self.replicate("ALTER TABLE t MODIFY n BIGINT, ADD m SERIAL", "ALTER TABLE t ENGINE = InnoDB", "ALTER TABLE t MODIFY m BIGINT, ADD o SERIAL")
+        self.replicate("ALTER TABLE t MODIFY n BIGINT, ADD m SERIAL", "ALTER TABLE t ENGINE = InnoDB",
+                       "SET auto_increment_increment = 3, auto_increment_offset = 2", "ALTER TABLE t MODIFY m BIGINT UNSIGNED, ADD o SERIAL")
         with self.assertSqlError(1592, "in another order"):
             run(self.source, "CREATE TABLE chinese (k CHAR(1) CHARSET gbk KEY)", "ALTER TABLE chinese ADD n SERIAL")
         self.assertEqual([row[1] for row in run(self.source, "CREATE TABLE u (k INT)", "ALTER TABLE u ADD n SERIAL", "SHOW WARNINGS")], [1592])

@@ -105,7 +105,8 @@ bool MySqlCopiesRows(SessionContext& session, const Alteration& change) {
     return true;
   if (from.engine != "InnoDB") return !ChangesOnlyMetadata(change);
   const auto needs_copy = [](const ColumnDef& old, const ColumnDef& column) {
-    return HasTwoLengthBytes(old) != HasTwoLengthBytes(column);
+    return HasTwoLengthBytes(old) != HasTwoLengthBytes(column) ||
+           old.auto_increment != column.auto_increment;
   };
   return FindCopyReason(session, change) != CopyReason::kNone ||
          AnyKeptColumn(change, needs_copy) || CombinesVirtualColumnWithRebuild(change);
