@@ -43,9 +43,10 @@ class OneRegion(IntegrationTest):
             region.manage("add", home)
             api.query(home, "CREATE DATABASE app", "CREATE TABLE app.notes (id BIGINT PRIMARY KEY)", "INSERT INTO app.notes VALUES (1)")
             self.assertIn("--replace-data", region.manage("add", region.id, "--existing", check=False).stderr)
-            region.manage("add", far, "--no-wait")
+            addition = region.manage("add", far, "--no-wait").stdout.strip()
             region.kill_daemon()
             region.start()
+            region.ctl("operation", "wait", addition)  # It would fail if it were still running when the member is detached.
             region.await_states({home: "writable", far: "streaming"})
 
             region.stop()
