@@ -1,8 +1,11 @@
 """Provides the base class of all integration tests and the marks that assign tests to tiers."""
+import contextlib
 import ctypes
 import os
 import subprocess
 import unittest
+
+import pymysql
 
 from lib.cluster import Cluster
 from lib.skips import MachineLimit
@@ -46,3 +49,10 @@ class IntegrationTest(unittest.TestCase):
 
     def cluster(self, **options):
         return Cluster(self.build, **options)
+
+    @contextlib.contextmanager
+    def assertSqlError(self, code, text=""):
+        with self.assertRaises(pymysql.Error) as raised:
+            yield
+        self.assertEqual(raised.exception.args[0], code, raised.exception)
+        self.assertIn(text, raised.exception.args[1])

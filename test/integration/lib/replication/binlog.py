@@ -140,10 +140,3 @@ class BinlogTest(IntegrationTest):
         replica.catch_up(cluster)
         with cluster.connect(timeout_s=60) as source, replica.connect() as target:
             self.assertEqual(contents_of(source, database), contents_of(target, database))
-
-    @contextlib.contextmanager
-    def assertSqlError(self, code, text=""):
-        with self.assertRaises(pymysql.Error) as raised:
-            yield
-        self.assertEqual(raised.exception.args[0], code, raised.exception)
-        self.assertIn(text, raised.exception.args[1])

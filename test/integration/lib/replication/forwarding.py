@@ -1,8 +1,5 @@
 """Provides sessions that forward their writes, and a base class for the tests of write forwarding."""
 import concurrent.futures
-import contextlib
-
-import pymysql
 
 from lib.cluster import eventually
 from lib.test_case import IntegrationTest
@@ -47,10 +44,3 @@ class ForwardingTest(IntegrationTest):
         """Waits until the instance of `connection` runs the statement, or no longer does."""
         eventually(lambda: any(row[7] == statement for row in run(connection, "SHOW FULL PROCESSLIST")) == running,
                    what=f"the process list to change for {statement}")
-
-    @contextlib.contextmanager
-    def assertSqlError(self, code, text=""):
-        with self.assertRaises(pymysql.Error) as raised:
-            yield
-        self.assertEqual(raised.exception.args[0], code, raised.exception)
-        self.assertIn(text, raised.exception.args[1])

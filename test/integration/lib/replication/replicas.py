@@ -111,9 +111,3 @@ class ReplicaTest(IntegrationTest):
         """Runs changes.sql on the source in a new database, and compares the result."""
         self.source.run_script(f"CREATE DATABASE {database}; USE {database}; {setting};\n{CHANGES}")
         self.assert_replicated(database)
-
-    @contextlib.contextmanager
-    def assertSqlError(self, number):
-        with self.assertRaises(pymysql.Error) as raised:
-            yield
-        self.assertEqual(raised.exception.args[0], number, raised.exception)
