@@ -135,7 +135,10 @@ TEST_F(TlsNetworkTest, LargeMessagesAndManySmallOnesPass) {
                           loop_.Stop();
                           client.reset();  // This also destroys the running lambda.
                         },
-                        [&](const Status& reason) { FAIL() << ToString(reason); });
+                        [&](const Status& reason) {
+                          ADD_FAILURE() << ToString(reason);
+                          loop_.Stop();
+                        });
                     client->Send(1, "ab", big);
                     for (int i = 0; i < 1000; ++i) client->Send(1, "small", "one");
                   });
