@@ -58,6 +58,9 @@ Value EnumValue(const DataType& type, uint16_t index) {
 uint16_t FindMemberIndex(const DataType& type, std::string_view text) {
   const Collation& collation = MemberCollation(type);
   if (!collation.IsBinary()) text = TrimTrailingSpaces(*collation.charset, text);
+  // In MySQL, a UCA collation treats a malformed character as the end of the string.
+  if (!std::string_view(collation.locale).empty() && collation.charset->IsUtf8())
+    text = text.substr(0, WellFormedBytes(*collation.charset, text));
   for (size_t i = 0; i < type.members->size(); ++i) {
     if (collation.Equal((*type.members)[i], text)) return static_cast<uint16_t>(i + 1);
   }
