@@ -143,6 +143,16 @@ std::string BitText(uint64_t bits) {
   return "b'" + digits + "'";
 }
 
+/// Returns true if storing the value causes no warning other than that for a date with zeros.
+bool IsValidExceptForZeros(const TypedValue& typed, const ColumnDef& column,
+                           types::StoreContext store) {
+  types::Diagnostics warnings;
+  store.conversion.diagnostics = &warnings;
+  store.conversion.sql_mode &= ~(types::kSqlModeNoZeroDate | types::kSqlModeNoZeroInDate);
+  types::StoreValue(typed.value, typed.type, column.type, column.name, store);
+  return !warnings.HasValueCondition(types::Severity::kWarning);
+}
+
 }  // namespace
 
 std::string CanonicalDefault(SessionContext& session, const sql::Expression& expression,
@@ -164,8 +174,9 @@ std::string CanonicalDefault(SessionContext& session, const sql::Expression& exp
     if (!IsStatementError(error.code())) throw;
     throw MakeError(ErrorCode::kInvalidDefault, column.name);
   }
-  // Rounding a number is allowed. Any other loss makes the default invalid in every SQL mode.
-  if (warnings.HasValueCondition(types::Severity::kWarning))
+  // Rounding a number is allowed, and so is a date with zeros outside strict mode. Any other loss
+  // makes the default invalid in every SQL mode.
+  if (!IsValidExceptForZeros(typed, column, store))
     throw MakeError(ErrorCode::kInvalidDefault, column.name);
   for (const types::Condition& condition : warnings.conditions()) {
     if (condition.severity == types::Severity::kWarning)
