@@ -159,6 +159,13 @@ class Statements(BinlogTest):
             self.replicate(f"ALTER TABLE by_HASH {change}")
         self.replicate("DELETE FROM by_KEY PARTITION (p1)", "ALTER TABLE by_KEY TRUNCATE PARTITION ALL")
 
+    def test_a_character_that_mysql_converts_differently_prevents_a_new_character_set(self):
+        self.replicate("CREATE TABLE t (c TEXT) CHARSET sjis", "INSERT INTO t VALUES ('日本語'), (x'815F')")
+        with self.assertSqlError(1592, "INSERT ... SELECT"):
+            run(self.source, "ALTER TABLE t CONVERT TO CHARSET utf8mb4")
+        self.replicate("CREATE TABLE u (c TEXT)", "INSERT INTO u SELECT * FROM t", "DELETE FROM t WHERE c = x'815F'",
+                       "ALTER TABLE t CONVERT TO CHARSET utf8mb4")
+
     def test_merge_and_blackhole_tables_stay_equal(self):
         self.replicate("CREATE TABLE part (id INT) ENGINE = MyISAM", "CREATE TABLE m (id INT) ENGINE = MERGE UNION = (part)", "INSERT INTO part VALUES (1)",
                        "TRUNCATE m", "CREATE TABLE hole (id INT)", "INSERT INTO hole VALUES (1)", "ALTER TABLE hole ENGINE = BLACKHOLE")

@@ -20,6 +20,7 @@
 #include "core/types/sql_mode.h"
 #include "core/types/temporal/time_zone.h"
 #include "core/types/text/collation.h"
+#include "core/types/text/mapping_differences.h"
 
 namespace sixfold::exec {
 
@@ -67,6 +68,28 @@ bool ChecksGeneratedValuesInPlace(const catalog::TableDef& from, const catalog::
     const ColumnDef* old = FindColumnByStorageId(from, column.storage_id);
     return old != nullptr && old->type.nullable;
   });
+}
+
+/// Throws if a MySQL source or replica can convert the string `value` to other characters.
+void RequireReplicableConversion(SessionContext& session, const Value& value,
+                                 const types::DataType& from, const ColumnDef& column) {
+  const types::Collation* const to =
+      column.type.id == types::TypeId::kJson ? &types::kUtf8mb4Bin : column.type.collation;
+  if (!value.is_string() || from.collation == nullptr || to == nullptr ||
+      !types::MySqlConvertsDifferently(value.bytes(), *from.collation->charset, *to->charset))
+    return;
+  const std::string problem =
+      fmt::format("MySQL can convert a character in column '{}' from {} to {} differently",
+                  column.name, from.collation->charset->name, to->charset->name);
+  if (session.UnsignedVariable("pseudo_replica_mode") != 0)
+    throw MakeError(
+        ErrorCode::kReplicaFatalError,
+        problem + "; follow \"Copy a table again\" in docs/how-to/replicate-from-mysql.md");
+  if (session.UnsignedVariable("log_bin") != 0 && session.UnsignedVariable("sql_log_bin") != 0)
+    throw SqlError(ErrorCode::kBinlogUnsafeStatement, "HY000",
+                   fmt::format("Statement is unsafe for a replica, because {}. Create a new table, "
+                               "and fill it with INSERT ... SELECT",
+                               problem));
 }
 
 }  // namespace
@@ -163,6 +186,7 @@ Value RowConverter::ConvertValue(Value value, const types::DataType& from,
     if (keeps_spaces) value = PaddedChar(value, from, store_.conversion.arena);
   }
   const Value converted = types::ConvertAlteredValue(value, from, column.type, column.name, store_);
+  RequireReplicableConversion(session_, value, from, column);
   if (column.type.id != types::TypeId::kJson || !from.IsString()) return converted;
   // The text is now known to be valid. A source and its replica must read the same numbers from it.
   const std::string text = types::RewriteJsonNumbers(
