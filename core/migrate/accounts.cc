@@ -160,8 +160,9 @@ void AccountCopier::GrantPrivileges(Refusals refusals) {
         target_.TryExecute(fmt::format("SET DEFAULT ROLE {} TO {}", account.default_roles, name)))
       refused.push_back("its default roles");
     if (!refused.empty() && refusals == Refusals::kReport)
-      report_.Warning(fmt::format("the cluster has refused to grant account {} the following: {}",
-                                  name, fmt::join(refused, "; ")));
+      report_.Warning(fmt::format(
+          "account {} was copied without the following, which the cluster cannot grant: {}", name,
+          fmt::join(refused, "; ")));
   }
 }
 

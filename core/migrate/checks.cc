@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "core/sql/token_editor.h"
+#include "core/types/text/mapping_differences.h"
 
 namespace sixfold::migrate {
 namespace {
@@ -30,12 +31,8 @@ void CheckBinaryLog(Connection& source, const SourceServer& server, Report& repo
           "the source's binlog_row_image is not FULL, so MariaDB does not log all columns that "
           "REPLACE changes. Set it, and reconnect the application");
   require(server.Variable("server_id") != "0", "the source's server_id is 0. Set it");
-  require(server.Variable("log_slave_updates") != "OFF" ||
-              source
-                  .TryQuery(server.is_mysql_8() && server.version >= 80022 ? "SHOW REPLICA STATUS"
-                                                                           : "SHOW SLAVE STATUS")
-                  .value_or(Rows())
-                  .empty(),
+  const auto channels = UpstreamChannel::ReadAll(source, server);
+  require(server.Variable("log_slave_updates") != "OFF" || !channels || channels->empty(),
           "the source is a replica that does not log what it applies. Restart it with "
           "log_slave_updates");
   for (const auto& status : source.TryQuery(BinlogStatusStatement(source)).value_or(Rows())) {
@@ -52,6 +49,20 @@ std::string ComparableSetting(const std::string& name, const std::string& value)
   if (name != "sql_mode") return absl::StrReplaceAll(value, {{"utf8_", "utf8mb3_"}});
   const std::string known = KnownSqlModes(value, &unknown);
   return unknown.empty() ? known : value;
+}
+
+void CheckCharacterSets(const Definitions& definitions, Report& report) {
+  std::set<std::string> names;
+  for (const Table& table : definitions.tables)
+    for (const Column& column : table.columns) names.insert(column.charset);
+  for (const std::string& name : names) {
+    const types::Charset* const charset = types::FindCharset(name);
+    if (charset == nullptr || !types::HasMappingDifferences(*charset)) continue;
+    report.Warning(fmt::format(
+        "the bytes of {} columns are copied exactly, but Sixfold converts some rare characters to "
+        "Unicode differently. See \"Character sets\" in docs/reference/compatibility.md",
+        name));
+  }
 }
 
 }  // namespace
@@ -133,6 +144,14 @@ void CheckTarget(Connection& target, const Definitions& definitions, const Migra
   }
 }
 
+void CheckExtraDatabases(Connection& target, const Definitions& definitions, Report& report) {
+  for (const auto& row : target.Query("SHOW DATABASES")) {
+    if (!IsSystemDatabase(row[0]) && !definitions.collations.contains(row[0]) &&
+        !ListObjects(target, row[0]).empty())
+      report.Warning(fmt::format("database {} exists only in the cluster", QuoteName(row[0])));
+  }
+}
+
 void CheckSettings(const SourceServer& server, Connection& target, Report& report) {
   const SourceServer cluster = SourceServer::Read(target);
   std::vector<std::string> differences;
@@ -177,7 +196,7 @@ void CheckClocks(Connection& source, Connection& target, const Definitions& defi
   report.Warning(fmt::format(
       "the cluster's clock is {} the source's, so an event can {}. Synchronize the clocks",
       source_s > after_s ? "behind" : "ahead of",
-      source_s > after_s ? "run on both sides" : "miss a run"));
+      source_s > after_s ? "run on both sides" : "run early or miss a run"));
 }
 
 void CheckCascades(const Definitions& definitions, const std::set<ObjectName>& skipped,
@@ -194,7 +213,9 @@ void CheckCascades(const Definitions& definitions, const std::set<ObjectName>& s
           table.name.Title(), cascade.parent.Title());
       request.allow_outside_cascades
           ? report.Warning(text)
-          : report.Error(text + ". Migrate that table too, or add --allow-outside-cascades");
+          : report.Error(text +
+                         ". Migrate that table too, by naming its database with --database, or add "
+                         "--allow-outside-cascades");
     }
   }
 }
@@ -204,6 +225,7 @@ void CheckDefinitions(const Definitions& definitions, const Request& request, Re
     if (!definitions.collations.contains(schema))
       report.Error(fmt::format("the source has no user database {}", QuoteName(schema)));
   }
+  CheckCharacterSets(definitions, report);
   for (const Table& table : definitions.tables) {
     const auto warn = [&](std::string_view text) {
       report.Warning(fmt::format("{} {}", table.name.Title(), text));

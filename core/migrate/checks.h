@@ -40,4 +40,7 @@ void CheckCascades(const Definitions& definitions, const std::set<ObjectName>& s
 /// Warns about objects that carry over with a difference, or whose copy affects the source.
 void CheckDefinitions(const Definitions& definitions, const Request& request, Report& report);
 
+/// Warns about the databases that have objects in the cluster and are not in `definitions`.
+void CheckExtraDatabases(Connection& target, const Definitions& definitions, Report& report);
+
 }  // namespace sixfold::migrate

@@ -147,17 +147,24 @@ std::string Connection::QueryValue(const std::string& query) {
   return rows.empty() ? "" : rows[0][0];
 }
 
-std::map<std::string, std::string> Connection::QueryRecord(const std::string& query) {
+std::vector<Record> Connection::QueryRecords(const std::string& query) {
   return Translate([&] {
     statement_->setResultSetType(::sql::ResultSet::TYPE_SCROLL_INSENSITIVE);
     const std::unique_ptr<::sql::ResultSet> result(statement_->executeQuery(query));
-    std::map<std::string, std::string> record;
-    if (!result->next()) return record;
     ::sql::ResultSetMetaData* const columns = result->getMetaData();
-    for (unsigned i = 1; i <= columns->getColumnCount(); ++i)
-      record[columns->getColumnLabel(i)] = result->getString(i);
-    return record;
+    std::vector<Record> records;
+    while (result->next()) {
+      Record& record = records.emplace_back();
+      for (unsigned i = 1; i <= columns->getColumnCount(); ++i)
+        record[columns->getColumnLabel(i)] = result->getString(i);
+    }
+    return records;
   });
+}
+
+Record Connection::QueryRecord(const std::string& query) {
+  std::vector<Record> records = QueryRecords(query);
+  return records.empty() ? Record() : std::move(records.front());
 }
 
 void Connection::Stream(const std::string& query,

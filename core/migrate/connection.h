@@ -54,6 +54,7 @@ enum class Side : uint8_t { kSource, kTarget };
 
 using Field = std::optional<std::string>;            // Nullopt is NULL.
 using Rows = std::vector<std::vector<std::string>>;  // NULL is an empty string.
+using Record = std::map<std::string, std::string>;
 
 /// A session in UTC, without limits on time or rows, that returns strings without converting them.
 class Connection {
@@ -71,8 +72,10 @@ class Connection {
   std::optional<Rows> TryQuery(const std::string& query);
   /// Returns the first column of the first row, or an empty string if there is no row.
   std::string QueryValue(const std::string& query);
+  /// Returns the rows with their values by column name.
+  std::vector<Record> QueryRecords(const std::string& query);
   /// Returns the first row by column name, or an empty map if there is no row.
-  std::map<std::string, std::string> QueryRecord(const std::string& query);
+  Record QueryRecord(const std::string& query);
   /// Passes each row to `visit` as it arrives. Throws if the result is incomplete.
   void Stream(const std::string& query, const std::function<void(std::span<const Field>)>& visit);
 

@@ -169,7 +169,8 @@ void ReadSourceObject(Connection& source, const ObjectName& name, Definitions* d
     definitions->unreadable[name] = "the source account may not read its definition";
   } catch (const MigrationError& error) {
     if (!error.is_refusal()) throw;
-    definitions->unreadable[name] = error.what();
+    const bool was_dropped = std::ranges::count(ListObjects(source, name.schema), name) == 0;
+    if (!was_dropped) definitions->unreadable[name] = error.what();
   }
 }
 

@@ -29,6 +29,13 @@ void HideGeneratedKeysLikeSource(const SourceServer& source, Connection& target,
       kVariable));
 }
 
+const char* RemedyForDifference(const std::string& phase) {
+  if (phase == kComplete)
+    return ". An earlier cutover has ended replication. To start again, drop the migrated "
+           "databases in the cluster, which discards the changes that were made there";
+  return phase.empty() ? "" : ". Use --resync to copy the data again";
+}
+
 }  // namespace
 
 Migration::Migration(Request request, Report& report)
@@ -72,7 +79,7 @@ void Migration::Run() {
 
 bool Migration::RepeatsCompletedMigration() {
   if (phase() != kComplete || request_.verify || request_.check || request_.resync ||
-      state_.Get("migration", "source") != server_.Identity() ||
+      request_.cutover || state_.Get("migration", "source") != server_.Identity() ||
       (!request_.databases.empty() && request_.databases != state_.Names("selection")))
     return false;
   std::set<std::string> dropped = state_.Names("database");
@@ -256,8 +263,8 @@ void Migration::Follow() {
   const bool caught_up = replication_.WaitFor(BinlogPosition::Current(source_), request_.timeout_s);
   report_.Step(
       fmt::format("The cluster {} and continues to replicate. To compare the cluster with the "
-                  "source, use --verify. To finish the migration, use --cutover while the "
-                  "application is running. It tells you when to stop the writes.",
+                  "source, use --verify. To finish the migration, use --cutover --set-read-only "
+                  "while the application is running.",
                   caught_up ? "has caught up" : "is still behind"));
 }
 
@@ -283,14 +290,14 @@ BinlogPosition Migration::Verify(const std::optional<BinlogPosition>& since) {
   CheckSourcePrivileges(source_, request_, report_);
   if (report_.error_count() != 0)
     throw MigrationError("the source account lacks privileges for a comparison");
-  const auto position =
-      VerifyCluster(request_, MigratedDefinitions(),
-                    phase() == kFollowing ? &replication_ : nullptr, report_, since);
+  const Definitions definitions = MigratedDefinitions();
+  if (request_.databases.empty()) CheckExtraDatabases(target_, definitions, report_);
+  const auto position = VerifyCluster(
+      request_, definitions, phase() == kFollowing ? &replication_ : nullptr, report_, since);
   if (!position) {
-    throw MigrationError(fmt::format(
-        "{}the cluster differs from the source{}",
-        request_.cutover ? "the cutover was canceled: " : "",
-        phase() != kComplete && !phase().empty() ? ". Use --resync to copy the data again" : ""));
+    throw MigrationError(fmt::format("{}the cluster differs from the source{}",
+                                     request_.cutover ? "the cutover was canceled: " : "",
+                                     RemedyForDifference(phase())));
   }
   report_.Step(since ? "The rows that have changed since the last comparison are equal too."
                      : "The cluster has all objects of the source, with the same table definitions "
@@ -313,8 +320,8 @@ BinlogPosition Migration::VerifyWhileWritable() {
 
 void Migration::Cutover() try {
   RequirePhase("--cutover");
-  if (phase() == kComplete) return report_.Step("The migration is already complete.");
-  if (request_.set_read_only) RequireReadOnlyPrivilege(source_);
+  if (request_.set_read_only) RequireEffectiveReadOnly(source_, server_);
+  if (phase() == kComplete) return RepeatCutover();
   if (request_.no_verify)
     report_.Warning("the definitions and rows are not compared with the source");
   if (phase() == kCutover) {
@@ -333,6 +340,14 @@ void Migration::Cutover() try {
       error.number());
 }
 
+void Migration::RepeatCutover() {
+  BinlogPosition last = state_.LastPosition();
+  if (HasAdvancedSince(last)) last = Verify(last);
+  StopWrites();
+  RequireIdleSource(source_, server_, last, report_);
+  report_.Step("The migration is already complete.");
+}
+
 void Migration::StopWrites() {
   if (request_.set_read_only) MakeSourceReadOnly(source_, server_, report_);
   made_read_only_ = request_.set_read_only;
@@ -342,7 +357,7 @@ BinlogPosition Migration::VerifyIdleSource() {
   StopWrites();
   const BinlogPosition last = request_.no_verify ? state_.LastPosition() : Verify();
   CopyCountersAndAccounts();
-  RequireIdleSource(source_, last, report_);
+  RequireIdleSource(source_, server_, last, report_);
   return last;
 }
 
@@ -351,7 +366,8 @@ BinlogPosition Migration::CatchUpForCutover() {
   // The slow steps come first, so that they do not lengthen the pause in writes.
   if (!replication_.WaitFor(BinlogPosition::Current(source_), request_.timeout_s))
     throw MigrationError(
-        "the cutover was canceled: the cluster has not caught up with the source. Try again later");
+        "the cutover was canceled: the cluster has not caught up with the source. Check "
+        "`sixfoldctl status`, and try again later");
   const auto verified = request_.no_verify ? std::nullopt : std::optional(VerifyWhileWritable());
   if (!request_.set_read_only) report_.Step("Stop the application's writes now.");
   StopWrites();
@@ -362,7 +378,8 @@ BinlogPosition Migration::AwaitLastTransaction(std::optional<BinlogPosition> ver
   const double deadline_s = MonotonicSeconds() + request_.timeout_s;
   BinlogPosition last;
   do {
-    last = WaitForLastTransaction(source_, replication_, deadline_s - MonotonicSeconds(), report_);
+    last = WaitForLastTransaction(source_, server_, replication_, deadline_s - MonotonicSeconds(),
+                                  report_);
     report_.Step(
         fmt::format("The cluster has applied the last transaction, at {}.", last.ToString()));
     if (verified) {
@@ -386,11 +403,16 @@ void Migration::CopyCountersAndAccounts() {
   accounts_.GrantPrivileges(AccountCopier::Refusals::kReport);
 }
 
+bool Migration::HasAdvancedSince(const BinlogPosition& last) {
+  if (last.file.empty() || BinlogPosition::Current(source_) == last) return false;
+  report_.Warning("the source has been written since the cluster stopped replicating from it");
+  return true;
+}
+
 void Migration::RequireNoLateChanges() {
   const BinlogPosition last = state_.LastPosition();
-  if (last.file.empty() || BinlogPosition::Current(source_) == last) return;
-  report_.Warning("the source has been written since the cluster stopped replicating from it");
-  RequireIdleSource(source_, request_.no_verify ? last : Verify(last), report_);
+  if (!HasAdvancedSince(last)) return;
+  RequireIdleSource(source_, server_, request_.no_verify ? last : Verify(last), report_);
   CopyCountersAndAccounts();
 }
 
@@ -399,7 +421,12 @@ void Migration::FinishCutover() {
   const Definitions definitions = MigratedDefinitions();
   CheckClocks(source_, target_, definitions, report_);
   RequireNoLateChanges();
-  report_.Count("events_enabled", schema_.EnableEvents(source_, definitions));
+  const int events = schema_.EnableEvents(source_, definitions);
+  report_.Count("events_enabled", events);
+  if (events != 0 && !request_.side_effects)
+    report_.Warning(
+        "the events will not run until you allow the cluster's side effects. See \"Allow side "
+        "effects\" in docs/how-to/restore-and-clusters.md");
   SetPhase(kComplete);
   report_.Step("The migration is complete. Point the application to the cluster endpoint.");
 }

@@ -62,6 +62,8 @@ class Migration {
   /// Verifies all rows, and then the changes that were made meanwhile, until few are left.
   BinlogPosition VerifyWhileWritable();
   void Cutover();
+  /// Confirms a completed cutover. Throws if the application has gone back to the source since.
+  void RepeatCutover();
   /// Makes the source read-only if the request asks for that.
   void StopWrites();
   /// These three return the source's position after its last transaction, which the cluster has.
@@ -70,6 +72,8 @@ class Migration {
   BinlogPosition CatchUpForCutover();
   BinlogPosition AwaitLastTransaction(std::optional<BinlogPosition> verified);
   void CopyCountersAndAccounts();
+  /// Returns true, with a warning, if the source's binary log no longer ends at that position.
+  bool HasAdvancedSince(const BinlogPosition& last);
   /// Throws if the migrated tables have changed on the source since that position, as they can
   /// after an interrupted cutover.
   void RequireNoLateChanges();

@@ -110,8 +110,12 @@ Request ParseRequest(const std::string& text) {
     const auto json = ParseJsonText(text);
     if (json.contains("job")) return ParseRestoreRequest(json);
     const auto flag = [&](const char* name) { return json.value(name, false); };
-    return {.source = SourceOfRequest(json),
-            .target = ClusterOfRequest(json, "target"),
+    const ServerAddress source = SourceOfRequest(json);
+    ServerAddress target = ClusterOfRequest(json, "target");
+    // A cluster that hangs must not keep the application waiting.
+    if (flag("cutover")) target.read_timeout_s = source.read_timeout_s;
+    return {.source = source,
+            .target = target,
             .databases = json.at("databases"),
             .threads = std::clamp(json.at("threads").get<int>(), 1, kMaxThreads),
             .chunk_rows = json.at("chunk_rows"),
@@ -127,6 +131,7 @@ Request ParseRequest(const std::string& text) {
             .skip_unsupported = flag("skip_unsupported"),
             .allow_outside_cascades = flag("allow_outside_cascades"),
             .set_read_only = flag("set_read_only"),
+            .side_effects = json.value("side_effects", true),
             .as_json = json.at("json")};
   } catch (const nlohmann::json::exception&) {
     // The library's message could quote a password.

@@ -45,6 +45,7 @@ struct Request {
   bool skip_unsupported = false;
   bool allow_outside_cascades = false;
   bool set_read_only = false;
+  bool side_effects = true;  // False if the cluster runs no events, as after a restore.
   bool as_json = false;
 };
 

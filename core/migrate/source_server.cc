@@ -1,5 +1,6 @@
 #include "core/migrate/source_server.h"
 
+#include <absl/strings/str_replace.h>
 #include <absl/strings/str_split.h>
 #include <fmt/format.h>
 
@@ -30,6 +31,28 @@ std::string SourceServer::Identity() const {
   if (!is_mariadb) return "server_uuid " + Variable("server_uuid");
   return fmt::format("server_id {} on {}:{}", Variable("server_id"), Variable("hostname"),
                      Variable("port"));
+}
+
+std::optional<std::vector<UpstreamChannel>> UpstreamChannel::ReadAll(
+    Connection& source, const SourceServer& server) try {
+  const char* const statement = server.is_mariadb        ? "SHOW ALL SLAVES STATUS"
+                                : server.version < 80022 ? "SHOW SLAVE STATUS"
+                                                         : "SHOW REPLICA STATUS";
+  std::vector<UpstreamChannel> channels;
+  for (const Record& row : source.QueryRecords(statement)) {
+    Record status;
+    for (const auto& [column, value] : row)
+      status[absl::StrReplaceAll(column, {{"Master", "Source"}, {"Slave", "Replica"}})] = value;
+    channels.push_back({.address = status["Source_Host"] + ":" + status["Source_Port"],
+                        .is_running = status["Replica_IO_Running"] == "Yes" &&
+                                      status["Replica_SQL_Running"] == "Yes",
+                        .has_caught_up = status["Seconds_Behind_Source"] == "0" &&
+                                         status["SQL_Remaining_Delay"].empty()});
+  }
+  return channels;
+} catch (const MigrationError& error) {
+  if (!error.is_refusal()) throw;
+  return std::nullopt;
 }
 
 std::string BinlogStatusStatement(Connection& source) {

@@ -26,6 +26,17 @@ struct SourceServer {
   std::map<std::string, std::string> variables;
 };
 
+/// A replication channel through which the source receives changes from another server.
+struct UpstreamChannel {
+  /// Returns the channels of the source, or nullopt if the account may not see them.
+  static std::optional<std::vector<UpstreamChannel>> ReadAll(Connection& source,
+                                                             const SourceServer& server);
+
+  std::string address;  // The host and port of the other server.
+  bool is_running = false;
+  bool has_caught_up = false;
+};
+
 /// Returns SHOW MASTER STATUS, or the statement that replaces it in MySQL 8.4.
 std::string BinlogStatusStatement(Connection& source);
 

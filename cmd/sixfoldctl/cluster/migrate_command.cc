@@ -142,6 +142,7 @@ StatusOr<std::string> MigrateCommand::BuildRequest(const Invocation& call) const
                   {"ssl_ca", ssl_ca_.empty() ? "" : std::filesystem::absolute(ssl_ca_).string()},
                   {"target_user", call.cluster.master_user},
                   {"target_password", call.cluster.master_password},
+                  {"side_effects", call.cluster.side_effects},
                   {"databases", databases_},
                   {"threads", threads_},
                   {"chunk_rows", chunk_rows_},

@@ -98,19 +98,37 @@ std::string ComparableReference(const sql::ForeignKeyReference& parent) {
                      action(" ON UPDATE", parent.on_update));
 }
 
-void AddKeyParts(const sql::KeyDefinition& key, DefinitionParts* parts) {
+std::string ComparableKey(const sql::KeyDefinition& key) {
   constexpr std::string_view kTypes[] = {"KEY",          "UNIQUE KEY",  "PRIMARY KEY",
                                          "FULLTEXT KEY", "SPATIAL KEY", "FOREIGN KEY"};
   std::vector<std::string> columns;
   for (const sql::KeyPart& part : key.parts) {
     columns.push_back(part.expression != nullptr ? "an expression" : QuoteName(part.column));
     if (part.prefix_length != 0) columns.back() += fmt::format("({})", part.prefix_length);
+  }
+  return fmt::format("{} ({}){}", kTypes[static_cast<size_t>(key.type)], fmt::join(columns, ", "),
+                     key.references != nullptr ? ComparableReference(*key.references) : "");
+}
+
+void AddKeyParts(const sql::KeyDefinition& key, DefinitionParts* parts) {
+  parts->structure.insert(ComparableKey(key));
+  for (const sql::KeyPart& part : key.parts) {
     if (part.expression != nullptr)
       parts->expressions.insert("an index on " + ComparableExpression(*part.expression));
   }
-  parts->structure.insert(
-      fmt::format("{} ({}){}", kTypes[static_cast<size_t>(key.type)], fmt::join(columns, ", "),
-                  key.references != nullptr ? ComparableReference(*key.references) : ""));
+}
+
+/// Returns true if `index` is not unique, and an index of `table` starts with the same columns.
+bool IsRedundantIn(const sql::CreateTableStatement& table, const sql::KeyDefinition& index) {
+  using enum sql::KeyType;
+  const auto is_same_column = [](const sql::KeyPart& a, const sql::KeyPart& b) {
+    return a.expression == nullptr && a.column == b.column && a.prefix_length == b.prefix_length;
+  };
+  return index.type == kIndex && std::ranges::any_of(table.keys, [&](const auto* key) {
+           return (key->type == kIndex || key->type == kUnique || key->type == kPrimary) &&
+                  std::ranges::mismatch(index.parts, key->parts, is_same_column).in1 ==
+                      index.parts.end();
+         });
 }
 
 void AddPartitionParts(const sql::PartitionClause& clause, DefinitionParts* parts) {
@@ -170,8 +188,9 @@ std::string ColumnNamesText(const Table& table) {
 DefinitionDifferences CompareDefinitions(const Table& source, const Table& target) {
   const std::string title = source.name.Title();
   if (ColumnNamesText(source) != ColumnNamesText(target)) {
-    return {.error = fmt::format("{} has other columns in the cluster ({}) than on the source ({})",
-                                 title, ColumnNamesText(target), ColumnNamesText(source))};
+    return {.error = fmt::format("{} has different columns, so its rows were not compared: the "
+                                 "source has ({}), and the cluster has ({})",
+                                 title, ColumnNamesText(source), ColumnNamesText(target))};
   }
   Arena arena;
   const auto *source_tree = ParseTable(source.definition, &arena),
@@ -180,15 +199,25 @@ DefinitionDifferences CompareDefinitions(const Table& source, const Table& targe
     if (tree != nullptr && tree->columns.size() == source.columns.size()) continue;
     return {.error = title + " cannot be compared: Sixfold cannot parse its definition"};
   }
-  const DefinitionParts expected = PartsOf(source, *source_tree, *target_tree),
-                        found = PartsOf(target, *target_tree, *source_tree);
+  const DefinitionParts expected = PartsOf(source, *source_tree, *target_tree);
+  DefinitionParts found = PartsOf(target, *target_tree, *source_tree);
   DefinitionDifferences result;
+  for (const sql::KeyDefinition* key : target_tree->keys) {
+    const std::string text = ComparableKey(*key);
+    if (expected.structure.contains(text) || !IsRedundantIn(*source_tree, *key)) continue;
+    found.structure.erase(text);
+    result.warnings.push_back(
+        fmt::format("{} has the index {} only in the cluster. You can drop it, because another "
+                    "index starts with the same columns",
+                    title, QuoteName(key->name)));
+  }
   if (expected.structure != found.structure)
     result.error = fmt::format("the definition of {} differs: {}", title,
                                DescribeDifference(expected.structure, found.structure));
   if (expected.expressions != found.expressions)
-    result.warning = fmt::format("{} has expressions that do not read the same: {}", title,
-                                 DescribeDifference(expected.expressions, found.expressions));
+    result.warnings.push_back(
+        fmt::format("{} has expressions that do not read the same: {}", title,
+                    DescribeDifference(expected.expressions, found.expressions)));
   // The expression that reads a JSON column fails for other types.
   result.has_comparable_rows = std::ranges::equal(
       source.columns, target.columns,

@@ -4,6 +4,9 @@
 // foreign keys or the list of partitions is an error. A difference in an expression is a warning,
 // because servers rewrite expressions in their own ways. Comments, table options and the names of
 // keys are not compared.
+//
+// A server drops the index that it created for a foreign key once another index can replace it. The
+// source does not reveal which indexes those are, so a copy keeps them. That is a warning too.
 #pragma once
 
 #include "core/migrate/definitions.h"
@@ -11,7 +14,8 @@
 namespace sixfold::migrate {
 
 struct DefinitionDifferences {
-  std::string error, warning;  // Empty if there is none.
+  std::string error;  // Empty if there is none.
+  std::vector<std::string> warnings;
   bool has_comparable_rows = false;
 };
 

@@ -59,9 +59,12 @@ Definitions ReplicatedDefinitions(Connection& source, const Request& request,
 
 void RequireComparableReplica(ReplicaStatus& status) {
   if (status.empty()) throw MigrationError("the cluster is not the replica of an external source");
-  if (status["Replica_IO_Running"] != "Yes" || status["Replica_SQL_Running"] != "Yes")
-    throw MigrationError(
-        "replication is not running. SHOW REPLICA STATUS shows why, and START REPLICA starts it");
+  if (status["Replica_IO_Running"] != "Yes" || status["Replica_SQL_Running"] != "Yes") {
+    for (const char* column : {"Last_SQL_Error", "Last_IO_Error"})
+      if (!status[column].empty())
+        throw MigrationError("replication is not running: " + status[column]);
+    throw MigrationError("replication is not running. Start it with START REPLICA");
+  }
   if (status["SQL_Delay"] != "0")
     throw MigrationError(
         "a delayed replica cannot be compared with its source. Set SOURCE_DELAY to 0 first");
@@ -101,8 +104,8 @@ void VerifyReplica(Request request, Report& report) {
       VerifyCluster(request, definitions, &replication, report);
   if (!position)
     throw MigrationError(
-        "the replica differs from its source. Correct the differences above, or copy those tables "
-        "again");
+        "the replica differs from its source. Correct the differences above, or follow \"Copy a "
+        "table again\" in docs/how-to/replicate-from-mysql.md");
   report.Step(fmt::format("The replica equals its source at {}. Tables compared: {}.",
                           position->ToString(), definitions.tables.size()));
 }

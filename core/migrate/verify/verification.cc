@@ -47,7 +47,7 @@ std::set<const Table*> CompareSchemas(const Request& request, Connection& source
       throw DefinitionChanged(table.name.Title() + ": its definition has changed");
     const DefinitionDifferences differences = CompareDefinitions(table, copy);
     if (!differences.error.empty()) report.Error(differences.error);
-    if (!differences.warning.empty()) report.Warning(differences.warning);
+    for (const std::string& warning : differences.warnings) report.Warning(warning);
     if (differences.has_comparable_rows) comparable.insert(&table);
   }
   return comparable;
