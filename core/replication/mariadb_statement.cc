@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "core/sql/ast/ddl.h"
 #include "core/sql/printer.h"
+#include "core/types/sql_mode.h"
 
 namespace sixfold::replication {
 namespace {
@@ -19,7 +21,7 @@ class MariaDbTranslator {
  public:
   MariaDbTranslator(std::string_view text, uint64_t sql_mode, uint32_t version,
                     const TableLookup& find_table)
-      : tokens_(text, sql_mode), version_(version), find_table_(find_table) {}
+      : tokens_(text, sql_mode), sql_mode_(sql_mode), version_(version), find_table_(find_table) {}
 
   TranslatedStatement Translate() {
     const size_t object =
@@ -31,7 +33,7 @@ class MariaDbTranslator {
     if (statement == "TRUNCATE TABLE") ReadTableName(object + 1);
     if (statement == "RENAME TABLE" && tokens_.Find(",", 0) == tokens_.size())
       ReadOptionalTable(object + 1);
-    return {tokens_.Result(), has_effect_};
+    return {tokens_.Result(), sql_mode_, has_effect_};
   }
 
  private:
@@ -103,6 +105,7 @@ class MariaDbTranslator {
       if (ConditionHolds(i, end)) {
         AlterItem(i, end);
         ReplaceJsonCheck(i, end);
+        RemoveOnUpdate(i, end);
       } else {
         tokens_.Replace(i, end, "LOCK = DEFAULT");  // This clause changes nothing.
       }
@@ -174,6 +177,27 @@ class MariaDbTranslator {
     }
   }
 
+  /// In MariaDB, a column loses ON UPDATE when ALTER COLUMN replaces the default CURRENT_TIMESTAMP.
+  void RemoveOnUpdate(size_t first, size_t end) {
+    size_t name = first + (tokens_.Is(first + 1, "COLUMN") ? 2 : 1);
+    name += ConditionSize(name);
+    if (table_ == nullptr || !tokens_.Is(first, "ALTER") || !tokens_.Is(name + 2, "DEFAULT"))
+      return;
+    const catalog::ColumnDef* old = table_->FindColumn(tokens_.Unquoted(name));
+    if (old == nullptr || !old->on_update || old->default_expression != old->on_update) return;
+    sql::ColumnDefinition column;
+    column.name = old->name;
+    column.type.keyword = old->type.id == types::TypeId::kTimestamp ? sql::TypeKeyword::kTimestamp
+                                                                    : sql::TypeKeyword::kDateTime;
+    column.type.length = old->type.scale;
+    column.nullable = old->type.nullable ? sql::YesNo::kYes : sql::YesNo::kNo;
+    column.invisible = old->invisible;
+    column.comment = old->comment;
+    column.has_comment = !old->comment.empty();
+    tokens_.Replace(first, tokens_.Is(name + 1, "SET") ? name + 2 : end,
+                    "MODIFY " + sql::PrintColumnDefinition(column));
+  }
+
   void Elements(size_t open) {
     const size_t close = tokens_.Find(")", open);
     for (size_t first = open + 1, end = 0; first < close; first = end + 1) {
@@ -196,6 +220,16 @@ class MariaDbTranslator {
     tokens_.Replace(foreign, fmt::format("CONSTRAINT {} FOREIGN", tokens_.Text(name)));
   }
 
+  /// Adds the default that MariaDB gives a NOT NULL column with ON UPDATE, in any SQL mode.
+  void AddZeroDefault(size_t first, size_t end) {
+    const auto has = [&](std::string_view word) { return FindBefore(end, word, first) < end; };
+    if (!has("UPDATE") || has("DEFAULT") || !(has("NOT") || has("PRIMARY"))) return;
+    tokens_.Replace(FindBefore(end, "ON", first), "DEFAULT 0 ON");
+    // In strict mode, any other effect of NO_ZERO_DATE would have been an error on the source.
+    if ((sql_mode_ & types::kSqlModeStrict) != 0)
+      sql_mode_ &= ~(types::kSqlModeNoZeroDate | types::kSqlModeTraditional);
+  }
+
   void Column(size_t first, size_t end) {
     constexpr uint32_t kFirstWithInlineReferences = 100500;
     if (end < first + 2) return;
@@ -208,6 +242,7 @@ class MariaDbTranslator {
     const size_t persistent = FindBefore(constraint, "PERSISTENT", first + 1);
     if (persistent < constraint) tokens_.Replace(persistent, "STORED");
     ParenthesizeDefault(tokens_, first, constraint);
+    AddZeroDefault(first, constraint);
     if (tokens_.Word(first + 1) == "JSON") {
       tokens_.Replace(first + 1, "LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin");
       if (FindBefore(constraint, "CHECK", first) == constraint)
@@ -227,6 +262,7 @@ class MariaDbTranslator {
   }
 
   sql::TokenEditor tokens_;
+  uint64_t sql_mode_;
   const uint32_t version_;
   const TableLookup& find_table_;
   catalog::TablePtr table_;

@@ -6,6 +6,8 @@
 //   REFERENCES in a column           a FOREIGN KEY clause, because MySQL ignores the short form
 //   FOREIGN KEY name                 a constraint of that name
 //   JSON                             LONGTEXT with a CHECK constraint
+//   NOT NULL ON UPDATE               a zero default, unless the column has another one
+//   ALTER COLUMN ... DEFAULT         MODIFY, if MariaDB also removes ON UPDATE
 //   ONLINE, WAIT, ALGORITHM=NOCOPY   nothing
 //
 // Any other syntax of MariaDB stays as it is, so that the parser rejects it.
@@ -21,6 +23,7 @@ namespace sixfold::replication {
 
 struct TranslatedStatement {
   std::string text;
+  uint64_t sql_mode = 0;   // The mode in which to execute the text.
   bool has_effect = true;  // False if IF [NOT] EXISTS made the source skip the whole statement.
 };
 

@@ -83,6 +83,7 @@ SourceStatement::SourceStatement(std::string text, const binlog::QueryEvent& que
               {name.schema.empty() ? schema_ : LocalSchema(name.schema), LocalName(name.table)});
         });
     text = std::move(translated.text);
+    sql_mode_ = translated.sql_mode;
     has_effect_ = translated.has_effect;
   }
   Parse(std::move(text));

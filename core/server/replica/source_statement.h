@@ -34,6 +34,7 @@ class SourceStatement {
   const std::string& text() const { return text_; }
   /// Returns the replica's name of the default database.
   const std::string& schema() const { return schema_; }
+  uint64_t sql_mode() const { return sql_mode_; }
   bool has_effect() const { return has_effect_; }
   bool is_complete() const { return query_.error_code == 0 && parsed_.is_last; }
 
@@ -62,6 +63,7 @@ class SourceStatement {
   const replication::ReplicationFilter& filter_;
   const std::string schema_;
   std::string text_;
+  uint64_t sql_mode_ = query_.sql_mode;
   bool has_effect_ = true;
   Arena arena_;
   sql::ParseResult parsed_;

@@ -92,8 +92,8 @@ void UseSourceCollations(ApplierSession& applier, const QueryEvent& query,
                                                           has_own ? *database->collation : server));
 }
 
-void UseSourceSettings(ApplierSession& applier, const QueryEvent& query) {
-  applier.SetVariable("sql_mode", {.integer = static_cast<int64_t>(query.sql_mode)});
+void UseSourceSettings(ApplierSession& applier, const QueryEvent& query, uint64_t sql_mode) {
+  applier.SetVariable("sql_mode", {.integer = static_cast<int64_t>(sql_mode)});
   applier.SetVariable("foreign_key_checks", {.integer = query.foreign_key_checks});
   applier.SetVariable("sql_auto_is_null", {.integer = query.sql_auto_is_null});
   applier.SetVariable("explicit_defaults_for_timestamp",
@@ -251,7 +251,7 @@ FilterResult ApplySourceStatement(ApplierSession& session,
   RemoveExecutionHints<sql::CreateIndexStatement>(&tree);
   RemoveExecutionHints<sql::DropIndexStatement>(&tree);
   UseSourceCollations(session, query, statement.schema());
-  UseSourceSettings(session, query);
+  UseSourceSettings(session, query, statement.sql_mode());
   UseSourceEngine(session, dialect);
   MatchEffectOnSource(session, dialect, statement.text(), &tree);
   session.BeginStatement(statement.text(), query.time_us);

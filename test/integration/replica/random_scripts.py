@@ -1,6 +1,6 @@
 """Runs the differential fuzzer through replication, with fixed seeds."""
 from differential.replicated.campaign import DATABASE, run_scripts
-from differential.replicated.topology import TOPOLOGIES, start_topology
+from differential.replicated.topology import TOPOLOGIES, SilentDifference, start_topology
 from lib.replication.replicas import run
 from lib.test_case import IntegrationTest, slow
 
@@ -20,3 +20,5 @@ class RandomScripts(IntegrationTest):
         topology.follow()
         run(topology.source, f"CREATE DATABASE {DATABASE}", f"CREATE TABLE {DATABASE}.t (a INT)", "SET sql_log_bin = 0", f"INSERT INTO {DATABASE}.t VALUES (1)")
         self.assertIn("replica: []", topology.difference(DATABASE, "%"))
+        with self.assertRaisesRegex(SilentDifference, "`t` differs"):
+            topology.migrate("--verify")

@@ -6,7 +6,7 @@ import random
 from lib.replication.replicas import ReplicaTest, exact_contents, one_instance
 from lib.replication.source_servers import MariaDb, MySql80
 
-SYNTAX_ERROR, FATAL, TYPE_MISMATCH = 1064, 13117, 13146
+KEY_NOT_FOUND, SYNTAX_ERROR, FATAL, TYPE_MISMATCH = 1032, 1064, 13117, 13146
 PARENT = ("CREATE TABLE p (id INT PRIMARY KEY)", "INSERT INTO p VALUES (1), (2)")
 
 
@@ -97,6 +97,18 @@ class FromMySql(SameMeaning):
                                 b"ALTER TABLE p ADD a VARBINARY(4) DEFAULT '\xe9', ADD b BLOB DEFAULT ('\xe9'), ADD c CHAR(2) DEFAULT '\xe9'",
                                 b"ALTER TABLE p ADD d CHAR(32) AS (MD5(CONCAT('\xe9', id))) STORED, ADD e CHAR(2) AS ('\xe9') STORED")
         self.assertIn("`f` float DEFAULT '1.23457'", self.on_replica("SHOW CREATE TABLE shop.p")[0][1])
+
+    def test_verify_shows_why_replication_has_stopped(self):
+        self.assert_equal_after(*PARENT)
+        self.on_replica("DELETE FROM shop.p")
+        self.on_source("DELETE FROM shop.p")
+        error = self.await_error("SQL", KEY_NOT_FOUND)
+        self.assertIn(error, self.verify()["failure"])
+
+    def test_a_character_that_mysql_converts_differently_stops_it(self):
+        convert = "ALTER TABLE t CONVERT TO CHARSET {}".format
+        self.assert_equal_after("CREATE TABLE t (c TEXT) CHARSET sjis", "INSERT INTO t VALUES ('日本語')", convert("utf8mb4"), convert("sjis"))
+        self.assert_stops(FATAL, "from sjis to utf8mb4 differently", "INSERT INTO t VALUES (x'815F')", convert("utf8mb4"))
 
     def test_a_rename_that_can_detach_foreign_keys_stops_it(self):
         self.assert_equal_after(*PARENT, "CREATE TABLE c (p INT, FOREIGN KEY (p) REFERENCES p (id) ON DELETE CASCADE)", "INSERT INTO c VALUES (1)",
@@ -197,6 +209,20 @@ class FromMariaDb(SameMeaning):
                                 "ALTER TABLE c RENAME COLUMN j TO k", "ALTER TABLE c CHANGE k l JSON NOT NULL")
         result = self.verify()
         self.assertEqual(result["errors"] + result["warnings"], [])
+
+    def test_on_update_implies_a_zero_default(self):
+        for n, mode in enumerate(("DEFAULT", "TRADITIONAL", "NO_ZERO_DATE")):
+            self.assert_equal_after(f"SET sql_mode = {mode}", f"CREATE TABLE t{n} (a DATETIME ON UPDATE NOW(), b DATETIME)",
+                                    f"INSERT INTO t{n} VALUES (NOW(), NOW())", f"ALTER TABLE t{n} MODIFY b DATETIME(3) ON UPDATE NOW(3) NOT NULL",
+                                    f"CREATE TABLE u{n} (a TIMESTAMP NOT NULL ON UPDATE NOW(), b DATETIME NOT NULL DEFAULT NOW() ON UPDATE NOW())")
+        self.assertEqual(self.verify()["errors"], [])
+
+    def test_on_update_is_removed_with_the_default_current_timestamp(self):
+        self.assert_equal_after("CREATE TABLE t (a DATETIME(3) NOT NULL DEFAULT NOW(3) ON UPDATE NOW(3) COMMENT 'it''s', "
+                                "b TIMESTAMP NULL DEFAULT NOW() ON UPDATE NOW(), c DATETIME ON UPDATE NOW())", "INSERT INTO t VALUES ()",
+                                "ALTER TABLE t ALTER a SET DEFAULT '2020-01-02', ALTER COLUMN IF EXISTS b DROP DEFAULT, ALTER c SET DEFAULT '2020-01-02'")
+        self.assertEqual(self.verify()["errors"], [])
+        self.assertEqual(self.on_replica("SHOW FULL COLUMNS FROM shop.t")[0][-1], "it's")
 
     def test_if_exists_and_if_not_exists(self):
         self.assert_equal_after(*PARENT, "CREATE TABLE t (id INT NOT NULL, a INT)", "INSERT INTO t VALUES (1, 2)",

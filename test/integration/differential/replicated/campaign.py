@@ -15,7 +15,7 @@ from differential.stateful.script_generator import ScriptGenerator
 from differential.stateful.steps import Step, render
 from lib.replication.replicas import run
 from .hazards import Hazards
-from .topology import Stopped, start_topology
+from .topology import SilentDifference, Stopped, start_topology
 
 DATABASE, OTHER = "fuzz", "other"
 SCRIPT_LENGTH, HAZARDS_IN_A_SCRIPT = 250, 6
@@ -36,10 +36,6 @@ class Report:
                  "{peer_crashes} scripts were abandoned because the other server crashed".format_map(self.counts)]
         lines += [f"stopped {len(stops)} times, first in {stops[0][:600]}" for stops in sorted(self.stops.values(), key=len, reverse=True)]
         return "\n".join([*lines, *self.differences, f"{sum(map(len, self.stops.values()))} stops and {len(self.differences)} silent differences"])
-
-
-class SilentDifference(Exception):
-    pass
 
 
 class Script:
@@ -63,7 +59,7 @@ class Script:
         if not self.is_following:
             return
         if difference := self.topology.difference(DATABASE, tables):
-            raise SilentDifference("\n  ".join([f"seed {self.seed} differs in {difference}", *self.history[-7:]]))
+            raise SilentDifference("\n  ".join([difference, *self.history[-7:]]))
         self.report.counts["statements"] += len(self.history) - self.compared
         self.compared = len(self.history)
 
@@ -134,7 +130,7 @@ def run_script(topology, seed, report):
         except Stopped as stop:
             report.add_stop(seed, str(stop))
         except SilentDifference as difference:
-            report.differences.append(str(difference))
+            report.differences.append(f"seed {seed} differs: {difference}")
 
 
 def run_scripts(build, topology_name, seeds, statements=math.inf):

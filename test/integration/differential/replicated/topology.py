@@ -20,6 +20,10 @@ class Stopped(Exception):
     """Replication or a migration has stopped with an error."""
 
 
+class SilentDifference(Exception):
+    """The replica differs from its source although replication is running."""
+
+
 class Topology:
     def __init__(self, cluster, peer, from_peer):
         self.cluster, self.peer, self.from_peer = cluster, peer, from_peer
@@ -49,6 +53,8 @@ class Topology:
     def migrate(self, *options):
         result = json.loads(self.cluster.ctl("migrate", "--json", "--from", self.peer.url, "--password-file", self.peer.password_file, "--no-accounts",
                                              "--threads", "1", "--chunk-rows", "5", *options, check=False).stdout)
+        if "the cluster differs" in result.get("failure", ""):
+            raise SilentDifference("; ".join(result["errors"]))
         if not result["ok"]:
             raise Stopped(" ".join(["migrate:", *result["errors"][:1], result["failure"]]))
 
