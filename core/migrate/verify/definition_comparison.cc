@@ -49,7 +49,8 @@ std::optional<std::string> ConstantDefault(const sql::Expression* value, const C
   if (literal == nullptr) return std::nullopt;
   std::string text = literal->type == sql::LiteralType::kInteger ? std::to_string(literal->integer)
                                                                  : std::string(literal->text);
-  if (column.kind == ColumnKind::kFloat || column.type.ends_with("zerofill"))
+  if (column.kind == ColumnKind::kFloat || column.type.ends_with("zerofill") ||
+      column.type.starts_with("year"))
     text = fmt::format("{}", std::strtod(text.c_str(), nullptr));
   // A server prints other characters as they are, as question marks or in hexadecimal.
   if (!types::IsAscii(text) || text.find('?') != text.npos) return std::nullopt;

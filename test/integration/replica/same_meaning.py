@@ -224,6 +224,12 @@ class FromMariaDb(SameMeaning):
         self.assertEqual(self.verify()["errors"], [])
         self.assertEqual(self.on_replica("SHOW FULL COLUMNS FROM shop.t")[0][-1], "it's")
 
+    def test_verify_ignores_the_leading_zeros_of_a_default(self):
+        self.assert_equal_after("CREATE TABLE t (y YEAR DEFAULT 0, z INT ZEROFILL DEFAULT 5)")
+        self.assertEqual(self.verify()["errors"], [])
+        self.on_replica("ALTER TABLE shop.t ALTER y SET DEFAULT 2000")
+        self.assertIn("column `y`", self.verify()["errors"][0])
+
     def test_if_exists_and_if_not_exists(self):
         self.assert_equal_after(*PARENT, "CREATE TABLE t (id INT NOT NULL, a INT)", "INSERT INTO t VALUES (1, 2)",
                                 "CREATE TABLE r (id INT) PARTITION BY LIST (id) (PARTITION p1 VALUES IN (1))", "INSERT INTO r VALUES (1)")
