@@ -15,6 +15,7 @@
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/sql_mode.h"
+#include "core/types/temporal/temporal.h"
 #include "core/types/text/collation.h"
 
 namespace sixfold::server {
@@ -208,6 +209,11 @@ class AlterExamination {
     const types::DataType& from = table_->columns[ordinal].type;
     if (!ConvertsLikeMariaDb(from, to))
       return HasValue(ordinal, std::not_fn(&types::Value::is_null));
+    // Only in MariaDB can the largest time have a fraction.
+    if (from.id == types::TypeId::kTime && from.scale != 0 && to.length != from.scale)
+      return HasValue(ordinal, [](const types::Value& value) {
+        return !value.is_null() && std::abs(value.int_value()) > types::kMaxTimeMicros;
+      });
     // Outside strict mode, MariaDB replaces invalid bytes where MySQL truncates the value.
     using enum sql::TypeKeyword;
     const bool becomes_text =
@@ -215,11 +221,30 @@ class AlterExamination {
                            to.keyword) != 0;
     return from.IsString() && (from.collation == nullptr || from.collation->IsBinary()) &&
            becomes_text && (session_.sql_mode() & types::kSqlModeStrict) == 0 &&
-           HasValue(ordinal, [](const types::Value& value) {
+           HasValue(ordinal, [&charset = NewCharset(to)](const types::Value& value) {
              return !value.is_null() &&
-                    types::WellFormedBytes(types::kUtf8mb4Charset, value.bytes()) <
-                        value.bytes().size();
+                    types::WellFormedBytes(charset, value.bytes()) < value.bytes().size();
            });
+  }
+
+  /// Returns the character set that the statement gives a column of a text type.
+  const types::Charset& NewCharset(const sql::TypeSyntax& type) const {
+    const types::Charset* result = table_->collation->charset;
+    const auto use = [&](std::string_view name) {
+      if (const types::Charset* charset = types::FindCharset(name)) result = charset;
+      if (const types::Collation* collation = types::FindCollation(name))
+        result = collation->charset;
+    };
+    for (const sql::AlterItem* item : alter_.items) {
+      if (item->action == sql::AlterAction::kOption &&
+          (item->option.kind == sql::TableOptionKind::kCharset ||
+           item->option.kind == sql::TableOptionKind::kCollation))
+        use(item->option.text);
+    }
+    use(type.national ? "utf8mb3" : type.charset);
+    use(type.collation);
+    for (const sql::AlterItem* item : alter_.items) use(item->charset);  // This is CONVERT TO.
+    return *result;
   }
 
   bool HasKnownNumbers() const {

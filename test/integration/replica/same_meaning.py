@@ -230,6 +230,19 @@ class FromMariaDb(SameMeaning):
         self.on_replica("ALTER TABLE shop.t ALTER y SET DEFAULT 2000")
         self.assertIn("column `y`", self.verify()["errors"][0])
 
+    def test_bytes_that_are_invalid_in_the_new_character_set_stop_it(self):
+        def convert(table, clause):
+            return ("SET sql_mode = ''", f"CREATE TABLE {table} (c BLOB) CHARSET utf8mb4", f"INSERT INTO {table} VALUES ('😀')",
+                    f"ALTER TABLE {table} MODIFY c VARCHAR(9) {clause}")
+        self.assert_equal_after(*convert("t", ""), *convert("u", "CHARSET latin1"))
+        for n, clause in enumerate(("CHARSET utf8mb3", "COLLATE ascii_bin", ", CHARSET utf8mb3", ", CONVERT TO CHARSET utf8mb3")):
+            self.assert_stops(FATAL, "own rules for converting", *convert(f"t{n}", clause))
+
+    def test_a_time_beyond_the_range_of_mysql_is_kept_or_stops_it(self):
+        self.assert_equal_after("SET sql_mode = ''", "CREATE TABLE t (c TIME(2))", "INSERT INTO t VALUES ('838:59:59.99')",
+                                "ALTER TABLE t MODIFY c TIME(2) NOT NULL, ALGORITHM = COPY")
+        self.assert_stops(FATAL, "own rules for converting", "SET sql_mode = ''", "ALTER TABLE t MODIFY c TIME(6)")
+
     def test_if_exists_and_if_not_exists(self):
         self.assert_equal_after(*PARENT, "CREATE TABLE t (id INT NOT NULL, a INT)", "INSERT INTO t VALUES (1, 2)",
                                 "CREATE TABLE r (id INT) PARTITION BY LIST (id) (PARTITION p1 VALUES IN (1))", "INSERT INTO r VALUES (1)")

@@ -119,7 +119,8 @@ void RowConverter::UseCopyRules() {
   uses_copy_rules_ = true;
   adjusts_generated_values_ = keeps_generated_values_ = false;
   for (size_t c = 0; c < sources_.size(); ++c) {
-    if (to_->columns[c].type.IsTemporal()) sources_[c].same_type = false;
+    const types::DataType& type = to_->columns[c].type;
+    if (type.IsTemporal() && type.id != types::TypeId::kTime) sources_[c].same_type = false;
   }
 }
 

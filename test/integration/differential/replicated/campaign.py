@@ -14,6 +14,7 @@ from differential.stateful.schema import Choices
 from differential.stateful.script_generator import ScriptGenerator
 from differential.stateful.steps import Step, render
 from lib.replication.replicas import run
+from lib.replication.source_servers import MariaDb
 from .hazards import Hazards
 from .topology import SilentDifference, Stopped, start_topology
 
@@ -83,6 +84,9 @@ class Script:
         for step in generator.steps(SCRIPT_LENGTH):
             if step.sql.startswith("SELECT"):
                 continue
+            if isinstance(self.topology.peer, MariaDb) and step.sql.startswith("CREATE TABLE"):
+                # When MariaDB 10.11 ignores a duplicate here, it loses the preceding row, which it has already logged.
+                step = dataclasses.replace(step, sql=step.sql.replace(" IGNORE SELECT ", " SELECT "))
             before_step(step)
             result, contents = self.execute(step), []
             if step.checks:
