@@ -153,13 +153,19 @@ function(sixfold_unity_units name directory)
   endforeach()
 endfunction()
 
+# Sets a variable to the name of a directory's target, which omits the group: core/engine/txn becomes core_txn.
+function(sixfold_target_name variable directory)
+  string(REGEX REPLACE "/((aws|cluster|engine)/)?" "_" name ${directory})
+  set(${variable} ${name} PARENT_SCOPE)
+endfunction()
+
 # sixfold_unit_tests(<directory> <module> <source> ...) defines the unit test program of a directory.
 function(sixfold_unit_tests directory module)
-  string(REPLACE "/" "_" name ${directory})
+  sixfold_target_name(name ${directory})
   add_executable(${name}_test ${ARGN})
   target_link_libraries(${name}_test PRIVATE ${module} test_main)
   target_precompile_headers(${name}_test REUSE_FROM test_main)
-  if(directory MATCHES "^(storage/|core/txn)")
+  if(directory MATCHES "^(storage/|core/engine/txn)")
     add_dependencies(tsan_tests ${name}_test)
   endif()
   add_test(NAME ${name} COMMAND ${name}_test)
@@ -170,7 +176,7 @@ endfunction()
 # own. UNITS lists, in alphabetical order, the paths for sixfold_unity_units().
 function(sixfold_module directory)
   cmake_parse_arguments(ARG "" "" "SEPARATE_TESTS;UNITS;DEPS" ${ARGN})
-  string(REPLACE "/" "_" name ${directory})
+  sixfold_target_name(name ${directory})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${directory}/*.cc)
   set(tests ${sources})
   list(FILTER sources EXCLUDE REGEX "_test\\.cc$")
@@ -207,27 +213,27 @@ endif()
 sixfold_module(core/base DEPS Threads::Threads fmt::fmt spdlog::spdlog_header_only absl::status absl::statusor
   absl::flat_hash_map absl::flat_hash_set absl::btree absl::synchronization absl::time absl::symbolize
   nlohmann_json::nlohmann_json PkgConfig::LIBEVENT PkgConfig::XXHASH PkgConfig::URING OpenSSL::SSL OpenSSL::Crypto)
-sixfold_module(core/config DEPS core_base PkgConfig::YAMLCPP)
-sixfold_module(core/release DEPS core_base)
-sixfold_module(core/topology DEPS core_config nlohmann_json::nlohmann_json)
-sixfold_module(core/signature DEPS core_config absl::strings OpenSSL::Crypto)
-sixfold_module(core/cloud DEPS core_signature CURL::libcurl nlohmann_json::nlohmann_json PkgConfig::ZSTD ZLIB::ZLIB)
-sixfold_module(core/encryption DEPS core_cloud nlohmann_json::nlohmann_json OpenSSL::Crypto)
+sixfold_module(core/cluster/config DEPS core_base PkgConfig::YAMLCPP)
+sixfold_module(core/cluster/release DEPS core_base)
+sixfold_module(core/cluster/topology DEPS core_config nlohmann_json::nlohmann_json)
+sixfold_module(core/aws/signature DEPS core_config absl::strings OpenSSL::Crypto)
+sixfold_module(core/aws/cloud DEPS core_signature CURL::libcurl nlohmann_json::nlohmann_json PkgConfig::ZSTD ZLIB::ZLIB)
+sixfold_module(core/aws/encryption DEPS core_cloud nlohmann_json::nlohmann_json OpenSSL::Crypto)
 sixfold_module(core/protocol DEPS core_base OpenSSL::SSL OpenSSL::Crypto PkgConfig::ZSTD ZLIB::ZLIB)
-sixfold_module(core/types UNITS geometry numeric DEPS core_base ICU::uc ICU::i18n absl::time absl::strings absl::inlined_vector)
+sixfold_module(core/engine/types UNITS geometry numeric DEPS core_base ICU::uc ICU::i18n absl::time absl::strings absl::inlined_vector)
 set(target ${CMAKE_BINARY_DIR}/weight_table_text.cc)
-include(core/types/weights/embed.cmake)
+include(core/engine/types/weights/embed.cmake)
 target_sources(core_types PRIVATE ${target})
 # Boost.Geometry compiles slowly, so these files are compiled separately, and without the debug information and higher
 # optimization levels that would double the time. GCC's warnings about Boost's own headers are suppressed.
-set_source_files_properties(core/types/geometry/boost_geometry.cc core/types/geometry/transform.cc PROPERTIES
+set_source_files_properties(core/engine/types/geometry/boost_geometry.cc core/engine/types/geometry/transform.cc PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON
   COMPILE_DEFINITIONS BOOST_ALLOW_DEPRECATED_HEADERS
   COMPILE_OPTIONS "-g0;$<IF:$<CONFIG:Release>,-O1,-O0>;$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>")
-sixfold_module(core/sql UNITS parse/e DEPS core_types)
-sixfold_module(core/catalog DEPS core_sql nlohmann_json::nlohmann_json)
-sixfold_module(core/binlog DEPS core_catalog ZLIB::ZLIB PkgConfig::ZSTD)
-sixfold_module(core/replication DEPS core_binlog PkgConfig::MARIADB)
+sixfold_module(core/engine/sql UNITS parse/e DEPS core_types)
+sixfold_module(core/engine/catalog DEPS core_sql nlohmann_json::nlohmann_json)
+sixfold_module(core/engine/binlog DEPS core_catalog ZLIB::ZLIB PkgConfig::ZSTD)
+sixfold_module(core/engine/replication DEPS core_binlog PkgConfig::MARIADB)
 sixfold_module(storage/log DEPS core_base PkgConfig::URING PkgConfig::ZSTD)
 sixfold_module(storage/quorum DEPS storage_log)
 sixfold_module(storage/lmdb DEPS storage_log PkgConfig::LMDB)
@@ -240,15 +246,15 @@ sixfold_module(storage/backtrack DEPS storage_client)
 sixfold_module(storage/remote DEPS storage_client)
 sixfold_module(storage/routing DEPS storage_remote)
 sixfold_module(storage/access DEPS storage_routing)
-sixfold_module(storage/backup DEPS storage_node core_encryption PkgConfig::ZSTD)
+sixfold_module(storage/backup UNITS jobs restore DEPS storage_node core_encryption PkgConfig::ZSTD)
 sixfold_module(storage/global DEPS storage_backtrack storage_node PkgConfig::ZSTD)
-sixfold_module(core/txn SEPARATE_TESTS multi_writer UNITS maintenance table
+sixfold_module(core/engine/txn SEPARATE_TESTS multi_writer UNITS maintenance table
   DEPS core_binlog storage_backtrack)
-sixfold_module(core/plan UNITS expression
+sixfold_module(core/engine/plan UNITS expression
   DEPS core_txn)
-sixfold_module(core/exec UNITS ddl/table dml functions functions/spatial maintenance operators/scan
+sixfold_module(core/engine/exec UNITS ddl/table dml functions functions/spatial maintenance operators/scan
   DEPS core_plan core_protocol OpenSSL::Crypto ZLIB::ZLIB)
-sixfold_module(core/server UNITS export mysql replica session system_tables system_tables/performance_schema
+sixfold_module(core/server UNITS export replication replication/replica session system_tables system_tables/performance_schema
   DEPS storage_access storage_global core_exec core_protocol core_release core_topology core_cloud core_replication)
 sixfold_module(core/control UNITS disks hosts monitor service
   DEPS core_release core_topology core_protocol core_encryption nlohmann_json::nlohmann_json
@@ -284,7 +290,7 @@ function(sixfold_program name)
 endfunction()
 sixfold_program(sixfoldd core_control)
 sixfold_program(sixfold-storage storage_node)
-sixfold_program(sixfold-backup storage_backup core_cloud)
+sixfold_program(sixfold-backup storage_backup)
 sixfold_program(sixfold-replicator storage_global storage_access)
 sixfold_program(sixfold-compute core_server)
 sixfold_program(sixfold-read-server storage_access core_exec)

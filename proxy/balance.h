@@ -1,7 +1,7 @@
 // Balances new connections among the eligible instances of an endpoint.
 #pragma once
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "proxy/instance_view.h"
 
 namespace sixfold::proxy {

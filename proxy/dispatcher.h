@@ -19,7 +19,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "proxy/handoff_channel.h"
 #include "proxy/instance_view.h"
 #include "proxy/relay.h"

@@ -6,8 +6,8 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
-#include "core/config/cluster_config.h"
-#include "core/topology/client_refusal.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/client_refusal.h"
 #include "proxy/client.h"
 
 namespace sixfold::proxy {

@@ -4,7 +4,7 @@
 
 #include "core/base/check.h"
 #include "core/base/log.h"
-#include "core/topology/unix_socket.h"
+#include "core/cluster/topology/unix_socket.h"
 #include "proxy/endpoint.h"
 
 namespace sixfold::proxy {

@@ -1,5 +1,5 @@
-// Implements the proxy's side of the handoff protocol (core/topology/handoff.h) for one local
-// instance.
+// Implements the proxy's side of the handoff protocol (core/cluster/topology/handoff.h) for one
+// local instance.
 //
 // A client passed to Offer() is pending until the instance replies. `done` then runs once, with the
 // client and the verdict. A refusal, a broken connection and a confirmation timeout all return the
@@ -15,7 +15,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
-#include "core/topology/handoff.h"
+#include "core/cluster/topology/handoff.h"
 #include "proxy/client.h"
 
 namespace sixfold::proxy {

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/config/cluster_config.h"
-#include "core/topology/endpoint_rule.h"
-#include "core/topology/instance_status.h"
-#include "core/topology/topology.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/endpoint_rule.h"
+#include "core/cluster/topology/instance_status.h"
+#include "core/cluster/topology/topology.h"
 
 namespace sixfold::proxy {
 

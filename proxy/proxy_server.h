@@ -11,10 +11,10 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
-#include "core/config/cluster_config.h"
-#include "core/topology/control_socket.h"
-#include "core/topology/listeners.h"
-#include "core/topology/topology.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/control_socket.h"
+#include "core/cluster/topology/listeners.h"
+#include "core/cluster/topology/topology.h"
 #include "proxy/dispatcher.h"
 #include "proxy/endpoint.h"
 

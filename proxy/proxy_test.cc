@@ -10,10 +10,10 @@
 #include <thread>
 
 #include "core/base/disk/temporary_directory.h"
+#include "core/cluster/topology/handoff.h"
+#include "core/cluster/topology/instance_status.h"
+#include "core/cluster/topology/unix_socket.h"
 #include "core/protocol/proxy_header.h"
-#include "core/topology/handoff.h"
-#include "core/topology/instance_status.h"
-#include "core/topology/unix_socket.h"
 #include "proxy/balance.h"
 #include "proxy/proxy_server.h"
 

@@ -11,8 +11,8 @@
 
 #include "core/base/check.h"
 #include "core/base/net/tcp_options.h"
+#include "core/cluster/topology/unix_socket.h"
 #include "core/protocol/proxy_header.h"
-#include "core/topology/unix_socket.h"
 #include "proxy/endpoint.h"
 
 namespace sixfold::proxy {

@@ -4,14 +4,14 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfold-backup/backup_disk.h"
-#include "cmd/sixfold-backup/backup_location.h"
-#include "cmd/sixfold-backup/job_json.h"
-#include "cmd/sixfold-backup/live_volume.h"
-#include "cmd/sixfold-backup/pending_deletions.h"
 #include "core/base/log.h"
 #include "core/base/net/tls_identity.h"
 #include "core/base/runtime/worker_thread.h"
+#include "storage/backup/jobs/backup_disk.h"
+#include "storage/backup/jobs/backup_location.h"
+#include "storage/backup/jobs/job_json.h"
+#include "storage/backup/jobs/live_volume.h"
+#include "storage/backup/jobs/pending_deletions.h"
 #include "storage/backup/upload/continuous_backup.h"
 
 namespace sixfold::storage::backup {

@@ -1,7 +1,7 @@
 // Runs the continuous backup of a cluster and publishes its status in the run directory.
 #pragma once
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::storage::backup {
 

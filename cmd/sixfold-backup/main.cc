@@ -4,12 +4,12 @@
 #include <csignal>
 
 #include "cmd/sixfold-backup/backup_process.h"
-#include "cmd/sixfold-backup/jobs.h"
 #include "core/base/disk/open_files.h"
 #include "core/base/disk/private_files.h"
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
-#include "core/release/feature_level.h"
+#include "core/cluster/release/feature_level.h"
+#include "storage/backup/jobs/jobs.h"
 #include "storage/lmdb/map_guard.h"
 
 namespace sixfold::storage::backup {

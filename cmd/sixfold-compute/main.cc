@@ -15,11 +15,11 @@
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
 #include "core/base/stack_guard.h"
-#include "core/config/cluster_config.h"
-#include "core/release/feature_level.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/release/feature_level.h"
+#include "core/cluster/topology/group_parameters.h"
 #include "core/server/server.h"
 #include "core/server/variables/parameters.h"
-#include "core/topology/group_parameters.h"
 #include "storage/lmdb/map_guard.h"
 
 namespace {

@@ -8,10 +8,10 @@
 #include <iostream>
 #include <iterator>
 
+#include "core/cluster/release/release.h"
 #include "core/migrate/migration.h"
 #include "core/migrate/table_restore.h"
 #include "core/migrate/verify/replica_verification.h"
-#include "core/release/release.h"
 
 namespace sixfold::migrate {
 namespace {

@@ -8,8 +8,8 @@
 #include "core/base/disk/private_files.h"
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
+#include "core/cluster/release/release.h"
 #include "core/publisher/publisher.h"
-#include "core/release/release.h"
 
 namespace sixfold::publisher {
 namespace {

@@ -10,10 +10,10 @@
 #include "core/base/disk/private_files.h"
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
+#include "core/cluster/release/release.h"
+#include "core/cluster/topology/access_files.h"
 #include "core/rds/all_actions.h"
 #include "core/rds/server/aws_server.h"
-#include "core/release/release.h"
-#include "core/topology/access_files.h"
 
 namespace sixfold::rds {
 namespace {

@@ -12,7 +12,7 @@
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
 #include "core/base/stack_guard.h"
-#include "core/release/feature_level.h"
+#include "core/cluster/release/feature_level.h"
 #include "storage/lmdb/map_guard.h"
 
 namespace sixfold::storage::remote {

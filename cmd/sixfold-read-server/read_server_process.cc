@@ -3,7 +3,7 @@
 #include <csignal>
 
 #include "core/base/log.h"
-#include "core/exec/pushdown/scan_evaluator.h"
+#include "core/engine/exec/pushdown/scan_evaluator.h"
 #include "storage/remote/server/recent_changes.h"
 #include "storage/routing/key_locator.h"
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/runtime/event_loop.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "storage/client/volume_reader.h"
 #include "storage/remote/server/read_listener.h"
 

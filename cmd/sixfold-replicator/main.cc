@@ -8,7 +8,7 @@
 #include "core/base/disk/private_files.h"
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
-#include "core/release/feature_level.h"
+#include "core/cluster/release/feature_level.h"
 #include "storage/lmdb/map_guard.h"
 
 namespace sixfold::storage::global {

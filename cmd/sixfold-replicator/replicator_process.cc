@@ -6,7 +6,7 @@
 
 #include "core/base/json_text.h"
 #include "core/base/log.h"
-#include "core/release/feature_level.h"
+#include "core/cluster/release/feature_level.h"
 
 namespace sixfold::storage::global {
 namespace {

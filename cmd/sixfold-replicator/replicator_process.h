@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "core/base/net/posix_network.h"
-#include "core/config/cluster_config.h"
-#include "core/topology/control_socket.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/control_socket.h"
 #include "storage/access/cluster_volume.h"
 #include "storage/global/replicator.h"
 

@@ -5,7 +5,7 @@
 #include "cmd/sixfoldctl/command/help.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/base/disk/private_files.h"
-#include "core/release/release.h"
+#include "core/cluster/release/release.h"
 
 namespace sixfold::control {
 namespace {

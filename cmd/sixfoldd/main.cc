@@ -18,6 +18,7 @@
 #include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
+#include "core/cluster/release/feature_level.h"
 #include "core/control/cluster_control.h"
 #include "core/control/daemon_restart.h"
 #include "core/control/health/health.h"
@@ -28,7 +29,6 @@
 #include "core/control/upgrade/host_upgrade.h"
 #include "core/control/view/cluster_view.h"
 #include "core/control/view/endpoint_table.h"
-#include "core/release/feature_level.h"
 
 namespace sixfold::control {
 namespace {

@@ -2,7 +2,8 @@
 // nlohmann::ordered_json.
 //
 // The library's parser and printer take several seconds to compile in each unit that uses them.
-// These functions compile them once. The SQL data type JSON has its own code, in core/types/json.
+// These functions compile them once. The SQL data type JSON has its own code, in
+// core/engine/types/json.
 #pragma once
 
 #include <iosfwd>

@@ -2,7 +2,8 @@
 //
 // A recursion whose depth is not known in advance (a parser, a call of a stored program) calls
 // CheckStack() at each level, and may use half of the stack, at most 8 MiB. The rest is reserved
-// for code that walks a tree of bounded depth (core/types/error/tree_depth.h) without checking.
+// for code that walks a tree of bounded depth (core/engine/types/error/tree_depth.h) without
+// checking.
 #pragma once
 
 #include <cstddef>

@@ -58,14 +58,14 @@
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/listeners.h"
 #include "core/control/lifecycle/managed_cluster.h"
 #include "core/control/pause/pause_record.h"
 #include "core/control/poll_timer.h"
 #include "core/control/supervisor/creation_times.h"
 #include "core/control/supervisor/open_calls.h"
 #include "core/control/supervisor/supervisor.h"
-#include "core/topology/listeners.h"
 
 namespace sixfold::control {
 

@@ -10,6 +10,8 @@
 
 #include "core/base/disk/temporary_directory.h"
 #include "core/base/version.h"
+#include "core/cluster/release/feature_level.h"
+#include "core/cluster/topology/instance_status.h"
 #include "core/control/api/api_server.h"
 #include "core/control/failover/failover_target.h"
 #include "core/control/state/control_state.h"
@@ -18,8 +20,6 @@
 #include "core/control/supervisor/process.h"
 #include "core/control/supervisor/storage_status.h"
 #include "core/control/supervisor/supervised.h"
-#include "core/release/feature_level.h"
-#include "core/topology/instance_status.h"
 
 namespace sixfold::control {
 namespace {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "core/base/status.h"
-#include "core/topology/listeners.h"
+#include "core/cluster/topology/listeners.h"
 
 namespace sixfold::control {
 

@@ -1,9 +1,9 @@
 #include "core/control/rds_api_process.h"
 
 #include "core/base/log.h"
+#include "core/cluster/topology/listeners.h"
 #include "core/control/reconfigure/reconfigurer.h"
 #include "core/protocol/server_tls_context.h"
-#include "core/topology/listeners.h"
 
 namespace sixfold::control {
 

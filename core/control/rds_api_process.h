@@ -13,7 +13,7 @@
 #include <optional>
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/supervisor/supervised.h"
 
 namespace sixfold::control {

@@ -3,8 +3,8 @@
 #include <absl/strings/str_replace.h>
 #include <fmt/ranges.h>
 
-#include "core/sql/token_editor.h"
-#include "core/types/text/mapping_differences.h"
+#include "core/engine/sql/token_editor.h"
+#include "core/engine/types/text/mapping_differences.h"
 
 namespace sixfold::migrate {
 namespace {

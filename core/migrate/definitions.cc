@@ -7,11 +7,11 @@
 #include <algorithm>
 
 #include "core/base/checksum.h"
-#include "core/catalog/session_dependence.h"
-#include "core/replication/row_placement.h"
-#include "core/sql/printer.h"
-#include "core/types/sql_mode.h"
-#include "core/types/text/collation.h"
+#include "core/engine/catalog/session_dependence.h"
+#include "core/engine/replication/row_placement.h"
+#include "core/engine/sql/printer.h"
+#include "core/engine/types/sql_mode.h"
+#include "core/engine/types/text/collation.h"
 
 namespace sixfold::migrate {
 namespace {

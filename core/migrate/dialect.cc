@@ -7,12 +7,12 @@
 #include <map>
 
 #include "core/base/arena.h"
+#include "core/engine/replication/mariadb_statement.h"
+#include "core/engine/sql/parser.h"
+#include "core/engine/sql/token_editor.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/sql_mode.h"
 #include "core/migrate/connection.h"
-#include "core/replication/mariadb_statement.h"
-#include "core/sql/parser.h"
-#include "core/sql/token_editor.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/sql_mode.h"
 
 namespace sixfold::migrate {
 namespace {

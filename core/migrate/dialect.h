@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/sql/ast/ddl.h"
+#include "core/engine/sql/ast/ddl.h"
 
 namespace sixfold::migrate {
 

@@ -7,8 +7,8 @@
 #include <cstdlib>
 
 #include "core/base/checksum.h"
-#include "core/types/json/json_numbers.h"
-#include "core/types/json/typed_json.h"
+#include "core/engine/types/json/json_numbers.h"
+#include "core/engine/types/json/typed_json.h"
 
 namespace sixfold::migrate {
 namespace {

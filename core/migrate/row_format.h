@@ -5,7 +5,7 @@
 //   geometry          the SRID and the WKB             the same bytes
 //   FLOAT, DOUBLE     a DOUBLE with all its digits     text; FLOAT alone would show six digits
 //   BIT, SET, ENUM    the number                       the number, because a name can be a numeral
-//   JSON              text with the types of values    the same (core/types/json/typed_json.h)
+//   JSON              text with the types of values    the same (types/json/typed_json.h)
 //   stored generated  like any other column            the same; it is not computed again
 //   TIMESTAMP         text in UTC                      text in UTC
 #pragma once

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "core/base/checksum.h"
+#include "core/engine/types/sql_mode.h"
 #include "core/migrate/verify/definition_comparison.h"
-#include "core/types/sql_mode.h"
 
 namespace sixfold::migrate {
 namespace {

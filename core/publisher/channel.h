@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
+#include "core/aws/cloud/aws_client.h"
 #include "core/base/clock.h"
-#include "core/cloud/aws_client.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/publisher/cursor.h"
 
 namespace sixfold::publisher {

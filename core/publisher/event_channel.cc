@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/aws/cloud/lambda_client.h"
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
-#include "core/cloud/lambda_client.h"
 
 namespace sixfold::publisher {
 namespace {

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/aws/signature/signature_v4.h"
 #include "core/base/utc_time.h"
 #include "core/control/metering/metric.h"
-#include "core/signature/signature_v4.h"
 
 namespace sixfold::publisher {
 namespace {

@@ -1,10 +1,10 @@
 #include "core/server/bootstrap.h"
 
 #include "core/base/log.h"
+#include "core/engine/txn/catalog/bootstrap.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/instance.h"
-#include "core/txn/catalog/bootstrap.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 

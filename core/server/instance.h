@@ -26,7 +26,7 @@
 #include "core/base/random.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/server/admin/frozen_reader.h"
 #include "storage/client/volume.h"
 

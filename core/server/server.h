@@ -28,8 +28,8 @@
 #include "core/base/clock.h"
 #include "core/base/random.h"
 #include "core/base/status.h"
-#include "core/config/cluster_config.h"
-#include "core/plan/temporary_space.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/engine/plan/temporary_space.h"
 #include "core/server/limits/session_limits.h"
 
 namespace sixfold::plan {

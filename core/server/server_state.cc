@@ -1,8 +1,8 @@
 #include "core/server/server_state.h"
 
 #include "core/base/log.h"
+#include "core/cluster/topology/instance_status.h"
 #include "core/server/instance.h"
-#include "core/topology/instance_status.h"
 
 namespace sixfold::server {
 

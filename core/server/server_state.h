@@ -20,7 +20,7 @@
 #include "core/base/clock.h"
 #include "core/base/ids.h"
 #include "core/base/status.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::topology {
 class InstanceStatusWriter;

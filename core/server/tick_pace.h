@@ -6,7 +6,7 @@
 #include <tuple>
 #include <utility>
 
-#include "core/topology/instance_status.h"
+#include "core/cluster/topology/instance_status.h"
 
 namespace sixfold::server {
 

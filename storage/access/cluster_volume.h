@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/uuid.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "storage/client/volume.h"
 #include "storage/remote/client/remote_options.h"
 

@@ -1,6 +1,6 @@
 // A commit marker is a row that the holder of the epoch adds to each commit of another writer, its
-// peer (see core/txn/multi_writer/README.md). If the reply is lost, the peer reads the marker to
-// learn whether the commit is durable.
+// peer (see core/engine/txn/multi_writer/README.md). If the reply is lost, the peer reads the
+// marker to learn whether the commit is durable.
 //
 //   key     00 00 10 | instance name | 00 | slot (u32, big-endian)
 //   value   connection (u64) | call (u64)

@@ -5,7 +5,7 @@
 #include <memory>
 #include <optional>
 
-#include "core/topology/replicator.h"
+#include "core/cluster/topology/replicator.h"
 #include "storage/global/commit_assembler.h"
 #include "storage/global/local_log.h"
 

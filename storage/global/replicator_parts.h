@@ -8,7 +8,7 @@
 #include "core/base/net/network.h"
 #include "core/base/random.h"
 #include "core/base/runtime/task_loop.h"
-#include "core/topology/replicator.h"
+#include "core/cluster/topology/replicator.h"
 #include "storage/client/volume.h"
 
 namespace sixfold::storage::global {

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/topology/storage_commands.h"
+#include "core/cluster/topology/storage_commands.h"
 #include "storage/node/placement/placement_service.h"
 
 namespace sixfold::storage {

@@ -8,7 +8,7 @@
 #include <functional>
 #include <string>
 
-#include "core/topology/control_socket.h"
+#include "core/cluster/topology/control_socket.h"
 #include "storage/node/clone/volume_forker.h"
 #include "storage/node/copy_switch.h"
 #include "storage/node/loss_declarer.h"

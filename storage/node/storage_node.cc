@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/base/check.h"
-#include "core/topology/control_socket.h"
+#include "core/cluster/topology/control_socket.h"
 #include "storage/node/checkpoint/job_scheduler.h"
 #include "storage/node/clone/layer_monitor.h"
 #include "storage/node/clone/volume_forker.h"

@@ -2,10 +2,10 @@
 // its first four bytes. The corpus was written by MySQL and MariaDB with checksums turned off.
 #include <algorithm>
 
-#include "core/binlog/decode/json_column.h"
-#include "core/binlog/decode/transaction_decoder.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/json/json_view.h"
+#include "core/engine/binlog/decode/json_column.h"
+#include "core/engine/binlog/decode/transaction_decoder.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/json/json_view.h"
 
 namespace sixfold::binlog {
 namespace {

@@ -1,6 +1,6 @@
 // Fuzzes the parser and the editor of the configuration file. The input is one byte that selects an
 // edit, followed by the text of the file.
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/reconfigure/config_file.h"
 #include "test/fuzz/input.h"
 

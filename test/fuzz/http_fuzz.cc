@@ -5,9 +5,9 @@
 #include "core/base/check.h"
 #include "core/base/disk/temporary_directory.h"
 #include "core/base/runtime/event_loop.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/unix_socket.h"
 #include "core/control/api/api_server.h"
-#include "core/topology/unix_socket.h"
 
 namespace {
 

@@ -2,8 +2,8 @@
 // that a client sends. The corpus has a valid token for the login below.
 #include <algorithm>
 
+#include "core/aws/signature/iam_token.h"
 #include "core/base/check.h"
-#include "core/signature/iam_token.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace sixfold;

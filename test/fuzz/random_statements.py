@@ -53,7 +53,7 @@ SQL_MODES = ["", "STRICT_TRANS_TABLES", "ONLY_FULL_GROUP_BY", "NO_ZERO_DATE,STRI
 
 def known_functions():
     """Returns (name, minimum arguments, maximum arguments or -1) for each function in the server's source tables."""
-    sources = (ROOT / "core/exec/functions").rglob("*_functions.cc")
+    sources = (ROOT / "core/engine/exec/functions").rglob("*_functions.cc")
     found = {match[1]: (int(match[2]), int(match[3])) for source in sorted(sources)
              for match in FUNCTION.finditer(source.read_text())}
     return [(name, *arguments) for name, arguments in sorted(found.items()) if name not in EXCLUDED_FUNCTIONS]

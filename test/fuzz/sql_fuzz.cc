@@ -3,11 +3,11 @@
 // printable, and parsing and printing the result must give the same text.
 #include "core/base/arena.h"
 #include "core/base/check.h"
-#include "core/sql/ast/ast.h"
-#include "core/sql/parameterize.h"
-#include "core/sql/parser.h"
-#include "core/sql/printer.h"
-#include "core/types/error/sql_error.h"
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/parameterize.h"
+#include "core/engine/sql/parser.h"
+#include "core/engine/sql/printer.h"
+#include "core/engine/types/error/sql_error.h"
 #include "test/fuzz/input.h"
 
 namespace sixfold::sql {

@@ -1,6 +1,6 @@
 // Fuzzes the topology record and the configuration that it carries. The input is the record's text.
 #include "core/base/check.h"
-#include "core/topology/topology.h"
+#include "core/cluster/topology/topology.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace sixfold::topology;

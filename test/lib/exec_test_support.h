@@ -1,4 +1,4 @@
-// Provides the fixture for the tests of core/exec.
+// Provides the fixture for the tests of core/engine/exec.
 #pragma once
 
 #include <gtest/gtest.h>

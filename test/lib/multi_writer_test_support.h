@@ -1,5 +1,5 @@
-// Provides the fixture for the tests of core/txn/multi_writer: three TransactionManagers that share
-// an in-memory volume and are connected by socket pairs.
+// Provides the fixture for the tests of core/engine/txn/multi_writer: three TransactionManagers
+// that share an in-memory volume and are connected by socket pairs.
 #pragma once
 
 #include <sys/socket.h>
@@ -9,9 +9,9 @@
 #include <future>
 #include <thread>
 
-#include "core/txn/multi_writer/multi_writer.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
+#include "core/engine/txn/multi_writer/multi_writer.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "test/lib/txn_test_support.h"
 
 namespace sixfold::txn {

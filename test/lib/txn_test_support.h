@@ -1,5 +1,5 @@
-// Provides the fixture for the tests of core/txn: an in-memory volume, a TransactionManager, and
-// functions that create tables and read and write rows.
+// Provides the fixture for the tests of core/engine/txn: an in-memory volume, a TransactionManager,
+// and functions that create tables and read and write rows.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -12,17 +12,17 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/catalog/accounts.h"
-#include "core/txn/catalog/bootstrap.h"
-#include "core/txn/catalog/catalog_view.h"
-#include "core/txn/catalog/catalog_writer.h"
-#include "core/txn/commit_and_wait.h"
-#include "core/txn/state/memory_volume.h"
-#include "core/txn/table/table_reader.h"
-#include "core/txn/table/table_writer.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/row_batch.h"
-#include "core/types/text/collation.h"
+#include "core/engine/catalog/accounts.h"
+#include "core/engine/txn/catalog/bootstrap.h"
+#include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/txn/catalog/catalog_writer.h"
+#include "core/engine/txn/commit_and_wait.h"
+#include "core/engine/txn/state/memory_volume.h"
+#include "core/engine/txn/table/table_reader.h"
+#include "core/engine/txn/table/table_writer.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/row_batch.h"
+#include "core/engine/types/text/collation.h"
 
 namespace sixfold::txn {
 

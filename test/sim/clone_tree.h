@@ -12,7 +12,7 @@
 #include <string>
 
 #include "core/base/unique_fd.h"
-#include "core/topology/fork_coordinator.h"
+#include "core/cluster/topology/fork_coordinator.h"
 #include "test/sim/harness.h"
 
 namespace sixfold::sim {

@@ -2,7 +2,7 @@
 set(simulated)
 foreach(directory log quorum lmdb recent copy placement node backup client remote backtrack global)
   file(GLOB_RECURSE simulated_sources CONFIGURE_DEPENDS storage/${directory}/*.cc)
-  list(FILTER simulated_sources EXCLUDE REGEX "_test\\.cc$")
+  list(FILTER simulated_sources EXCLUDE REGEX "_test\\.cc$|/backup/jobs/")  # The jobs use real sockets.
   add_library(simulated_${directory} STATIC ${simulated_sources})
   target_compile_definitions(simulated_${directory} PUBLIC SIXFOLD_SIM)
   target_link_libraries(simulated_${directory} PUBLIC core_base core_topology PkgConfig::LMDB PkgConfig::ZSTD nlohmann_json::nlohmann_json)
@@ -21,7 +21,7 @@ foreach(unit client_owners commit_encoding lock_client lock_listing lock_service
     pending_commits)
   list(APPEND lock_sources multi_writer/${unit})
 endforeach()
-list(TRANSFORM lock_sources REPLACE "(.+)" "core/txn/\\1.cc")
+list(TRANSFORM lock_sources REPLACE "(.+)" "core/engine/txn/\\1.cc")
 add_library(simulated_locks STATIC ${lock_sources})
 target_compile_definitions(simulated_locks PUBLIC SIXFOLD_SIM)
 target_link_libraries(simulated_locks PUBLIC core_catalog)

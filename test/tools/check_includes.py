@@ -9,48 +9,47 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
-# A query passes through these modules. Each may include those before it.
-PIPELINE = ["core/base", "core/protocol", "core/types", "core/sql", "core/catalog", "core/binlog", "core/txn",
-            "core/plan", "core/exec", "core/server"]
-STORAGE_LIBRARIES = ["core/base", "storage/log", "storage/quorum", "storage/lmdb", "storage/recent", "storage/copy",
-                     "storage/placement"]
-CLUSTER = ["core/base", "core/release", "core/config", "core/topology"]
+
+def group(directory, names):
+    return [f"{directory}/{name}" for name in names.split()]
+
+
+# In each of these chains, a module may include those before it.
+DEFINITIONS = ["core/base", "core/protocol", *group("core/engine", "types sql catalog binlog")]
+ENGINE = DEFINITIONS + group("core/engine", "txn plan exec")
+MIGRATION = DEFINITIONS + ["core/engine/replication", "core/migrate"]
+CLUSTER = ["core/base", *group("core/cluster", "release config topology")]
+AWS = ["core/base", "core/cluster/config", *group("core/aws", "signature cloud encryption")]
+STORAGE_LIBRARIES = ["core/base", *group("storage", "log quorum lmdb recent copy placement")]
 
 # Maps each module to the other modules that it may include.
-MODULES = {module: order[:order.index(module)] for order in (PIPELINE, STORAGE_LIBRARIES, CLUSTER) for module in order}
-MODULES["core/signature"] = ["core/base", "core/config"]
-MODULES["core/cloud"] = MODULES["core/signature"] + ["core/signature"]
-MODULES["core/encryption"] = MODULES["core/cloud"] + ["core/cloud"]
-MODULES["core/txn"] += ["storage/client", "storage/backtrack"]
-MODULES["core/server"] += ["storage/client", "storage/backtrack", "core/config", "core/release", "core/topology", "core/signature", "core/cloud"]
-MODULES["core/replication"] = MODULES["core/binlog"] + ["core/binlog"]
-MODULES["core/server"] += ["core/replication"]
-MODULES["core/migrate"] = MODULES["core/replication"] + ["core/replication"]
+MODULES = {module: order[:order.index(module)] for order in (ENGINE, MIGRATION, AWS, CLUSTER, STORAGE_LIBRARIES) for module in order}
+MODULES["core/engine/txn"] += group("storage", "client backtrack")
+MODULES["core/server"] = [*ENGINE, "core/engine/replication", *CLUSTER, *group("core/aws", "signature cloud"),
+                          *group("storage", "client backtrack global access remote")]
 MODULES["proxy"] = CLUSTER + ["core/protocol"]
-MODULES["core/control"] = CLUSTER + ["core/protocol", "core/signature", "core/encryption"]
+MODULES["core/control"] = CLUSTER + ["core/protocol", *group("core/aws", "signature encryption")]
 MODULES["core/rds"] = MODULES["core/control"] + ["core/control"]
-MODULES["core/publisher"] = MODULES["core/control"] + ["core/control", "core/cloud"]
-MODULES["storage/node"] = MODULES["storage/client"] = STORAGE_LIBRARIES + ["core/topology"]
+MODULES["core/publisher"] = MODULES["core/control"] + ["core/control", "core/aws/cloud"]
+MODULES["storage/node"] = MODULES["storage/client"] = STORAGE_LIBRARIES + ["core/cluster/topology"]
 MODULES["storage/backtrack"] = MODULES["storage/remote"] = STORAGE_LIBRARIES + ["storage/client"]
-MODULES["storage/global"] = STORAGE_LIBRARIES + ["storage/node", "storage/client", "storage/backtrack", "core/topology"]
-MODULES["core/server"] += ["storage/global"]
-MODULES["storage/routing"] = STORAGE_LIBRARIES + ["storage/client", "storage/remote"]
-MODULES["storage/access"] = MODULES["storage/routing"] + ["storage/routing", "core/config"]
-MODULES["core/server"] += ["storage/access", "storage/remote"]
-MODULES["storage/backup"] = STORAGE_LIBRARIES + ["storage/node", "core/cloud", "core/encryption", "core/topology"]
+MODULES["storage/global"] = MODULES["storage/node"] + group("storage", "node client backtrack")
+MODULES["storage/routing"] = STORAGE_LIBRARIES + group("storage", "client remote")
+MODULES["storage/access"] = MODULES["storage/routing"] + ["storage/routing", "core/cluster/config"]
+MODULES["storage/backup"] = MODULES["storage/node"] + ["storage/node", "core/cluster/config", *group("core/aws", "cloud encryption")]
 
 # Lists the sub-directories of a module, lowest first. Each may include those before it. "." stands for the files at the
 # top of the module. Where it is not listed, those files are exempt: they hold the module's interfaces as well as the
 # classes that combine its parts.
 LAYERS = {
     "core/base": "os runtime disk net",
-    "core/types": "error numeric weights text temporal geometry json xml",
-    "core/sql": "ast print parse",
-    "core/txn": "encoding binlog stats catalog lock overlay state table maintenance online_ddl xa outbox backtrack multi_writer",
-    "core/plan": ". services query expression physical optimize bind bind/expression bind/subquery",
-    "core/exec": "functions operators parallel pushdown dml ddl maintenance",
-    "core/server": "limits capacity variables monitor logs backtrack remote admin services session auth dispatch binlog programs mysql handoff "
-                   "forwarding multi_writer system_tables replica statements export",
+    "core/engine/types": "error numeric weights text temporal geometry json xml",
+    "core/engine/sql": "ast print parse",
+    "core/engine/txn": "encoding binlog stats catalog lock overlay state table maintenance online_ddl xa outbox backtrack multi_writer",
+    "core/engine/plan": ". services query expression physical optimize bind bind/expression bind/subquery",
+    "core/engine/exec": "functions operators parallel pushdown dml ddl maintenance",
+    "core/server": "limits capacity variables monitor logs backtrack remote admin services session auth dispatch replication/source programs "
+                   "mysql handoff replication/forwarding replication/multi_writer system_tables replication/replica statements export",
     "core/control": "state events supervisor operations access health hosts resources failover reconfigure revisions disks scaling capacity monitor "
                     "enrollment nodes publishing credentials encryption backtrack backup pause upgrade view lifecycle "
                     "table_restore gateway global metering groups service console api .",
@@ -59,15 +58,15 @@ LAYERS = {
     "storage/copy": "format checkpoint group split manifest . history transfer clone",
     "storage/client": ". writer",
     "storage/remote": "protocol server client .",
-    "storage/backup": "format encryption catalog source upload restore",
+    "storage/backup": "format encryption catalog source upload restore jobs",
     "storage/node": "disk apply checkpoint state log_only striping repair placement scrub clone .",
 }
 # In core/server the order applies to headers only, because most of its source files use the Session.
 ORDERED_BY_HEADERS_ONLY = ("core/server",)
 # Includes that point upward and are accepted, as (directory, header).
 EXCEPTIONS = {
-    ("core/exec/functions", "core/exec/ddl/account/account_editor.h"),
-    ("core/exec/functions", "core/exec/ddl/account/password_strength.h"),
+    ("core/engine/exec/functions", "core/engine/exec/ddl/account/account_editor.h"),
+    ("core/engine/exec/functions", "core/engine/exec/ddl/account/password_strength.h"),
 }
 
 # The state machines of the quorum use no clock, disk, socket or event loop.
@@ -76,8 +75,8 @@ BANNED_IN_HEADERS = re.compile(r"<(iostream|sstream|regex|future|filesystem|thre
                                r"nlohmann/json\.hpp)>")
 # Only the source files of the same module include these headers, so they may expose a library.
 PRIVATE_HEADERS = ("core/control/lifecycle/cluster_members.h",
-                   "core/config/yaml_reader.h", "core/config/layout_parser.h",
-                   "core/config/cluster_settings_parse.h", "core/control/api/api_exchange.h",
+                   "core/cluster/config/yaml_reader.h", "core/cluster/config/layout_parser.h",
+                   "core/cluster/config/cluster_settings_parse.h", "core/control/api/api_exchange.h",
                    "core/rds/protocol/json.h")
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<][^">]+[">])', re.M)
 

@@ -1,11 +1,11 @@
 #!/usr/bin/python3
-"""Generates core/types/weights/tables by querying MySQL 8.0 for the WEIGHT_STRING() of each character.
+"""Generates core/engine/types/weights/tables by querying MySQL 8.0 for the WEIGHT_STRING() of each character.
 
     write_weight_tables.py [--out DIRECTORY]
 
 The tables are part of the on-disk format of indexes and must never change. This script documents their origin and adds
 the tables of new collations. If `git status` shows no change after a run, they still match MySQL. Their format is
-described in core/types/weights/weight_table.h. See test/sql/mysql_server.py for the origin of the server.
+described in core/engine/types/weights/weight_table.h. See test/sql/mysql_server.py for the origin of the server.
 """
 import argparse
 import collections
@@ -152,7 +152,7 @@ def write_tables(server, directory):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--out", type=pathlib.Path, default=ROOT / "core/types/weights/tables")
+    parser.add_argument("--out", type=pathlib.Path, default=ROOT / "core/engine/types/weights/tables")
     directory = parser.parse_args().out
     with MySqlServer(programs()) as mysql:
         mysql.query("CREATE USER admin IDENTIFIED BY 'secret'; GRANT ALL ON *.* TO admin").check_returncode()

@@ -4,8 +4,8 @@
 
 #include "cmd/sixfoldctl/command/password_prompt.h"
 #include "core/base/json_text.h"
-#include "core/config/cluster_config.h"
-#include "core/config/password_file.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/config/password_file.h"
 
 namespace sixfold::control {
 namespace {

@@ -5,10 +5,10 @@
 #include <cerrno>
 #include <nlohmann/json.hpp>
 
+#include "core/aws/signature/signature_v4.h"
 #include "core/base/json_text.h"
-#include "core/config/runtime_mounts.h"
+#include "core/cluster/config/runtime_mounts.h"
 #include "core/control/api/api_server.h"
-#include "core/signature/signature_v4.h"
 
 namespace sixfold::control {
 

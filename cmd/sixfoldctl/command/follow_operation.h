@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/api/api_server.h"
 #include "core/control/operations/operation_record.h"
 

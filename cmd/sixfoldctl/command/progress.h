@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::control {
 

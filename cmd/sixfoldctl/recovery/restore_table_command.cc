@@ -6,7 +6,7 @@
 #include "cmd/sixfoldctl/command/follow_operation.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/base/json_text.h"
-#include "core/config/password_file.h"
+#include "core/cluster/config/password_file.h"
 
 namespace sixfold::control {
 

@@ -9,11 +9,11 @@
 #include <set>
 
 #include "cmd/sixfoldctl/command/outcome.h"
+#include "core/aws/encryption/cluster_layout.h"
+#include "core/aws/encryption/directory_locking.h"
+#include "core/aws/encryption/key_file.h"
 #include "core/control/backup/backup_status.h"
 #include "core/control/lifecycle/cluster_directories.h"
-#include "core/encryption/cluster_layout.h"
-#include "core/encryption/directory_locking.h"
-#include "core/encryption/key_file.h"
 
 namespace sixfold::control {
 namespace {

@@ -1,7 +1,7 @@
 #include "cmd/sixfoldctl/storage/storage_call.h"
 
+#include "core/cluster/topology/control_socket.h"
 #include "core/control/api/api_server.h"
-#include "core/topology/control_socket.h"
 
 namespace sixfold::control {
 

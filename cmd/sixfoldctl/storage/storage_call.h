@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::control {
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/base/status.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::control {
 

@@ -16,7 +16,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/log.h"
-#include "core/topology/instance_status.h"
+#include "core/cluster/topology/instance_status.h"
 
 namespace sixfold::control {
 namespace {

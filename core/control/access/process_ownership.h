@@ -18,7 +18,7 @@
 #include <string>
 
 #include "core/base/status.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/state/control_state.h"
 
 namespace sixfold::control {

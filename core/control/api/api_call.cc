@@ -8,8 +8,8 @@
 
 #include "core/base/clock.h"
 #include "core/base/unique_fd.h"
+#include "core/cluster/topology/unix_socket.h"
 #include "core/control/api/api_server.h"
-#include "core/topology/unix_socket.h"
 
 namespace sixfold::control {
 namespace {

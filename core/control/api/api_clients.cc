@@ -8,7 +8,7 @@
 
 #include <algorithm>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::control {
 namespace {

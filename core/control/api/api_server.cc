@@ -13,8 +13,8 @@
 #include <set>
 
 #include "core/base/unique_fd.h"
+#include "core/cluster/topology/unix_socket.h"
 #include "core/control/api/api_clients.h"
-#include "core/topology/unix_socket.h"
 
 namespace sixfold::control {
 namespace {

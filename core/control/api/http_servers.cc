@@ -3,11 +3,11 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/cluster/topology/listeners.h"
 #include "core/control/access/admin_audit_log.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/console/console_files.h"
 #include "core/protocol/key_pair.h"
-#include "core/topology/listeners.h"
 
 namespace sixfold::control {
 namespace {

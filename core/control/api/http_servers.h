@@ -13,7 +13,7 @@
 #include <string>
 
 #include "core/base/clock.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/api/api_server.h"
 #include "core/control/api/api_tokens.h"
 

@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "core/config/serverless_config.h"
-#include "core/config/size_class.h"
+#include "core/cluster/config/serverless_config.h"
+#include "core/cluster/config/size_class.h"
 #include "core/control/api/openapi_text.h"
 #include "core/control/api/permissions.h"
 

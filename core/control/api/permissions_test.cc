@@ -5,8 +5,8 @@
 
 #include <set>
 
+#include "core/cluster/topology/storage_commands.h"
 #include "core/control/api/native_api.h"
-#include "core/topology/storage_commands.h"
 
 namespace sixfold::control {
 namespace {

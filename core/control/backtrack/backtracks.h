@@ -12,7 +12,7 @@
 #include <string>
 
 #include "core/base/clock.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/backtrack/backtrack_status.h"
 #include "core/control/operations/operation_record.h"
 #include "core/control/supervisor/callbacks.h"

@@ -18,7 +18,7 @@
 #include <string>
 
 #include "core/base/clock.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/backup/backup_status.h"
 
 namespace sixfold::control {

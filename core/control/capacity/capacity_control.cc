@@ -1,6 +1,6 @@
 #include "core/control/capacity/capacity_control.h"
 
-#include "core/config/size_class.h"
+#include "core/cluster/config/size_class.h"
 #include "core/control/supervisor/supervisor.h"
 
 namespace sixfold::control {

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/aws/signature/credential_text.h"
+#include "core/aws/signature/signature_v4.h"
 #include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/resources/resource_store.h"
-#include "core/signature/credential_text.h"
-#include "core/signature/signature_v4.h"
 
 namespace sixfold::control {
 namespace {

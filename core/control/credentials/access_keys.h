@@ -1,5 +1,5 @@
 // AccessKeys decides which access keys are valid, and publishes them to the instances and to
-// sixfold-rds-api (core/topology/access_files.h). The keys apply to all clusters of the
+// sixfold-rds-api (core/cluster/topology/access_files.h). The keys apply to all clusters of the
 // configuration file. The object belongs to the first cluster, whose ResourceStore holds:
 //
 //   access-key/<ID>        a key that was created through the API, with its secret
@@ -21,8 +21,8 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
+#include "core/cluster/topology/access_files.h"
 #include "core/control/supervisor/callbacks.h"
-#include "core/topology/access_files.h"
 
 namespace sixfold::control {
 

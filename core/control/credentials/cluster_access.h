@@ -1,12 +1,12 @@
 // ClusterAccessPublisher keeps the file run/access.json of one cluster up to date
-// (core/topology/access_files.h). All methods run on the event loop's thread.
+// (core/cluster/topology/access_files.h). All methods run on the event loop's thread.
 #pragma once
 
 #include <optional>
 #include <string>
 
 #include "core/base/runtime/event_loop.h"
-#include "core/topology/access_files.h"
+#include "core/cluster/topology/access_files.h"
 
 namespace sixfold::control {
 

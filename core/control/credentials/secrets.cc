@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/aws/signature/credential_text.h"
 #include "core/base/json_text.h"
 #include "core/control/resources/resource_store.h"
-#include "core/signature/credential_text.h"
 
 namespace sixfold::control {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <utility>
 
+#include "core/aws/encryption/directory_locking.h"
 #include "core/base/disk/fscrypt.h"
 #include "core/base/log.h"
 #include "core/control/encryption/memory_exposure.h"
-#include "core/encryption/directory_locking.h"
 
 namespace sixfold::control {
 namespace {

@@ -15,9 +15,9 @@
 #include <optional>
 #include <string>
 
+#include "core/aws/encryption/data_key.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/runtime/worker_thread.h"
-#include "core/encryption/data_key.h"
 
 namespace sixfold::control {
 

@@ -4,15 +4,15 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "core/aws/encryption/cluster_layout.h"
+#include "core/aws/encryption/directory_locking.h"
 #include "core/base/json_text.h"
 #include "core/base/log.h"
-#include "core/config/data_key_files.h"
+#include "core/cluster/config/data_key_files.h"
 #include "core/control/encryption/memory_exposure.h"
 #include "core/control/events/event_history.h"
 #include "core/control/operations/backup_jobs.h"
 #include "core/control/reconfigure/reconfigurer.h"
-#include "core/encryption/cluster_layout.h"
-#include "core/encryption/directory_locking.h"
 
 namespace sixfold::control {
 namespace {

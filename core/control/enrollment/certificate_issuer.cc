@@ -4,11 +4,11 @@
 #include <fstream>
 #include <sstream>
 
+#include "core/aws/signature/signature_v4.h"
 #include "core/base/log.h"
 #include "core/control/enrollment/host_certificates.h"
 #include "core/control/events/event_history.h"
 #include "core/control/revisions/cluster_section.h"
-#include "core/signature/signature_v4.h"
 
 namespace sixfold::control {
 namespace {

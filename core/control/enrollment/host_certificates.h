@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 
 struct x509_st;
 

@@ -2,14 +2,14 @@
 
 #include <algorithm>
 
+#include "core/aws/encryption/aead.h"
+#include "core/aws/signature/signature_v4.h"
 #include "core/base/bytes.h"
 #include "core/control/enrollment/host_certificates.h"
 #include "core/control/enrollment/host_edits.h"
 #include "core/control/enrollment/join_protocol.h"
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/monitor/metrics_text.h"
-#include "core/encryption/aead.h"
-#include "core/signature/signature_v4.h"
 
 namespace sixfold::control {
 namespace {

@@ -10,7 +10,7 @@
 #include <cstdlib>
 
 #include "core/base/check.h"
-#include "core/topology/listeners.h"
+#include "core/cluster/topology/listeners.h"
 
 namespace sixfold::control {
 namespace {

@@ -9,7 +9,7 @@
 #include <memory>
 
 #include "core/base/unique_fd.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/enrollment/join_protocol.h"
 #include "core/control/supervisor/callbacks.h"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/config/services/event_categories.h"
+#include "core/cluster/config/services/event_categories.h"
 
 namespace sixfold::control {
 

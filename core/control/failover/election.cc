@@ -5,10 +5,10 @@
 
 #include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/cluster/topology/control_socket.h"
 #include "core/control/failover/failover_target.h"
 #include "core/control/failover/promote_reply.h"
 #include "core/control/health/storage_health.h"
-#include "core/topology/control_socket.h"
 
 namespace sixfold::control {
 

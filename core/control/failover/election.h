@@ -1,7 +1,8 @@
 // Election chooses the writer instance, fails over when the writer is lost, and maintains the
-// topology record (core/topology/topology.h), which names the writer and its epoch. Each new writer
-// has a higher epoch than the previous one. Of a cluster's sixfoldd processes, only the leader
-// (hosts/cluster_store.h) makes these decisions, except after the loss of a host (fast_failover.h).
+// topology record (core/cluster/topology/topology.h), which names the writer and its epoch. Each
+// new writer has a higher epoch than the previous one. Of a cluster's sixfoldd processes, only the
+// leader (hosts/cluster_store.h) makes these decisions, except after the loss of a host
+// (fast_failover.h).
 //
 //   none -> promoting -> steady -> none         (the writer exits, hangs or loses its role)
 //   steady -> demoting -> promoting -> steady   (planned failover)
@@ -34,11 +35,11 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/topology.h"
 #include "core/control/hosts/cluster_store.h"
 #include "core/control/supervisor/call.h"
 #include "core/control/supervisor/instance.h"
-#include "core/topology/topology.h"
 
 namespace sixfold::control {
 

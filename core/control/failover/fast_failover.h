@@ -24,7 +24,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/hosts/cluster_store.h"
 #include "core/control/supervisor/instance.h"
 

@@ -14,7 +14,7 @@
 #include <memory>
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/gateway/gateway_routes.h"
 #include "core/control/supervisor/call.h"
 

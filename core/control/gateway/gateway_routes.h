@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/unique_fd.h"
-#include "core/config/network_range.h"
+#include "core/cluster/config/network_range.h"
 
 namespace sixfold::control {
 

@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
-#include "core/topology/client_refusal.h"
+#include "core/cluster/topology/client_refusal.h"
 
 namespace sixfold::control {
 namespace {

@@ -9,8 +9,8 @@
 
 #include "core/base/json_text.h"
 #include "core/base/net/tcp_options.h"
+#include "core/cluster/topology/unix_socket.h"
 #include "core/protocol/proxy_header.h"
-#include "core/topology/unix_socket.h"
 
 namespace sixfold::control {
 namespace {

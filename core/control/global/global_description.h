@@ -3,9 +3,9 @@
 
 #include <string>
 
+#include "core/cluster/topology/global_status.h"
 #include "core/control/global/global_catalog.h"
 #include "core/control/global/member_reports.h"
-#include "core/topology/global_status.h"
 
 namespace sixfold::control {
 

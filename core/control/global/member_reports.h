@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/topology/global_status.h"
-#include "core/topology/replicator.h"
+#include "core/cluster/topology/global_status.h"
+#include "core/cluster/topology/replicator.h"
 
 namespace sixfold::control {
 

@@ -15,9 +15,9 @@
 #include <cstdint>
 #include <string>
 
+#include "core/cluster/topology/replicator.h"
 #include "core/control/failover/election.h"
 #include "core/control/global/global_record.h"
-#include "core/topology/replicator.h"
 
 namespace sixfold::control {
 

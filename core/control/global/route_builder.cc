@@ -4,12 +4,12 @@
 #include <sys/socket.h>
 
 #include "core/base/log.h"
+#include "core/cluster/topology/listeners.h"
+#include "core/cluster/topology/unix_socket.h"
 #include "core/control/global/local_member.h"
 #include "core/control/global/member_step.h"
 #include "core/control/reconfigure/member_edits.h"
 #include "core/control/supervisor/supervisor.h"
-#include "core/topology/listeners.h"
-#include "core/topology/unix_socket.h"
 
 namespace sixfold::control {
 namespace {

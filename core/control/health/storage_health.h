@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "core/base/lag_tracker.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/health/health.h"
 #include "core/control/supervisor/storage_status.h"
 

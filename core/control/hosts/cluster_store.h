@@ -1,6 +1,6 @@
 // ClusterStore is the interface through which the sixfoldd processes of a cluster agree on the
-// current topology record (core/topology/topology.h) and on a leader, the one among them that
-// chooses the writer. A single host needs no agreement and uses LocalStore. Several hosts use
+// current topology record (core/cluster/topology/topology.h) and on a leader, the one among them
+// that chooses the writer. A single host needs no agreement and uses LocalStore. Several hosts use
 // EtcdStore.
 //
 // Invariants
@@ -15,7 +15,7 @@
 #include <string>
 
 #include "core/base/status.h"
-#include "core/topology/topology.h"
+#include "core/cluster/topology/topology.h"
 
 namespace sixfold::control {
 

@@ -12,7 +12,7 @@
 #include <charconv>
 
 #include "core/base/check.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::control {
 namespace {

@@ -28,7 +28,7 @@
 #include <string>
 
 #include "core/base/clock.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/hosts/cluster_store.h"
 #include "core/control/hosts/etcd_client.h"
 

@@ -15,7 +15,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/net/network.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/supervisor/call.h"
 
 namespace sixfold::control {

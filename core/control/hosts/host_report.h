@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "core/base/status.h"
+#include "core/cluster/topology/instance_status.h"
 #include "core/control/hosts/host_resources.h"
 #include "core/control/supervisor/instance.h"
-#include "core/topology/instance_status.h"
 
 namespace sixfold::control {
 

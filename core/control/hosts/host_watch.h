@@ -14,7 +14,7 @@
 #include <string>
 
 #include "core/base/clock.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/hosts/host_links.h"
 #include "core/control/hosts/host_report.h"
 

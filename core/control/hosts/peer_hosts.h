@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/hosts/host_links.h"
 #include "core/control/hosts/host_watch.h"
 #include "core/control/supervisor/instance.h"

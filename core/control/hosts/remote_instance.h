@@ -1,6 +1,6 @@
 // RemoteInstance represents an instance on another host, based on the reports of that host's
-// sixfoldd. It copies each report to a status page (core/topology/instance_status.h) on this host,
-// with pid 0, where the local proxy and instances read it.
+// sixfoldd. It copies each report to a status page (core/cluster/topology/instance_status.h) on
+// this host, with pid 0, where the local proxy and instances read it.
 //
 // While the other host is unreachable, the instance counts as not running. If it is the writer,
 // Election nevertheless keeps it as long as the readers see it writing. If a replaced writer keeps

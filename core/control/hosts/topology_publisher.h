@@ -9,9 +9,9 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/topology.h"
 #include "core/control/hosts/cluster_store.h"
-#include "core/topology/topology.h"
 
 namespace sixfold::control {
 

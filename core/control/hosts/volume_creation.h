@@ -14,7 +14,7 @@
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::control {
 

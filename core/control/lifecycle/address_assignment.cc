@@ -6,9 +6,9 @@
 #include <algorithm>
 
 #include "core/base/random.h"
-#include "core/config/address_pool.h"
+#include "core/cluster/config/address_pool.h"
+#include "core/cluster/topology/listeners.h"
 #include "core/control/reconfigure/member_edits.h"
-#include "core/topology/listeners.h"
 
 namespace sixfold::control {
 namespace {

@@ -22,7 +22,7 @@
 #include <vector>
 
 #include "core/base/unique_fd.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/lifecycle/cluster_record.h"
 
 namespace sixfold::control {

@@ -1,13 +1,13 @@
 #include "core/control/lifecycle/cloned_volume.h"
 
 #include "core/base/log.h"
+#include "core/cluster/topology/fork_coordinator.h"
 #include "core/control/backtrack/backtracks.h"
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/lifecycle/restored_volume.h"
 #include "core/control/pause/pause_controller.h"
 #include "core/control/supervisor/supervisor.h"
 #include "core/control/view/cluster_view.h"
-#include "core/topology/fork_coordinator.h"
 
 namespace sixfold::control {
 namespace {

@@ -1,5 +1,5 @@
 // The origin of a volume that is a copy-on-write clone of a running cluster's. Its step makes the
-// source's storage daemons fork the volume (core/topology/fork_coordinator.h).
+// source's storage daemons fork the volume (core/cluster/topology/fork_coordinator.h).
 #pragma once
 
 #include "core/control/lifecycle/cluster_lifecycle.h"

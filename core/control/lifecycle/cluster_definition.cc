@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
-#include "core/config/runtime_mounts.h"
+#include "core/cluster/config/runtime_mounts.h"
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/lifecycle/cluster_members.h"
 #include "core/control/state/master_password_file.h"

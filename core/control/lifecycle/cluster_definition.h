@@ -9,7 +9,7 @@
 #include <functional>
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/lifecycle/address_assignment.h"
 
 namespace sixfold::control {

@@ -12,11 +12,11 @@
 #include "core/base/disk/private_files.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/disk/shared_memory_directories.h"
-#include "core/config/data_key_files.h"
-#include "core/config/runtime_mounts.h"
+#include "core/cluster/config/data_key_files.h"
+#include "core/cluster/config/runtime_mounts.h"
+#include "core/cluster/topology/instance_status.h"
 #include "core/control/state/control_state.h"
 #include "core/control/state/preflight.h"
-#include "core/topology/instance_status.h"
 
 namespace sixfold::control {
 namespace {

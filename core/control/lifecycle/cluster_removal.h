@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/lifecycle/cluster_record.h"
 #include "core/control/operations/job.h"
 

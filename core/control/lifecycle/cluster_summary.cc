@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/cluster/topology/instance_status.h"
 #include "core/control/backtrack/backtracks.h"
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/lifecycle/runtime_clusters.h"
@@ -15,7 +16,6 @@
 #include "core/control/state/master_password_file.h"
 #include "core/control/supervisor/creation_times.h"
 #include "core/control/view/cluster_view.h"
-#include "core/topology/instance_status.h"
 
 namespace sixfold::control {
 namespace {

@@ -1,10 +1,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "core/config/address_pool.h"
+#include "core/cluster/config/address_pool.h"
+#include "core/cluster/topology/listeners.h"
 #include "core/control/lifecycle/create_cluster_task.h"
 #include "core/control/lifecycle/restored_volume.h"
-#include "core/topology/listeners.h"
 
 namespace sixfold::control {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/nodes/node_description.h"
 
 namespace sixfold::control {

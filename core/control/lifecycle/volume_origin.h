@@ -13,7 +13,7 @@
 #include <memory>
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/lifecycle/cluster_record.h"
 #include "core/control/operations/operation_record.h"
 #include "core/control/supervisor/callbacks.h"

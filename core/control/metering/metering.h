@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "core/base/runtime/event_loop.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/metering/cluster_meter.h"
 
 namespace sixfold::control {

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <memory>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/monitor/load_collector.h"
 #include "core/control/monitor/os_metrics.h"
 

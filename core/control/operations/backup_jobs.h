@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/operations/job.h"
 #include "core/control/operations/operations.h"
 

@@ -31,7 +31,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/health/health.h"
 #include "core/control/pause/client_activity.h"
 #include "core/control/pause/pause_record.h"

@@ -16,7 +16,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/reconfigure/config_file.h"
 
 namespace sixfold::control {

@@ -12,7 +12,7 @@
 #include <filesystem>
 
 #include "core/base/disk/replace_file.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/reconfigure/instance_ports.h"
 #include "core/control/reconfigure/member_edits.h"
 #include "core/control/reconfigure/scaled_readers.h"

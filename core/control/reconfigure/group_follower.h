@@ -1,6 +1,6 @@
 // GroupFollower tracks the values that one cluster and its instances take from their parameter
 // groups, and keeps them in the file that an instance reads at startup
-// (core/topology/group_parameters.h).
+// (core/cluster/topology/group_parameters.h).
 //
 // The groups are the only source of truth, and the cluster compares itself with them when it starts
 // and whenever it delivers parameters. A change of a group therefore needs no second durable step,
@@ -11,8 +11,8 @@
 #include <optional>
 #include <string>
 
+#include "core/cluster/topology/group_parameters.h"
 #include "core/control/resources/parameter_group.h"
-#include "core/topology/group_parameters.h"
 
 namespace sixfold::control {
 

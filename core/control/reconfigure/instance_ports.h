@@ -2,7 +2,7 @@
 // running instance cannot change its port, so edits of that list must spell out some ports.
 #pragma once
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/reconfigure/config_file.h"
 
 namespace sixfold::control {

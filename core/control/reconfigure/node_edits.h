@@ -2,7 +2,7 @@
 // nodes of two configurations.
 #pragma once
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/reconfigure/config_change.h"
 #include "core/control/reconfigure/config_file.h"
 

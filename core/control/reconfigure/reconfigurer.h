@@ -21,7 +21,7 @@
 #include <string>
 #include <vector>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/reconfigure/config_change.h"
 #include "core/control/reconfigure/config_file.h"
 #include "core/control/reconfigure/instance_parameters.h"

@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/hosts/etcd_client.h"
 #include "core/control/resources/stored_document.h"
 

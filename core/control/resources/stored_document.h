@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "core/base/runtime/event_loop.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/supervisor/callbacks.h"
 
 namespace sixfold::control {

@@ -5,7 +5,7 @@
 
 #include "core/base/json_text.h"
 #include "core/base/log.h"
-#include "core/config/host_list.h"
+#include "core/cluster/config/host_list.h"
 #include "core/control/hosts/etcd_client.h"
 #include "core/control/revisions/cluster_section.h"
 #include "core/control/state/control_state.h"

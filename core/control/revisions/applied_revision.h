@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/revisions/revision_record.h"
 
 namespace sixfold::control {

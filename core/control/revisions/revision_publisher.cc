@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/aws/encryption/aead.h"
 #include "core/base/json_text.h"
 #include "core/control/hosts/etcd_client.h"
 #include "core/control/revisions/host_outcome.h"
-#include "core/encryption/aead.h"
 
 namespace sixfold::control {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/aws/encryption/aead.h"
+#include "core/aws/signature/signature_v4.h"
 #include "core/base/json_text.h"
 #include "core/control/hosts/etcd_client.h"
-#include "core/encryption/aead.h"
-#include "core/signature/signature_v4.h"
 
 namespace sixfold::control {
 namespace {

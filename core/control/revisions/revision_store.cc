@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/aws/encryption/aead.h"
 #include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/hosts/etcd_client.h"
 #include "core/control/state/control_state.h"
-#include "core/encryption/aead.h"
 
 namespace sixfold::control {
 namespace {

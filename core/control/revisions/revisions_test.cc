@@ -4,10 +4,10 @@
 #include <fstream>
 #include <sstream>
 
+#include "core/aws/encryption/aead.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/disk/temporary_directory.h"
 #include "core/control/revisions/host_file.h"
-#include "core/encryption/aead.h"
 
 namespace sixfold::control {
 namespace {

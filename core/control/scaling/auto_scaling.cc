@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/config/instance_resources.h"
+#include "core/cluster/config/instance_resources.h"
 #include "core/control/reconfigure/scaled_readers.h"
 #include "core/control/supervisor/instance.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/config/instance_resources.h"
+#include "core/cluster/config/instance_resources.h"
 #include "core/control/reconfigure/member_edits.h"
 #include "core/control/scaling/reader_placement.h"
 

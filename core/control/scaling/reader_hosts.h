@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/hosts/host_resources.h"
 
 namespace sixfold::control {

@@ -16,7 +16,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::control {
 

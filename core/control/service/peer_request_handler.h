@@ -12,7 +12,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/hosts/host_report.h"
 #include "core/control/supervisor/open_calls.h"
 

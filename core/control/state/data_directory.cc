@@ -6,8 +6,8 @@
 #include <cerrno>
 
 #include "core/base/log.h"
+#include "core/cluster/topology/data_dir_identity.h"
 #include "core/control/state/preflight.h"
-#include "core/topology/data_dir_identity.h"
 
 namespace sixfold::control {
 

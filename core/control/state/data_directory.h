@@ -8,7 +8,7 @@
 
 #include "core/base/status.h"
 #include "core/base/unique_fd.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/state/control_state.h"
 #include "core/control/state/data_dir_reserve.h"
 

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "core/config/cluster_config.h"
-#include "core/config/runtime_mounts.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/config/runtime_mounts.h"
 
 namespace sixfold::control {
 

@@ -17,7 +17,7 @@
 #include "core/base/disk/private_files.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/version.h"
-#include "core/release/feature_level.h"
+#include "core/cluster/release/feature_level.h"
 
 namespace sixfold::control {
 namespace {

@@ -6,7 +6,7 @@
 #include <cstring>
 
 #include "core/base/checksum.h"
-#include "core/topology/instance_status.h"
+#include "core/cluster/topology/instance_status.h"
 
 namespace sixfold::control {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
-#include "core/topology/control_socket.h"
+#include "core/cluster/topology/control_socket.h"
 
 namespace sixfold::control {
 

@@ -1,7 +1,7 @@
-// EndpointSockets owns the listening sockets of a cluster's endpoints (core/topology/listeners.h).
-// A change has two steps: OpenNew() does everything that can fail, and Commit() puts the result
-// into effect. While the cluster is paused and has no proxy, this class watches the sockets for the
-// next client. All methods run on the event loop's thread.
+// EndpointSockets owns the listening sockets of a cluster's endpoints
+// (core/cluster/topology/listeners.h). A change has two steps: OpenNew() does everything that can
+// fail, and Commit() puts the result into effect. While the cluster is paused and has no proxy,
+// this class watches the sockets for the next client. All methods run on the event loop's thread.
 #pragma once
 
 #include <functional>
@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "core/base/runtime/event_loop.h"
-#include "core/config/cluster_config.h"
-#include "core/topology/client_refusal.h"
-#include "core/topology/listeners.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/client_refusal.h"
+#include "core/cluster/topology/listeners.h"
 
 namespace sixfold::control {
 

@@ -1,6 +1,7 @@
 // Instance is sixfoldd's view of one DB instance: whether its process is running, what its status
-// page (core/topology/instance_status.h) says, and whether it is hung. LocalInstance observes a
-// process on this host directly. RemoteInstance relies on the reports of another host's sixfoldd.
+// page (core/cluster/topology/instance_status.h) says, and whether it is hung. LocalInstance
+// observes a process on this host directly. RemoteInstance relies on the reports of another host's
+// sixfoldd.
 #pragma once
 
 #include <fmt/format.h>
@@ -9,10 +10,10 @@
 #include <string>
 #include <vector>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/instance_status.h"
+#include "core/cluster/topology/topology.h"
 #include "core/control/supervisor/call.h"
-#include "core/topology/instance_status.h"
-#include "core/topology/topology.h"
 
 namespace sixfold::control {
 

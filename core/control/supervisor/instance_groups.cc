@@ -4,7 +4,7 @@
 
 #include "core/base/log.h"
 #include "core/base/os/process_memory.h"
-#include "core/topology/instance_status.h"
+#include "core/cluster/topology/instance_status.h"
 
 namespace sixfold::control {
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "core/config/instance_resources.h"
+#include "core/cluster/config/instance_resources.h"
 #include "core/control/state/control_state.h"
 #include "core/control/supervisor/control_groups.h"
 

@@ -8,8 +8,8 @@
 #include "core/base/disk/replace_file.h"
 #include "core/base/disk/shared_memory_directories.h"
 #include "core/base/log.h"
-#include "core/config/data_key_files.h"
-#include "core/config/runtime_mounts.h"
+#include "core/cluster/config/data_key_files.h"
+#include "core/cluster/config/runtime_mounts.h"
 
 namespace sixfold::control {
 

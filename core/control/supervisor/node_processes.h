@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/supervisor/supervised.h"
 
 namespace sixfold::control {

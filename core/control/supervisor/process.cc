@@ -18,8 +18,8 @@ extern "C" {
 
 #include "core/base/check.h"
 #include "core/base/log.h"
+#include "core/cluster/topology/instance_status.h"
 #include "core/control/supervisor/fork_child.h"
-#include "core/topology/instance_status.h"
 
 namespace sixfold::control {
 namespace {

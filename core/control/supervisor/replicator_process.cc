@@ -8,7 +8,7 @@
 
 #include "core/base/disk/replace_file.h"
 #include "core/base/log.h"
-#include "core/topology/instance_status.h"
+#include "core/cluster/topology/instance_status.h"
 
 namespace sixfold::control {
 namespace {

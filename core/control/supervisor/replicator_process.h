@@ -10,10 +10,10 @@
 #include <optional>
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/replicator.h"
 #include "core/control/supervisor/call.h"
 #include "core/control/supervisor/supervised.h"
-#include "core/topology/replicator.h"
 
 namespace sixfold::control {
 

@@ -11,7 +11,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/supervisor/call.h"
 #include "core/control/supervisor/placement_status.h"
 

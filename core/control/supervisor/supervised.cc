@@ -5,7 +5,7 @@
 
 #include "core/base/check.h"
 #include "core/base/log.h"
-#include "core/topology/control_socket.h"
+#include "core/cluster/topology/control_socket.h"
 
 namespace sixfold::control {
 namespace {

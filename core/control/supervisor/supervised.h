@@ -18,7 +18,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/supervisor/process.h"
 
 namespace sixfold::control {

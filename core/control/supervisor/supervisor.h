@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/supervisor/backup_process.h"
 #include "core/control/supervisor/instance_groups.h"
 #include "core/control/supervisor/instance_list.h"

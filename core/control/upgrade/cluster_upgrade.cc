@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/log.h"
+#include "core/cluster/release/feature_level.h"
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/hosts/peer_hosts.h"
 #include "core/control/state/preflight.h"
@@ -15,7 +16,6 @@
 #include "core/control/upgrade/read_server_replacement.h"
 #include "core/control/upgrade/replicator_replacement.h"
 #include "core/control/upgrade/storage_replacement.h"
-#include "core/release/feature_level.h"
 
 namespace sixfold::control {
 namespace {

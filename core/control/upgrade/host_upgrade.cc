@@ -1,7 +1,7 @@
 #include "core/control/upgrade/host_upgrade.h"
 
+#include "core/cluster/release/feature_level.h"
 #include "core/control/upgrade/cluster_upgrade.h"
-#include "core/release/feature_level.h"
 
 namespace sixfold::control {
 namespace {

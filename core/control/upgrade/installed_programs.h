@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/release/release.h"
+#include "core/cluster/release/release.h"
 
 namespace sixfold::control {
 

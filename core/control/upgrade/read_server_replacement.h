@@ -4,9 +4,9 @@
 
 #include <sys/socket.h>
 
+#include "core/cluster/topology/unix_socket.h"
 #include "core/control/supervisor/supervisor.h"
 #include "core/control/upgrade/replacement.h"
-#include "core/topology/unix_socket.h"
 
 namespace sixfold::control {
 

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "core/cluster/release/release.h"
 #include "core/control/upgrade/replacement.h"
-#include "core/release/release.h"
 
 namespace sixfold::control {
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/backtrack/backtrack_status.h"
 #include "core/control/backup/backup_status.h"
 #include "core/control/encryption/encryption_status.h"

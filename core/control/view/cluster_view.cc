@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/uuid.h"
+#include "core/cluster/topology/endpoint_rule.h"
 #include "core/control/backtrack/backtracks.h"
 #include "core/control/backup/backup_monitor.h"
 #include "core/control/failover/election.h"
@@ -19,7 +20,6 @@
 #include "core/control/supervisor/endpoint_sockets.h"
 #include "core/control/supervisor/supervisor.h"
 #include "core/control/view/health_check.h"
-#include "core/topology/endpoint_rule.h"
 
 namespace sixfold::control {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/failover/election.h"
 #include "core/control/health/health.h"
 #include "core/control/health/storage_health.h"

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "core/base/runtime/event_loop.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/supervisor/open_calls.h"
 
 namespace sixfold::control {

@@ -4,13 +4,13 @@
 
 #include <random>
 
-#include "core/binlog/decode/event_reader.h"
-#include "core/binlog/decode/transaction_decoder.h"
+#include "core/engine/binlog/decode/event_reader.h"
+#include "core/engine/binlog/decode/transaction_decoder.h"
+#include "core/engine/replication/source_connection.h"
+#include "core/engine/sql/token_editor.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/migrate/row_format.h"
-#include "core/replication/source_connection.h"
-#include "core/sql/token_editor.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/names.h"
 
 namespace sixfold::migrate {
 namespace {

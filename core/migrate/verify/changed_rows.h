@@ -9,7 +9,7 @@
 #include <set>
 #include <vector>
 
-#include "core/binlog/decode/source_transaction.h"
+#include "core/engine/binlog/decode/source_transaction.h"
 #include "core/migrate/source_server.h"
 #include "core/migrate/workers.h"
 

@@ -6,9 +6,9 @@
 
 #include <algorithm>
 
-#include "core/sql/printer.h"
-#include "core/sql/token_editor.h"
-#include "core/types/text/charset.h"
+#include "core/engine/sql/printer.h"
+#include "core/engine/sql/token_editor.h"
+#include "core/engine/types/text/charset.h"
 
 namespace sixfold::migrate {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <absl/strings/str_split.h>
 
+#include "core/engine/replication/replication_filter.h"
+#include "core/engine/types/names.h"
 #include "core/migrate/checks.h"
 #include "core/migrate/verify/verification.h"
-#include "core/replication/replication_filter.h"
-#include "core/types/names.h"
 
 namespace sixfold::migrate {
 namespace {

@@ -4,7 +4,7 @@
 #include <absl/strings/match.h>
 #include <fmt/ranges.h>
 
-#include "core/signature/signature_v4.h"
+#include "core/aws/signature/signature_v4.h"
 
 namespace sixfold::rds {
 namespace {

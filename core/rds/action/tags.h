@@ -2,7 +2,7 @@
 // API, which are JSON objects.
 #pragma once
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/rds/protocol/parameters.h"
 
 namespace sixfold::rds {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/api/api_tokens.h"
 #include "core/rds/protocol/aws_error.h"
 #include "core/rds/protocol/json.h"

@@ -2,7 +2,7 @@
 
 #include <absl/strings/match.h>
 
-#include "core/config/maintenance_window.h"
+#include "core/cluster/config/maintenance_window.h"
 #include "core/rds/clusters/fixed_parameters.h"
 #include "core/rds/clusters/log_exports.h"
 #include "core/rds/clusters/stored_parameters.h"

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "core/config/serverless_config.h"
+#include "core/cluster/config/serverless_config.h"
 #include "core/rds/protocol/aws_error.h"
 
 namespace sixfold::rds {

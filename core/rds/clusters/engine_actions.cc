@@ -1,7 +1,7 @@
 #include "core/rds/clusters/engine_actions.h"
 
 #include "core/base/version.h"
-#include "core/config/size_class.h"
+#include "core/cluster/config/size_class.h"
 #include "core/rds/action/engine.h"
 #include "core/rds/clusters/fixed_parameters.h"
 #include "core/rds/clusters/log_exports.h"

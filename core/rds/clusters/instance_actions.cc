@@ -2,7 +2,7 @@
 
 #include <absl/strings/match.h>
 
-#include "core/config/size_class.h"
+#include "core/cluster/config/size_class.h"
 #include "core/rds/action/cluster_lookup.h"
 #include "core/rds/action/engine.h"
 #include "core/rds/action/identifier.h"

@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "core/config/maintenance_window.h"
+#include "core/cluster/config/maintenance_window.h"
 #include "core/rds/groups/group_resources.h"
 #include "core/rds/protocol/aws_error.h"
 

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "core/aws/signature/iam_token.h"
 #include "core/base/json_text.h"
+#include "core/cluster/topology/access_files.h"
+#include "core/cluster/topology/listeners.h"
 #include "core/rds/data_api/data_api_errors.h"
 #include "core/rds/secrets/secret_lookup.h"
-#include "core/signature/iam_token.h"
-#include "core/topology/access_files.h"
-#include "core/topology/listeners.h"
 
 namespace sixfold::rds {
 namespace {

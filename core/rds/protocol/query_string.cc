@@ -7,9 +7,9 @@
 #include <charconv>
 #include <vector>
 
+#include "core/aws/signature/signature_v4.h"
 #include "core/base/json_text.h"
 #include "core/rds/protocol/aws_error.h"
-#include "core/signature/signature_v4.h"
 
 namespace sixfold::rds {
 namespace {

@@ -1,8 +1,8 @@
 #include "core/rds/secrets/managed_secret.h"
 
+#include "core/aws/signature/credential_text.h"
 #include "core/base/json_text.h"
 #include "core/rds/secrets/secret_lookup.h"
-#include "core/signature/credential_text.h"
 
 namespace sixfold::rds {
 namespace {

@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/aws/signature/signature_v4.h"
 #include "core/base/utc_time.h"
 #include "core/rds/protocol/aws_error.h"
 #include "core/rds/protocol/query_string.h"
-#include "core/signature/signature_v4.h"
 
 namespace sixfold::rds {
 namespace {

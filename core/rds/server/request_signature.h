@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "core/config/rds_api_config.h"
+#include "core/cluster/config/rds_api_config.h"
 #include "core/control/api/api_server.h"
 
 namespace sixfold::rds {

@@ -6,6 +6,14 @@
 
 #include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/cluster/topology/control_socket.h"
+#include "core/engine/sql/lexer.h"
+#include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/txn/catalog/catalog_writer.h"
+#include "core/engine/txn/commit_and_wait.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/protocol/password.h"
 #include "core/server/admin/master_account.h"
 #include "core/server/connection_registry.h"
@@ -14,14 +22,6 @@
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
-#include "core/sql/lexer.h"
-#include "core/topology/control_socket.h"
-#include "core/txn/catalog/catalog_view.h"
-#include "core/txn/catalog/catalog_writer.h"
-#include "core/txn/commit_and_wait.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

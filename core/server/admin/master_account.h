@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/random.h"
-#include "core/catalog/accounts.h"
+#include "core/engine/catalog/accounts.h"
 
 namespace sixfold::server {
 

@@ -5,18 +5,18 @@
 
 #include "core/base/clock.h"
 #include "core/base/json_text.h"
-#include "core/catalog/event_schedule.h"
+#include "core/engine/catalog/event_schedule.h"
+#include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/connection_registry.h"
 #include "core/server/instance.h"
-#include "core/server/replica/replica.h"
+#include "core/server/replication/replica/replica.h"
 #include "core/server/server.h"
 #include "core/server/services/durable_call_sender.h"
 #include "core/server/variables/server_variables.h"
 #include "core/server/variables/session_variables.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/txn/catalog/catalog_view.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

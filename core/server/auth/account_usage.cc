@@ -1,8 +1,8 @@
 #include "core/server/auth/account_usage.h"
 
 #include "core/base/check.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -10,7 +10,7 @@
 #include <memory>
 
 #include "core/base/mutex.h"
-#include "core/catalog/accounts.h"
+#include "core/engine/catalog/accounts.h"
 
 namespace sixfold::server {
 

@@ -5,9 +5,14 @@
 
 #include "core/base/check.h"
 #include "core/base/clock.h"
-#include "core/catalog/builtin_roles.h"
-#include "core/exec/ddl.h"
-#include "core/plan/query/plan_memory.h"
+#include "core/engine/catalog/builtin_roles.h"
+#include "core/engine/exec/ddl.h"
+#include "core/engine/plan/query/plan_memory.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
+#include "core/engine/types/text/charset.h"
 #include "core/protocol/constants.h"
 #include "core/protocol/password.h"
 #include "core/protocol/tls_session.h"
@@ -16,11 +21,6 @@
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/variables/session_variables.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/names.h"
-#include "core/types/text/charset.h"
 
 namespace sixfold::server {
 namespace {

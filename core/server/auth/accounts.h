@@ -1,6 +1,6 @@
 // Accounts performs the logins and privilege checks of a compute process.
 //
-// It reads the accounts from the catalog (core/catalog/accounts.h) and caches them until the
+// It reads the accounts from the catalog (core/engine/catalog/accounts.h) and caches them until the
 // catalog changes. A GRANT or DROP USER therefore takes effect with the next statement of every
 // session on every instance. Until the first writer has initialized the catalog, the configured
 // master account is the only account.
@@ -19,8 +19,8 @@
 #include "core/base/ids.h"
 #include "core/base/mutex.h"
 #include "core/base/random.h"
-#include "core/catalog/accounts.h"
-#include "core/catalog/definitions.h"
+#include "core/engine/catalog/accounts.h"
+#include "core/engine/catalog/definitions.h"
 #include "core/protocol/server_auth.h"
 #include "core/server/auth/account_usage.h"
 

@@ -1,9 +1,9 @@
 #include "core/server/auth/iam_authentication.h"
 
+#include "core/aws/signature/iam_token.h"
 #include "core/base/log.h"
+#include "core/cluster/topology/access_files.h"
 #include "core/server/session/session.h"
-#include "core/signature/iam_token.h"
-#include "core/topology/access_files.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,10 +1,10 @@
 // Authenticates the accounts that use AWSAuthenticationPlugin. The settings and the keys come from
-// the files that sixfoldd publishes (core/topology/access_files.h). They are read for every login,
-// so a revoked key stops working at once, and logins continue while sixfoldd is down.
+// the files that sixfoldd publishes (core/cluster/topology/access_files.h). They are read for every
+// login, so a revoked key stops working at once, and logins continue while sixfoldd is down.
 #pragma once
 
 #include "core/base/clock.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/protocol/server_auth.h"
 
 namespace sixfold::server {

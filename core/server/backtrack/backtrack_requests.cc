@@ -5,11 +5,11 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/cluster/topology/replicator.h"
+#include "core/engine/txn/binlog/binary_log.h"
+#include "core/engine/txn/transaction_manager.h"
 #include "core/server/backtrack/backtrack_thread.h"
 #include "core/server/instance.h"
-#include "core/topology/replicator.h"
-#include "core/txn/binlog/binary_log.h"
-#include "core/txn/transaction_manager.h"
 #include "storage/backtrack/backtrack_guard.h"
 #include "storage/backtrack/window_times.h"
 

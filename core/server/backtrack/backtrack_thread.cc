@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/txn/backtrack/catalog_rewind_rules.h"
+#include "core/engine/txn/backtrack/catalog_rewind_rules.h"
 
 namespace sixfold::server {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/config/instance_resources.h"
+#include "core/cluster/config/instance_resources.h"
 
 namespace sixfold::server {
 namespace {

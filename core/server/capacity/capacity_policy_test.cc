@@ -5,7 +5,7 @@
 #include <cmath>
 #include <random>
 
-#include "core/config/instance_resources.h"
+#include "core/cluster/config/instance_resources.h"
 
 namespace sixfold::server {
 namespace {

@@ -8,8 +8,8 @@
 #include <thread>
 
 #include "core/base/os/process_memory.h"
+#include "core/cluster/topology/instance_status.h"
 #include "core/server/worker_pool.h"
-#include "core/topology/instance_status.h"
 
 namespace sixfold::server {
 namespace {

@@ -14,7 +14,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/mutex.h"
-#include "core/config/instance_resources.h"
+#include "core/cluster/config/instance_resources.h"
 #include "core/server/capacity/capacity_policy.h"
 #include "core/server/capacity/parallel_threads.h"
 #include "core/server/limits/session_limits.h"

@@ -6,14 +6,14 @@
 #include "core/base/check.h"
 #include "core/base/memory_account.h"
 #include "core/base/work_monitor.h"
+#include "core/engine/txn/commit_refusal.h"
+#include "core/engine/txn/lock/instance_lock.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/error_codes.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/instance.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/session/session.h"
-#include "core/txn/commit_refusal.h"
-#include "core/txn/lock/instance_lock.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/error_codes.h"
 
 namespace sixfold::server {
 

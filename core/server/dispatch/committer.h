@@ -13,8 +13,8 @@
 #include <memory>
 #include <optional>
 
-#include "core/txn/transaction.h"
-#include "core/types/error/sql_error.h"
+#include "core/engine/txn/transaction.h"
+#include "core/engine/types/error/sql_error.h"
 
 namespace sixfold::txn {
 class InstanceLock;

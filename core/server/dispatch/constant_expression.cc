@@ -3,15 +3,15 @@
 #include <charconv>
 #include <cmath>
 
-#include "core/exec/result_sink.h"
-#include "core/exec/statement.h"
+#include "core/engine/exec/result_sink.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/types/format.h"
+#include "core/engine/types/json/json_print.h"
+#include "core/engine/types/numeric/decimal.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
-#include "core/sql/ast/ast.h"
-#include "core/types/format.h"
-#include "core/types/json/json_print.h"
-#include "core/types/numeric/decimal.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "core/base/arena.h"
-#include "core/types/data_type.h"
-#include "core/types/value.h"
+#include "core/engine/types/data_type.h"
+#include "core/engine/types/value.h"
 
 namespace sixfold::plan {
 struct Parameter;

@@ -2,12 +2,12 @@
 
 #include <absl/strings/ascii.h>
 
+#include "core/engine/sql/ast/statement.h"
+#include "core/engine/types/sql_mode.h"
+#include "core/engine/types/text/deprecated_charset.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/variable_def.h"
-#include "core/sql/ast/statement.h"
-#include "core/types/sql_mode.h"
-#include "core/types/text/deprecated_charset.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,7 +1,7 @@
 // Routes a parsed statement to the code that executes it:
 //
 //   queries and data changes      PlanRunner, in the session's transaction
-//   DDL and account management    core/exec/ddl.h, between two implicit commits
+//   DDL and account management    core/engine/exec/ddl.h, between two implicit commits
 //   all other statements          core/server/statements (declared in statements.h)
 //
 // The Dispatcher neither performs the statement's final commit nor replies. Both are left to the

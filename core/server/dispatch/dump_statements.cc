@@ -2,11 +2,11 @@
 
 #include <optional>
 
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/trigger.h"
+#include "core/engine/types/error/diagnostics.h"
+#include "core/engine/types/error/error_codes.h"
 #include "core/server/session/session.h"
-#include "core/sql/ast/ast.h"
-#include "core/sql/ast/trigger.h"
-#include "core/types/error/diagnostics.h"
-#include "core/types/error/error_codes.h"
 
 namespace sixfold::server {
 namespace {

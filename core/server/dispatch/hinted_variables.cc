@@ -5,19 +5,19 @@
 #include <string>
 
 #include "core/base/arena.h"
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/hints.h"
+#include "core/engine/sql/parser.h"
+#include "core/engine/types/error/diagnostics.h"
+#include "core/engine/types/error/error_classes.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/sql/ast/ast.h"
-#include "core/sql/ast/hints.h"
-#include "core/sql/parser.h"
-#include "core/types/error/diagnostics.h"
-#include "core/types/error/error_classes.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/names.h"
 
 namespace sixfold::server {
 namespace {

@@ -2,7 +2,9 @@
 
 #include <absl/cleanup/cleanup.h>
 
-#include "core/exec/statement.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/dispatch/transaction_bracket.h"
 #include "core/server/monitor/optimizer_traces.h"
 #include "core/server/monitor/statement_monitor.h"
@@ -11,8 +13,6 @@
 #include "core/server/programs/session_programs.h"
 #include "core/server/session/session.h"
 #include "core/server/session/xa_branch.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 

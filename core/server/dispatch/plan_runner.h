@@ -1,4 +1,4 @@
-// Finds or builds the plan of a query or data change and executes it with core/exec.
+// Finds or builds the plan of a query or data change and executes it with core/engine/exec.
 //
 // Plans nest when a statement calls a stored function or fires a trigger. The PlanRunner keeps the
 // stack of running plans, to stop an inner statement from changing a table that an outer one uses.

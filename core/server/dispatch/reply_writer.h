@@ -19,7 +19,7 @@
 #include <span>
 #include <string_view>
 
-#include "core/exec/result_sink.h"
+#include "core/engine/exec/result_sink.h"
 
 namespace sixfold {
 class SqlError;

@@ -4,9 +4,9 @@
 
 #include "core/base/check.h"
 #include "core/base/checksum.h"
-#include "core/types/json/json_print.h"
-#include "core/types/numeric/decimal.h"
-#include "core/types/text/collation.h"
+#include "core/engine/types/json/json_print.h"
+#include "core/engine/types/numeric/decimal.h"
+#include "core/engine/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

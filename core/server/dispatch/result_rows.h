@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/exec/result_sink.h"
+#include "core/engine/exec/result_sink.h"
 
 namespace sixfold::server {
 

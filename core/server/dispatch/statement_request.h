@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-#include "core/exec/result_sink.h"
+#include "core/engine/exec/result_sink.h"
 #include "core/server/session/plan_slot.h"
 
 namespace sixfold::plan {

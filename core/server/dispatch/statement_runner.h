@@ -4,7 +4,7 @@
 // Run() takes a statement through four steps:
 //
 //   1. Admit       reset the diagnostics, start the statistics, check the account's limits
-//   2. Execute     Dispatcher --> TransactionBracket --> PlanRunner --> core/exec
+//   2. Execute     Dispatcher --> TransactionBracket --> PlanRunner --> core/engine/exec
 //   3. Commit      Committer, if the statement ends its transaction
 //   4. Reply       ReplyWriter
 //

@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/exec/result_sink.h"
+#include "core/engine/exec/result_sink.h"
+#include "core/engine/sql/ast/ast.h"
 #include "core/server/variables/variable_def.h"
-#include "core/sql/ast/ast.h"
 
 namespace sixfold::server {
 

@@ -2,11 +2,11 @@
 
 #include <new>
 
+#include "core/engine/txn/transaction.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/session/session.h"
 #include "core/server/session/xa_branch.h"
-#include "core/txn/transaction.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 

@@ -4,7 +4,7 @@
 // deadlock and an autocommit statement, which roll back the whole transaction.
 //
 // INSERT, UPDATE and DELETE may read commits that are not durable yet. This class decides what must
-// wait for those commits; core/txn/overlay/README.md lists the cases.
+// wait for those commits; core/engine/txn/overlay/README.md lists the cases.
 #pragma once
 
 #include <absl/functional/function_ref.h>

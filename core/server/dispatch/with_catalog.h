@@ -3,9 +3,9 @@
 
 #include <utility>
 
+#include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/txn/transaction.h"
 #include "core/server/session/session.h"
-#include "core/txn/catalog/catalog_view.h"
-#include "core/txn/transaction.h"
 
 namespace sixfold::server {
 

@@ -6,14 +6,14 @@
 
 #include "core/base/blocking.h"
 #include "core/base/clock.h"
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/instance.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
-#include "core/sql/ast/ast.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

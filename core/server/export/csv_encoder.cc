@@ -5,14 +5,14 @@
 #include <iterator>
 
 #include "core/base/bytes.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/format.h"
-#include "core/types/geometry/wkb.h"
-#include "core/types/geometry/wkt.h"
-#include "core/types/numeric/decimal.h"
-#include "core/types/temporal/time_zone.h"
-#include "core/types/text/collation.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/format.h"
+#include "core/engine/types/geometry/wkb.h"
+#include "core/engine/types/geometry/wkt.h"
+#include "core/engine/types/numeric/decimal.h"
+#include "core/engine/types/temporal/time_zone.h"
+#include "core/engine/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

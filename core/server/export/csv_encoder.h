@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/catalog/definitions.h"
-#include "core/types/row_batch.h"
+#include "core/engine/catalog/definitions.h"
+#include "core/engine/types/row_batch.h"
 
 namespace sixfold::server {
 

@@ -18,7 +18,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/cloud/transfer/s3_client.h"
+#include "core/aws/cloud/transfer/s3_client.h"
 
 namespace sixfold::server {
 

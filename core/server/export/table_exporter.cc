@@ -4,12 +4,12 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "core/exec/ddl.h"
+#include "core/engine/exec/ddl.h"
+#include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/txn/table/table_reader.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/metadata.h"
 #include "core/server/export/csv_encoder.h"
-#include "core/txn/catalog/catalog_view.h"
-#include "core/txn/table/table_reader.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/metadata.h"
 
 namespace sixfold::server {
 namespace {

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "core/engine/txn/transaction_manager.h"
 #include "core/server/export/table_files.h"
-#include "core/txn/transaction_manager.h"
 
 namespace sixfold::server {
 

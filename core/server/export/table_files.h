@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/cloud/transfer/stream_compression.h"
+#include "core/aws/cloud/transfer/stream_compression.h"
 #include "core/server/export/export_destination.h"
 
 namespace sixfold::server {

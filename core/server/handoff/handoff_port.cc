@@ -4,11 +4,11 @@
 #include <sys/socket.h>
 
 #include "core/base/log.h"
+#include "core/cluster/topology/instance_status.h"
+#include "core/cluster/topology/unix_socket.h"
 #include "core/server/handoff/session_state.h"
 #include "core/server/mysql/client_acceptor.h"
 #include "core/server/worker_pool.h"
-#include "core/topology/instance_status.h"
-#include "core/topology/unix_socket.h"
 
 namespace sixfold::server {
 namespace {

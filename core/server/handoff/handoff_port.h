@@ -17,8 +17,8 @@
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
 #include "core/base/unique_fd.h"
+#include "core/cluster/topology/handoff.h"
 #include "core/server/mysql/connection.h"
-#include "core/topology/handoff.h"
 
 namespace sixfold::topology {
 class InstanceStatusWriter;

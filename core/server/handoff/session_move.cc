@@ -4,8 +4,16 @@
 #include <bit>
 
 #include "core/base/arena.h"
-#include "core/exec/functions/tables.h"
-#include "core/plan/services/shared_user_locks.h"
+#include "core/engine/exec/functions/tables.h"
+#include "core/engine/plan/services/shared_user_locks.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/json/json_print.h"
+#include "core/engine/types/numeric/decimal.h"
+#include "core/engine/types/temporal/temporal.h"
+#include "core/engine/types/temporal/time_zone.h"
+#include "core/engine/types/text/collation.h"
 #include "core/protocol/constants.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/handoff/session_state.h"
@@ -13,14 +21,6 @@
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/json/json_print.h"
-#include "core/types/numeric/decimal.h"
-#include "core/types/temporal/temporal.h"
-#include "core/types/temporal/time_zone.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

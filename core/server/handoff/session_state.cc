@@ -1,8 +1,8 @@
 #include "core/server/handoff/session_state.h"
 
 #include "core/base/bytes.h"
+#include "core/engine/types/text/collation.h"
 #include "core/protocol/constants.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "core/base/status.h"
+#include "core/engine/types/data_type.h"
+#include "core/engine/types/value.h"
 #include "core/protocol/execute_request.h"
-#include "core/types/data_type.h"
-#include "core/types/value.h"
 
 namespace sixfold::server {
 

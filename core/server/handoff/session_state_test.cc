@@ -4,7 +4,7 @@
 
 #include <random>
 
-#include "core/types/text/collation.h"
+#include "core/engine/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

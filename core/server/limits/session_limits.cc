@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/session/session.h"
-#include "core/sql/ast/ast.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "core/base/memory_account.h"
+#include "core/engine/sql/digest_text.h"
 #include "core/server/session/session.h"
-#include "core/sql/digest_text.h"
 
 namespace sixfold::server {
 

@@ -6,12 +6,12 @@
 
 #include "core/base/clock.h"
 #include "core/base/log.h"
+#include "core/engine/txn/lock/lock_table.h"
 #include "core/server/connection_registry.h"
 #include "core/server/monitor/monitor_text.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/txn/lock/lock_table.h"
 
 namespace sixfold::server {
 

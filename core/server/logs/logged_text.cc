@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "core/sql/lexer.h"
-#include "core/types/format.h"
-#include "core/types/names.h"
-#include "core/types/sql_mode.h"
-#include "core/types/temporal/time_zone.h"
+#include "core/engine/sql/lexer.h"
+#include "core/engine/types/format.h"
+#include "core/engine/types/names.h"
+#include "core/engine/types/sql_mode.h"
+#include "core/engine/types/temporal/time_zone.h"
 
 namespace sixfold::server {
 namespace {

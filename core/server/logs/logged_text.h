@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/plan/expression/execution.h"
+#include "core/engine/plan/expression/execution.h"
 
 namespace sixfold::server {
 

@@ -8,13 +8,13 @@
 #include "core/base/clock.h"
 #include "core/base/log.h"
 #include "core/base/text.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/logs/journal_log.h"
 #include "core/server/logs/log_file.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/session_variables.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -6,13 +6,13 @@
 
 #include "core/base/json_text.h"
 #include "core/base/text.h"
+#include "core/engine/sql/digest_text.h"
 #include "core/server/connection_registry.h"
 #include "core/server/logs/logged_text.h"
 #include "core/server/monitor/wait_meter.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/session_variables.h"
-#include "core/sql/digest_text.h"
 
 namespace sixfold::server {
 namespace {

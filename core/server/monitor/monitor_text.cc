@@ -9,19 +9,19 @@
 #include <vector>
 
 #include "core/base/clock.h"
+#include "core/engine/txn/catalog/catalog_store.h"
+#include "core/engine/txn/encoding/keyspace.h"
+#include "core/engine/txn/transaction_manager.h"
 #include "core/server/connection_registry.h"
 #include "core/server/instance.h"
 #include "core/server/logs/deadlock_log.h"
 #include "core/server/logs/logged_text.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/monitoring.h"
-#include "core/server/multi_writer/writer_group.h"
 #include "core/server/mysql/connection.h"
+#include "core/server/replication/multi_writer/writer_group.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
-#include "core/txn/catalog/catalog_store.h"
-#include "core/txn/encoding/keyspace.h"
-#include "core/txn/transaction_manager.h"
 
 namespace sixfold::server {
 namespace {

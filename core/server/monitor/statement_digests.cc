@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "core/base/text.h"
+#include "core/engine/sql/digest_text.h"
 #include "core/server/logs/logged_text.h"
-#include "core/sql/digest_text.h"
 
 namespace sixfold::server {
 namespace {

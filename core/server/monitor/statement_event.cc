@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "core/sql/ast/ast.h"
+#include "core/engine/sql/ast/ast.h"
 
 namespace sixfold::server {
 namespace {

@@ -8,9 +8,12 @@
 
 #include "core/base/clock.h"
 #include "core/base/memory_account.h"
-#include "core/exec/ddl.h"
-#include "core/exec/result_sink.h"
-#include "core/exec/statement.h"
+#include "core/engine/exec/ddl.h"
+#include "core/engine/exec/result_sink.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/error_codes.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
@@ -27,9 +30,6 @@
 #include "core/server/session/plan_cache.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/sql/ast/ast.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/error_codes.h"
 
 namespace sixfold::server {
 namespace {

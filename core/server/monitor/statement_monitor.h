@@ -9,8 +9,8 @@
 #include <span>
 #include <string_view>
 
+#include "core/engine/txn/transaction.h"
 #include "core/server/monitor/status_counters.h"
-#include "core/txn/transaction.h"
 
 namespace sixfold::exec {
 class PreparedStatement;

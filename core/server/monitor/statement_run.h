@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "core/txn/transaction.h"
+#include "core/engine/txn/transaction.h"
 
 namespace sixfold::server {
 

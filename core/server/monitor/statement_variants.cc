@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/reference_system.h"
+#include "core/engine/sql/ast/replica.h"
+#include "core/engine/sql/ast/trigger.h"
 #include "core/server/monitor/status_counters.h"
-#include "core/sql/ast/ast.h"
-#include "core/sql/ast/reference_system.h"
-#include "core/sql/ast/replica.h"
-#include "core/sql/ast/trigger.h"
 
 namespace sixfold::server {
 namespace {

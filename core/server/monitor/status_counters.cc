@@ -1,6 +1,6 @@
 #include "core/server/monitor/status_counters.h"
 
-#include "core/txn/transaction.h"
+#include "core/engine/txn/transaction.h"
 
 namespace sixfold::server {
 

@@ -15,7 +15,7 @@
 #include <string_view>
 
 #include "core/base/blocking.h"
-#include "core/txn/transaction.h"
+#include "core/engine/txn/transaction.h"
 
 namespace sixfold {
 class Clock;

@@ -8,6 +8,12 @@
 #include <utility>
 
 #include "core/base/net/tcp_options.h"
+#include "core/cluster/topology/handoff.h"
+#include "core/cluster/topology/instance_status.h"
+#include "core/cluster/topology/listeners.h"
+#include "core/cluster/topology/unix_socket.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/protocol/output_buffer.h"
 #include "core/protocol/reply.h"
 #include "core/server/connection_registry.h"
@@ -18,12 +24,6 @@
 #include "core/server/server.h"
 #include "core/server/server_state.h"
 #include "core/server/worker_pool.h"
-#include "core/topology/handoff.h"
-#include "core/topology/instance_status.h"
-#include "core/topology/listeners.h"
-#include "core/topology/unix_socket.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 #include "storage/backtrack/backtrack_guard.h"
 
 namespace sixfold::server {

@@ -4,9 +4,9 @@
 
 #include <utility>
 
-#include "core/types/text/charset.h"
-#include "core/types/text/collation.h"
-#include "core/types/text/message_text.h"
+#include "core/engine/types/text/charset.h"
+#include "core/engine/types/text/collation.h"
+#include "core/engine/types/text/message_text.h"
 
 namespace sixfold::server {
 namespace {

@@ -13,12 +13,12 @@
 #include <string_view>
 #include <vector>
 
-#include "core/exec/statement.h"
-#include "core/server/binlog/dump_request.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/sql/parser.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/mysql/packet_reply_writer.h"
 #include "core/server/mysql/prepared_commands.h"
-#include "core/sql/parser.h"
+#include "core/server/replication/source/dump_request.h"
 
 namespace sixfold::sql {
 struct ExecuteStatement;

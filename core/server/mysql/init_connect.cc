@@ -5,15 +5,15 @@
 #include <utility>
 
 #include "core/base/arena.h"
-#include "core/exec/result_sink.h"
+#include "core/engine/exec/result_sink.h"
+#include "core/engine/sql/parser.h"
+#include "core/engine/types/error/diagnostics.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/sql/parser.h"
-#include "core/types/error/diagnostics.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

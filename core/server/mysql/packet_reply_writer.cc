@@ -4,13 +4,13 @@
 #include <string>
 
 #include "core/base/work_monitor.h"
+#include "core/engine/txn/transaction.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/protocol/constants.h"
 #include "core/protocol/reply.h"
 #include "core/server/mysql/channel.h"
 #include "core/server/mysql/client_text.h"
 #include "core/server/session/session.h"
-#include "core/txn/transaction.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,5 +1,8 @@
 #include "core/server/mysql/prepared_commands.h"
 
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/text/collation.h"
 #include "core/protocol/constants.h"
 #include "core/protocol/reply.h"
 #include "core/server/logs/logged_text.h"
@@ -14,9 +17,6 @@
 #include "core/server/session/prepared_statements.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "core/base/arena.h"
-#include "core/exec/statement.h"
+#include "core/engine/exec/statement.h"
 #include "core/protocol/execute_request.h"
 #include "core/server/dispatch/statement_runner.h"
 

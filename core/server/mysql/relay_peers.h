@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "core/config/host_list.h"
+#include "core/cluster/config/host_list.h"
 
 struct sockaddr_storage;
 

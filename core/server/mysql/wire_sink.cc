@@ -1,15 +1,15 @@
 #include "core/server/mysql/wire_sink.h"
 
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/metadata.h"
+#include "core/engine/types/temporal/time_zone.h"
+#include "core/engine/types/text/collation.h"
 #include "core/protocol/reply.h"
 #include "core/protocol/row_writer.h"
 #include "core/server/mysql/client_text.h"
 #include "core/server/mysql/wire_value.h"
 #include "core/server/session/session.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/metadata.h"
-#include "core/types/temporal/time_zone.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

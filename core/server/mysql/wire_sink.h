@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "core/exec/result_sink.h"
+#include "core/engine/exec/result_sink.h"
 #include "core/protocol/constants.h"
 #include "core/protocol/output_buffer.h"
 

@@ -4,12 +4,12 @@
 #include <cmath>
 
 #include "core/base/check.h"
-#include "core/types/format.h"
-#include "core/types/json/json_print.h"
-#include "core/types/numeric/decimal.h"
-#include "core/types/temporal/temporal.h"
-#include "core/types/temporal/time_zone.h"
-#include "core/types/text/charset.h"
+#include "core/engine/types/format.h"
+#include "core/engine/types/json/json_print.h"
+#include "core/engine/types/numeric/decimal.h"
+#include "core/engine/types/temporal/temporal.h"
+#include "core/engine/types/temporal/time_zone.h"
+#include "core/engine/types/text/charset.h"
 
 namespace sixfold::server {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <string>
 
+#include "core/engine/types/value.h"
 #include "core/protocol/row_writer.h"
 #include "core/server/mysql/wire_sink.h"
-#include "core/types/value.h"
 
 namespace sixfold::server {
 

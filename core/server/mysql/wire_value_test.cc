@@ -2,11 +2,11 @@
 
 #include <gtest/gtest.h>
 
+#include "core/engine/types/numeric/decimal.h"
+#include "core/engine/types/temporal/temporal.h"
+#include "core/engine/types/temporal/time_zone.h"
+#include "core/engine/types/text/collation.h"
 #include "core/protocol/wire_reader.h"
-#include "core/types/numeric/decimal.h"
-#include "core/types/temporal/temporal.h"
-#include "core/types/temporal/time_zone.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <vector>
 
-#include "core/server/replica/replica_statements.h"
-#include "core/types/sql_mode.h"
+#include "core/engine/types/sql_mode.h"
+#include "core/server/replication/replica/replica_statements.h"
 
 namespace sixfold::server {
 namespace {

@@ -7,7 +7,7 @@
 #include <span>
 #include <string_view>
 
-#include "core/catalog/definitions.h"
+#include "core/engine/catalog/definitions.h"
 
 namespace sixfold::server {
 

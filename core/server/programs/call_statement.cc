@@ -1,5 +1,11 @@
 // Executes CALL: passes the arguments, runs the procedure, and copies the OUT and INOUT parameters
 // back into the caller's variables.
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/txn/lock/definition_hold.h"
+#include "core/engine/txn/transaction.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/require_stack.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/protocol/constants.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/statement_runner.h"
@@ -8,12 +14,6 @@
 #include "core/server/programs/session_programs.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
-#include "core/sql/ast/ast.h"
-#include "core/txn/lock/definition_hold.h"
-#include "core/txn/transaction.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/require_stack.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,11 +1,11 @@
 #include "core/base/check.h"
-#include "core/catalog/type_builder.h"
+#include "core/engine/catalog/type_builder.h"
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/parser.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/programs/program_code.h"
-#include "core/sql/ast/ast.h"
-#include "core/sql/parser.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

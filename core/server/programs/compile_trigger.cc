@@ -1,9 +1,9 @@
 // Compiles triggers and events into stored programs.
-#include "core/exec/ddl.h"
+#include "core/engine/exec/ddl.h"
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/parser.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/programs/program_code.h"
-#include "core/sql/ast/ast.h"
-#include "core/sql/parser.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -22,7 +22,7 @@
 #include "core/base/ids.h"
 #include "core/base/mutex.h"
 #include "core/base/runtime/background_thread.h"
-#include "core/catalog/definitions.h"
+#include "core/engine/catalog/definitions.h"
 
 namespace sixfold::server {
 

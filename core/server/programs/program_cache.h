@@ -9,7 +9,7 @@
 #include <unordered_map>
 
 #include "core/base/mutex.h"
-#include "core/catalog/definitions.h"
+#include "core/engine/catalog/definitions.h"
 
 namespace sixfold::server {
 

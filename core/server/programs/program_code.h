@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "core/base/arena.h"
-#include "core/catalog/definitions.h"
-#include "core/sql/ast/program.h"
-#include "core/types/data_type.h"
+#include "core/engine/catalog/definitions.h"
+#include "core/engine/sql/ast/program.h"
+#include "core/engine/types/data_type.h"
 
 namespace sixfold::server {
 

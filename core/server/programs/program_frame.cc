@@ -1,8 +1,8 @@
 #include "core/server/programs/program_frame.h"
 
+#include "core/engine/types/store.h"
+#include "core/engine/types/temporal/time_zone.h"
 #include "core/server/session/session.h"
-#include "core/types/store.h"
-#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::server {
 

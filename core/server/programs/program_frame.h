@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "core/plan/expression/execution.h"
-#include "core/types/data_type.h"
-#include "core/types/numeric/decimal.h"
+#include "core/engine/plan/expression/execution.h"
+#include "core/engine/types/data_type.h"
+#include "core/engine/types/numeric/decimal.h"
 
 namespace sixfold::server {
 

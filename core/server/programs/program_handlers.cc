@@ -1,9 +1,9 @@
 // Condition handling of ProgramRun: finding the handler for a condition, entering it and returning
 // from it.
+#include "core/engine/types/error/error_codes.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/programs/program_run.h"
 #include "core/server/session/session.h"
-#include "core/types/error/error_codes.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,13 +1,13 @@
 #include "core/server/programs/program_run.h"
 
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/types/convert.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/sql_mode.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/session/session.h"
-#include "core/sql/ast/ast.h"
-#include "core/types/convert.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/sql_mode.h"
 
 namespace sixfold::server {
 namespace {

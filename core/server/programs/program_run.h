@@ -2,10 +2,10 @@
 // StatementRunner::RunInProgram, as a client's statement goes through StatementRunner::Run. The
 // statement's plan is cached in the Activation for the next execution.
 //
-// Triggers. core/sql parses the body of a trigger as a Program of kind kTrigger, in which OLD.a and
-// NEW.a are ordinary variables with slots (VariableKind::kOldColumn and kNewColumn). The caller
-// creates a ProgramCode (CompileProgram) and an Activation once, and then does the following for
-// each row:
+// Triggers. core/engine/sql parses the body of a trigger as a Program of kind kTrigger, in which
+// OLD.a and NEW.a are ordinary variables with slots (VariableKind::kOldColumn and kNewColumn). The
+// caller creates a ProgramCode (CompileProgram) and an Activation once, and then does the following
+// for each row:
 //
 // 1. It calls frame.Put(slot, value, column type) for each OLD and NEW column that the program
 //    refers to.
@@ -29,11 +29,11 @@
 #include <string>
 #include <vector>
 
-#include "core/exec/statement.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/types/error/diagnostics.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/programs/program_code.h"
 #include "core/server/programs/program_frame.h"
-#include "core/types/error/diagnostics.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 

@@ -1,7 +1,13 @@
 #include "core/server/programs/session_programs.h"
 
-#include "core/plan/query/plan_memory.h"
-#include "core/plan/services/model_endpoints.h"
+#include "core/engine/plan/query/plan_memory.h"
+#include "core/engine/plan/services/model_endpoints.h"
+#include "core/engine/txn/lock/definition_hold.h"
+#include "core/engine/txn/transaction.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/require_stack.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/instance.h"
@@ -9,12 +15,6 @@
 #include "core/server/programs/program_cache.h"
 #include "core/server/programs/table_triggers.h"
 #include "core/server/server.h"
-#include "core/txn/lock/definition_hold.h"
-#include "core/txn/transaction.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/require_stack.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -14,7 +14,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "core/plan/stored_programs.h"
+#include "core/engine/plan/stored_programs.h"
 #include "core/server/programs/program_run.h"
 #include "core/server/session/session.h"
 

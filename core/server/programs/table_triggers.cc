@@ -1,14 +1,14 @@
 #include "core/server/programs/table_triggers.h"
 
 #include "core/base/check.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/require_stack.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/programs/program_cache.h"
 #include "core/server/programs/session_programs.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/require_stack.h"
 
 namespace sixfold::server {
 

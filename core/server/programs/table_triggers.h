@@ -9,7 +9,7 @@
 #include <memory>
 #include <vector>
 
-#include "core/plan/stored_programs.h"
+#include "core/engine/plan/stored_programs.h"
 #include "core/server/programs/program_run.h"
 
 namespace sixfold::server {

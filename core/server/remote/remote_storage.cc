@@ -1,6 +1,6 @@
 #include "core/server/remote/remote_storage.h"
 
-#include "core/topology/instance_status.h"
+#include "core/cluster/topology/instance_status.h"
 #include "storage/remote/client/remote_volume_reader.h"
 
 namespace sixfold::server {

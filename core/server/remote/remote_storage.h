@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/plan/services/read_servers.h"
+#include "core/engine/plan/services/read_servers.h"
 #include "storage/access/cluster_volume.h"
 
 namespace sixfold::topology {

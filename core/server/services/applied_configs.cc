@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "core/base/log.h"
-#include "core/config/runtime_mounts.h"
+#include "core/cluster/config/runtime_mounts.h"
 
 namespace sixfold::server {
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::server {
 

@@ -4,14 +4,14 @@
 #include <utility>
 #include <vector>
 
+#include "core/aws/cloud/lambda_client.h"
 #include "core/base/clock.h"
 #include "core/base/log.h"
-#include "core/cloud/lambda_client.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/instance.h"
 #include "core/server/services/durable_call.h"
 #include "core/server/services/service_clients.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -18,8 +18,8 @@
 #include "core/base/mutex.h"
 #include "core/base/runtime/background_thread.h"
 #include "core/base/status.h"
+#include "core/engine/txn/outbox/outbox.h"
 #include "core/server/services/call_schedule.h"
-#include "core/txn/outbox/outbox.h"
 
 namespace sixfold {
 class Clock;

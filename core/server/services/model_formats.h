@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/status.h"
-#include "core/plan/services/model_endpoints.h"
+#include "core/engine/plan/services/model_endpoints.h"
 
 namespace sixfold::server {
 

@@ -14,9 +14,9 @@
 #include <string>
 #include <vector>
 
-#include "core/cloud/transfer/s3_manifest.h"
-#include "core/cloud/transfer/s3_writer.h"
-#include "core/plan/services/object_storage.h"
+#include "core/aws/cloud/transfer/s3_manifest.h"
+#include "core/aws/cloud/transfer/s3_writer.h"
+#include "core/engine/plan/services/object_storage.h"
 #include "core/server/services/s3_transfer.h"
 
 namespace sixfold::server {

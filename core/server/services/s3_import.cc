@@ -2,10 +2,10 @@
 
 #include "core/base/blocking.h"
 #include "core/base/clock.h"
+#include "core/engine/sql/ast/statement.h"
+#include "core/engine/types/error/diagnostics.h"
+#include "core/engine/types/error/error_codes.h"
 #include "core/server/session/session.h"
-#include "core/sql/ast/statement.h"
-#include "core/types/error/diagnostics.h"
-#include "core/types/error/error_codes.h"
 
 namespace sixfold::server {
 

@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "core/cloud/transfer/s3_manifest.h"
-#include "core/cloud/transfer/s3_reader.h"
-#include "core/plan/services/object_storage.h"
+#include "core/aws/cloud/transfer/s3_manifest.h"
+#include "core/aws/cloud/transfer/s3_reader.h"
+#include "core/engine/plan/services/object_storage.h"
+#include "core/engine/txn/catalog/load_history.h"
 #include "core/server/services/s3_transfer.h"
-#include "core/txn/catalog/load_history.h"
 
 namespace sixfold::server {
 

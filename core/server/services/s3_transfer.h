@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "core/cloud/transfer/s3_client.h"
+#include "core/aws/cloud/transfer/s3_client.h"
 #include "core/server/services/service_caller.h"
 
 namespace sixfold::server {

@@ -3,12 +3,12 @@
 #include <absl/cleanup/cleanup.h>
 
 #include "core/base/blocking.h"
-#include "core/catalog/builtin_roles.h"
+#include "core/engine/catalog/builtin_roles.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 

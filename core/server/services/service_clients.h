@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
+#include "core/aws/cloud/aws_client.h"
 #include "core/base/mutex.h"
-#include "core/cloud/aws_client.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/server/services/applied_configs.h"
 
 namespace sixfold::server {

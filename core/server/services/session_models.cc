@@ -4,11 +4,11 @@
 #include <charconv>
 #include <map>
 
+#include "core/aws/signature/signature_v4.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/services/model_formats.h"
 #include "core/server/services/service_caller.h"
-#include "core/signature/signature_v4.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

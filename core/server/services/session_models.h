@@ -2,7 +2,7 @@
 // Comprehend.
 #pragma once
 
-#include "core/plan/services/model_endpoints.h"
+#include "core/engine/plan/services/model_endpoints.h"
 
 namespace sixfold::server {
 

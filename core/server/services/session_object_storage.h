@@ -1,7 +1,7 @@
 // Gives the statements of a session access to S3, if its account has the necessary role.
 #pragma once
 
-#include "core/plan/services/object_storage.h"
+#include "core/engine/plan/services/object_storage.h"
 
 namespace sixfold::server {
 

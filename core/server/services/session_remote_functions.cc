@@ -1,17 +1,17 @@
 #include "core/server/services/session_remote_functions.h"
 
+#include "core/aws/cloud/lambda_client.h"
 #include "core/base/uuid.h"
-#include "core/cloud/lambda_client.h"
+#include "core/engine/txn/outbox/outbox.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/text/charset.h"
 #include "core/server/instance.h"
 #include "core/server/server.h"
 #include "core/server/services/durable_call.h"
 #include "core/server/services/service_caller.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/txn/outbox/outbox.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/text/charset.h"
 
 namespace sixfold::server {
 namespace {

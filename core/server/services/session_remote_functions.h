@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/plan/services/remote_functions.h"
+#include "core/engine/plan/services/remote_functions.h"
 
 namespace sixfold::server {
 

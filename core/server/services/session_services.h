@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "core/plan/session_context.h"
+#include "core/engine/plan/session_context.h"
 
 namespace sixfold::server {
 

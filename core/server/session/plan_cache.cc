@@ -6,17 +6,17 @@
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
-#include "core/plan/optimizer_switch.h"
+#include "core/engine/plan/optimizer_switch.h"
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/parser.h"
+#include "core/engine/types/convert.h"
+#include "core/engine/types/numeric/decimal.h"
+#include "core/engine/types/text/charset.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/monitoring.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
-#include "core/sql/ast/ast.h"
-#include "core/sql/parser.h"
-#include "core/types/convert.h"
-#include "core/types/numeric/decimal.h"
-#include "core/types/text/charset.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

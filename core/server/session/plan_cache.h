@@ -1,8 +1,8 @@
 // PlanCache caches the plans of the text queries that one session runs.
 //
-// The key is the statement text without its literals (core/sql/parameterize.h), plus the settings
-// that affect planning: the current database, sql_mode, the connection collation and a few other
-// variables (SessionSettings::PlanVariables). On a miss, the cache consults the instance's
+// The key is the statement text without its literals (core/engine/sql/parameterize.h), plus the
+// settings that affect planning: the current database, sql_mode, the connection collation and a few
+// other variables (SessionSettings::PlanVariables). On a miss, the cache consults the instance's
 // SharedPlans, to which it also publishes new plans. A statement is cached only when the instance
 // sees its key for the second time, so statements that run once are not planned twice. The size is
 // bounded, and the least recently used entry is evicted first.
@@ -19,9 +19,9 @@
 #include <vector>
 
 #include "core/base/arena.h"
-#include "core/exec/statement.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/sql/parameterize.h"
 #include "core/server/session/shared_plans.h"
-#include "core/sql/parameterize.h"
 
 namespace sixfold::server {
 

@@ -4,7 +4,16 @@
 
 #include "core/base/check.h"
 #include "core/base/text.h"
-#include "core/exec/parameter_conversion.h"
+#include "core/engine/exec/parameter_conversion.h"
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/parser.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
+#include "core/engine/types/numeric/decimal.h"
+#include "core/engine/types/temporal/temporal.h"
+#include "core/engine/types/temporal/time_zone.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/dispatch/deprecation_warnings.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/dispatch/with_catalog.h"
@@ -13,15 +22,6 @@
 #include "core/server/logs/logged_text.h"
 #include "core/server/mysql/wire_sink.h"
 #include "core/server/session/session.h"
-#include "core/sql/ast/ast.h"
-#include "core/sql/parser.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/names.h"
-#include "core/types/numeric/decimal.h"
-#include "core/types/temporal/temporal.h"
-#include "core/types/temporal/time_zone.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -17,10 +17,10 @@
 #include <vector>
 
 #include "core/base/arena.h"
-#include "core/exec/statement.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/protocol/execute_request.h"
 #include "core/server/session/plan_slot.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::sql {
 struct ExecuteStatement;

@@ -24,7 +24,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/plan/session_context.h"
+#include "core/engine/plan/session_context.h"
 #include "core/server/limits/session_limits.h"
 #include "core/server/session/security_context.h"
 #include "core/server/session/session_activity.h"

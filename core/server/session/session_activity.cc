@@ -5,13 +5,13 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/base/text.h"
+#include "core/engine/types/error/diagnostics.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/protocol/tls_session.h"
 #include "core/server/logs/logged_text.h"
 #include "core/server/session/security_context.h"
-#include "core/types/error/diagnostics.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/names.h"
 
 namespace sixfold::server {
 namespace {

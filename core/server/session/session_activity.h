@@ -17,9 +17,9 @@
 
 #include "core/base/ids.h"
 #include "core/base/mutex.h"
+#include "core/engine/txn/transaction.h"
 #include "core/server/monitor/statement_history.h"
 #include "core/server/monitor/wait_meter.h"
-#include "core/txn/transaction.h"
 
 namespace sixfold::types {
 class Diagnostics;

@@ -1,9 +1,9 @@
 #include "core/server/session/session_resources.h"
 
-#include "core/exec/handler.h"
-#include "core/txn/lock/instance_lock.h"
-#include "core/txn/lock/table_locks.h"
-#include "core/txn/state/temporary_tables.h"
+#include "core/engine/exec/handler.h"
+#include "core/engine/txn/lock/instance_lock.h"
+#include "core/engine/txn/lock/table_locks.h"
+#include "core/engine/txn/state/temporary_tables.h"
 
 namespace sixfold::server {
 

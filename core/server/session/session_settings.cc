@@ -4,19 +4,19 @@
 
 #include "core/base/arena.h"
 #include "core/base/bytes.h"
-#include "core/plan/optimizer_switch.h"
+#include "core/engine/plan/optimizer_switch.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/sql_mode.h"
+#include "core/engine/types/temporal/locale.h"
+#include "core/engine/types/temporal/time_zone.h"
+#include "core/engine/types/text/collation.h"
 #include "core/protocol/constants.h"
 #include "core/server/instance.h"
 #include "core/server/monitor/optimizer_traces.h"
 #include "core/server/monitor/statement_profiles.h"
 #include "core/server/session/statement_state.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/sql_mode.h"
-#include "core/types/temporal/locale.h"
-#include "core/types/temporal/time_zone.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "core/base/ids.h"
-#include "core/binlog/origin.h"
-#include "core/plan/session_context.h"
+#include "core/engine/binlog/origin.h"
+#include "core/engine/plan/session_context.h"
 #include "core/protocol/reply.h"
 #include "core/server/variables/session_variables.h"
 

@@ -2,7 +2,7 @@
 // subjects them to the session's limits, and keeps the Aurora_pq_* status variables.
 #pragma once
 
-#include "core/plan/parallel_workers.h"
+#include "core/engine/plan/parallel_workers.h"
 
 namespace sixfold::server {
 

@@ -22,7 +22,7 @@
 
 #include "core/base/arena.h"
 #include "core/base/mutex.h"
-#include "core/exec/statement.h"
+#include "core/engine/exec/statement.h"
 
 namespace sixfold::sql {
 struct Statement;

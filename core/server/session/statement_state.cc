@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/txn/stats/table_uses.h"
+#include "core/engine/txn/stats/table_uses.h"
 
 namespace sixfold::server {
 

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/txn/transaction.h"
-#include "core/types/error/diagnostics.h"
+#include "core/engine/txn/transaction.h"
+#include "core/engine/types/error/diagnostics.h"
 
 namespace sixfold::server {
 

@@ -8,7 +8,7 @@
 
 #include <memory>
 
-#include "core/txn/transaction.h"
+#include "core/engine/txn/transaction.h"
 
 namespace sixfold::server {
 

@@ -5,12 +5,12 @@
 #include "core/base/arena.h"
 #include "core/base/text.h"
 #include "core/base/work_monitor.h"
-#include "core/plan/expression/user_variable.h"
-#include "core/types/convert.h"
-#include "core/types/names.h"
-#include "core/types/numeric/decimal.h"
-#include "core/types/result_type.h"
-#include "core/types/text/collation.h"
+#include "core/engine/plan/expression/user_variable.h"
+#include "core/engine/types/convert.h"
+#include "core/engine/types/names.h"
+#include "core/engine/types/numeric/decimal.h"
+#include "core/engine/types/result_type.h"
+#include "core/engine/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

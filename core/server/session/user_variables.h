@@ -10,8 +10,8 @@
 #include <string_view>
 
 #include "core/base/mutex.h"
-#include "core/types/data_type.h"
-#include "core/types/value.h"
+#include "core/engine/types/data_type.h"
+#include "core/engine/types/value.h"
 
 namespace sixfold::types {
 class Decimal;

@@ -4,16 +4,16 @@
 //   ACTIVE --XA END--> IDLE --XA PREPARE--> detached from the session
 //      '--(the server rolls back the transaction)--> ROLLBACK ONLY
 //
-// core/txn/xa/prepared_transactions.h owns the detached branches. If xa_detach_on_prepare is off,
-// the session stays attached to the branch in state PREPARED. Only the thread that is running the
-// session may use the class.
+// core/engine/txn/xa/prepared_transactions.h owns the detached branches. If xa_detach_on_prepare is
+// off, the session stays attached to the branch in state PREPARED. Only the thread that is running
+// the session may use the class.
 #pragma once
 
 #include <cstdint>
 #include <string_view>
 
-#include "core/txn/xa/prepared_transactions.h"
-#include "core/types/error/sql_error.h"
+#include "core/engine/txn/xa/prepared_transactions.h"
+#include "core/engine/types/error/sql_error.h"
 
 namespace sixfold::exec {
 class PreparedStatement;

@@ -1,7 +1,11 @@
 // Executes USE, KILL, savepoint statements and SET ROLE.
 #include "core/base/log.h"
-#include "core/exec/statement.h"
-#include "core/plan/virtual_table.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/plan/virtual_table.h"
+#include "core/engine/txn/transaction.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
 #include "core/server/dispatch/constant_expression.h"
@@ -15,10 +19,6 @@
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/system_tables/visible_tables.h"
-#include "core/txn/transaction.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

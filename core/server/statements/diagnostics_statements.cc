@@ -1,4 +1,10 @@
 // Executes GET DIAGNOSTICS, SIGNAL, RESIGNAL and CHECKSUM TABLE.
+#include "core/engine/sql/printer.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/sql_mode.h"
+#include "core/engine/types/text/collation.h"
+#include "core/engine/types/text/message_text.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
@@ -6,12 +12,6 @@
 #include "core/server/dispatch/with_catalog.h"
 #include "core/server/programs/session_programs.h"
 #include "core/server/session/session.h"
-#include "core/sql/printer.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/sql_mode.h"
-#include "core/types/text/collation.h"
-#include "core/types/text/message_text.h"
 
 namespace sixfold::server {
 namespace {

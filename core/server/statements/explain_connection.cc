@@ -1,6 +1,10 @@
 // Executes EXPLAIN FOR CONNECTION. The statement that the other session is running is planned again
 // from its text, with that session's current database.
-#include "core/catalog/accounts.h"
+#include "core/engine/catalog/accounts.h"
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/parser.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
 #include "core/server/dispatch/constant_expression.h"
@@ -9,10 +13,6 @@
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
-#include "core/sql/ast/ast.h"
-#include "core/sql/parser.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 

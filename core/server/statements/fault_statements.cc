@@ -11,14 +11,14 @@
 #include <algorithm>
 
 #include "core/base/log.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/instance.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 #include "storage/client/volume_fault.h"
 
 namespace sixfold::server {

@@ -2,10 +2,12 @@
 // statement only resets counters, reopens or rotates logs and takes the locks that backup programs
 // request.
 #include "core/base/clock.h"
-#include "core/exec/handler.h"
+#include "core/engine/exec/handler.h"
+#include "core/engine/txn/binlog/binary_log.h"
+#include "core/engine/txn/catalog/missing_table.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/auth/accounts.h"
-#include "core/server/binlog/binlog_source.h"
-#include "core/server/binlog/binlog_statements.h"
 #include "core/server/connection_registry.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/with_catalog.h"
@@ -14,14 +16,12 @@
 #include "core/server/logs/query_log.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/monitoring.h"
-#include "core/server/multi_writer/coordinator_session.h"
+#include "core/server/replication/multi_writer/coordinator_session.h"
+#include "core/server/replication/source/binlog_source.h"
+#include "core/server/replication/source/binlog_statements.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/statements/table_lock_statements.h"
-#include "core/txn/binlog/binary_log.h"
-#include "core/txn/catalog/missing_table.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <set>
 
+#include "core/engine/types/text/charset.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/statements/help_topics.h"
-#include "core/types/text/charset.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

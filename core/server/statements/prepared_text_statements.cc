@@ -1,15 +1,15 @@
 // Executes PREPARE ... FROM and DEALLOCATE PREPARE. EXECUTE ... USING is handled by CommandRunner
 // or, in a stored program, by Dispatcher. Both run the prepared statement in its place.
+#include "core/engine/types/convert.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/server.h"
 #include "core/server/session/prepared_statements.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/types/convert.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 

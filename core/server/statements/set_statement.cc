@@ -2,10 +2,15 @@
 #include <algorithm>
 
 #include "core/base/blocking.h"
-#include "core/exec/ddl/table/stopword_tables.h"
+#include "core/engine/exec/ddl/table/stopword_tables.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
+#include "core/engine/types/sql_mode.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/admin/connection_limit.h"
 #include "core/server/auth/accounts.h"
-#include "core/server/binlog/binlog_source.h"
 #include "core/server/connection_registry.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/deprecation_warnings.h"
@@ -14,7 +19,8 @@
 #include "core/server/instance.h"
 #include "core/server/logs/query_log.h"
 #include "core/server/monitoring.h"
-#include "core/server/replica/replica.h"
+#include "core/server/replication/replica/replica.h"
+#include "core/server/replication/source/binlog_source.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/session/xa_branch.h"
@@ -24,12 +30,6 @@
 #include "core/server/variables/variable_checks.h"
 #include "core/server/variables/variable_effects.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/names.h"
-#include "core/types/sql_mode.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

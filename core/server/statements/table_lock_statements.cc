@@ -6,8 +6,13 @@
 #include <set>
 #include <utility>
 
-#include "core/exec/ddl.h"
-#include "core/exec/statement.h"
+#include "core/engine/exec/ddl.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/txn/catalog/missing_table.h"
+#include "core/engine/txn/lock/instance_lock.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/with_catalog.h"
@@ -16,11 +21,6 @@
 #include "core/server/session/session.h"
 #include "core/server/system_tables/visible_tables.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/txn/catalog/catalog_view.h"
-#include "core/txn/catalog/missing_table.h"
-#include "core/txn/lock/instance_lock.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

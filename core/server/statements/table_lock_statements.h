@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
+#include "core/engine/txn/lock/table_locks.h"
 #include "core/server/dispatch/statements.h"
-#include "core/txn/lock/table_locks.h"
 
 namespace sixfold::server {
 

@@ -1,5 +1,8 @@
 // Executes START TRANSACTION, ROLLBACK and SET TRANSACTION, and implements the CHAIN and RELEASE
 // options of COMMIT and ROLLBACK.
+#include "core/engine/txn/transaction.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
@@ -8,9 +11,6 @@
 #include "core/server/session/session.h"
 #include "core/server/variables/session_variables.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/txn/transaction.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,8 +1,12 @@
 // Executes the XA statements (START, END, PREPARE, COMMIT, ROLLBACK and RECOVER) and implements
 // XaBranch.
 #include "core/base/bytes.h"
-#include "core/exec/ddl.h"
-#include "core/exec/statement.h"
+#include "core/engine/exec/ddl.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/txn/commit_refusal.h"
+#include "core/engine/txn/lock/instance_lock.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/error_codes.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
@@ -13,10 +17,6 @@
 #include "core/server/session/session.h"
 #include "core/server/session/xa_branch.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/txn/commit_refusal.h"
-#include "core/txn/lock/instance_lock.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/error_codes.h"
 
 namespace sixfold::server {
 namespace {

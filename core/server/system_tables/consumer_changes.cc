@@ -4,6 +4,7 @@
 // Only events_statements_history_long can be switched. The setting applies to this instance and
 // lasts until it stops. Switching another consumer gives a warning rather than an error, because
 // tools name many consumers at once and need only some of them.
+#include "core/engine/types/names.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/result_rows.h"
@@ -13,7 +14,6 @@
 #include "core/server/monitoring.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
-#include "core/types/names.h"
 
 namespace sixfold::server {
 namespace {

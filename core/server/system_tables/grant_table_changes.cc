@@ -3,11 +3,11 @@
 // These tables are virtual, so each matching row is deleted by running the equivalent DROP USER or
 // REVOKE statement. The change takes effect immediately, without FLUSH PRIVILEGES.
 #include "core/base/text.h"
+#include "core/engine/sql/parser.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/session/session.h"
-#include "core/sql/parser.h"
 
 namespace sixfold::server {
 namespace {

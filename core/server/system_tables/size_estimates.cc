@@ -2,9 +2,9 @@
 
 #include <cmath>
 
+#include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/txn/transaction.h"
 #include "core/server/session/session.h"
-#include "core/txn/catalog/catalog_view.h"
-#include "core/txn/transaction.h"
 
 namespace sixfold::server {
 

@@ -1,7 +1,7 @@
 // Estimates of table sizes and index cardinalities, for the system tables.
 #pragma once
 
-#include "core/catalog/definitions.h"
+#include "core/engine/catalog/definitions.h"
 
 namespace sixfold::server {
 

@@ -4,12 +4,12 @@
 #include <map>
 
 #include "core/base/check.h"
+#include "core/engine/types/names.h"
+#include "core/engine/types/temporal/time_zone.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
-#include "core/types/names.h"
-#include "core/types/temporal/time_zone.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/plan/virtual_table.h"
+#include "core/engine/plan/virtual_table.h"
 
 namespace sixfold::server {
 

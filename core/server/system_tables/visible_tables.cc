@@ -1,9 +1,9 @@
 #include "core/server/system_tables/visible_tables.h"
 
-#include "core/catalog/generated_key.h"
-#include "core/exec/statement.h"
-#include "core/sql/parser.h"
-#include "core/sql/printer.h"
+#include "core/engine/catalog/generated_key.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/sql/parser.h"
+#include "core/engine/sql/printer.h"
 
 namespace sixfold::server {
 

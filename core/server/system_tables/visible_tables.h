@@ -7,14 +7,14 @@
 #include <string_view>
 #include <vector>
 
-#include "core/plan/virtual_table.h"
+#include "core/engine/plan/virtual_table.h"
+#include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/txn/transaction.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
-#include "core/txn/catalog/catalog_view.h"
-#include "core/txn/transaction.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::exec {
 class PreparedStatement;

@@ -5,12 +5,12 @@
 #include <cmath>
 #include <optional>
 
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/sql_mode.h"
 #include "core/server/variables/persisted_variables.h"
 #include "core/server/variables/session_variables.h"
 #include "core/server/variables/variable_checks.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/sql_mode.h"
 
 namespace sixfold::server {
 namespace {

@@ -5,12 +5,12 @@
 
 #include "core/base/clock.h"
 #include "core/base/log.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/instance.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/session_variables.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -13,8 +13,8 @@
 
 #include "core/base/clock.h"
 #include "core/base/mutex.h"
+#include "core/engine/txn/catalog/persisted_variables.h"
 #include "core/server/variables/variable_def.h"
-#include "core/txn/catalog/persisted_variables.h"
 
 namespace sixfold::server {
 
@@ -36,7 +36,7 @@ class PersistedVariables {
   /// ClusterConfig::override_persisted are skipped too, and the writer removes them.
   void Load();
   /// Stores the value durably in the volume, without changing the global variable. Throws SqlError
-  /// if the write fails (see core/txn/catalog/persisted_variables.h).
+  /// if the write fails (see core/engine/txn/catalog/persisted_variables.h).
   void Persist(Session& session, VariableIndex index, const VariableValue& value);
   /// Removes the persisted value of `name`, or all persisted values if `name` is empty. Throws
   /// ER_VAR_DOES_NOT_EXIST (3615) if the variable is not persisted; with `if_exists`, this is a

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "core/base/disk/open_files.h"
-#include "core/config/instance_resources.h"
+#include "core/cluster/config/instance_resources.h"
 #include "core/server/variables/variable_ids.h"
 
 namespace sixfold::server {

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "core/base/clock.h"
-#include "core/config/cluster_config.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/server/variables/parameters.h"
 #include "core/server/variables/persisted_variables.h"
 #include "core/server/variables/session_variables.h"

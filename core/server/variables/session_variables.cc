@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/variables/variable_effects.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

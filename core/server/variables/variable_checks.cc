@@ -10,17 +10,17 @@
 #include <optional>
 #include <string>
 
-#include "core/catalog/storage_engines.h"
+#include "core/engine/catalog/storage_engines.h"
+#include "core/engine/txn/binlog/binary_log.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/temporal/locale.h"
+#include "core/engine/types/temporal/time_zone.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/auth/accounts.h"
-#include "core/server/binlog/binlog_source.h"
+#include "core/server/replication/source/binlog_source.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
-#include "core/txn/binlog/binary_log.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/temporal/locale.h"
-#include "core/types/temporal/time_zone.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -5,8 +5,8 @@
 #include <cmath>
 
 #include "core/base/check.h"
+#include "core/engine/types/names.h"
 #include "core/server/variables/variable_def.h"
-#include "core/types/names.h"
 
 namespace sixfold::server {
 namespace {

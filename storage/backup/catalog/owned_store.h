@@ -1,7 +1,7 @@
 // Wraps an object store, and keeps a copy of a cluster from changing the backup of the original.
 //
 // For each data directory that backs up to it, a location has an owner record with the place of
-// that directory (core/topology/data_dir_identity.h).
+// that directory (core/cluster/topology/data_dir_identity.h).
 //
 // Invariants:
 // 1. Every write and deletion first reads the record, and fails with FailedPrecondition if it names
@@ -15,7 +15,7 @@
 
 #include <atomic>
 
-#include "core/topology/data_dir_identity.h"
+#include "core/cluster/topology/data_dir_identity.h"
 #include "storage/backup/format/object_codec.h"
 
 namespace sixfold::storage::backup {

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "core/aws/cloud/directory_store.h"
 #include "core/base/disk/temporary_directory.h"
-#include "core/cloud/directory_store.h"
 
 namespace sixfold::storage::backup {
 namespace {

@@ -1,8 +1,8 @@
 #include "storage/backup/encryption/encrypted_store.h"
 
+#include "core/aws/encryption/aead.h"
 #include "core/base/bytes.h"
 #include "core/base/checksum.h"
-#include "core/encryption/aead.h"
 #include "storage/backup/format/backup_objects.h"
 
 namespace sixfold::storage::backup {

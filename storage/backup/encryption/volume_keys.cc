@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cstring>
 
+#include "core/aws/encryption/aead.h"
 #include "core/base/bytes.h"
 #include "core/base/random.h"
-#include "core/encryption/aead.h"
 #include "storage/backup/format/object_names.h"
 
 namespace sixfold::storage::backup {

@@ -22,8 +22,8 @@
 #include <string>
 #include <vector>
 
+#include "core/aws/encryption/master_key.h"
 #include "core/base/mutex.h"
-#include "core/encryption/master_key.h"
 #include "storage/backup/format/object_codec.h"
 
 namespace sixfold::storage::backup {

@@ -17,7 +17,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/cloud/object_store.h"
+#include "core/aws/cloud/object_store.h"
 
 namespace sixfold::storage::backup {
 

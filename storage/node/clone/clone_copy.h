@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "core/topology/fork_messages.h"
+#include "core/cluster/topology/fork_messages.h"
 #include "storage/log/lineage.h"
 #include "storage/node/state/copy_set.h"
 #include "storage/node/state/data_mounts.h"

@@ -1,5 +1,5 @@
-// Carries out one AZ's part in the fork of the volume for a clone. core/topology/fork_coordinator.h
-// describes the protocol.
+// Carries out one AZ's part in the fork of the volume for a clone.
+// core/cluster/topology/fork_coordinator.h describes the protocol.
 //
 //   idle --prepare--> prepared --locate--> prepared --seed--> checkpointing --> cloning --> idle
 //
@@ -20,7 +20,7 @@
 #include <string>
 #include <vector>
 
-#include "core/topology/fork_messages.h"
+#include "core/cluster/topology/fork_messages.h"
 #include "storage/node/clone/clone_copy.h"
 #include "storage/node/state/serving_state.h"
 

@@ -5,9 +5,9 @@
 // parameters of a statement are also bound to a query and executed. Results pass through a
 // ResultRelay into the encoders of both MySQL protocols: as those of a stored procedure if the
 // action is odd, and otherwise as those of a query.
-#include "core/server/forwarding/messages.h"
-#include "core/server/forwarding/result_relay.h"
 #include "core/server/mysql/wire_value.h"
+#include "core/server/replication/forwarding/messages.h"
+#include "core/server/replication/forwarding/result_relay.h"
 #include "test/fuzz/input.h"
 #include "test/lib/test_database.h"
 

@@ -13,7 +13,7 @@
 #include "core/base/checksum.h"
 #include "core/base/log.h"
 #include "core/base/runtime/event_loop.h"
-#include "core/txn/state/memory_volume.h"
+#include "core/engine/txn/state/memory_volume.h"
 #include "storage/global/receiver.h"
 #include "storage/global/stream_server.h"
 #include "storage/log/system_keys.h"

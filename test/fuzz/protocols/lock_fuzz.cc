@@ -10,11 +10,11 @@
 #include <optional>
 
 #include "core/base/log.h"
-#include "core/txn/multi_writer/coordinator_volume.h"
-#include "core/txn/multi_writer/lock_client.h"
-#include "core/txn/multi_writer/peer_session.h"
-#include "core/txn/state/memory_volume.h"
-#include "core/txn/transaction_manager.h"
+#include "core/engine/txn/multi_writer/coordinator_volume.h"
+#include "core/engine/txn/multi_writer/lock_client.h"
+#include "core/engine/txn/multi_writer/peer_session.h"
+#include "core/engine/txn/state/memory_volume.h"
+#include "core/engine/txn/transaction_manager.h"
 #include "test/fuzz/input.h"
 #include "test/fuzz/protocols/manual_clock.h"
 

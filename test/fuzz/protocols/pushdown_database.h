@@ -3,8 +3,8 @@
 
 #include <functional>
 
-#include "core/exec/pushdown/scan_evaluator.h"
-#include "core/plan/services/read_servers.h"
+#include "core/engine/exec/pushdown/scan_evaluator.h"
+#include "core/engine/plan/services/read_servers.h"
 #include "test/lib/sampled_columns.h"
 #include "test/lib/test_database.h"
 

@@ -6,7 +6,7 @@
 // query receives the body as its first reply.
 #include "core/base/log.h"
 #include "core/base/version.h"
-#include "core/exec/pushdown/scan_messages.h"
+#include "core/engine/exec/pushdown/scan_messages.h"
 #include "test/fuzz/input.h"
 #include "test/fuzz/protocols/pushdown_database.h"
 

@@ -12,7 +12,7 @@ from lib.replication.replicas import run
 from lib.test_case import IntegrationTest, slow
 
 REPLICA_FATAL_ERROR = 13117
-# These patterns correspond to CanSortDifferently() in core/replication/row_placement.h.
+# These patterns correspond to CanSortDifferently() in core/engine/replication/row_placement.h.
 SAME_ORDER = re.compile("(utf|ucs2|latin1_|ascii_|.*_bin$)")
 EXCEPTIONS = re.compile("_(ja|zh|tolower|mysql500)_")
 

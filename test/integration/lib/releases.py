@@ -1,7 +1,7 @@
 """Makes programs of other releases from one build, and installs them.
 
-A program has its version and feature levels in one ELF section (core/release/release.h), and nowhere else. A copy in
-which that section is changed therefore equals a build with other values in core/release/this_release.cc.
+A program has its version and feature levels in one ELF section (core/cluster/release/release.h), and nowhere else. A copy in
+which that section is changed therefore equals a build with other values in core/cluster/release/this_release.cc.
 """
 import collections
 import mmap

@@ -19,9 +19,9 @@
 
 #include "core/base/disk/shared_memory_directories.h"
 #include "core/base/disk/temporary_directory.h"
-#include "core/config/cluster_config.h"
-#include "core/release/feature_level.h"
-#include "core/topology/control_socket.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/release/feature_level.h"
+#include "core/cluster/topology/control_socket.h"
 #include "storage/client/volume.h"
 #include "storage/recent/recent_layer.h"
 

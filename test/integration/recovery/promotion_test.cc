@@ -1,7 +1,7 @@
 // Tests the promotion of an instance that has not yet noticed the start or the end of a backtrack.
 #include "core/base/clock.h"
+#include "core/engine/txn/transaction_manager.h"
 #include "core/server/instance.h"
-#include "core/txn/transaction_manager.h"
 #include "storage/backtrack/backtrack_guard.h"
 #include "storage/backtrack/backtrack_record.h"
 #include "storage/log/system_keys.h"

@@ -12,7 +12,7 @@
 #include <map>
 #include <memory>
 
-#include "core/cloud/object_store.h"
+#include "core/aws/cloud/object_store.h"
 #include "test/sim/sim_world.h"
 
 namespace sixfold::sim {

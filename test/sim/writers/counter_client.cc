@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "core/txn/freshness.h"
-#include "core/txn/multi_writer/commit_encoding.h"
+#include "core/engine/txn/freshness.h"
+#include "core/engine/txn/multi_writer/commit_encoding.h"
 
 namespace sixfold::sim {
 namespace {

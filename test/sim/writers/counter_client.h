@@ -11,7 +11,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/txn/multi_writer/lock_client.h"
+#include "core/engine/txn/multi_writer/lock_client.h"
 #include "test/sim/sim_world.h"
 #include "test/sim/writers/counter_model.h"
 

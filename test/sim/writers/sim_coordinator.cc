@@ -1,6 +1,6 @@
 #include "test/sim/writers/sim_coordinator.h"
 
-#include "core/txn/transaction_ids.h"
+#include "core/engine/txn/transaction_ids.h"
 
 namespace sixfold::sim {
 

@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "core/txn/freshness.h"
-#include "core/txn/multi_writer/peer_session.h"
+#include "core/engine/txn/freshness.h"
+#include "core/engine/txn/multi_writer/peer_session.h"
 #include "test/sim/sim_cluster.h"
 #include "test/sim/writers/sim_message_sink.h"
 

@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "core/base/net/network.h"
-#include "core/txn/multi_writer/messages.h"
+#include "core/engine/txn/multi_writer/messages.h"
 
 namespace sixfold::sim {
 

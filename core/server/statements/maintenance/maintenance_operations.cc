@@ -5,20 +5,20 @@
 
 #include <algorithm>
 
-#include "core/catalog/partitioning.h"
-#include "core/exec/maintenance/check_table.h"
+#include "core/engine/catalog/partitioning.h"
+#include "core/engine/exec/maintenance/check_table.h"
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/printer.h"
+#include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/txn/lock/definition_hold.h"
+#include "core/engine/types/error/error_classes.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/sql_mode.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/instance.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
-#include "core/sql/ast/ast.h"
-#include "core/sql/printer.h"
-#include "core/txn/catalog/catalog_view.h"
-#include "core/txn/lock/definition_hold.h"
-#include "core/types/error/error_classes.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/sql_mode.h"
 
 namespace sixfold::server {
 namespace {

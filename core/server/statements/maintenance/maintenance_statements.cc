@@ -2,6 +2,10 @@
 // As in MySQL, they commit implicitly, and report most failures as result rows instead of errors.
 #include <optional>
 
+#include "core/engine/sql/ast/ast.h"
+#include "core/engine/types/error/error_classes.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
@@ -9,10 +13,6 @@
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/statements/maintenance/maintenance_operations.h"
-#include "core/sql/ast/ast.h"
-#include "core/types/error/error_classes.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,15 +1,15 @@
 #include "core/server/statements/maintenance/maintenance_target.h"
 
-#include "core/exec/statement.h"
-#include "core/plan/virtual_table.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/plan/virtual_table.h"
+#include "core/engine/txn/lock/table_locks.h"
+#include "core/engine/types/error/error_classes.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/dispatch/with_catalog.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/system_tables/visible_tables.h"
-#include "core/txn/lock/table_locks.h"
-#include "core/types/error/error_classes.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/sql/ast/admin.h"
+#include "core/engine/sql/ast/admin.h"
 
 namespace sixfold::server {
 

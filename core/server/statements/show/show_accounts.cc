@@ -1,12 +1,12 @@
 // Executes SHOW GRANTS and SHOW CREATE USER.
+#include "core/engine/sql/parser.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/statements/show/show_statements.h"
-#include "core/sql/parser.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

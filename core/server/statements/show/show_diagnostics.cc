@@ -1,10 +1,10 @@
 // Executes SHOW WARNINGS, SHOW ERRORS and their COUNT(*) forms.
+#include "core/engine/types/error/diagnostics.h"
+#include "core/engine/types/text/message_text.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/session/session.h"
 #include "core/server/statements/show/show_statements.h"
-#include "core/types/error/diagnostics.h"
-#include "core/types/text/message_text.h"
 
 namespace sixfold::server {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/catalog/accounts.h"
+#include "core/engine/catalog/accounts.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/statements/show/show_statements.h"
 

@@ -1,6 +1,12 @@
 // Executes the SHOW statements that list routines, triggers and events, and their SHOW CREATE
 // forms.
-#include "core/exec/ddl.h"
+#include "core/engine/exec/ddl.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
+#include "core/engine/types/sql_mode.h"
+#include "core/engine/types/temporal/time_zone.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/with_catalog.h"
@@ -9,12 +15,6 @@
 #include "core/server/statements/show/show_query.h"
 #include "core/server/statements/show/show_statements.h"
 #include "core/server/system_tables/virtual_table_registry.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/names.h"
-#include "core/types/sql_mode.h"
-#include "core/types/temporal/time_zone.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,6 +1,10 @@
 #include "core/server/statements/show/show_query.h"
 
 #include "core/base/bytes.h"
+#include "core/engine/sql/printer.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/statement_runner.h"
@@ -9,10 +13,6 @@
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/system_tables/visible_tables.h"
-#include "core/sql/printer.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/names.h"
 
 namespace sixfold::server {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/exec/ddl.h"
+#include "core/engine/exec/ddl.h"
 #include "core/server/dispatch/statements.h"
 
 namespace sixfold::server {

@@ -1,11 +1,11 @@
 // Checks the privileges of the SHOW statements for binary logs and replication, and runs them.
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/auth/accounts.h"
-#include "core/server/binlog/binlog_statements.h"
-#include "core/server/replica/replica_statements.h"
+#include "core/server/replication/replica/replica_statements.h"
+#include "core/server/replication/source/binlog_statements.h"
 #include "core/server/server.h"
 #include "core/server/statements/show/show_statements.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -2,22 +2,22 @@
 #include <map>
 #include <optional>
 
+#include "core/engine/sql/printer.h"
+#include "core/engine/txn/lock/lock_table.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/with_catalog.h"
 #include "core/server/instance.h"
-#include "core/server/multi_writer/writer_group.h"
+#include "core/server/replication/multi_writer/writer_group.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/statements/show/show_query.h"
 #include "core/server/statements/show/show_statements.h"
 #include "core/server/system_tables/virtual_table_registry.h"
-#include "core/sql/printer.h"
-#include "core/txn/lock/lock_table.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,6 +1,9 @@
 // Executes the SHOW statements that describe the server: variables, status, character sets,
 // engines, plugins, sessions and the volume.
-#include "core/catalog/storage_engines.h"
+#include "core/engine/catalog/storage_engines.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/instance.h"
@@ -8,9 +11,6 @@
 #include "core/server/server.h"
 #include "core/server/statements/show/show_query.h"
 #include "core/server/statements/show/show_statements.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 #include "storage/client/volume_corruption.h"
 #include "storage/client/volume_fault.h"
 

@@ -1,7 +1,7 @@
 // Dispatches each form of SHOW to the function that executes it.
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/statements/show/show_statements.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 

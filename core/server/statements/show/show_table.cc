@@ -2,7 +2,11 @@
 // view.
 #include <utility>
 
-#include "core/plan/virtual_table.h"
+#include "core/engine/plan/virtual_table.h"
+#include "core/engine/txn/catalog/missing_table.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
@@ -13,10 +17,6 @@
 #include "core/server/statements/show/show_query.h"
 #include "core/server/statements/show/show_statements.h"
 #include "core/server/system_tables/virtual_table_registry.h"
-#include "core/txn/catalog/missing_table.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,5 +1,5 @@
 // The *_PRIVILEGES tables and USER_ATTRIBUTES of information_schema. They show the accounts stored
-// in the catalog (see core/catalog/accounts.h).
+// in the catalog (see core/engine/catalog/accounts.h).
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/system_tables/visible_accounts.h"
 

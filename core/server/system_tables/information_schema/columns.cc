@@ -2,16 +2,16 @@
 #include "core/server/system_tables/information_schema/columns.h"
 
 #include "core/base/bytes.h"
-#include "core/catalog/literal_default.h"
-#include "core/exec/statement.h"
+#include "core/engine/catalog/literal_default.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/types/error/error_classes.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/geometry/column_type.h"
+#include "core/engine/types/metadata.h"
+#include "core/engine/types/names.h"
+#include "core/engine/types/result_type.h"
 #include "core/server/system_tables/visible_tables.h"
-#include "core/types/error/error_classes.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/geometry/column_type.h"
-#include "core/types/metadata.h"
-#include "core/types/names.h"
-#include "core/types/result_type.h"
 
 namespace sixfold::server {
 namespace {

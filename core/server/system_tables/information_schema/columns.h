@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/exec/result_sink.h"
+#include "core/engine/exec/result_sink.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 
 namespace sixfold::server {

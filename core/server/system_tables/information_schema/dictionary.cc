@@ -10,20 +10,20 @@
 #include <set>
 #include <utility>
 
-#include "core/exec/statement.h"
-#include "core/plan/bind/ast_walk.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/plan/bind/ast_walk.h"
+#include "core/engine/sql/keyword.h"
+#include "core/engine/sql/lexer.h"
+#include "core/engine/sql/parser.h"
+#include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/types/error/error_classes.h"
+#include "core/engine/types/error/require_stack.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
+#include "core/engine/types/text/stopwords.h"
 #include "core/server/programs/builtin_routines.h"
 #include "core/server/system_tables/information_schema/columns.h"
 #include "core/server/system_tables/visible_tables.h"
-#include "core/sql/keyword.h"
-#include "core/sql/lexer.h"
-#include "core/sql/parser.h"
-#include "core/txn/catalog/catalog_view.h"
-#include "core/types/error/error_classes.h"
-#include "core/types/error/require_stack.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/names.h"
-#include "core/types/text/stopwords.h"
 
 namespace sixfold::server {
 namespace {

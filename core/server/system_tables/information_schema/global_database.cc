@@ -1,14 +1,14 @@
 // Aurora's tables that describe a global database: one row for each member cluster, and one for
 // each of their instances. They show the status that sixfoldd publishes about once a second, and
 // are empty in a cluster that is not a member.
+#include "core/cluster/topology/global_status.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/temporal/time_zone.h"
 #include "core/server/instance.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
-#include "core/topology/global_status.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,6 +1,6 @@
 // information_schema.PARTITIONS. It has one row for each partition or subpartition, and one for
 // each table that is not partitioned.
-#include "core/exec/ddl/show_create/show_partitions.h"
+#include "core/engine/exec/ddl/show_create/show_partitions.h"
 #include "core/server/system_tables/size_estimates.h"
 #include "core/server/system_tables/visible_tables.h"
 

@@ -1,15 +1,15 @@
 // information_schema.TRIGGERS and EVENTS.
-#include "core/exec/ddl.h"
+#include "core/engine/exec/ddl.h"
+#include "core/engine/sql/printer.h"
+#include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/txn/transaction.h"
+#include "core/engine/types/sql_mode.h"
+#include "core/engine/types/temporal/time_zone.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
-#include "core/sql/printer.h"
-#include "core/txn/catalog/catalog_view.h"
-#include "core/txn/transaction.h"
-#include "core/types/sql_mode.h"
-#include "core/types/temporal/time_zone.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,5 +1,11 @@
 // information_schema.ROUTINES and PARAMETERS. An account sees only the routines on which it has
 // some privilege. CanSeeRoutineBody() determines whether it also sees their bodies.
+#include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/txn/transaction.h"
+#include "core/engine/types/error/error_classes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/metadata.h"
+#include "core/engine/types/sql_mode.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/instance.h"
 #include "core/server/programs/builtin_routines.h"
@@ -9,12 +15,6 @@
 #include "core/server/session/session.h"
 #include "core/server/system_tables/information_schema/columns.h"
 #include "core/server/system_tables/virtual_table_registry.h"
-#include "core/txn/catalog/catalog_view.h"
-#include "core/txn/transaction.h"
-#include "core/types/error/error_classes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/metadata.h"
-#include "core/types/sql_mode.h"
 
 namespace sixfold::server {
 namespace {

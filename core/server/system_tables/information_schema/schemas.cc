@@ -3,16 +3,16 @@
 #include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
 
-#include "core/exec/ddl.h"
-#include "core/exec/statement.h"
+#include "core/engine/exec/ddl.h"
+#include "core/engine/exec/statement.h"
+#include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/error_classes.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/server/instance.h"
 #include "core/server/system_tables/size_estimates.h"
 #include "core/server/system_tables/visible_tables.h"
-#include "core/txn/transaction_manager.h"
-#include "core/types/error/error_classes.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
-#include "core/types/names.h"
 
 namespace sixfold::server {
 namespace {

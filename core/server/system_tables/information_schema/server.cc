@@ -5,20 +5,20 @@
 
 #include "core/base/arena.h"
 #include "core/base/clock.h"
-#include "core/catalog/storage_engines.h"
+#include "core/cluster/topology/instance_status.h"
+#include "core/cluster/topology/topology.h"
+#include "core/engine/catalog/storage_engines.h"
+#include "core/engine/types/temporal/time_zone.h"
+#include "core/engine/types/text/collation.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
-#include "core/server/forwarding/write_forwarding.h"
 #include "core/server/instance.h"
+#include "core/server/replication/forwarding/write_forwarding.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/system_tables/visible_sessions.h"
 #include "core/server/variables/persisted_variables.h"
 #include "core/server/variables/variable_def.h"
-#include "core/topology/instance_status.h"
-#include "core/topology/topology.h"
-#include "core/types/temporal/time_zone.h"
-#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

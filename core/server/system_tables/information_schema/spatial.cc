@@ -1,14 +1,14 @@
 // The information_schema tables that describe geometry columns, spatial reference systems and units
 // of measure.
+#include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/txn/transaction.h"
+#include "core/engine/types/geometry/column_type.h"
+#include "core/engine/types/geometry/reference_systems.h"
+#include "core/engine/types/metadata.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
-#include "core/txn/catalog/catalog_view.h"
-#include "core/txn/transaction.h"
-#include "core/types/geometry/column_type.h"
-#include "core/types/geometry/reference_systems.h"
-#include "core/types/metadata.h"
 
 namespace sixfold::server {
 namespace {

@@ -2,9 +2,9 @@
 // MySQL's format, for the tables that are declared with ENGINE=InnoDB.
 #include <algorithm>
 
+#include "core/engine/types/names.h"
 #include "core/server/system_tables/size_estimates.h"
 #include "core/server/system_tables/visible_tables.h"
-#include "core/types/names.h"
 
 namespace sixfold::server {
 namespace {

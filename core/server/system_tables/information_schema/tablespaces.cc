@@ -2,12 +2,12 @@
 // their files. Sixfold stores no rows in tablespaces, so all sizes are 0.
 #include "core/base/arena.h"
 #include "core/base/version.h"
+#include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/txn/transaction.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/size_estimates.h"
 #include "core/server/system_tables/virtual_table_registry.h"
-#include "core/txn/catalog/catalog_view.h"
-#include "core/txn/transaction.h"
 
 namespace sixfold::server {
 namespace {

@@ -2,6 +2,7 @@
 // that have not been delivered yet.
 //
 // The table is virtual, so no statement can insert or alter a call. DELETE discards calls.
+#include "core/engine/txn/transaction_manager.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
@@ -11,7 +12,6 @@
 #include "core/server/services/durable_call_sender.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
-#include "core/txn/transaction_manager.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,11 +1,11 @@
 // mysql.aurora_s3_load_history.
+#include "core/engine/txn/catalog/load_history.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/instance.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
-#include "core/txn/catalog/load_history.h"
-#include "core/types/error/error_codes.h"
-#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -6,18 +6,18 @@
 
 #include "core/base/checksum.h"
 #include "core/base/clock.h"
+#include "core/engine/txn/catalog/catalog_store.h"
+#include "core/engine/txn/encoding/keyspace.h"
+#include "core/engine/txn/lock/lock_table.h"
+#include "core/engine/txn/transaction_manager.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
 #include "core/server/instance.h"
-#include "core/server/multi_writer/writer_group.h"
+#include "core/server/replication/multi_writer/writer_group.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/system_tables/visible_tables.h"
-#include "core/txn/catalog/catalog_store.h"
-#include "core/txn/encoding/keyspace.h"
-#include "core/txn/lock/lock_table.h"
-#include "core/txn/transaction_manager.h"
 
 namespace sixfold::server {
 namespace {

@@ -8,10 +8,10 @@
 #include <utility>
 #include <vector>
 
+#include "core/engine/txn/transaction_manager.h"
 #include "core/server/instance.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/system_tables/visible_tables.h"
-#include "core/txn/transaction_manager.h"
 
 namespace sixfold::server {
 namespace {

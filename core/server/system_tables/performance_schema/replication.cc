@@ -1,6 +1,6 @@
 // Defines the tables of performance_schema that show the threads of replication from an external
 // source. The columns that time individual transactions are empty.
-#include "core/server/replica/replica.h"
+#include "core/server/replication/replica/replica.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/table_text.h"

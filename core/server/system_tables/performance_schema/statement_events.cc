@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/text.h"
+#include "core/engine/sql/digest_text.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/monitor/past_statements.h"
 #include "core/server/monitoring.h"
@@ -11,7 +12,6 @@
 #include "core/server/system_tables/performance_schema/statement_stats_columns.h"
 #include "core/server/system_tables/table_text.h"
 #include "core/server/system_tables/visible_sessions.h"
-#include "core/sql/digest_text.h"
 
 namespace sixfold::server {
 namespace {

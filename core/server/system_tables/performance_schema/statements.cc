@@ -1,11 +1,11 @@
 // performance_schema.events_statements_summary_by_digest. Times are in picoseconds.
+#include "core/engine/sql/digest_text.h"
 #include "core/server/monitor/statement_digests.h"
 #include "core/server/monitoring.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/performance_schema/statement_stats_columns.h"
 #include "core/server/system_tables/virtual_table_registry.h"
-#include "core/sql/digest_text.h"
 
 namespace sixfold::server {
 namespace {

@@ -3,11 +3,12 @@
 #include <algorithm>
 
 #include "core/base/clock.h"
+#include "core/engine/types/temporal/temporal.h"
+#include "core/engine/types/temporal/time_zone.h"
 #include "core/protocol/compression.h"
 #include "core/protocol/key_pair.h"
 #include "core/protocol/tls_session.h"
 #include "core/server/connection_registry.h"
-#include "core/server/forwarding/write_forwarding.h"
 #include "core/server/instance.h"
 #include "core/server/monitor/past_waits.h"
 #include "core/server/monitor/statement_digests.h"
@@ -15,10 +16,11 @@
 #include "core/server/monitor/statement_variants.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/monitoring.h"
-#include "core/server/multi_writer/writer_group.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/remote/remote_storage.h"
-#include "core/server/replica/replica.h"
+#include "core/server/replication/forwarding/write_forwarding.h"
+#include "core/server/replication/multi_writer/writer_group.h"
+#include "core/server/replication/replica/replica.h"
 #include "core/server/server.h"
 #include "core/server/services/durable_call_sender.h"
 #include "core/server/services/service_clients.h"
@@ -26,8 +28,6 @@
 #include "core/server/session/shared_plans.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/worker_pool.h"
-#include "core/types/temporal/temporal.h"
-#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::server {
 namespace {

@@ -2,11 +2,11 @@
 // shows the source of each value.
 #include <set>
 
+#include "core/engine/txn/catalog/persisted_variables.h"
 #include "core/server/instance.h"
 #include "core/server/server.h"
 #include "core/server/system_tables/table_text.h"
 #include "core/server/system_tables/visible_sessions.h"
-#include "core/txn/catalog/persisted_variables.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,0 +1,22 @@
+// Reads and creates key files, which hold master keys (docs/internals/formats/encryption-keys.md).
+//
+// Each line is a key of 64 hexadecimal digits, a comment that starts with "#", or empty. The first
+// key wraps, and all keys unwrap. The file is read again for each call.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "core/aws/encryption/master_key.h"
+
+namespace sixfold::encryption {
+
+/// Returns the master key in a key file. Fails with FailedPrecondition if the file is missing or
+/// malformed, or if users outside its owner and group have access to it.
+StatusOr<std::unique_ptr<MasterKey>> OpenKeyFile(const std::string& path);
+
+/// Creates a key file with a new key, durably and with mode 0600. If `add` is true, it puts the new
+/// key first in an existing file instead. Returns the key's ID. Never removes a key.
+StatusOr<std::string> GenerateKey(const std::string& path, bool add);
+
+}  // namespace sixfold::encryption

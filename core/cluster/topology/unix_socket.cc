@@ -1,0 +1,76 @@
+#include "core/cluster/topology/unix_socket.h"
+
+#include <fcntl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+
+#include <cerrno>
+#include <cstring>
+
+#include "core/base/disk/private_files.h"
+
+namespace sixfold::topology {
+namespace {
+
+/// Holds the address of a socket file. A path that is too long for sun_path is reached through a
+/// descriptor of its directory.
+struct SocketFileAddress {
+  sockaddr_un address{};
+  UniqueFd directory;
+
+  const sockaddr* get() const { return reinterpret_cast<const sockaddr*>(&address); }
+};
+
+StatusOr<SocketFileAddress> UnixAddress(const std::string& path) {
+  constexpr size_t kMaxBytes = sizeof(sockaddr_un::sun_path) - 1;
+  SocketFileAddress result;
+  std::string reached = path;
+  if (const size_t slash = path.rfind('/'); path.size() > kMaxBytes && slash != path.npos) {
+    result.directory.Reset(
+        ::open(path.substr(0, slash + 1).c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+    if (!result.directory.valid())
+      return Unavailable("open the directory of socket {}: {}", path, std::strerror(errno));
+    reached = fmt::format("/proc/self/fd/{}{}", result.directory.get(), path.substr(slash));
+  }
+  if (reached.empty() || reached.size() > kMaxBytes)
+    return InvalidArgument("socket path {}: the file name is empty or too long", path);
+  result.address.sun_family = AF_UNIX;
+  std::memcpy(result.address.sun_path, reached.data(), reached.size());
+  return result;
+}
+
+}  // namespace
+
+StatusOr<UniqueFd> ListenUnix(const std::string& path, int type) {
+  ASSIGN_OR_RETURN(const SocketFileAddress address, UnixAddress(path));
+  UniqueFd fd(::socket(AF_UNIX, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (!fd.valid()) return ErrnoStatus(errno, "create a socket for " + path);
+  RETURN_IF_ERROR(PrepareSocketFile(fd.get(), path));
+  if (::bind(fd.get(), address.get(), sizeof(sockaddr_un)) != 0)
+    return ErrnoStatus(errno, "bind socket " + path);
+  if (::listen(fd.get(), 512) != 0) return ErrnoStatus(errno, "listen on socket " + path);
+  return fd;
+}
+
+bool IsSocketInUse(const std::string& path) {
+  const auto address = UnixAddress(path);
+  const UniqueFd fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (!address.ok() || !fd.valid()) return true;
+  if (::connect(fd.get(), address->get(), sizeof(sockaddr_un)) == 0) return true;
+  // A full backlog, another socket type or a lack of permission do not show that it is stale.
+  const int error = errno;
+  struct stat info {};
+  return error != ECONNREFUSED && ::lstat(path.c_str(), &info) == 0 && S_ISSOCK(info.st_mode);
+}
+
+StatusOr<UniqueFd> ConnectUnix(const std::string& path, int type) {
+  ASSIGN_OR_RETURN(const SocketFileAddress address, UnixAddress(path));
+  UniqueFd fd(::socket(AF_UNIX, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (!fd.valid()) return ErrnoStatus(errno, "create a socket for " + path);
+  if (::connect(fd.get(), address.get(), sizeof(sockaddr_un)) != 0)
+    return Unavailable("connect to socket {}: {}", path, std::strerror(errno));
+  return fd;
+}
+
+}  // namespace sixfold::topology

@@ -1,0 +1,143 @@
+#include "core/engine/exec/operators/scan/access_reader.h"
+
+#include "core/base/work_monitor.h"
+#include "core/engine/exec/functions/fulltext/match_rows.h"
+#include "core/engine/exec/operators/scan/partition_pruning.h"
+#include "core/engine/plan/expression/nodes.h"
+#include "core/engine/plan/session_context.h"
+#include "core/engine/txn/table/table_reader.h"
+#include "core/engine/types/compare_values.h"
+
+namespace sixfold::exec {
+
+namespace {
+
+/// Returns true if every key part of `path` must equal a column, as in the lookups of a join or of
+/// a correlated subquery. Evaluating such a bound has no side effects.
+bool IsEqualityWithColumns(const AccessPath& path) {
+  const auto equals_column = [](const KeyPartAccess& part) {
+    if (!part.single_value || part.prefix_length != 0) return false;
+    const IntervalSpec& spec = part.predicates[0][0];
+    const auto* column = dynamic_cast<const ColumnExpr*>(spec.lower);
+    if (column == nullptr || spec.null_safe || spec.elements != nullptr) return false;
+    // The conversion from a type of another kind could raise a warning.
+    const types::DataType& type = column->type();
+    return type.id == part.type.id || (type.IsInteger() && part.type.IsInteger());
+  };
+  return !path.unique_point && !path.parts.empty() && path.partition_parts.empty() &&
+         path.match == nullptr && !path.group_ends &&
+         std::ranges::all_of(path.parts, equals_column);
+}
+
+}  // namespace
+
+AccessReader::AccessReader(const TableAccess& access, Execution& execution)
+    : access_(access),
+      reader_(execution.session().transaction().NewReader(access.table)),
+      is_equality_(IsEqualityWithColumns(access.path)) {
+  if (access.path.unique_point || is_equality_) key_.resize(access.path.parts.size());
+  if (access.path.group_ends)
+    one_row_ = std::make_unique<RowBatch>(static_cast<uint32_t>(access.columns.size()), 1);
+  if (!access.stores.empty()) reader_->SelectStores(access.stores);
+  if (execution.sliced_scan.access == &access)
+    slice_ = std::exchange(execution.sliced_scan, {}).current;
+}
+
+AccessReader::~AccessReader() = default;
+
+void AccessReader::Open(EvalContext& context) {
+  arena_.Reset();
+  range_open_ = false;
+  next_range_ = 0;
+  if (access_.path.repeats_rows) returned_rows_.clear();
+  EvalContext own = context;
+  own.arena = &arena_;
+  if (access_.path.unique_point) {
+    point_ = EvaluatePoint(access_.path, own, &arena_, key_.data());
+    if (point_ != PointState::kRanges) return;
+  }
+  if (is_equality_ && OpenEquality(own)) return;
+  if (access_.path.match != nullptr) {
+    rows_ = RowsToMatch(access_, own);
+    ranges_.assign(1, {});
+    return;
+  }
+  EvaluateRanges(access_.path, own, &arena_, &ranges_);
+  if (!access_.path.partition_parts.empty())
+    reader_->SelectStores(StoresToRead(access_, own, &arena_));
+  if (access_.path.backward) std::reverse(ranges_.begin(), ranges_.end());
+}
+
+bool AccessReader::OpenEquality(EvalContext& context) {
+  const PointState state = EvaluatePoint(access_.path, context, &arena_, key_.data());
+  if (state == PointState::kRanges) return false;
+  // The one range is reused, so that a lookup allocates no memory.
+  ranges_.resize(1);
+  KeyRange& range = ranges_[0];
+  range.lower_inclusive = range.upper_inclusive = true;
+  range.lower_is_prefix = range.upper_is_prefix = false;
+  if (state == PointState::kNoRow) {
+    next_range_ = ranges_.size();
+    return true;
+  }
+  for (Value& value : key_) value = RetainValue(value, &arena_);
+  range.lower = range.upper = key_;
+  return true;
+}
+
+bool AccessReader::OpenNextRange() {
+  if (next_range_ >= ranges_.size()) return false;
+  const KeyRange& range = ranges_[next_range_++];
+  OpenRange(range.Lower(), range.Upper(), access_.path.backward);
+  range_open_ = true;
+  return true;
+}
+
+void AccessReader::OpenRange(const txn::KeyBound& lower, const txn::KeyBound& upper,
+                             bool backward) {
+  txn::ScanRequest request;
+  request.rows = rows_;
+  if (access_.path.repeats_rows) request.returned_keys = &returned_rows_;
+  request.index = access_.path.index;
+  request.backward = backward;
+  request.ordered = access_.path.ordered;
+  request.columns = access_.columns;
+  request.lock = access_.lock;
+  request.wait = access_.wait;
+  if (worth_waiting_) request.semi_consistent_filter = &worth_waiting_;
+  if (slice_ != nullptr) request.slice = *slice_;
+  request.lower = lower;
+  request.upper = upper;
+  reader_->Open(request);
+}
+
+bool AccessReader::NextPoint(RowBatch* batch) {
+  if (point_ == PointState::kNoRow) return false;
+  point_ = PointState::kNoRow;
+  // The values of a batch with room for one row are adjacent, and can be read in place.
+  std::vector<Value> separate(batch->capacity() == 1 ? 0 : access_.columns.size());
+  Value* const row = batch->capacity() == 1 ? batch->column(0) : separate.data();
+  if (!reader_->Get(access_.path.index, key_, access_.columns, access_.lock, access_.wait, row,
+                    batch->arena()))
+    return false;
+  for (uint32_t c = 0; c < access_.columns.size(); c++) batch->at(c, 0) = row[c];
+  batch->set_rows(1);
+  return true;
+}
+
+bool AccessReader::Next(RowBatch* batch) {
+  filtered_ = false;
+  if (point_ != PointState::kRanges) return NextPoint(batch);
+  if (access_.path.group_ends) return NextGroupEnds(batch);
+  while (true) {
+    if (!range_open_ && !OpenNextRange()) return false;
+    filtered_ = filter_ != nullptr && reader_->PushDown(*filter_);
+    if (reader_->Next(batch)) {
+      CountWork();
+      return true;
+    }
+    range_open_ = false;
+  }
+}
+
+}  // namespace sixfold::exec

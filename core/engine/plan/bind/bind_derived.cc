@@ -1,0 +1,315 @@
+// Binds the derived tables and views of a FROM clause. Each is either materialized or merged into
+// the enclosing query block.
+#include <algorithm>
+
+#include "core/base/work_monitor.h"
+#include "core/engine/plan/bind/apply_hints.h"
+#include "core/engine/plan/bind/ast_walk.h"
+#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/expression/nodes.h"
+#include "core/engine/sql/parser.h"
+#include "core/engine/txn/catalog/missing_table.h"
+#include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
+
+namespace sixfold::plan {
+
+namespace {
+
+// Returns the type of a derived table's column. It is the type in the query, except that a computed
+// BIGINT that is short enough is reported to clients as INT.
+types::DataType DerivedColumnType(const OutputColumn& column) {
+  constexpr uint32_t kShortOfInt = 10;
+  types::DataType type = column.type;
+  const bool computed =
+      column.info.source == ColumnSource::kFunction || column.info.source == ColumnSource::kLiteral;
+  if (computed && type.id == types::TypeId::kBigInt && type.length < kShortOfInt)
+    type.id = types::TypeId::kInt;
+  return type;
+}
+
+/// Throws ER_TOO_MANY_FIELDS (1117) if a derived table or view is wider than a table may be.
+void RequireDerivedWidth(size_t columns) {
+  constexpr size_t kMaxDerivedColumns = 4096;
+  if (columns > kMaxDerivedColumns) throw MakeError(ErrorCode::kTooManyFields);
+}
+
+/// Returns true if the expression refers to a column outside of its subqueries.
+bool ReferencesColumn(const sql::Expression& expression) {
+  bool names = expression.kind == sql::Expression::Kind::kColumnReference;
+  ForEachOperand(expression,
+                 [&](const sql::Expression& operand) { names |= ReferencesColumn(operand); });
+  return names;
+}
+
+bool HasSubqueryOperand(const sql::Expression& expression) {
+  using enum sql::Expression::Kind;
+  const sql::Expression::Kind kind = expression.kind;
+  bool has = kind == kSubquery || kind == kExists || kind == kInSubquery || kind == kQuantified;
+  ForEachOperand(expression,
+                 [&](const sql::Expression& operand) { has |= HasSubqueryOperand(operand); });
+  return has;
+}
+
+bool HasComputedItem(const sql::QuerySpecification& select) {
+  return std::any_of(select.items.begin(), select.items.end(), [](const sql::SelectItem& item) {
+    return item.expression->kind != sql::Expression::Kind::kColumnReference &&
+           item.expression->kind != sql::Expression::Kind::kWildcard;
+  });
+}
+
+/// Sets MergedView::key_table from the view's own tables. Returns false if none is a base table.
+bool ChooseKeyTable(const JoinNest& own, MergedView* merged) {
+  const auto base = std::ranges::find(own.tables, TableKind::kBase, &TableRef::kind);
+  if (base == own.tables.end()) return false;
+  merged->key_table = *base;
+  merged->key_column = ReadWithRowKey(*base);
+  return true;
+}
+
+}  // namespace
+
+void Binder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view schema,
+                        std::string_view alias, const std::vector<std::string>& names, Scope* scope,
+                        JoinNest* nest, bool lateral, uint32_t temporary_id) {
+  if (!names.empty() && names.size() != query->columns.size())
+    throw MakeError(ErrorCode::kViewWrongList);
+  RequireDerivedWidth(query->columns.size());
+  SetRole(query.get(), "DERIVED");
+  TableRef* ref = NewTableRef(scope, TableKind::kDerived);
+  ref->schema = schema;
+  ref->name = ref->alias = std::string(alias);
+  ref->lateral = lateral;
+  ref->temporary_id = temporary_id;
+  ref->allows_pushdown = AllowsConditionPushdown(*scope, alias, session_);
+  query->readers++;
+  for (size_t c = 0; c < query->columns.size(); c++) {
+    OutputColumn column = query->columns[c];
+    if (!names.empty()) column.info.name = names[c];
+    CountWork(c);
+    for (const OutputColumn& other : ref->columns) {
+      if (EqualNames(other.info.name, column.info.name))
+        throw MakeError(ErrorCode::kDupFieldname, column.info.name);
+    }
+    column.info.table = std::string(alias);
+    if (!schema.empty()) column.info.schema = schema;
+    column.type = DerivedColumnType(column);
+    column.info.type = column.type;
+    column.info.source = ColumnSource::kStored;
+    column.info.primary_key = column.info.unique_key = column.info.multiple_key = false;
+    column.info.auto_increment = false;
+    ref->columns.push_back(std::move(column));
+  }
+  ref->derived = std::move(query);
+  AddFromTable(scope, ref, true);
+  nest->tables.push_back(ref);
+}
+
+/// Makes the columns of all tables so far visible, and returns the previous column list. A LATERAL
+/// table needs this, because the columns of a join are added to the scope only when it is complete.
+std::vector<FromColumn> Binder::ExposeAllColumns(Scope* scope) {
+  std::vector<FromColumn> joined_so_far = std::move(scope->columns);
+  scope->columns.clear();
+  for (const FromTable& table : scope->tables) {
+    for (uint32_t c = 0; c < table.column_names.size(); c++)
+      scope->columns.push_back({table.column_names[c], &table, c});
+  }
+  return joined_so_far;
+}
+
+void Binder::BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNest* nest) {
+  if (derived.alias.empty()) throw MakeError(ErrorCode::kDerivedMustHaveAlias);
+  const ScopedIncrement within(&derived_depth_);
+  std::vector<std::string> names;
+  for (std::string_view name : derived.columns) names.push_back(std::string(name));
+  if (!derived.lateral &&
+      TryMerge(*derived.query, "", derived.alias, names, scope, scope->parent, scope->ctes, nest))
+    return;
+  const uint32_t saved_level = level_;
+  Scope* parent = scope->parent;
+  if (derived.lateral) {
+    parent = scope;
+    level_ = scope->block->level + 1;
+  } else {
+    level_ = scope->block->level;
+  }
+  std::vector<FromColumn> joined_so_far;
+  if (derived.lateral) joined_so_far = ExposeAllColumns(scope);
+  auto query = BindQuery(*derived.query, parent, level_, scope->ctes);
+  level_ = saved_level;
+  if (derived.lateral) scope->columns = std::move(joined_so_far);
+  AddDerived(std::move(query), "", derived.alias, names, scope, nest, derived.lateral, NewState());
+  scope->tables.back().defines_result_names = HasMergeableForm(*derived.query);
+}
+
+void Binder::BindTargetTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
+                              std::string_view command, Scope* scope, JoinNest* nest) {
+  // With several tables, it is not yet known which of them are modified and which are only read.
+  target_command_ = from.kind == sql::TableReference::Kind::kBase ? command : "SELECT";
+  const ScopedIncrement within(&target_depth_);
+  BindTables(from, hints, scope, nest);
+}
+
+bool Binder::MergesEagerly(const catalog::ViewDef& view, const sql::QueryExpression& query) {
+  const bool is_changed = target_depth_ > 0 && subquery_depth_ == 0 && derived_depth_ == 0;
+  if (!(is_changed || locked_views_.contains(query.body)) || !HasMergeableForm(query)) return false;
+  const auto plain = [this](const sql::SelectItem& item) {
+    return IsMergeable(*item.expression, functions_, /*eagerly=*/false);
+  };
+  const auto& items = sql::As<sql::QuerySpecification>(*query.body).items;
+  if (std::all_of(items.begin(), items.end(), plain)) return false;
+  if (view.algorithm == "MERGE") return true;
+  for (const sql::SelectItem& item : items) {
+    if (HasSubqueryOperand(*item.expression) && ReferencesColumn(*item.expression)) return false;
+  }
+  // Only binding can show whether a subquery is correlated, and a merge cannot be undone. Therefore
+  // the view is bound once on trial with a separate binder.
+  PlanMemory memory;
+  Binder trial(session_, functions_, memory, {}, view.select_text);
+  trial.depth_ = depth_;
+  trial.open_views_ = open_views_;
+  trial.inner_view_ = inner_view_;
+  trial.definer_view_ = definer_view_;
+  trial.BindTopQuery(query);
+  return !trial.has_dependent_item_;
+}
+
+bool Binder::IsModifiedView(const catalog::ViewDef& view, const sql::QueryExpression& query,
+                            std::string_view alias) const {
+  const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
+  if (!may_modify || select == nullptr || subquery_depth_ > 0 || derived_depth_ > 0) return false;
+  for (size_t i = 0; i < select->items.size(); i++) {
+    const bool renamed = i < view.column_names.size();
+    if (may_modify(alias, renamed ? view.column_names[i] : ItemName(select->items[i]))) return true;
+  }
+  return false;
+}
+
+void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scope* scope,
+                      JoinNest* nest) {
+  RequireColumns("SELECT", view->schema, view->name);
+  UseView(*view, InView() ? "" : alias);
+  const std::string_view text = arena()->Copy(view->select_text);
+  sql::QueryExpression* query = sql::ParseQuery(text, {}, arena());
+  if (open_views_.empty()) {
+    named_view_ = view.get();
+    named_view_alias_ = arena()->Copy(alias);
+    named_view_is_inner_target_ = outer_join_depth_ > 0 && IsModifiedView(*view, *query, alias);
+  }
+  const std::pair name(view->schema, view->name);
+  if (std::ranges::count(open_views_, name) > 0)
+    throw MakeError(ErrorCode::kViewRecursive, view->schema, view->name);
+  open_views_.push_back(name);
+  if (view->algorithm != "TEMPTABLE") RecordViewLockingClause(*scope, view->schema, alias, *query);
+  const ScopedViewContext view_context(this, view);
+  try {
+    const bool merged = view->algorithm != "TEMPTABLE" &&
+                        TryMerge(*query, view->schema, alias, view->column_names, scope, nullptr,
+                                 nullptr, nest, MergesEagerly(*view, *query));
+    if (merged) {
+      scope->tables.back().merged->view = view;
+    } else {
+      const ScopedIncrement within(&derived_depth_);
+      const uint32_t saved_level = level_;
+      level_ = scope->block->level;
+      const txn::LockMode saved_lock = forced_lock;
+      forced_lock = txn::LockMode::kNone;
+      auto bound = BindQuery(*query, nullptr, level_, nullptr);
+      forced_lock = saved_lock;
+      level_ = saved_level;
+      AddDerived(std::move(bound), view->schema, alias, view->column_names, scope, nest, false,
+                 NewState());
+      scope->tables.back().view = view;
+      scope->tables.back().defines_result_names =
+          view->algorithm != "TEMPTABLE" && HasMergeableForm(*query);
+    }
+  } catch (const SqlError& error) {
+    const ErrorCode code = error.code();
+    // With nested views, the error names the outermost view, which is the one in the statement.
+    if (code == ErrorCode::kNoSuchTable || code == ErrorCode::kBadDbError ||
+        code == ErrorCode::kBadFieldError || code == ErrorCode::kSpDoesNotExist ||
+        code == ErrorCode::kViewInvalid) {
+      throw MakeError(ErrorCode::kViewInvalid, view->schema, view->name);
+    }
+    throw;
+  }
+  open_views_.pop_back();
+  if (open_views_.empty()) named_view_ = nullptr;
+}
+
+bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema,
+                      std::string_view alias, const std::vector<std::string>& names, Scope* scope,
+                      Scope* inner_parent, const CteEntry* ctes, JoinNest* nest, bool eagerly) {
+  const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
+  if (!HasMergeableForm(query) || !query.with.empty() || !query.locking.empty() ||
+      select->sql_calc_found_rows || HintsForbidMerge(*scope, alias)) {
+    return false;
+  }
+  // Rows can be changed or locked only through a merged view.
+  const bool is_target = target_depth_ > 0 && subquery_depth_ == 0 && derived_depth_ == 0;
+  if (!memory_.optimized && !is_target && !locked_views_.contains(query.body)) return false;
+  for (const sql::SelectItem& item : select->items) {
+    if (!IsMergeable(*item.expression, functions_, eagerly)) return false;
+  }
+  const bool needs_key = outer_join_depth_ > 0 && HasComputedItem(*select);
+  if (needs_key && !(is_target && named_view_ != nullptr && named_view_is_inner_target_))
+    return false;
+  auto* inner = arena()->New<Scope>();
+  inner->parent = inner_parent;
+  inner->block = scope->block;
+  inner->ctes = ctes;
+  inner->specification = select;
+  JoinNest own;
+  BindTables(*select->from, select->hints, inner, &own);
+  auto* merged = arena()->New<MergedView>();
+  merged->scope = inner;
+  if (needs_key && !ChooseKeyTable(own, merged))
+    throw MakeError(ErrorCode::kNonUpdatableTable, named_view_alias_, "UPDATE");
+  if (!query.order_by.empty()) merged->order_by = &query.order_by;
+  for (const sql::SelectItem& item : select->items) {
+    if (const auto* wildcard = sql::TryAs<sql::Wildcard>(item.expression)) {
+      for (const FromColumn& column : ExpandWildcard(*wildcard, *inner))
+        merged->items.push_back({nullptr, column});
+      continue;
+    }
+    merged->items.push_back({item.expression, {ResultName(*inner, item), nullptr, 0}});
+  }
+  RequireDerivedWidth(merged->items.size());
+  if (!names.empty() && names.size() != merged->items.size())
+    throw MakeError(ErrorCode::kViewWrongList);
+  for (const FromTable& other : scope->tables) {
+    if (other.alias == alias && other.schema == schema)
+      throw MakeError(ErrorCode::kNonuniqTable, std::string(alias));
+  }
+  FromTable& table = scope->tables.emplace_back();
+  table.schema = schema;
+  table.alias = std::string(alias);
+  table.merged = merged;
+  table.defines_result_names = true;
+  for (uint32_t i = 0; i < merged->items.size(); i++) {
+    const std::string& name = names.empty() ? merged->items[i].column.name : names[i];
+    CountWork(i);
+    for (const std::string& other : table.column_names) {
+      if (EqualNames(other, name)) throw MakeError(ErrorCode::kDupFieldname, name);
+    }
+    table.column_names.push_back(name);
+    scope->columns.push_back({name, &table, i});
+  }
+  std::vector<Expression*> conditions;
+  if (select->where != nullptr) BindConjuncts(*select->where, inner, Clause::kWhere, &conditions);
+  // On the inner side of an outer join or semijoin, that join moves them to its own condition.
+  scope->block->conditions.insert(scope->block->conditions.end(), conditions.begin(),
+                                  conditions.end());
+  if (merged->order_by != nullptr) {
+    auto* aliases = arena()->New<std::vector<SelectAlias>>();
+    for (const MergedView::Item& item : merged->items)
+      aliases->push_back({item.column.name, item.expression, item.column, true});
+    inner->aliases = aliases;
+  }
+  for (TableRef* ref : own.tables) nest->tables.push_back(ref);
+  for (auto& outer : own.outer_joins) nest->outer_joins.push_back(std::move(outer));
+  return true;
+}
+
+}  // namespace sixfold::plan

@@ -1,0 +1,32 @@
+// Defines how the probe plan of an IN subquery reads the left operands of IN. A probe plan looks up
+// one set of operands instead of reading the whole subquery (see bind/subquery/subquery_probe.cc).
+#pragma once
+
+#include <vector>
+
+#include "core/engine/plan/expression/execution.h"
+#include "core/engine/plan/expression/expression.h"
+
+namespace sixfold::plan {
+
+/// The values that are being looked up. This is the per-execution state of the IN expression, and
+/// it is set before each probe.
+struct ProbeOperands final : RunState {
+  std::vector<types::Value> values;
+};
+
+/// Reads operand `ordinal` of the IN expression `in` from its ProbeOperands.
+class ProbeOperandExpr final : public Expression {
+ public:
+  ProbeOperandExpr(const Expression* in, uint32_t ordinal, types::DataType type)
+      : Expression(std::move(type)), in_(in), ordinal_(ordinal) {}
+  types::Value Eval(EvalContext& context) const override {
+    return context.execution->StateOf<ProbeOperands>(in_).values[ordinal_];
+  }
+
+ private:
+  const Expression* in_;
+  uint32_t ordinal_;
+};
+
+}  // namespace sixfold::plan

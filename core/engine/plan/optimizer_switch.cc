@@ -1,0 +1,23 @@
+#include "core/engine/plan/optimizer_switch.h"
+
+#include "core/base/arena.h"
+#include "core/engine/plan/session_context.h"
+#include "core/engine/types/data_type.h"
+#include "core/engine/types/value.h"
+
+namespace sixfold::plan {
+
+bool IsOptimizerEnabled(SessionContext& session) {
+  return session.UnsignedVariable("sixfold_optimizer") != 0;
+}
+
+bool IsConditionPushdownEnabled(SessionContext& session) {
+  Arena arena;
+  types::DataType type;
+  const types::Value flags =
+      session.SystemVariable("optimizer_switch", VariableScope::kDefault, &type, &arena);
+  return !flags.is_string() ||
+         flags.bytes().find("derived_condition_pushdown=off") == std::string_view::npos;
+}
+
+}  // namespace sixfold::plan

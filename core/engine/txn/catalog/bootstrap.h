@@ -1,0 +1,17 @@
+// Initializes the catalog of a new volume with the schemas mysql and sys, the master account and
+// the format version. The first writer does this once.
+#pragma once
+
+#include "core/engine/catalog/accounts.h"
+
+namespace sixfold::txn {
+
+class TransactionManager;
+
+/// Writes the initial catalog and waits for the commit. Returns false, and does nothing, if the
+/// catalog already exists. Throws SqlError if its format is not supported or if the commit fails.
+/// A `database` that is not empty is created in the same transaction.
+bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& master,
+                      std::string_view database = {});
+
+}  // namespace sixfold::txn

@@ -1,0 +1,15 @@
+# Generates the source file that embeds the weight tables and implements weight_table_text.h. CMake runs this script at
+# configure time. The including file must set `target` to the path of the output file.
+set(text "// Generated from core/engine/types/weights/tables by embed.cmake.\n")
+string(APPEND text "#include \"core/engine/types/weights/weight_table_text.h\"\n\n")
+string(APPEND text "std::string_view sixfold::types::WeightTableText(std::string_view name) {\n")
+string(APPEND text "  using namespace std::string_view_literals;\n")
+file(GLOB tables CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/tables/*.txt)
+foreach(table ${tables})
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${table})
+  cmake_path(GET table STEM name)
+  file(READ ${table} content)
+  string(APPEND text "  if (name == \"${name}\") return R\"(${content})\"sv;\n")
+endforeach()
+string(APPEND text "  return {};\n}\n")
+file(GENERATE OUTPUT ${target} CONTENT "${text}")
