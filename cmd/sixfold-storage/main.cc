@@ -165,10 +165,6 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.archive.directory = settings.archive_dir;
   ASSIGN_OR_RETURN(options.data_key_id, DataKeyIdOf(cluster));
   options.archive.data_key_id = options.data_key_id;
-  options.shared_memory.format = [data_dir = cluster.data_dir] {
-    const bool upgraded = ReadFeatureLevel(data_dir).value_or(0) >= feature_level::kRecentTrie;
-    return upgraded ? storage::RecentFormat::kTrie : storage::RecentFormat::kLmdb;
-  };
   options.shared_memory.local_azs = std::ranges::count_if(
       cluster.StorageNodes(), [&](const StorageNodeConfig& each) { return cluster.IsLocal(each); });
   options.shared_memory.recent_bytes =

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "storage/recent/recent_formats.h"
+#include "storage/recent/recent_files.h"
 
 namespace sixfold::storage {
 namespace {
@@ -27,13 +27,11 @@ Status ReadState::Renew(Lsn lsn) {
   covered_from = Lsn(az->page().covered_from.load());
   reads_recent = lsn > covered_from;
   if (!reads_recent) {
-    recent->Release();
     base->Renew(lsn, covered_from);
     return OkStatus();
   }
   const uint64_t committed_txn = az->page().recent_txn.load(std::memory_order_acquire);
-  ASSIGN_OR_RETURN(const uint64_t visible_txn, recent->Renew());
-  if (visible_txn < committed_txn && az->IsCurrent(*this)) [[unlikely]]
+  if (envs->recent->commits() < committed_txn && az->IsCurrent(*this)) [[unlikely]]
     return envs->recent->Failed(Corrupt("it was overwritten with an older state"));
   // The recent layer may have been trimmed in the meantime.
   covered_from = Lsn(az->page().covered_from.load());
@@ -43,7 +41,6 @@ Status ReadState::Renew(Lsn lsn) {
 
 void ReadState::Release() {
   reads_recent = false;
-  recent->Release();
   base->Release();
 }
 
@@ -111,8 +108,7 @@ StatusOr<std::shared_ptr<ReadEnvironments>> AzMaps::OpenEnvironments(
     ASSIGN_OR_RETURN(envs->base, BaseReader::Open(paths.base_directory, open_groups_max_));
   }
   base_generation_ = paths.base_generation;
-  // A daemon of the previous release, which writes the other format, does not set base_generation.
-  if (envs->recent->format() == RecentFormat::kTrie) lasting_base_ = envs->base;
+  lasting_base_ = envs->base;
   return envs;
 }
 
@@ -150,8 +146,7 @@ StatusOr<std::unique_ptr<ReadState>> AzMaps::TakeState() {
   auto state = std::make_unique<ReadState>();
   state->az = this;
   state->envs = std::move(envs);
-  ASSIGN_OR_RETURN(state->recent, state->envs->recent->BeginRead());
-  ASSIGN_OR_RETURN(state->recent_cursor, state->recent->NewCursor());
+  state->recent_cursor = state->envs->recent->NewCursor();
   state->base = std::make_unique<BaseView>(state->envs->base, *this);
   return state;
 }

@@ -39,17 +39,16 @@ class AzMaps;
 /// The read transactions of one ReadView. They are pooled, because opening one takes a lock
 /// and an entry in LMDB's reader table.
 ///
-/// The transaction on the recent layer is renewed first, and the one on the base store when it is
-/// first used. Rows that a checkpoint removes from the recent layer in between are then already in
-/// the base store. If the base store holds everything that the view can see (an old snapshot, or a
-/// volume without writes), the transaction on the recent layer stays inactive.
+/// The cursor on the recent layer is renewed first, and the transaction on the base store when it
+/// is first used. Rows that a checkpoint removes from the recent layer in between are then already
+/// in the base store. If the base store holds everything that the view can see (an old snapshot, or
+/// a volume without writes), the recent layer is not read.
 struct ReadState {
   AzMaps* az = nullptr;
   std::shared_ptr<const ReadEnvironments> envs;
-  std::unique_ptr<RecentRead> recent;
   std::unique_ptr<RecentCursor> recent_cursor;  // Used for point lookups.
   std::unique_ptr<BaseView> base;
-  bool reads_recent = false;  // True while the transaction on the recent layer is active.
+  bool reads_recent = false;  // False if the base store has all that the view can see.
   Lsn covered_from;           // The recent layer has all versions above this LSN.
 
   /// Starts reading at `lsn`. Fails with Unavailable while the AZ's shared memory is being rebuilt,

@@ -171,7 +171,6 @@ StatusOr<std::unique_ptr<InProcessVolume>> InProcessVolume::Create(
   state->directory.emplace(std::move(directory));
   RecentOptions options;
   options.directory = *state->directory / "recent";
-  options.map_bytes = size_t{8} << 30;
   ASSIGN_OR_RETURN(state->recent, RecentLayer::Open(options));
   RETURN_IF_ERROR(state->recent->Apply({}, Lsn(kFirstLsn)));
   BaseOptions base_options;

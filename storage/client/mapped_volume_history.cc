@@ -32,7 +32,7 @@ Status AddRecentChanges(ReadState& state, Lsn since, Lsn now, std::string_view b
                         std::string_view end, ChangedKeySlice* slice) {
   if (!state.reads_recent) return OkStatus();
   const std::string limit = slice->resume.value_or(std::string(end));
-  ASSIGN_OR_RETURN(const auto cursor, state.recent->NewCursor());
+  const auto cursor = state.envs->recent->NewCursor();
   cursor->set_range(begin, limit);
   RETURN_IF_ERROR(cursor->Renew(now));
   RETURN_IF_ERROR(cursor->SeekForward(begin));

@@ -151,7 +151,7 @@ Status MergedCursor<Base>::Prepare() {
     recent_.reset();
   } else {
     if (recent_ == nullptr) {
-      ASSIGN_OR_RETURN(recent_, state.recent->NewCursor());
+      recent_ = state.envs->recent->NewCursor();
       recent_->set_range(begin_, end_);
     }
     RETURN_IF_ERROR(recent_->Renew(view_.lsn_));

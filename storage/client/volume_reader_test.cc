@@ -57,16 +57,8 @@ class TwoAzTest : public testing::Test {
     az.base = *BaseStore::Open(base);
     RecentOptions recent;
     recent.directory = az.directory;
-    recent.map_bytes = size_t{1} << 30;
-    recent.format = format_;
     az.recent = *RecentLayer::Open(recent);
     az.recent->ServeBase(base.directory);
-  }
-  /// Replaces the first AZ by an empty one whose recent layer has `format`.
-  void Restart(RecentFormat format) {
-    azs_[0] = {};
-    format_ = format;
-    Start(0);
   }
   std::string RecentFile(const char* name) const {
     return azs_[0].recent->env().directory() + name;
@@ -99,15 +91,13 @@ class TwoAzTest : public testing::Test {
     return *found ? std::string(row.value) : "none";
   }
 
-  RecentFormat format_ = RecentFormat::kTrie;
   ManualClock clock_;
   std::string root_;
   TestAz azs_[2];
   std::unique_ptr<MappedVolumeReader> reader_;
 };
 
-TEST_F(TwoAzTest, AViewOfCheckpointedRowsDoesNotPinTheRecentLayer) {
-  Restart(RecentFormat::kLmdb);
+TEST_F(TwoAzTest, AViewAlternatesBetweenCheckpointedAndRecentRows) {
   RecentLayer& recent = *azs_[0].recent;
   Put(0, Lsn(10), "1");
   const CheckpointFloors floors = PrepareCheckpoint(recent, Lsn(10));
@@ -125,7 +115,6 @@ TEST_F(TwoAzTest, AViewOfCheckpointedRowsDoesNotPinTheRecentLayer) {
     ASSERT_TRUE(cursor->SeekBackward("").ok() && cursor->Valid());
     EXPECT_EQ(cursor->row().value, lsn == Lsn(10) ? "1" : "2");
     EXPECT_EQ(Get(lsn), cursor->row().value);
-    EXPECT_EQ(recent.env().lmdb()->Readers().empty(), lsn == Lsn(10));
   }
 }
 
@@ -304,18 +293,13 @@ TEST_F(TwoAzTest, AReaderThatFindsCorruptionTellsTheDaemonAndReadsElsewhere) {
 }
 
 TEST_F(TwoAzTest, OlderFirstPagesDoNotShowAnOlderRow) {
-  for (const RecentFormat format : {RecentFormat::kTrie, RecentFormat::kLmdb}) {
-    reader_.reset();
-    Restart(format);
-    Put(0, Lsn(10), "1");
-    OpenReader();
-    const SharedMapping map = *SharedMapping::Open(
-        RecentFile(format == RecentFormat::kTrie ? "/index" : "/data.mdb"), 8192, false);
-    const std::string first_pages(static_cast<const char*>(map.data()), 8192);
-    Put(0, Lsn(20), "2");
-    std::memcpy(map.data(), first_pages.data(), first_pages.size());
-    EXPECT_EQ(reader_->OpenView(Lsn(20)).status().code(), StatusCode::kDataLoss);
-  }
+  Put(0, Lsn(10), "1");
+  OpenReader();
+  const SharedMapping map = *SharedMapping::Open(RecentFile("/index"), 8192, false);
+  const std::string first_pages(static_cast<const char*>(map.data()), 8192);
+  Put(0, Lsn(20), "2");
+  std::memcpy(map.data(), first_pages.data(), first_pages.size());
+  EXPECT_EQ(reader_->OpenView(Lsn(20)).status().code(), StatusCode::kDataLoss);
 }
 
 TEST_F(TwoAzTest, AReleasedViewDoesNotKeepAReplacedRecentLayerOpen) {
@@ -457,23 +441,14 @@ TEST_F(TwoAzTest, ATruncatedBaseStoreFileFailsOnlyTheCurrentRead) {
   EXPECT_EQ(row.value, "1");  // The value comes from the other AZ.
 }
 
-struct TruncatedFile {
-  RecentFormat format;
-  const char* name;
-  size_t value_bytes;  // The size of a value that is stored in this file.
-};
-class TruncatedRecentLayerTest : public TwoAzTest,
-                                 public testing::WithParamInterface<TruncatedFile> {};
-
 /// When a file of the recent layer is truncated, rows that were already returned turn into zeros.
 /// The statement that read them must not succeed.
-TEST_P(TruncatedRecentLayerTest, RowsAlreadyReadFailVerification) {
+TEST_F(TwoAzTest, RowsOfATruncatedRecentLayerFailVerification) {
 #if defined(__SANITIZE_THREAD__)
   GTEST_SKIP() << "ThreadSanitizer delivers signals itself and cannot be left by a jump";
 #endif
   InstallMapGuard();
-  Restart(GetParam().format);
-  Put(0, Lsn(10), std::string(GetParam().value_bytes, 'v'));
+  Put(0, Lsn(10), std::string(100'000, 'v'));
   // A reader in another process maps the file read-only. In this process, the daemon's writable map
   // must be closed first.
   const std::string directory = azs_[0].recent->env().directory();
@@ -484,19 +459,12 @@ TEST_P(TruncatedRecentLayerTest, RowsAlreadyReadFailVerification) {
   RowView row;
   ASSERT_TRUE(*(*view)->Get("k", &row));
   EXPECT_TRUE((*view)->Verify().ok());
-  std::filesystem::resize_file(directory + GetParam().name, 8192);
+  std::filesystem::resize_file(directory + "/versions", 8192);
   EXPECT_EQ(row.value[50'000], '\0');
   EXPECT_EQ((*view)->Verify().code(), StatusCode::kDataLoss);
   EXPECT_FALSE((*view)->Get("k", &row).ok());
   EXPECT_FALSE((*view)->Renew(Lsn(10)).ok());
 }
-
-INSTANTIATE_TEST_SUITE_P(Files, TruncatedRecentLayerTest,
-                         testing::Values(TruncatedFile{RecentFormat::kTrie, "/versions", 100'000},
-                                         TruncatedFile{RecentFormat::kLmdb, "/values", 100'000},
-                                         TruncatedFile{RecentFormat::kLmdb, "/data.mdb",
-                                                       2'000'000}),
-                         [](const auto& each) { return std::to_string(each.index); });
 
 }  // namespace
 }  // namespace sixfold::storage

@@ -28,8 +28,7 @@ LocalLog::LocalLog(Network& network, const Clock& clock, const VolumeOptions& op
 }
 
 bool LocalLog::IsUsable(const PeerLinks::Peer& peer) const {
-  return peer.greeted && peer.hello.volume == volume_ &&
-         peer.hello.feature_level >= FeatureLevel::kGlobal;
+  return peer.greeted && peer.hello.volume == volume_;
 }
 
 void LocalLog::Tick() {

@@ -188,30 +188,24 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& directory,
   mdb_env_set_maxreaders(env->env_, options.max_readers);
   mdb_env_set_assert(env->env_, OnLmdbAssertion);
   mdb_env_set_userctx(env->env_, env.get());
-  if (options.writable && !options.memory_only)
-    RETURN_IF_ERROR(CheckLmdbMetas(directory + "/data.mdb", options.map_bytes));
-  if (options.writable && !options.memory_only && !sim::kSimulated) {
+  if (options.writable) RETURN_IF_ERROR(CheckLmdbMetas(directory + "/data.mdb", options.map_bytes));
+  if (options.writable && !sim::kSimulated) {
     ASSIGN_OR_RETURN(env->partial_reader_table_, CreateReaderTable(directory, options.max_readers));
   }
-  unsigned flags = MDB_NOTLS;
+  unsigned flags = MDB_NOTLS | MDB_NORDAHEAD;
   if (!options.writable) flags |= MDB_RDONLY;
-  if (options.memory_only) {
-    if (options.writable) flags |= MDB_NOSYNC | MDB_WRITEMAP;
-  } else {
-    flags |= MDB_NORDAHEAD | (options.sync_later ? MDB_NOSYNC : 0);
-  }
+  if (options.sync_later) flags |= MDB_NOSYNC;
   if (int code = mdb_env_open(env->env_, directory.c_str(), flags, 0600)) {
     return LmdbStatus(code, "open " + directory);
   }
   CHECK_EQ(mdb_env_get_maxkeysize(env->env_), 511);
   // Reserve only space beyond the used part of the file, so that holes in that part remain.
-  if (!options.memory_only) env->reserved_bytes_ = env->used_bytes();
-  // A writable map is not guarded, because writes must not go to a substituted page of zeros.
+  env->reserved_bytes_ = env->used_bytes();
   const std::span<char> map = MapOf(directory + "/data.mdb");
   env->map_ = map.data();
-  if (!options.memory_only) RETURN_IF_ERROR(env->MapLayers(map));
+  RETURN_IF_ERROR(env->MapLayers(map));
   ASSIGN_OR_RETURN(env->registry_key_, FileIdentity(directory));
-  if ((flags & MDB_WRITEMAP) == 0 && !map.empty()) env->range_.Set(map.data(), map.size());
+  if (!map.empty()) env->range_.Set(map.data(), map.size());
   registry.open[env->registry_key_] = env;
   return env;
 }
@@ -330,8 +324,6 @@ Status LmdbEnv::Reserve(size_t bytes) {
     if (errno == EOPNOTSUPP) return OkStatus();
     return ErrnoStatus(errno, "reserve space for " + directory_);
   }
-  if (options_.memory_only && map_ != nullptr)
-    PrefaultPages({map_ + std::max(reserved_bytes_, used_bytes()), map_ + target});
   reserved_bytes_ = target;
   return OkStatus();
 }
@@ -439,8 +431,6 @@ LmdbWriteTxn::~LmdbWriteTxn() {
   const SpillListRelease release(txn_);
   mdb_txn_abort(txn_);
 }
-
-void LmdbWriteTxn::OrderAfterReaders() const { OrderAfter(env_->get()); }
 
 Status LmdbWriteTxn::Commit() {
   CHECK(txn_ != nullptr);

@@ -74,7 +74,6 @@ enum class KeyOrder {
 /// The options for opening an LMDB environment.
 struct LmdbOptions {
   bool writable = false;
-  bool memory_only = false;  // Uses MDB_NOSYNC | MDB_WRITEMAP, for shared memory.
   /// Skips syncing until EnableSync(). A crash before that may destroy the environment.
   bool sync_later = false;
   size_t map_bytes = size_t{64} << 30;
@@ -120,7 +119,7 @@ class LmdbEnv {
   /// Returns the part of used_bytes() that lies beyond the frozen layers.
   size_t top_bytes() const;
   /// Preallocates at least `bytes` beyond used_bytes(). A full disk then causes ResourceExhausted
-  /// here, instead of a signal (with `memory_only`) or a failed commit.
+  /// here, instead of a failed commit.
   Status Reserve(size_t bytes);
   /// Ends `sync_later` mode: syncs all previous commits, and makes future commits durable.
   Status EnableSync();
@@ -168,8 +167,8 @@ class LmdbEnv {
   std::string registry_key_;
 };
 
-/// A write transaction, which is aborted unless Commit() is called. Except in `memory_only`
-/// environments, it must be used through the guarded functions above.
+/// A write transaction, which is aborted unless Commit() is called. It must be used
+/// through the guarded functions above.
 class LmdbWriteTxn {
  public:
   /// Begins a transaction. Blocks while the environment has another write transaction.
@@ -183,10 +182,6 @@ class LmdbWriteTxn {
   /// Commits the transaction. If the environment has faulted, it aborts instead and returns an
   /// error, because the changes may be based on unreadable pages.
   Status Commit();
-  /// Tells ThreadSanitizer that earlier readers have finished. In an MDB_WRITEMAP environment, call
-  /// it between a put with MDB_RESERVE and the write to the reserved space: LMDB may have only just
-  /// seen that the last reader of the page has ended.
-  void OrderAfterReaders() const;
 
  private:
   LmdbWriteTxn(MDB_txn* txn, std::shared_ptr<LmdbEnv> env) : txn_(txn), env_(std::move(env)) {}

@@ -55,18 +55,6 @@ class KeyBuffer {
     size_ = 0;
     AppendStored(user_key);
   }
-  /// Sets the buffer to the stored key followed by a version. `lsn` is ignored for a long key.
-  void SetVersioned(std::string_view user_key, Lsn lsn) {
-    SetStored(user_key);
-    AppendVersion(IsLongKey(user_key) ? kMaxLsn : lsn);
-  }
-  /// Sets the buffer to a key that is already in stored form, followed by a version.
-  void SetRawVersioned(std::string_view stored, Lsn lsn) {
-    DCHECK(stored.size() <= kBucketKeyBytes);
-    std::memcpy(bytes_, stored.data(), stored.size());
-    size_ = stored.size();
-    AppendVersion(lsn);
-  }
   /// Appends a number in big-endian order.
   void Append64(uint64_t value) {
     StoreFixed(bytes_ + size_, __builtin_bswap64(value));

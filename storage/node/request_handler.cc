@@ -132,7 +132,6 @@ Status RequestHandler::OnHello(NodeSession& session, std::string_view body) {
   HelloReply reply;
   reply.volume = copies_.volume();
   reply.az = options_.az;
-  reply.feature_level = kFeatureLevel;
   reply.lineage = copies_.lineage();
   reply.clock_us = seams_.clock.WallMicros();
   if (hello.cluster_id != options_.cluster_id) {

@@ -147,7 +147,6 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
   const nlohmann::json json = {{"az", status.az},
                                {"volume_id", status.volume.ToString()},
                                {"lineage", LineageJson(status.lineage)},
-                               {"feature_level", static_cast<uint16_t>(kFeatureLevel)},
                                {"epoch", status.epoch.value()},
                                {"vdl", status.vdl.value()},
                                {"applied_lsn", status.recent_applied.value()},

@@ -15,7 +15,7 @@
 #include "storage/node/repair/peer_catch_up.h"
 #include "storage/node/striping/disk_commands.h"
 #include "storage/quorum/messages.h"
-#include "storage/recent/recent_formats.h"
+#include "storage/recent/recent_files.h"
 #include "storage/recent/recent_layer.h"
 #include "test/lib/test_uuids.h"
 
@@ -684,11 +684,10 @@ TEST_F(StorageNodeTest, ACounterIsNotReadFromABaseStoreThatIsAhead) {
   const Progress progress = *Progress::Open(Directories().List().at(0));
   EXPECT_LT(Lsn(progress.page().covered_from.load()), first);
   const auto env = *OpenRecentEnv(progress.ReadPaths()->recent_directory);
-  const auto read = *env->BeginRead();
-  const auto cursor = read->NewCursor();
+  const auto cursor = env->NewCursor();
   RecentVersion version;
-  ASSERT_TRUE((*cursor)->Renew(first).ok());
-  ASSERT_TRUE((*cursor)->Get("n", &version).value());
+  ASSERT_TRUE(cursor->Renew(first).ok());
+  ASSERT_TRUE(cursor->Get("n", &version).value());
   EXPECT_EQ(version.value, "5");
 }
 

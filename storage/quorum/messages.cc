@@ -114,10 +114,10 @@ std::string HelloReply::Encode() const {
   PutUuid(&out, volume);
   PutLengthPrefixed(&out, az);
   PutReports(&out, copies);
-  PutFixed(&out, static_cast<uint16_t>(feature_level));
+  PutFixed(&out, uint16_t{3});  // Reserved.
   lineage.EncodeTo(&out);
-  if (feature_level >= FeatureLevel::kGlobal) Put(&out, trimmed);
-  if (clock_us != 0) PutFixed(&out, clock_us);
+  Put(&out, trimmed);
+  PutFixed(&out, clock_us);
   return out;
 }
 StatusOr<HelloReply> HelloReply::Decode(std::string_view body) {
@@ -133,12 +133,10 @@ StatusOr<HelloReply> HelloReply::Decode(std::string_view body) {
   m.volume = TakeUuid(in);
   m.az = in.LengthPrefixed();
   RETURN_IF_ERROR(TakeReports(in, &m.copies));
-  if (!in.empty()) {  // The reply of an earlier release ends here.
-    m.feature_level = static_cast<FeatureLevel>(in.Fixed<uint16_t>());
-    m.lineage = Lineage::Decode(in);
-    if (m.feature_level >= FeatureLevel::kGlobal) m.trimmed = Take<Lsn>(in);
-    if (!in.empty()) m.clock_us = in.Fixed<int64_t>();
-  }
+  in.Fixed<uint16_t>();  // Reserved.
+  m.lineage = Lineage::Decode(in);
+  m.trimmed = Take<Lsn>(in);
+  m.clock_us = in.Fixed<int64_t>();
   return Finished(in, std::move(m));
 }
 
@@ -171,10 +169,8 @@ StatusOr<PromiseReply> PromiseReply::Decode(std::string_view body) {
   PromiseReply m;
   m.epoch = Take<Epoch>(in);
   RETURN_IF_ERROR(TakeReports(in, &m.copies));
-  if (!in.empty()) {  // The reply of an earlier release ends here.
-    for (CopyReport& report : m.copies)
-      report.tail_stamp = {in.Fixed<int64_t>(), in.Fixed<uint64_t>()};
-  }
+  for (CopyReport& report : m.copies)
+    report.tail_stamp = {in.Fixed<int64_t>(), in.Fixed<uint64_t>()};
   return Finished(in, std::move(m));
 }
 

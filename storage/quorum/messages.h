@@ -22,17 +22,6 @@ namespace sixfold::storage {
 
 inline constexpr uint16_t kStorageProtocolVersion = 1;
 
-/// Says which additions to the protocol and the log a storage daemon supports. Each level includes
-/// the lower ones. The values are sent on the wire.
-enum class FeatureLevel : uint16_t {
-  kInitial = 0,  // Releases before data format 3, which announce no level.
-  /// The daemon accepts PinLog, reports commit times, and refuses records that it cannot apply.
-  kBackup = 1,
-  kGlobal = 2,     // The daemon accepts PinSecondaries.
-  kPlacement = 3,  // The daemon accepts the messages of storage/placement.
-};
-inline constexpr FeatureLevel kFeatureLevel = FeatureLevel::kPlacement;
-
 /// The maximum distance by which the newest LSN may be ahead of the volume durable LSN (VDL). A new
 /// epoch opens at least this far above the end of the recovered log, so this value is part of the
 /// on-disk format.
@@ -102,12 +91,10 @@ struct HelloReply {
   Uuid volume;
   std::string az;
   std::vector<CopyReport> copies;
-  FeatureLevel feature_level = FeatureLevel::kInitial;
   Lineage lineage;
-  /// The copies have removed the rows of all prefixes that were dropped below this LSN. It is sent
-  /// from FeatureLevel::kGlobal on.
+  /// The copies have removed the rows of all prefixes that were dropped below this LSN.
   Lsn trimmed;
-  int64_t clock_us = 0;  // The daemon's system clock. Earlier releases do not send it.
+  int64_t clock_us = 0;  // The daemon's system clock.
   std::string Encode() const;
   static StatusOr<HelloReply> Decode(std::string_view body);
 };
@@ -252,7 +239,7 @@ struct FetchReply {
 };
 
 /// Asks a daemon to retain the log from `from` on for the backup, within the limits of log
-/// retention. There is no reply. It requires FeatureLevel::kBackup.
+/// retention. There is no reply.
 struct PinLog {
   Lsn from;
   std::string Encode() const;
@@ -260,8 +247,7 @@ struct PinLog {
 };
 
 /// Asks a daemon to retain log for the secondary clusters of a global database, within the limits
-/// of log retention. It replaces the previous list. There is no reply. It requires
-/// FeatureLevel::kGlobal.
+/// of log retention. It replaces the previous list. There is no reply.
 struct PinSecondaries {
   /// The name of each secondary, and the LSN from which it needs the log or 0 if that is not known.
   std::vector<std::pair<std::string, Lsn>> positions;

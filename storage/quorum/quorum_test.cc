@@ -545,17 +545,29 @@ TEST(Messages, GroupChangeRequestRoundTrips) {
                    .ok());
 }
 
+TEST(Messages, AHelloReplyHasNoOptionalFields) {
+  const HelloReply reply{.lineage = {.fork_lsn = Lsn(5)}, .trimmed = Lsn(6), .clock_us = 7};
+  const std::string bytes = reply.Encode();
+  const HelloReply back = HelloReply::Decode(bytes).value();
+  EXPECT_EQ(back.lineage, reply.lineage);
+  EXPECT_EQ(back.trimmed, reply.trimmed);
+  EXPECT_EQ(back.clock_us, reply.clock_us);
+  for (size_t cut = 0; cut < bytes.size(); ++cut)
+    EXPECT_FALSE(HelloReply::Decode(bytes.substr(0, cut)).ok());
+}
+
 TEST(Messages, RoundTripAndTruncation) {
   PromiseReply reply{Epoch(5),
                      {Promised(1, TailOf(4, 8192), Lsn(7)), Promised(2, TailOf(3, 4096 * 9))}};
+  reply.copies[1].tail_stamp = {30, 40};
   const std::string bytes = reply.Encode();
   const auto back = PromiseReply::Decode(bytes);
   ASSERT_TRUE(back.ok());
+  EXPECT_EQ(back->copies[1].tail_stamp, reply.copies[1].tail_stamp);
   EXPECT_EQ(back->copies[1].tail, reply.copies[1].tail);
   EXPECT_EQ(back->copies[0].membership, Six());
-  const size_t older_format_bytes = bytes.size() - reply.copies.size() * sizeof(CommitStamp);
   for (size_t cut = 0; cut < bytes.size(); ++cut)
-    EXPECT_EQ(PromiseReply::Decode(bytes.substr(0, cut)).ok(), cut == older_format_bytes);
+    EXPECT_FALSE(PromiseReply::Decode(bytes.substr(0, cut)).ok());
   const Ack ack{Epoch(2), {{CopyId(1), AckState::kGap, Epoch(2), Lsn(4096)}}};
   const std::string ack_bytes = ack.Encode();
   EXPECT_EQ(Ack::Decode(ack_bytes)->copies[0].end, Lsn(4096));

@@ -8,7 +8,7 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/lmdb/version_key.h"
-#include "storage/recent/recent_formats.h"
+#include "storage/recent/recent_files.h"
 
 namespace sixfold::storage {
 namespace {
@@ -137,15 +137,15 @@ Status RecentLayer::ApplySlice(std::span<const DurableRecord> records) {
   size_t bytes = 0;
   for (const DurableRecord& record : records) bytes += record.mutations.rest().size();
   MakeRoom(kReserveBytes + writer_->GrowthFor(bytes));
-  RETURN_IF_ERROR(AfterWrite(WriteRecords(records, bytes)));
+  RETURN_IF_ERROR(AfterWrite(WriteRecords(records)));
   for (const DurableRecord& record : records) {
     if (record.changes_catalog) catalog_ = std::max(catalog_, record.lsn);
   }
   return OkStatus();
 }
 
-Status RecentLayer::WriteRecords(std::span<const DurableRecord> records, size_t bytes) {
-  RETURN_IF_ERROR(writer_->Begin(bytes));
+Status RecentLayer::WriteRecords(std::span<const DurableRecord> records) {
+  RETURN_IF_ERROR(writer_->Begin());
   for (const DurableRecord& record : records) {
     MutationCursor mutations = record.mutations;
     Mutation mutation;
@@ -217,10 +217,8 @@ StatusOr<bool> RecentLayer::TrimStep(Lsn up_to, size_t entries) {
     digests_.ForgetUpTo(up_to);
   }
   if (!successor_.has_value()) {
-    if (env().format() == RecentFormat::kLmdb) MakeRoom(kReserveBytes);  // Deleting copies pages.
-    const StatusOr<bool> discarded = writer_->Trim(up_to, entries);
-    RETURN_IF_ERROR(AfterWrite(discarded.status()));
-    if (!*discarded) return false;
+    writer_->Trim(up_to);
+    RETURN_IF_ERROR(AfterWrite(OkStatus()));
   }
   const auto medium = successor_.has_value() ? successor_->medium : ChooseSuccessor();
   trimming_ = medium.has_value() && !MoveStep(*medium, entries);
@@ -235,14 +233,6 @@ void RecentLayer::RetryFailedMove() {
   move_failed_ = false;
   approved_bytes_ = 0;
   trimming_ = true;
-}
-
-void RecentLayer::ChangeFormat(RecentFormat format) {
-  options_.format = format;
-  if (corrupt() || env().format() == format || writer_->live_bytes() > kMaxBytesToMove) return;
-  SIM_MARK("the recent layer is converted to another format");
-  DiscardSuccessor();
-  MoveStep(medium_, SIZE_MAX);
 }
 
 // ---- moving to another environment ----
@@ -283,7 +273,7 @@ std::optional<Medium> RecentLayer::ChooseSuccessor() const {
     SIM_MARK("the recent layer moves back");
     return preferred;
   }
-  if (!wasteful && env().format() == options_.format) return std::nullopt;
+  if (!wasteful) return std::nullopt;
   const bool moves = !HasRoom(medium_, 0, live_bytes) && HasRoom(OtherThan(medium_), 0, live_bytes);
   return moves ? OtherThan(medium_) : medium_;
 }
@@ -319,7 +309,7 @@ StatusOr<bool> RecentLayer::CopyToSuccessor(Medium medium, size_t entries) {
     ASSIGN_OR_RETURN(auto writer, NewEnvironment(medium));
     successor_ = Successor{std::move(writer), medium, {}};
   }
-  RecentWriter& target = *successor_->writer;
+  TrieWriter& target = *successor_->writer;
   auto complete = writer_->CopyTo(target, covered_from(), entries, &successor_->position);
   target.TakeDigestChanges();  // The digests already include these versions.
   return complete;
@@ -331,19 +321,20 @@ void RecentLayer::DiscardSuccessor() {
   successor_.reset();
 }
 
-StatusOr<std::unique_ptr<RecentWriter>> RecentLayer::NewEnvironment(Medium medium) {
+StatusOr<std::unique_ptr<TrieWriter>> RecentLayer::NewEnvironment(Medium medium) {
   const std::string& parent =
       medium == Medium::kDisk ? options_.space.disk_directory : options_.directory;
   RETURN_IF_ERROR(CreateIfMissing(parent));
   // The name includes the generation, so that a name that readers have seen is never reused.
   const std::string directory = fmt::format(
       "{}/recent-{}-{}", parent, progress_.page().generation.load() / 2, ++environments_);
-  auto writer = CreateRecentWriter(options_.format, directory, options_.map_bytes);
+  RETURN_IF_ERROR(RemoveRecentEnv(directory));
+  auto writer = TrieWriter::Create(directory);
   if (!writer.ok()) RemoveRecentEnv(directory).IgnoreError();
   return writer;
 }
 
-void RecentLayer::Install(std::unique_ptr<RecentWriter> writer, Medium medium) {
+void RecentLayer::Install(std::unique_ptr<TrieWriter> writer, Medium medium) {
   if (writer_ != nullptr && env().directory() != published_.recent_directory)
     RemoveRecentEnv(env().directory()).IgnoreError();
   const auto old = std::exchange(writer_, std::move(writer));

@@ -14,7 +14,7 @@
 // 1. It holds every version with covered_from() < LSN <= applied(). Older versions are in the base
 //    store, which has applied at least covered_from(). The newest of them may still be here too.
 // 2. applied() is published only after its versions are committed. A reader that reads the progress
-//    page and then renews its read transaction therefore finds them.
+//    page and then renews its cursor therefore finds them.
 // 3. Applying a record again changes nothing.
 // 4. Shared memory is an untrusted cache. A daemon builds its environment from the log, never from
 //    what it finds, and keeps digests of the expected contents in private memory (digests()).
@@ -35,11 +35,11 @@
 #include "core/base/mutex.h"
 #include "core/base/uuid.h"
 #include "storage/log/record.h"
-#include "storage/recent/env/recent_writer.h"
 #include "storage/recent/env/watched_file.h"
 #include "storage/recent/progress_page.h"
 #include "storage/recent/recent_space.h"
 #include "storage/recent/snapshot_table.h"
+#include "storage/recent/trie/trie_writer.h"
 
 namespace sixfold::storage {
 
@@ -56,10 +56,8 @@ struct RecentOptions {
   std::string directory;
   Uuid volume;
   size_t full_bytes = size_t{512} << 20;  // full() returns true from this size on.
-  size_t map_bytes = size_t{16} << 30;    // The size limit of the tree of RecentFormat::kLmdb.
   Lsn start;                              // The base store holds everything up to this LSN.
   RecentSpace space;
-  RecentFormat format = RecentFormat::kTrie;
 };
 
 /// The storage daemon's handle on the recent layer.
@@ -108,9 +106,6 @@ class RecentLayer {
   void RetryFailedMove();
   /// Returns true if TrimStep() has work left at covered_from().
   bool trimming() const { return trimming_; }
-  /// Changes the format, which all readers must support. A small layer is converted at once, and a
-  /// large one when a trim has made it small.
-  void ChangeFormat(RecentFormat format);
   /// Sets the function that receives each environment that the layer no longer uses. Releasing the
   /// last reference frees the memory, which takes a while for a large environment.
   using RetireHandler = std::function<void(std::shared_ptr<const RecentEnv> env, size_t bytes)>;
@@ -129,8 +124,6 @@ class RecentLayer {
   SnapshotTable& snapshots() { return snapshots_; }
   /// Returns the environment. The reference is valid until the next call that changes the layer.
   const RecentEnv& env() const { return *writer_->env(); }
-  /// Returns the format of new environments.
-  RecentFormat format() const { return options_.format; }
   Medium medium() const { return medium_; }
   size_t full_bytes() const { return options_.full_bytes; }
 
@@ -149,9 +142,9 @@ class RecentLayer {
  private:
   /// An environment that is being filled with the versions of the current one.
   struct Successor {
-    std::unique_ptr<RecentWriter> writer;
+    std::unique_ptr<TrieWriter> writer;
     Medium medium;
-    RecentWriter::CopyPosition position;
+    TrieWriter::CopyPosition position;
   };
 
   RecentLayer(RecentOptions options, Progress progress, SnapshotTable snapshots);
@@ -164,7 +157,7 @@ class RecentLayer {
   /// Ends a change of the environment, and aborts it if `status` is an error.
   Status AfterWrite(const Status& status);
 
-  Status WriteRecords(std::span<const DurableRecord> records, size_t bytes);
+  Status WriteRecords(std::span<const DurableRecord> records);
   Status WriteMutation(Lsn lsn, const Mutation& mutation);
   /// Returns the value that results from a MutationKind::kMax mutation.
   StatusOr<std::string> ResolveMax(Lsn lsn, const Mutation& mutation);
@@ -179,8 +172,8 @@ class RecentLayer {
   bool MoveStep(Medium medium, size_t entries);
   StatusOr<bool> CopyToSuccessor(Medium medium, size_t entries);
   void DiscardSuccessor();
-  StatusOr<std::unique_ptr<RecentWriter>> NewEnvironment(Medium medium);
-  void Install(std::unique_ptr<RecentWriter> writer, Medium medium);
+  StatusOr<std::unique_ptr<TrieWriter>> NewEnvironment(Medium medium);
+  void Install(std::unique_ptr<TrieWriter> writer, Medium medium);
   /// Makes readers use the newest environment, and removes the one that they have used.
   void SwitchReaders(Progress::BaseChange base_change);
 
@@ -191,7 +184,7 @@ class RecentLayer {
   BaseLookup base_lookup_;
   RetireHandler retire_handler_;
 
-  std::unique_ptr<RecentWriter> writer_;
+  std::unique_ptr<TrieWriter> writer_;
   Medium medium_ = Medium::kMemory;
   std::optional<Successor> successor_;
   bool move_failed_ = false;

@@ -9,23 +9,17 @@
 
 #include "core/base/disk/temporary_directory.h"
 #include "core/base/random.h"
-#include "storage/recent/legacy/lmdb_recent_env.h"
-#include "storage/recent/legacy/value_heap.h"
-#include "storage/recent/recent_formats.h"
+#include "storage/recent/recent_files.h"
 #include "storage/recent/trie/trie_env.h"
 
 namespace sixfold::storage {
 namespace {
 
-class RecentLayerFixture : public testing::TestWithParam<RecentFormat> {
+class RecentLayerTest : public testing::Test {
  protected:
   void SetUp() override { Open(); }
   RecentOptions Options(Lsn start = Lsn()) const {
-    return {.directory = directory_,
-            .map_bytes = size_t{1} << 30,
-            .start = start,
-            .space = space_,
-            .format = GetParam()};
+    return {.directory = directory_, .start = start, .space = space_};
   }
   void Open() {
     layer_.reset();
@@ -60,11 +54,10 @@ class RecentLayerFixture : public testing::TestWithParam<RecentFormat> {
   }
   std::string Get(Lsn lsn, std::string_view key) {
     const auto env = *OpenRecentEnv(PublishedDirectory());
-    const auto read = *env->BeginRead();
-    auto cursor = read->NewCursor();
-    EXPECT_TRUE((*cursor)->Renew(lsn).ok());
+    const auto cursor = env->NewCursor();
+    EXPECT_TRUE(cursor->Renew(lsn).ok());
     RecentVersion version;
-    auto found = (*cursor)->Get(key, &version);
+    auto found = cursor->Get(key, &version);
     if (!found.ok()) {
       EXPECT_TRUE(absl::IsDataLoss(found.status()) && env->faulted()) << found.status();
       return "corrupt";
@@ -92,19 +85,11 @@ class RecentLayerFixture : public testing::TestWithParam<RecentFormat> {
     return lsn;
   }
 
-  const LmdbRecentEnv& lmdb_env() const { return static_cast<const LmdbRecentEnv&>(layer_->env()); }
   const TrieEnv& trie_env() const { return static_cast<const TrieEnv&>(layer_->env()); }
-  /// Returns the file that holds keys and small values, or the one that holds large values.
-  std::string_view FileOf(bool large_values) const {
-    if (GetParam() == RecentFormat::kTrie)
-      return {trie_env().log_file().data(), trie_env().log_file().size()};
-    if (large_values) return {lmdb_env().values().data(), lmdb_env().values().size()};
-    return {static_cast<const char*>(lmdb_env().tree()->map()), lmdb_env().tree()->used_bytes()};
-  }
 
   /// Changes one bit of every occurrence of `bytes` in a file of the environment.
-  void FlipBitOf(std::string_view bytes, size_t index, bool in_value_file = false) {
-    const std::string_view file = FileOf(in_value_file);
+  void FlipBitOf(std::string_view bytes, size_t index) {
+    const std::string_view file(trie_env().log_file().data(), trie_env().log_file().size());
     char* const map = const_cast<char*>(file.data());
     ASSERT_NE(file.find(bytes), std::string_view::npos);
     for (size_t at = file.find(bytes); at != std::string_view::npos; at = file.find(bytes, at + 1))
@@ -117,19 +102,7 @@ class RecentLayerFixture : public testing::TestWithParam<RecentFormat> {
   std::unique_ptr<RecentLayer> layer_;
 };
 
-class RecentLayerTest : public RecentLayerFixture {};
-class LmdbLayerTest : public RecentLayerFixture {};
-class TrieLayerTest : public RecentLayerFixture {};
-
-std::string FormatName(const testing::TestParamInfo<RecentFormat>& each) {
-  return each.param == RecentFormat::kTrie ? "Trie" : "Lmdb";
-}
-INSTANTIATE_TEST_SUITE_P(Formats, RecentLayerTest,
-                         testing::Values(RecentFormat::kLmdb, RecentFormat::kTrie), FormatName);
-INSTANTIATE_TEST_SUITE_P(Formats, LmdbLayerTest, testing::Values(RecentFormat::kLmdb), FormatName);
-INSTANTIATE_TEST_SUITE_P(Formats, TrieLayerTest, testing::Values(RecentFormat::kTrie), FormatName);
-
-TEST_P(RecentLayerTest, GivesTheNewestVersionNotNewerThanTheSnapshot) {
+TEST_F(RecentLayerTest, GivesTheNewestVersionNotNewerThanTheSnapshot) {
   Put(Lsn(10), "a", "1");
   Put(Lsn(20), "a", "2");
   Apply(Lsn(30), {{MutationKind::kDelete, "a", ""}});
@@ -142,7 +115,7 @@ TEST_P(RecentLayerTest, GivesTheNewestVersionNotNewerThanTheSnapshot) {
   EXPECT_EQ(Get(Lsn(40), "b"), "none");
 }
 
-TEST_P(RecentLayerTest, MaxKeepsTheLargerOfRecentAndBase) {
+TEST_F(RecentLayerTest, MaxKeepsTheLargerOfRecentAndBase) {
   layer_->set_base_lookup([](std::string_view key, std::string* value) -> StatusOr<bool> {
     if (key != "base") return false;
     *value = "5";
@@ -160,7 +133,7 @@ TEST_P(RecentLayerTest, MaxKeepsTheLargerOfRecentAndBase) {
   EXPECT_EQ(Get(Lsn(50), lng), "7");
 }
 
-TEST_P(RecentLayerTest, ReadersKeepAnInheritedEnvironmentUntilTheNewOneHasCaughtUp) {
+TEST_F(RecentLayerTest, ReadersKeepAnInheritedEnvironmentUntilTheNewOneHasCaughtUp) {
   Put(Lsn(10), "a", "1");
   Put(Lsn(20), "b", "2");
   const std::string inherited = PublishedDirectory();
@@ -180,11 +153,10 @@ TEST_P(RecentLayerTest, ReadersKeepAnInheritedEnvironmentUntilTheNewOneHasCaught
   EXPECT_TRUE(layer_->Verify().ok());
 }
 
-TEST_P(RecentLayerTest, KeepsValuesOfEverySizeWhenItMovesToDiskAndBack) {
+TEST_F(RecentLayerTest, KeepsValuesOfEverySizeWhenItMovesToDiskAndBack) {
   space_ = {.disk_directory = root_ / "disk", .memory_limit_bytes = 20 << 20};
   Open();
-  const std::vector<size_t> sizes = {
-      0, 256, 257, 512, 513, 5'000, ValueHeap::kValueBytesMax, ValueHeap::kValueBytesMax + 1, 300};
+  const std::vector<size_t> sizes = {0, 256, 257, 512, 513, 5'000, (1 << 20), (1 << 20) + 1, 300};
   const auto value = [&](size_t i) { return std::string(sizes[i], static_cast<char>('a' + i)); };
   const std::string long_key(600, 'k');
   const auto put_all = [&](uint64_t lsn) {
@@ -210,17 +182,17 @@ TEST_P(RecentLayerTest, KeepsValuesOfEverySizeWhenItMovesToDiskAndBack) {
   EXPECT_TRUE(layer_->Verify().ok());
 }
 
-TEST_P(RecentLayerTest, ACorruptValueIsNotReturned) {
-  Put(Lsn(10), "small", "in the tree");
-  Put(Lsn(20), "large", "in the value file" + std::string(1'000, '.'));
-  FlipBitOf("in the tree", 3);
+TEST_F(RecentLayerTest, ACorruptValueIsNotReturned) {
+  Put(Lsn(10), "small", "a small value");
+  Put(Lsn(20), "large", "a large value" + std::string(1'000, '.'));
+  FlipBitOf("a small value", 3);
   EXPECT_EQ(Get(Lsn(20), "small"), "corrupt");
-  FlipBitOf("in the value file", 3, /*in_value_file=*/true);
+  FlipBitOf("a large value", 3);
   EXPECT_EQ(Get(Lsn(20), "large"), "corrupt");
 }
 
 /// Otherwise the reader would fall back to the base store and return an older row.
-TEST_P(RecentLayerTest, ACorruptKeyDoesNotMakeAVersionAppearAbsent) {
+TEST_F(RecentLayerTest, ACorruptKeyDoesNotMakeAVersionAppearAbsent) {
   const auto key = [](int i) { return fmt::format("key {:04} end", i); };
   for (int i = 0; i < 600; ++i) Put(Lsn(10 + i), key(i), "value");
   // Make some keys lower and some higher.
@@ -233,7 +205,7 @@ TEST_P(RecentLayerTest, ACorruptKeyDoesNotMakeAVersionAppearAbsent) {
   }
 }
 
-TEST_P(RecentLayerTest, NoVersionIsStoredOutOfOrderBesideACorruptKey) {
+TEST_F(RecentLayerTest, NoVersionIsStoredOutOfOrderBesideACorruptKey) {
   Put(Lsn(10), "b key", "1");
   Put(Lsn(11), "z key", "1");
   FlipBitOf("b key", 0);  // The key now sorts before "b".
@@ -246,20 +218,8 @@ TEST_P(RecentLayerTest, NoVersionIsStoredOutOfOrderBesideACorruptKey) {
   EXPECT_TRUE(layer_->corrupt());
 }
 
-TEST_P(LmdbLayerTest, ATrimDoesNotDeleteTheEvidenceOfCorruption) {
-  Put(Lsn(10), "a key", "1");
-  FlipBitOf("a key", 0);
-  EXPECT_EQ(layer_->Trim(Lsn(10)).code(), StatusCode::kUnavailable);
-  EXPECT_EQ(layer_->Verify().code(), StatusCode::kDataLoss);
-  EXPECT_NE(layer_->progress().page().corrupt.load(), 0u);
-  EXPECT_FALSE(layer_->Apply({}, Lsn(20)).ok());
-}
-
-TEST_P(RecentLayerTest, NoticesThatAnyOfItsFilesWasDeleted) {
-  using Names = std::vector<const char*>;
-  for (const char* name : GetParam() == RecentFormat::kTrie
-                              ? Names{"../progress", "../snapshots", "index", "versions"}
-                              : Names{"data.mdb", "lock.mdb", "values"}) {
+TEST_F(RecentLayerTest, NoticesThatAnyOfItsFilesWasDeleted) {
+  for (const char* name : {"../progress", "../snapshots", "index", "versions"}) {
     Open();
     EXPECT_TRUE(layer_->Verify().ok());
     ASSERT_TRUE(std::filesystem::remove(PublishedDirectory() + "/" + name));
@@ -267,12 +227,7 @@ TEST_P(RecentLayerTest, NoticesThatAnyOfItsFilesWasDeleted) {
   }
 }
 
-TEST_P(LmdbLayerTest, AWriterMutexThatOnlyLooksTakenDoesNotBlockTheDaemon) {
-  MapOf(PublishedDirectory() + "/lock.mdb")[64] = 1;
-  EXPECT_EQ(layer_->Verify().code(), StatusCode::kDataLoss);
-}
-
-TEST_P(RecentLayerTest, ACorruptProgressPageNeverPromisesMoreThanWasApplied) {
+TEST_F(RecentLayerTest, ACorruptProgressPageNeverPromisesMoreThanWasApplied) {
   for (size_t bit = 0; bit < 128; bit += 3) {
     Open();
     Put(Lsn(1000), "a", "1");
@@ -286,7 +241,7 @@ TEST_P(RecentLayerTest, ACorruptProgressPageNeverPromisesMoreThanWasApplied) {
   }
 }
 
-TEST_P(RecentLayerTest, TheDigestCountsAVersionThatIsAppliedAgainOnce) {
+TEST_F(RecentLayerTest, TheDigestCountsAVersionThatIsAppliedAgainOnce) {
   const std::string long_key(600, 'k');
   for (const char* value : {"first", "first", "last"})
     Apply(Lsn(10), {{MutationKind::kPut, "a", value}, {MutationKind::kPut, long_key, value}});
@@ -309,31 +264,17 @@ TEST(RecentSpace, TheLayerIsSizedFromTheSpaceThatExists) {
   EXPECT_EQ(size(8 * kMiB, 128 * kMiB), std::pair(8 * kMiB, Medium::kMemory));
 }
 
-TEST_P(RecentLayerTest, MaxComparesWithAValueInTheValueFile) {
+TEST_F(RecentLayerTest, MaxComparesWithALargeValue) {
   const std::string larger(1'000, '7');
   Apply(Lsn(10), {{MutationKind::kMax, "n", larger}});
   Apply(Lsn(20), {{MutationKind::kMax, "n", std::string(1'000, '6')}});
   EXPECT_EQ(Get(Lsn(20), "n"), larger);
 }
 
-TEST_P(LmdbLayerTest, ReusesTheSpaceOfTrimmedValues) {
-  PutLargeRows(Lsn(10), 'a');
-  Lsn lsn = ReplaceLargeRows(Lsn(10), 3, 'b');
-  const size_t file_bytes = lmdb_env().values().size();
-  lsn = ReplaceLargeRows(lsn, 5, 'c');
-  lsn = ReplaceLargeRows(lsn, 5, 'd');
-  EXPECT_EQ(lmdb_env().values().size(), file_bytes);
-  EXPECT_LT(lmdb_env().tree()->used_bytes(), size_t{256} << 10);
-  EXPECT_TRUE(Get(lsn, "q") == std::string(100'000, 'd'));
-  ASSERT_TRUE(layer_->Trim(lsn).ok());
-  EXPECT_LT(layer_->bytes(), size_t{64} << 10);
-}
-
-TEST_P(RecentLayerTest, ATrimmedValueStaysReadableAcrossARestart) {
+TEST_F(RecentLayerTest, ATrimmedValueStaysReadableAcrossARestart) {
   PutLargeRows(Lsn(10), 'a');
   const auto env = *OpenRecentEnv(layer_->env().directory());
-  const auto read = *env->BeginRead();
-  const auto cursor = *read->NewCursor();
+  const auto cursor = env->NewCursor();
   ASSERT_TRUE(cursor->Renew(Lsn(10)).ok());
   RecentVersion version;
   ASSERT_TRUE(*cursor->Get("m", &version));
@@ -343,15 +284,8 @@ TEST_P(RecentLayerTest, ATrimmedValueStaysReadableAcrossARestart) {
   EXPECT_TRUE(version.value == std::string(100'000, 'a'));
 }
 
-TEST_P(LmdbLayerTest, AnUnfinishedTrimDoesNotFreeValues) {
-  PutLargeRows(Lsn(10), 'a');
-  ASSERT_FALSE(*layer_->TrimStep(Lsn(10), 5));
-  for (uint64_t lsn = 20; lsn < 50; ++lsn) Put(Lsn(lsn), "other", std::string(100'000, 'b'));
-  EXPECT_TRUE(Get(Lsn(10), "a") == std::string(100'000, 'a'));
-}
-
 /// A partly trimmed key must not show an older version than the base store has.
-TEST_P(RecentLayerTest, ATrimThatIsCutShortLeavesTheNewestVersions) {
+TEST_F(RecentLayerTest, ATrimThatIsCutShortLeavesTheNewestVersions) {
   Put(Lsn(10), "a", "1");
   Put(Lsn(20), "a", "2");
   Apply(Lsn(30), {{MutationKind::kDelete, "a", ""}});
@@ -370,7 +304,7 @@ TEST_P(RecentLayerTest, ATrimThatIsCutShortLeavesTheNewestVersions) {
   EXPECT_EQ(Get(Lsn(50), "b"), "none");
 }
 
-TEST_P(RecentLayerTest, AnotherVolumeStartsEmpty) {
+TEST_F(RecentLayerTest, AnotherVolumeStartsEmpty) {
   Put(Lsn(10), "a", "1");
   layer_->progress().page().durable.store(10);
   layer_->progress().page().catalog.store(10);
@@ -391,7 +325,7 @@ TEST_P(RecentLayerTest, AnotherVolumeStartsEmpty) {
   EXPECT_EQ(environments, 1u);
 }
 
-TEST_P(RecentLayerTest, ResetIsPublishedToReaders) {
+TEST_F(RecentLayerTest, ResetIsPublishedToReaders) {
   Put(Lsn(10), "a", "1");
   ProgressPage& page = layer_->progress().page();
   const uint64_t generation = page.generation.load();
@@ -406,7 +340,7 @@ TEST_P(RecentLayerTest, ResetIsPublishedToReaders) {
 }
 
 /// A reader on another thread never sees the new applied LSN with the old environment.
-TEST_P(RecentLayerTest, ANewPositionIsSeenAfterItsGenerationOnly) {
+TEST_F(RecentLayerTest, ANewPositionIsSeenAfterItsGenerationOnly) {
   ProgressPage& page = layer_->progress().page();
   std::atomic<bool> stop{false};
   std::atomic<uint64_t> wrong{0}, looks{0};
@@ -430,7 +364,7 @@ TEST_P(RecentLayerTest, ANewPositionIsSeenAfterItsGenerationOnly) {
   EXPECT_EQ(wrong, 0u);
 }
 
-TEST_P(RecentLayerTest, WaitAppliedWakesUp) {
+TEST_F(RecentLayerTest, WaitAppliedWakesUp) {
   std::thread waiter([&] { EXPECT_TRUE(layer_->progress().WaitApplied(Lsn(10), 10'000'000)); });
   while (layer_->progress().page().waiters.load() == 0) std::this_thread::yield();
   Put(Lsn(10), "a", "1");
@@ -438,7 +372,7 @@ TEST_P(RecentLayerTest, WaitAppliedWakesUp) {
   EXPECT_FALSE(layer_->progress().WaitApplied(Lsn(11), 1000));
 }
 
-TEST_P(RecentLayerTest, SnapshotsAreCollectedInOrder) {
+TEST_F(RecentLayerTest, SnapshotsAreCollectedInOrder) {
   auto second = layer_->snapshots().Publish(Lsn(20), ConnectionId(7), 1);
   auto first = layer_->snapshots().Publish(Lsn(10), ConnectionId(8), 2);
   ASSERT_TRUE(second.ok() && first.ok());
@@ -451,14 +385,14 @@ TEST_P(RecentLayerTest, SnapshotsAreCollectedInOrder) {
   EXPECT_TRUE(layer_->snapshots().Collect().empty());
 }
 
-TEST_P(RecentLayerTest, FindsEveryVersionOfAFrequentlyChangedKey) {
+TEST_F(RecentLayerTest, FindsEveryVersionOfAFrequentlyChangedKey) {
   for (uint64_t lsn = 2; lsn <= 1'200; lsn += 2) Put(Lsn(lsn), "hot", std::to_string(lsn));
   EXPECT_EQ(Get(Lsn(1), "hot"), "none");
   for (uint64_t lsn = 2; lsn <= 1'201; ++lsn)
     ASSERT_EQ(Get(Lsn(lsn), "hot"), std::to_string(lsn / 2 * 2));
 }
 
-TEST_P(RecentLayerTest, ASliceThatFailsAndIsRepeatedCountsOnce) {
+TEST_F(RecentLayerTest, ASliceThatFailsAndIsRepeatedCountsOnce) {
   bool has_base = false;
   layer_->set_base_lookup([&](std::string_view, std::string*) -> StatusOr<bool> {
     if (!has_base) return Unavailable("no base store");
@@ -485,21 +419,7 @@ TEST_P(RecentLayerTest, ASliceThatFailsAndIsRepeatedCountsOnce) {
   EXPECT_EQ(layer_->digests().Sum(Lsn(), Lsn(3)), digest);
 }
 
-TEST_P(LmdbLayerTest, IsConvertedToATrieWhenAnUpgradeHasFinished) {
-  const std::string long_key(600, 'k');
-  Put(Lsn(10), "a", "1");
-  Apply(Lsn(20), {{MutationKind::kDelete, "a", ""}, {MutationKind::kPut, long_key, "2"}});
-  const uint64_t digest = layer_->digests().Sum(Lsn(), Lsn(20));
-  layer_->ChangeFormat(RecentFormat::kTrie);
-  EXPECT_EQ(*RecentFormatOf(PublishedDirectory()), RecentFormat::kTrie);
-  EXPECT_EQ(Get(Lsn(10), "a"), "1");
-  EXPECT_EQ(Get(Lsn(20), "a"), "gone");
-  EXPECT_EQ(Get(Lsn(20), long_key), "2");
-  EXPECT_EQ(layer_->digests().Sum(Lsn(), Lsn(20)), digest);
-  EXPECT_TRUE(layer_->Verify().ok());
-}
-
-TEST_P(TrieLayerTest, ATrimFreesTheMemoryAndKeepsVersionsThatArriveMeanwhile) {
+TEST_F(RecentLayerTest, ATrimFreesTheMemoryAndKeepsVersionsThatArriveMeanwhile) {
   PutLargeRows(Lsn(10), 'x');
   uint64_t lsn = 11;
   for (; lsn < 100; ++lsn) Put(Lsn(lsn), std::to_string(lsn % 30), std::to_string(lsn));
@@ -518,7 +438,7 @@ TEST_P(TrieLayerTest, ATrimFreesTheMemoryAndKeepsVersionsThatArriveMeanwhile) {
   EXPECT_TRUE(layer_->Verify().ok());
 }
 
-TEST_P(TrieLayerTest, ATrimDoesNotDropACorruptVersionThatIsStillNeeded) {
+TEST_F(RecentLayerTest, ATrimDoesNotDropACorruptVersionThatIsStillNeeded) {
   PutLargeRows(Lsn(10), 'x');
   Put(Lsn(20), "a key", "1");
   FlipBitOf("a key", 0);
@@ -526,7 +446,7 @@ TEST_P(TrieLayerTest, ATrimDoesNotDropACorruptVersionThatIsStillNeeded) {
   EXPECT_EQ(layer_->Verify().code(), StatusCode::kDataLoss);
 }
 
-TEST_P(TrieLayerTest, NoFlippedBitOrZeroedSlotOfTheIndexHidesAVersion) {
+TEST_F(RecentLayerTest, NoFlippedBitOrZeroedSlotOfTheIndexHidesAVersion) {
   const std::vector<std::string> keys = {"a", "ab", "ac", "b"};
   for (size_t i = 0; i < keys.size(); ++i) Put(Lsn(10 + i), keys[i], "value");
   size_t noticed = 0;
@@ -551,7 +471,7 @@ TEST_P(TrieLayerTest, NoFlippedBitOrZeroedSlotOfTheIndexHidesAVersion) {
 }
 
 /// The writer takes no lock, so a reader sees every state in which a crash could leave the files.
-TEST_P(TrieLayerTest, AReaderSeesItsSnapshotWhileKeysAreAdded) {
+TEST_F(RecentLayerTest, AReaderSeesItsSnapshotWhileKeysAreAdded) {
   constexpr uint64_t kKeys = 20'000;
   const auto key_of = [](uint64_t lsn) { return std::to_string(lsn * 7'919 % 100'003); };
   Put(Lsn(1), key_of(1), "");
@@ -559,8 +479,7 @@ TEST_P(TrieLayerTest, AReaderSeesItsSnapshotWhileKeysAreAdded) {
   std::thread writer([&] {
     for (uint64_t lsn = 2; lsn <= kKeys; ++lsn) Put(Lsn(lsn), key_of(lsn), "");
   });
-  const auto read = *env->BeginRead();
-  const auto cursor = *read->NewCursor();
+  const auto cursor = env->NewCursor();
   for (int scan = 0; scan < 100; ++scan) {
     const Lsn snapshot = layer_->applied();
     uint64_t rows = 0;
@@ -576,7 +495,7 @@ TEST_P(TrieLayerTest, AReaderSeesItsSnapshotWhileKeysAreAdded) {
 
 // Writes random versions of keys that share prefixes, some of them long, and compares the layer
 // with a map of key -> LSN -> value.
-TEST_P(RecentLayerTest, AgreesWithAModelInBothDirections) {
+TEST_F(RecentLayerTest, AgreesWithAModelInBothDirections) {
   SeededRandom random(20);
   std::vector<std::string> keys;
   std::string stem(485, 's');
@@ -625,9 +544,8 @@ TEST_P(RecentLayerTest, AgreesWithAModelInBothDirections) {
       if (after == versions.begin()) continue;
       expected.emplace_back(key, std::prev(after)->second);
     }
-    const auto read = *layer_->env().BeginRead();
-    auto opened = read->NewCursor();
-    RecentCursor& cursor = **opened;
+    const auto opened = layer_->env().NewCursor();
+    RecentCursor& cursor = *opened;
     ASSERT_TRUE(cursor.Renew(snapshot).ok());
     std::vector<std::pair<std::string, std::optional<std::string>>> seen;
     auto note = [&] {

@@ -1,10 +1,9 @@
-// Fuzzes the values stored in the base store and the recent layer: row values, and buckets of long
+// Fuzzes the values stored in the base store: row values, and buckets of long
 // keys. The input is the length of a key, the key and the value.
 #include "core/base/bytes.h"
 #include "core/base/checksum.h"
 #include "storage/copy/format/row_value.h"
 #include "storage/lmdb/version_key.h"
-#include "storage/recent/legacy/lmdb_recent_env.h"
 #include "test/fuzz/input.h"
 
 namespace sixfold::storage {
@@ -31,12 +30,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string key(input.Bytes(input.Take<uint8_t>()));
   const std::string value(input.rest());
   TryRow(key, value);
-  (void)DecodeRecentBucketPayload(value);
   std::vector<BucketEntry> entries;
   if (!ParseBucket(value, &entries)) return 0;
   for (const BucketEntry& entry : entries) {
     TryRow(entry.suffix, std::string(entry.payload));
-    (void)DecodeRecentBucketPayload(entry.payload);
   }
   return 0;
 }

@@ -39,7 +39,6 @@ class FedLayerTest : public testing::Test {
     options.directory = directory_ / "recent";
     options.volume = kVolume;
     options.full_bytes = full_bytes;
-    options.map_bytes = size_t{1} << 30;
     auto layer = RecentLayer::Open(options);
     ASSERT_TRUE(layer.ok()) << layer.status();
     feeder_ = std::make_unique<RecentFeeder>(std::move(*layer));

@@ -84,7 +84,6 @@ Harness::Harness(uint64_t seed, bool print, const std::function<void(ClusterOpti
   if (seed % 11 >= 6) options.retain_log_bytes = uint64_t{4 << 10} << seed % 11;
   // The recent layer starts in shared memory, and moves to disk and back as it grows and shrinks.
   if (seed % 6 == 1) options.memory_share_bytes = (5 << 20) + (256 << 10);
-  if (seed % 8 == 5) options.upgrade_after_ns = (1 + seed % 5) * kSecond;
   options.volume.allows_compression = [seed] { return seed % 13 >= 8; };
   if (adjust) adjust(options);
   cluster_ = std::make_unique<SimCluster>(world_, options, root);

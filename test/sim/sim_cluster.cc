@@ -134,10 +134,6 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
   options.creates_log_only = options_.log_only;
   options.shared_memory.recent_bytes = options_.recent_bytes;
   options.shared_memory.memory_share_bytes = options_.memory_share_bytes;
-  options.shared_memory.format = [this] {
-    return world_.now_ns() < created_ns_ + options_.upgrade_after_ns ? storage::RecentFormat::kLmdb
-                                                                     : storage::RecentFormat::kTrie;
-  };
   options.group_bytes = options_.group_bytes;
   for (size_t i = 0; i < options_.data_mounts; ++i) options.mounts.push_back(MountOf(host, 2 + i));
   options.open_groups_max = options_.volume.open_groups_max;

@@ -34,8 +34,6 @@ struct ClusterOptions {
   uint64_t retain_log_bytes = 0;
   uint64_t recent_bytes = 4 << 20;
   uint64_t memory_share_bytes = uint64_t{1} << 30;  // Each AZ's share of /dev/shm.
-  /// The daemons write the recent layer in the previous release's format for this long.
-  uint64_t upgrade_after_ns = 0;
   uint64_t group_bytes = 1 << 20;
   size_t data_mounts = 0;  // The mounts of each AZ beyond the first two.
   uint64_t move_bytes_per_s = 1 << 20;
@@ -266,7 +264,6 @@ class SimCluster {
   std::string HostDirectory(size_t host) const;
 
   SimWorld& world_;
-  const uint64_t created_ns_ = world_.now_ns();
   ClusterOptions options_;
   std::string root_;
   std::string clone_root_;

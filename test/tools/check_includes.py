@@ -54,7 +54,7 @@ LAYERS = {
                     "enrollment nodes publishing credentials encryption backtrack backup pause upgrade view lifecycle "
                     "table_restore gateway global metering groups service console api .",
     "core/rds": "protocol backend action groups secrets snapshots global clusters maintenance events metrics data_api sts server .",
-    "storage/recent": "env trie legacy .",
+    "storage/recent": "env trie .",
     "storage/copy": "format checkpoint group split manifest . history transfer clone",
     "storage/client": ". writer",
     "storage/remote": "protocol server client .",

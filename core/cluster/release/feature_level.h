@@ -23,8 +23,6 @@ inline constexpr uint32_t kInitial = 1;
 /// An instance has the command `replace` and returns sessions with the flag "same instance". A
 /// proxy finishes its relays after SIGUSR1.
 inline constexpr uint32_t kSessionPreservation = 2;
-/// Storage daemons write the recent layer as a trie instead of an LMDB environment.
-inline constexpr uint32_t kRecentTrie = 3;
 /// The writer compresses the parts of large transactions in the log.
 inline constexpr uint32_t kCompressedParts = 3;
 /// The binary log and the replica's set of executed GTIDs can contain tagged GTIDs.
@@ -32,7 +30,7 @@ inline constexpr uint32_t kTaggedGtids = 3;
 
 /// The range of levels at which this source tree can run.
 inline constexpr uint32_t kLowestSupported = kSessionPreservation;
-inline constexpr uint32_t kHighestSupported = kRecentTrie;
+inline constexpr uint32_t kHighestSupported = kCompressedParts;
 static_assert(kLowestSupported + 1 == kHighestSupported);
 
 }  // namespace feature_level

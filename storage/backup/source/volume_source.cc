@@ -167,7 +167,7 @@ void VolumeSource::PinLog(Lsn from) {
 }
 
 void VolumeSource::SendPin(PeerLinks::Peer& peer) {
-  if (pin_ && IsResponsive(peer) && peer.hello.feature_level >= FeatureLevel::kBackup)
+  if (pin_ && IsResponsive(peer))
     PeerLinks::SendRequest(peer, MessageType::kPinLog, storage::PinLog{*pin_});
 }
 
@@ -197,7 +197,7 @@ void VolumeSource::CompareRange(size_t daemon, Compare request, Done<CompareRepl
 
 void VolumeSource::HastenCheckpoint(size_t daemon, Lsn lsn) {
   PeerLinks::Peer* const peer = PeerOf(daemon);
-  if (peer != nullptr && peer->greeted && peer->hello.feature_level >= FeatureLevel::kPlacement)
+  if (peer != nullptr && peer->greeted)
     PeerLinks::SendRequest(*peer, MessageType::kRequestCheckpoint, storage::RequestCheckpoint{lsn});
 }
 

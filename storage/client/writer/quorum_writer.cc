@@ -434,7 +434,6 @@ void QuorumWriter::OnLinkChanged(DaemonLink& link) {
     for (const auto& [id, copy] : each->copies()) connected.insert(id);
   }
   space_.RetainOnly(connected);
-  features_.OnHello(link.hello());
   if (!tracker_.has_value()) return opener_->OnLinkChanged(link);
   if (fenced()) return;
   if (link.state() == DaemonLink::State::kReady) JoinStream(link);

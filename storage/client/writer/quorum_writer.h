@@ -29,7 +29,6 @@
 #include "storage/client/writer/commit_sequence.h"
 #include "storage/client/writer/daemon_link.h"
 #include "storage/client/writer/log_shipper.h"
-#include "storage/client/writer/member_features.h"
 #include "storage/client/writer/membership_changer.h"
 #include "storage/client/writer/pending_commit.h"
 #include "storage/client/writer/volume_opener.h"
@@ -84,9 +83,6 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   std::string RefusingFullDisk() override;
   void Simulate(const VolumeFault& fault) override;
   void BreakConnections() override;
-  /// Returns the highest feature level that the log may use. Must be called on the writer's thread,
-  /// after the volume has been opened.
-  FeatureLevel feature_level() const { return features_.CommonLevel(tracker_->membership()); }
   /// Returns the ID of the volume, which must have been opened.
   const Uuid& volume() const { return volume_; }
   /// Returns the bytes of further log for which a write quorum has room, or UINT64_MAX if ample.
@@ -187,7 +183,6 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   BatchPace pace_;
   SpaceBudget space_;
   CommitSequence sequence_{clock_};
-  MemberFeatures features_;
   const std::unique_ptr<EpochLease> lease_;
   MembershipChanger membership_changer_{links_};
   std::unique_ptr<TaskLoop::OneShot> group_commit_timer_;

@@ -43,8 +43,6 @@ class RecentCheckpointBatchTest : public testing::Test {
     ASSERT_EQ(path.head().key, KeyOf(number));
     path.last().Store({});
   }
-  /// Checks that a batch yields its versions while the layer is written.
-  void ReadDuringWrites(const std::function<void()>& before_reading);
 
   static StatusOr<size_t> CountKeys(CheckpointBatch& batch, std::string_view begin,
                                     std::string_view end) {
@@ -58,13 +56,11 @@ class RecentCheckpointBatchTest : public testing::Test {
   }
 
   const TemporaryDirectory directory_{"checkpoint-batch"};
-  std::unique_ptr<RecentLayer> layer_ =
-      *RecentLayer::Open({.directory = directory_ / "recent", .map_bytes = size_t{1} << 30});
+  std::unique_ptr<RecentLayer> layer_ = *RecentLayer::Open({.directory = directory_ / "recent"});
 };
 
-void RecentCheckpointBatchTest::ReadDuringWrites(const std::function<void()>& before_reading) {
+TEST_F(RecentCheckpointBatchTest, ReadsDuringWrites) {
   for (size_t i = 0; i < 2 * kKeys; ++i) Put(i % kKeys);
-  before_reading();
   const auto batch = *CheckpointBatchFromRecent(*layer_, Lsn(), layer_->applied());
   const auto keys = *batch->Keys("", "");
   std::string_view key;
@@ -78,21 +74,6 @@ void RecentCheckpointBatchTest::ReadDuringWrites(const std::function<void()>& be
     EXPECT_EQ(versions[1].value, ValueOf(number, Lsn(kKeys + number + 1)));
   }
   EXPECT_FALSE(*keys->Next(&key, &versions));
-}
-
-TEST_F(RecentCheckpointBatchTest, ReadsDuringWrites) {
-  ReadDuringWrites([] {});
-}
-
-TEST_F(RecentCheckpointBatchTest, ReadsTheLmdbFormatDuringWritesWithoutPinningPages) {
-  layer_ = *RecentLayer::Open({.directory = directory_ / "lmdb",
-                               .map_bytes = size_t{1} << 30,
-                               .format = RecentFormat::kLmdb});
-  size_t bytes_before = 0;
-  ReadDuringWrites([&] { bytes_before = layer_->env().lmdb()->used_bytes(); });
-  EXPECT_TRUE(layer_->env().lmdb()->Readers().empty());
-  // Each Put() copies at least three pages, so a single read transaction would have pinned 60 MB.
-  EXPECT_LT(layer_->env().lmdb()->used_bytes(), bytes_before + (10 << 20));
 }
 
 TEST_F(RecentCheckpointBatchTest, AMissingVersionIsNoticedBeforeACheckpoint) {

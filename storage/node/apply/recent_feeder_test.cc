@@ -55,11 +55,10 @@ TEST_F(RecentFeederTest, AFailedSliceIsRetried) {
   base_is_there = true;
   for (int i = 0; i < 10 && feeder_->recent().applied() < end(); ++i) Advance();
   EXPECT_EQ(feeder_->recent().applied(), end());
-  const auto read = *feeder_->recent().env().BeginRead();
-  auto cursor = read->NewCursor();
-  ASSERT_TRUE((*cursor)->Renew(first_end).ok());
+  const auto cursor = feeder_->recent().env().NewCursor();
+  ASSERT_TRUE(cursor->Renew(first_end).ok());
   RecentVersion version;
-  EXPECT_TRUE(*(*cursor)->Get("key 000 of 001", &version));
+  EXPECT_TRUE(*cursor->Get("key 000 of 001", &version));
 }
 
 TEST_F(RecentFeederTest, ALayerThatCannotBeResetIsNoLongerRead) {

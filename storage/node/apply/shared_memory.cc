@@ -6,7 +6,7 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/node/apply/recent_feeder.h"
-#include "storage/recent/recent_formats.h"
+#include "storage/recent/recent_files.h"
 
 namespace sixfold::storage {
 namespace {
@@ -44,7 +44,7 @@ Status CheckEnvironment(const Progress& progress, const RecentOptions& options) 
   const std::string parent = std::filesystem::path(places.recent_directory).parent_path().string();
   if (parent != options.directory && parent != options.space.disk_directory)
     return Corrupt("it is a copy of another directory");
-  return RecentFormatOf(places.recent_directory).status();
+  return FindRecentEnv(places.recent_directory);
 }
 
 }  // namespace
@@ -71,7 +71,6 @@ RecentOptions SharedMemory::LayerOptions(const std::string& directory, Lsn start
   options.volume = volume_;
   options.full_bytes = sizing_.full_bytes;
   options.start = start;
-  options.format = options_.format();
   options.space.disk_directory =
       fmt::format("{}/{}", directories_.disk_parent(), NameOfDirectory(directory));
   options.space.memory_limit_bytes = IsInMemory(directory) ? sizing_.memory_limit_bytes : 0;
@@ -142,11 +141,6 @@ Status SharedMemory::Verify(RecentLayer& layer) const {
   if (SharedMemoryDirectories::IsPrivate(directory_)) return OkStatus();
   layer.MarkCorrupt(Corrupt("other users were given access to {}", directory_));
   return layer.Verify();
-}
-
-void SharedMemory::UpgradeFormat(RecentLayer& layer) const {
-  if (layer.format() != RecentFormat::kTrie && options_.format() == RecentFormat::kTrie)
-    layer.ChangeFormat(RecentFormat::kTrie);
 }
 
 void SharedMemory::Discard() {

@@ -30,8 +30,6 @@ struct SharedMemoryOptions {
   uint64_t recent_bytes = 512 << 20;  // The size of the recent layer, if there is enough space.
   uint64_t local_azs = 1;  // The number of AZs that share this host's memory and data directory.
   uint64_t memory_share_bytes = 0;  // If 0, it is derived from the size of /dev/shm.
-  /// Returns the newest format that all instances can read. It is called until it returns kTrie.
-  std::function<RecentFormat()> format = [] { return RecentFormat::kTrie; };
 };
 
 class SharedMemory {
@@ -50,8 +48,6 @@ class SharedMemory {
                                                    Random& random);
   /// Returns DataLoss if the layer or its directory can no longer be trusted.
   Status Verify(RecentLayer& layer) const;
-  /// Converts the layer once an upgrade has finished.
-  void UpgradeFormat(RecentLayer& layer) const;
   /// Removes the directories, so that the next daemon starts without them.
   void Discard();
 

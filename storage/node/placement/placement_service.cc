@@ -49,8 +49,7 @@ void PlacementService::ExchangeReports() {
   report.roster = roster_;
   links_.KeepConnected();
   for (const auto& peer : links_.peers()) {
-    if (peer->greeted && peer->hello.feature_level >= FeatureLevel::kPlacement)
-      PeerLinks::SendRequest(*peer, MessageType::kNodeReport, report);
+    if (peer->greeted) PeerLinks::SendRequest(*peer, MessageType::kNodeReport, report);
   }
   if (options_.spread.additional) return;
   coordinator_.OnReport(std::move(report));

@@ -32,9 +32,7 @@ bool EmptyBase::OnReply(const Peer& peer, uint64_t tag, std::string_view body) {
   const auto reply = CompareReply::Decode(body);
   if (!reply.ok() || reply->result != FetchResult::kOk) {
     // A volume that has never been checkpointed has no such LSN yet.
-    if (peer_.hello.feature_level >= FeatureLevel::kPlacement)
-      PeerLinks::SendRequest(peer_, MessageType::kRequestCheckpoint,
-                             RequestCheckpoint{kFirstLogLsn});
+    PeerLinks::SendRequest(peer_, MessageType::kRequestCheckpoint, RequestCheckpoint{kFirstLogLsn});
     ended_ = true;
     return true;
   }

@@ -289,7 +289,6 @@ void ServingState::AdvanceRecent() {
 void ServingState::TickBackgroundWork(Lsn log_pin) {
   if (archive_ != nullptr) log_pin = std::min(log_pin, archive_->LogPin(writer_vdl_));
   PreferCompleteWindow();
-  shared_memory_->UpgradeFormat(feeder_->recent());
   retired_.Tick();
   checkpointer_->Tick(log_pin);
   if (archive_ != nullptr) archive_->Tick(seams_.clock.MonotonicMillis());
@@ -313,7 +312,6 @@ void ServingState::WatchReaders() {
   if (now_ms < watched_ms_ + kWatchMs) return;
   watched_ms_ = now_ms;
   std::vector<std::shared_ptr<LmdbEnv>> envs;
-  if (auto recent = feeder_->recent().env().lmdb()) envs.push_back(std::move(recent));
   for (const auto& slot : copies_.slots()) {
     if (!slot->serves()) continue;
     const auto groups = slot->base->Envs();

@@ -2,8 +2,8 @@
 // read snapshot. For each key it yields the newest version at or below the snapshot, which may be a
 // tombstone. Keys that have only newer versions are skipped.
 //
-// Not thread-safe. The returned views are valid until the RecentRead of the cursor is renewed or
-// released. The view of a long key (version_key.h) is valid only until the cursor moves.
+// Not thread-safe. The returned views are valid for as long as the environment is open.
+// The view of a long key (version_key.h) is valid only until the cursor moves.
 #pragma once
 
 #include <span>
@@ -23,8 +23,7 @@ class RecentCursor {
  public:
   virtual ~RecentCursor() = default;
 
-  /// Sets the snapshot and invalidates the position. Must also be called after the RecentRead has
-  /// been renewed.
+  /// Sets the snapshot and invalidates the position.
   virtual Status Renew(Lsn snapshot) = 0;
 
   /// Lets the cursor become invalid as soon as it leaves [begin, end), instead of searching all
@@ -48,9 +47,7 @@ class RecentCursor {
   /// Stores the current row and the rows after it in `rows`, moves past them, and returns their
   /// number. It stops at a tombstone, at a long key, and at a key that is not below `limit`. An
   /// empty `limit` means no bound.
-  virtual StatusOr<size_t> TakeRows(std::string_view limit, std::span<RowView> rows) {
-    return TakeRowsOf(*this, limit, rows);
-  }
+  virtual StatusOr<size_t> TakeRows(std::string_view limit, std::span<RowView> rows) = 0;
   bool valid() const { return valid_; }
   std::string_view key() const { return key_; }
   const RecentVersion& version() const { return version_; }
@@ -58,25 +55,11 @@ class RecentCursor {
   /// Returns a boundary between `from` and `to` such that no key between `from` and that boundary
   /// has a version above `since`, whatever the snapshot. A boundary lies immediately before the key
   /// of the same bytes. `to` may be lower than `from`, and neither may be empty. The position is
-  /// not changed. A format that cannot search for changes returns `from`.
+  /// not changed.
   virtual StatusOr<std::string> UnchangedUntil(std::string_view from, std::string_view to,
                                                Lsn since) const = 0;
 
  protected:
-  /// Implements TakeRows(). If `Cursor` is a final class, its steps are not virtual calls.
-  template <typename Cursor>
-  static StatusOr<size_t> TakeRowsOf(Cursor& cursor, std::string_view limit,
-                                     std::span<RowView> rows) {
-    size_t count = 0;
-    for (; count < rows.size() && cursor.valid(); ++count) {
-      const std::string_view key = cursor.key();
-      if (cursor.version().tombstone || IsLongKey(key) || !IsBelowLimit(key, limit)) break;
-      rows[count] = {key, cursor.version().value, cursor.version().lsn};
-      RETURN_IF_ERROR(cursor.Next());
-    }
-    return count;
-  }
-
   Lsn snapshot_;
   std::string_view begin_;
   std::string_view end_;

@@ -1,7 +1,6 @@
 // The recent layer holds an AZ's newest row versions (recent_layer.h). An environment is one set of
 // its files, in a directory `recent-<n>`, which the storage daemon writes and database instances
-// read. This file defines how an environment is read, whatever its format
-// (docs/internals/formats/recent.md).
+// read. This file defines how an environment is read (docs/internals/formats/recent.md).
 //
 // The files are in shared memory and are not trusted. Every version that is returned has passed a
 // checksum that is valid only in its environment, and every failed check marks the environment as
@@ -20,28 +19,6 @@
 #include "storage/recent/env/recent_cursor.h"
 
 namespace sixfold::storage {
-
-class LmdbEnv;
-
-/// The data structure of an environment.
-enum class RecentFormat {
-  kLmdb,  // The format of the previous release, which is written until an upgrade has finished.
-  kTrie,
-};
-
-/// A read transaction on an environment, which must outlive it. One thread at a time.
-class RecentRead {
- public:
-  virtual ~RecentRead() = default;
-  /// Makes all committed versions readable. Returns the number of the last commit, as
-  /// RecentWriter::commits() counts them.
-  virtual StatusOr<uint64_t> Renew() = 0;
-  /// Ends the transaction until the next Renew().
-  virtual void Release() = 0;
-  /// Returns an unpositioned cursor, which must not outlive the transaction. The transaction must
-  /// be active now and whenever the cursor is used.
-  virtual StatusOr<std::unique_ptr<RecentCursor>> NewCursor() = 0;
-};
 
 /// Selects the versions with from < LSN <= to of the keys in [begin, end).
 struct RecentRange {
@@ -66,14 +43,13 @@ class RecentEnv {
   virtual ~RecentEnv() = default;
 
   const std::string& directory() const { return directory_; }
-  virtual RecentFormat format() const = 0;
-  /// Returns an active read transaction.
-  virtual StatusOr<std::unique_ptr<RecentRead>> BeginRead() const = 0;
+  /// Returns the number of the last commit, as TrieWriter::commits() counts them.
+  virtual uint64_t commits() const = 0;
+  /// Returns an unpositioned cursor, which must not outlive the environment.
+  virtual std::unique_ptr<RecentCursor> NewCursor() const = 0;
   /// Returns an iterator, which must not outlive the environment. The versions of the range must
   /// not be trimmed while it is used.
   virtual StatusOr<std::unique_ptr<RecentHistory>> ReadHistory(RecentRange range) const = 0;
-  /// Returns the LMDB environment, whose readers the daemon must watch, or null if there is none.
-  virtual std::shared_ptr<LmdbEnv> lmdb() const { return nullptr; }
 
   /// Returns true if this process has found corruption, or a page that cannot be read.
   bool faulted() const { return corrupt_.load(std::memory_order_relaxed) || HasUnreadablePage(); }

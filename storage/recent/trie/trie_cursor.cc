@@ -35,7 +35,13 @@ Status TrieCursor::Prev() {
 
 [[gnu::flatten]] StatusOr<size_t> TrieCursor::TakeRows(std::string_view limit,
                                                        std::span<RowView> rows) {
-  return TakeRowsOf(*this, limit, rows);
+  size_t count = 0;
+  for (; count < rows.size() && valid(); ++count) {
+    if (version().tombstone || IsLongKey(key()) || !IsBelowLimit(key(), limit)) break;
+    rows[count] = {key(), version().value, version().lsn};
+    RETURN_IF_ERROR(Next());
+  }
+  return count;
 }
 
 Status TrieCursor::Settle(Status moved, TriePath::Direction direction) {

@@ -10,20 +10,6 @@
 namespace sixfold::storage {
 namespace {
 
-class TrieRead final : public RecentRead {
- public:
-  explicit TrieRead(const TrieEnv& env) : env_(env) {}
-
-  StatusOr<uint64_t> Renew() override { return env_.index().header().commits.load(); }
-  void Release() override {}
-  StatusOr<std::unique_ptr<RecentCursor>> NewCursor() override {
-    return std::make_unique<TrieCursor>(env_);
-  }
-
- private:
-  const TrieEnv& env_;
-};
-
 class TrieHistory final : public RecentHistory {
  public:
   TrieHistory(const TrieEnv& env, RecentRange range)
@@ -89,8 +75,8 @@ StatusOr<std::unique_ptr<TrieEnv>> TrieEnv::OpenToRead(const std::string& direct
   return env;
 }
 
-StatusOr<std::unique_ptr<RecentRead>> TrieEnv::BeginRead() const {
-  return std::make_unique<TrieRead>(*this);
+std::unique_ptr<RecentCursor> TrieEnv::NewCursor() const {
+  return std::make_unique<TrieCursor>(*this);
 }
 
 StatusOr<std::unique_ptr<RecentHistory>> TrieEnv::ReadHistory(RecentRange range) const {

@@ -2,8 +2,8 @@
 // versions (version_log.h), and a trie that orders their keys (trie_index.h). See also
 // docs/internals/formats/recent.md.
 //
-// No space is reused, so the writer need not know about readers, and a read transaction has no
-// state. A reader may see versions that are not committed yet. They are above its snapshot.
+// No space is reused, so the writer need not know about readers.
+// A reader may see versions that are not committed yet. They are above its snapshot.
 // Thread-safe.
 #pragma once
 
@@ -25,8 +25,8 @@ class TrieEnv final : public RecentEnv {
   /// another environment.
   static StatusOr<std::unique_ptr<TrieEnv>> OpenToRead(const std::string& directory);
 
-  RecentFormat format() const override { return RecentFormat::kTrie; }
-  StatusOr<std::unique_ptr<RecentRead>> BeginRead() const override;
+  uint64_t commits() const override { return index_.header().commits.load(); }
+  std::unique_ptr<RecentCursor> NewCursor() const override;
   StatusOr<std::unique_ptr<RecentHistory>> ReadHistory(RecentRange range) const override;
 
   /// Stores the newest version of `key` at or below `snapshot` in `*version`. Returns false if

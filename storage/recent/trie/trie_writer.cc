@@ -184,20 +184,19 @@ bool TrieWriter::IsWasteful(size_t) const {
   return trimmed_bytes > 0 && trimmed_bytes >= live_bytes();
 }
 
-StatusOr<bool> TrieWriter::Trim(Lsn up_to, size_t) {
+void TrieWriter::Trim(Lsn up_to) {
   for (; !marks_.empty() && marks_.front().newest <= up_to; marks_.pop_front())
     trimmed_ = marks_.front();
   if (end_.newest <= up_to) trimmed_ = end_;
-  return true;
 }
 
-StatusOr<bool> TrieWriter::CopyTo(RecentWriter& target, Lsn above, size_t entries,
+StatusOr<bool> TrieWriter::CopyTo(TrieWriter& target, Lsn above, size_t entries,
                                   CopyPosition* position) const {
   if (position->copied == 0) *position = {trimmed_.log_bytes, end_.log_bytes};
   // The log that has arrived since the last step is copied in addition, so that the copy ends.
   const size_t extra_end = position->copied + (end_.log_bytes - position->seen_end);
   position->seen_end = end_.log_bytes;
-  RETURN_IF_ERROR(target.Begin(0));
+  RETURN_IF_ERROR(target.Begin());
   LoggedVersion logged;
   while (position->copied < end_.log_bytes && entries > 0) {
     if (!env_->log().Load(TargetOf(position->copied), &logged) || !VersionLog::VerifyValue(logged))

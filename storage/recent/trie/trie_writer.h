@@ -1,5 +1,10 @@
-// Implements RecentWriter for a TrieEnv. Each version is appended to the log of versions and then
-// linked into the trie, so there is nothing to undo after an error.
+// Writes one environment of the recent layer, and knows nothing about its readers. Each version is
+// appended to the log of versions and then linked into the trie, so there is nothing to undo after
+// an error.
+//
+// Versions are added between Begin() and Commit(). After an error the caller calls Abort(). An
+// error other than ResourceExhausted marks the environment as corrupt. Only the thread of the
+// storage daemon's event loop may use a writer.
 //
 // The writer keeps the path to the previous key, and searches only from the node where the next key
 // leaves it. The mutations of a record are sorted, so a large transaction takes constant time for
@@ -12,40 +17,61 @@
 
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "storage/recent/env/recent_writer.h"
+#include "storage/recent/env/version_digests.h"
 #include "storage/recent/env/watched_file.h"
 #include "storage/recent/trie/trie_path.h"
 
 namespace sixfold::storage {
 
-class TrieWriter final : public RecentWriter {
+class TrieWriter {
  public:
+  /// The progress of CopyTo().
+  struct CopyPosition {
+    uint64_t copied = 0;    // The source's offset of the next version, or 0 before the first step.
+    uint64_t seen_end = 0;  // The end of the source's versions at the previous step.
+  };
+
   /// Creates an empty environment in `directory`, which must not exist.
   static StatusOr<std::unique_ptr<TrieWriter>> Create(const std::string& directory);
 
-  Status Begin(size_t) override { return VerifyHeader(); }
-  Status Put(std::string_view key, const RecentVersion& version) override;
-  StatusOr<std::optional<RecentVersion>> NewestBefore(std::string_view key, Lsn lsn) override;
-  Status Commit() override;
-  void Abort() override;
-  std::vector<DigestChange> TakeDigestChanges() override {
-    return std::exchange(digest_changes_, {});
-  }
+  Status Begin() { return VerifyHeader(); }
+  /// Stores a version. The versions of a key arrive by ascending LSN, but may be repeated from any
+  /// point. A version replaces one of the same key and LSN.
+  Status Put(std::string_view key, const RecentVersion& version);
+  /// Returns the newest version of `key` below `lsn`. The view lives until the next change.
+  StatusOr<std::optional<RecentVersion>> NewestBefore(std::string_view key, Lsn lsn);
+  /// Makes the versions since Begin() readable.
+  Status Commit();
+  /// Gives up after an error. Any of the versions since Begin() may remain.
+  void Abort();
+  /// Returns the changes to the digests that the versions stored since the last call have caused.
+  std::vector<DigestChange> TakeDigestChanges() { return std::exchange(digest_changes_, {}); }
 
-  StatusOr<bool> Trim(Lsn up_to, size_t entries) override;
-  StatusOr<bool> CopyTo(RecentWriter& target, Lsn above, size_t entries,
-                        CopyPosition* position) const override;
-  Status Verify() const override;
+  // These are called outside Begin() and Commit().
+  /// Discards the versions at or below `up_to`. They stay readable in this environment.
+  void Trim(Lsn up_to);
+  /// Copies about `entries` of the versions above `above` to `target`, and returns true when that
+  /// has all of them. New versions may be added between the calls.
+  StatusOr<bool> CopyTo(TrieWriter& target, Lsn above, size_t entries,
+                        CopyPosition* position) const;
+  /// Returns DataLoss if a file was deleted or replaced, or its header is not as it was committed.
+  Status Verify() const;
 
-  std::shared_ptr<const RecentEnv> env() const override { return env_; }
-  uint64_t commits() const override { return commits_; }
-  size_t live_bytes() const override { return end_.bytes() - trimmed_.bytes(); }
-  size_t file_bytes() const override { return env_->index_file().size() + env_->log_file().size(); }
-  size_t GrowthFor(size_t log_bytes) const override;
-  bool IsWasteful(size_t full_bytes) const override;
+  std::shared_ptr<const RecentEnv> env() const { return env_; }
+  /// Returns the number of the last commit.
+  uint64_t commits() const { return commits_; }
+  /// Returns the bytes that the versions take, without the discarded ones.
+  size_t live_bytes() const { return end_.bytes() - trimmed_.bytes(); }
+  size_t file_bytes() const { return env_->index_file().size() + env_->log_file().size(); }
+  /// Estimates by how much the files can grow for mutations that take `log_bytes` in the log.
+  size_t GrowthFor(size_t log_bytes) const;
+  /// Returns true if the files hold so much unused space that the versions should be copied to a
+  /// new environment. `full_bytes` is the size limit of the layer.
+  bool IsWasteful(size_t full_bytes) const;
 
  private:
   /// The state of the files at one moment.

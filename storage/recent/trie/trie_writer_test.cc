@@ -23,7 +23,7 @@ class TrieWriterTest : public testing::Test {
   static std::string KeyOf(uint64_t n) { return std::to_string(n * 1'237 % kKeys); }
   /// Writes the commit `n`, whose LSN and commit number are also `n`.
   Status Commit(uint64_t n) {
-    RETURN_IF_ERROR(writer_->Begin(0));
+    RETURN_IF_ERROR(writer_->Begin());
     RETURN_IF_ERROR(writer_->Put(KeyOf(n), {std::to_string(n), Lsn(n)}));
     return writer_->Commit();
   }

@@ -72,8 +72,7 @@ StatusOr<ChangeSet> TryReadChanges(MappedVolumeReader& reader, Lsn from, Lsn to,
   RETURN_IF_ERROR(view.Renew(to));
   const ReadState& state = view.state();
   const RecentEnv& env = *state.envs->recent;
-  // The previous release's format has no way to find changes without reading all keys.
-  if (state.covered_from > from || env.format() != RecentFormat::kTrie) return ChangeSet::Unknown();
+  if (state.covered_from > from) return ChangeSet::Unknown();
   StatusOr<ChangeSet> changes = CollectChanges(env, from, to, max_bytes);
   RETURN_IF_ERROR(view.Reported(changes.status()));
   RETURN_IF_ERROR(view.Verify());

@@ -2,7 +2,6 @@
 import contextlib
 import functools
 import json
-import os
 import pathlib
 import signal
 import subprocess
@@ -127,14 +126,10 @@ class OneHost(UpgradeTest):
             self.releases.install(self.releases.current, cluster.programs, ["sixfoldd"])
             self.assertIn("belong to different releases", cluster.ctl("upgrade", "start", check=False).stderr)
 
-            def recent_layer_files():
-                return {name for path, _, names in os.walk("/dev/shm") if f"/sixfold-{cluster.id}-" in path for name in names}
             with prepare_load(cluster) as load:
-                self.assertEqual(recent_layer_files() & {"data.mdb", "index"}, {"data.mdb"})
                 self.releases.install(self.releases.current, cluster.programs)
                 cluster.daemon.send_signal(signal.SIGUSR2)
                 wait_for_upgrade(cluster, self.releases.current)
-                eventually(lambda: recent_layer_files() & {"data.mdb", "index"} == {"index"}, 30, "the conversion of the recent layers")
                 load.wait_for_progress(20)
             self.assert_no_commit_is_lost(cluster, load)
             self.assertEqual(cluster.writer(), "db-1")

@@ -15,8 +15,8 @@
 namespace sixfold::txn {
 namespace {
 
-/// Limits the duration of an LMDB read transaction, which prevents the reuse of pages in the recent
-/// layer and the base store. Clock::RecentNanos() may lag by a few milliseconds. A checkpoint never
+/// Limits the duration of an LMDB read transaction, which prevents the reuse of pages in the
+/// base store. Clock::RecentNanos() may lag by a few milliseconds. A checkpoint never
 /// removes versions younger than one second, so a snapshot registered this late is still complete.
 constexpr uint64_t kReadMaxNs = 90'000'000;
 

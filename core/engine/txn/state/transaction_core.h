@@ -32,8 +32,7 @@ struct TransactionCore {
 
   const std::shared_ptr<TableLocks> table_locks;  // the session's LOCK TABLES locks, or null
   LockOwner owner;
-  std::vector<uint32_t>
-      slots;  // The hash slots of the changed keys (see core/engine/txn/freshness.h).
+  std::vector<uint32_t> slots;      // The hash slots of the changed keys (see freshness.h).
   bool everything_changed = false;  // too many keys changed to list them in `slots`
   bool changes_catalog = false;
   RowCountDeltas row_deltas;
