@@ -103,7 +103,7 @@ Status ClusterControl::Open(const ControlOptions& options) {
   ASSIGN_OR_RETURN(data_dir_, DataDirectory::Open(config_, clock_.MonotonicMillis()));
   ASSIGN_OR_RETURN(const uint32_t feature_level, OpenFeatureLevel(config_));
   ASSIGN_OR_RETURN(auto recorded, ClaimProcesses(config_, data_dir_->state()));
-  RETURN_IF_ERROR(PublisherProcess::EndPredecessor(data_dir_->state(), &recorded));
+  RETURN_IF_ERROR(EndOrphanedProcesses(data_dir_->state(), &recorded));
   const bool resumed = ResumeAppliedConfig(recorded);
   if (!resumed) RETURN_IF_ERROR(ApplyFirstConfig(options));
   if (config_.is_multi_host()) {
@@ -114,9 +114,8 @@ Status ClusterControl::Open(const ControlOptions& options) {
   if (!AnyProcessAlive(recorded)) RETURN_IF_ERROR(Gateway::Check(config_.region));
   OpenSharedStores(options);
   RETURN_IF_ERROR(OpenSockets(recorded, options));
-  rds_api_ = std::make_unique<RdsApiProcess>(loop_, clock_, config_, data_dir_->state(),
-                                             options.program_dir);
-  if (RunsRdsApi(config_, options)) RETURN_IF_ERROR(rds_api_->Open(&recorded));
+  rds_api_ = std::make_unique<RdsApiProcess>();
+  if (RunsRdsApi(config_, options)) RETURN_IF_ERROR(rds_api_->Open(config_));
   RETURN_IF_ERROR(JoinCluster(options));
   backup_jobs_ = std::make_unique<BackupJobs>(loop_, config_, options.program_dir);
   ASSIGN_OR_RETURN(operations_, Operations::Open(loop_, clock_, data_dir_->state()));
@@ -130,7 +129,7 @@ Status ClusterControl::Open(const ControlOptions& options) {
                           api_->Handle(request, reply);
                         }));
   storage_ = std::make_unique<StorageDaemons>(loop_, clock_, config_, *peers_);
-  CreateSupervisor(options);
+  CreateSupervisor(options, recorded);
   ASSIGN_OR_RETURN(monitoring_, Monitoring::Open(loop_, clock_, config_, *supervisor_));
   if (!options.runtime) {
     ASSIGN_OR_RETURN(metering_, Metering::Open(loop_, clock_, config_));
@@ -154,7 +153,7 @@ Status ClusterControl::Open(const ControlOptions& options) {
   if (!options.runtime && config_.is_multi_host()) CreateHostMembership();
   if (RunsRdsApi(config_, options))
     reconfigurer_->AddFileObserver(std::bind_front(&RdsApiProcess::Apply, rds_api_.get()));
-  rds_api_->Start();
+  rds_api_->Start(supervisor_->processes());
   CreateMembership(options.runtime ? *options.siblings : *runtime_clusters_);
   if (!volume_->in_progress()) failover_->election().AllowPromotion();
   // GlobalClusters decides whether a member may have a writer.
@@ -233,7 +232,8 @@ Status ClusterControl::JoinCluster(const ControlOptions& options) {
   return volume_->Decide(loop_, clock_);
 }
 
-void ClusterControl::CreateSupervisor(const ControlOptions& options) {
+void ClusterControl::CreateSupervisor(const ControlOptions& options,
+                                      const RecordedProcesses& recorded) {
   Supervisor::Hooks hooks;
   hooks.volume_to_create = [this] {
     return volume_->in_progress() ? std::optional(volume_->volume_id()) : std::nullopt;
@@ -248,15 +248,15 @@ void ClusterControl::CreateSupervisor(const ControlOptions& options) {
   supervisor_ = std::make_unique<Supervisor>(
       Supervisor::Dependencies{loop_, clock_, config_, data_dir_->state(), *options.groups,
                                *sockets_, storage_->monitor(), calls_},
-      options.program_dir, std::move(hooks));
+      options.program_dir, recorded, std::move(hooks));
 }
 
 void ClusterControl::CreatePublisher(const ControlOptions& options) {
   const ClusterConfig& owner = options.runtime ? options.siblings->owner() : config_;
   publisher_ = std::make_unique<PublisherProcess>(
-      PublisherProcess::Dependencies{loop_, clock_, config_, data_dir_->state(), topology_->store(),
+      PublisherProcess::Dependencies{clock_, config_, supervisor_->processes(), topology_->store(),
                                      *events_},
-      options.program_dir, owner.ApiSocket());
+      owner.ApiSocket());
 }
 
 void ClusterControl::StartRecordingEvents(bool adopted) {
@@ -307,7 +307,7 @@ void ClusterControl::ScaleReaders(const std::vector<InstanceConfig>& readers,
 
 void ClusterControl::CreateBackupControl() {
   backup_monitor_ = std::make_unique<BackupMonitor>(
-      BackupMonitor::Dependencies{clock_, config_, data_dir_->state(), supervisor_->backup(),
+      BackupMonitor::Dependencies{clock_, config_, data_dir_->state(), supervisor_->processes(),
                                   topology_->store(), *peers_, *events_});
   backup_service_ = std::make_unique<BackupService>(BackupService::Dependencies{
       loop_, clock_, config_, *operations_, *backup_jobs_, *backup_monitor_});
@@ -559,7 +559,7 @@ void ClusterControl::PollProcesses() {
 
   const uint64_t now_ms = clock_.MonotonicMillis();
   for (const auto& instance : supervisor_->instances()) instance->Poll(now_ms);
-  if (supervisor_->instances_started()) supervisor_->read_servers().Sync();
+  if (supervisor_->instances_started()) supervisor_->SyncReadServers();
   nodes_->Poll(now_ms);
   data_dir_->reserve().Poll(now_ms);
   supervisor_->ProbeProxy(now_ms);
@@ -622,21 +622,21 @@ void ClusterControl::Stop(std::function<void()> done) {
   keys_->LockWhenDestroyed();
   metering_->Stop();
   global_clusters_->Stop();
-  rds_api_->Stop(one_stopped);
+  supervisor_->processes().Stop({ProcessKind::kRdsApi}, one_stopped);
   runtime_clusters_->Stop(one_stopped);
   StopProcesses(one_stopped);
 }
 
 /// Stops the publisher last, so that it can send the final entries of the logs.
 void ClusterControl::StopProcesses(std::function<void()> done) {
-  supervisor_->Stop([this, done = std::move(done)] { publisher_->Stop(done); });
+  supervisor_->Stop([this, done = std::move(done)] {
+    supervisor_->processes().Stop({ProcessKind::kPublisher}, done);
+  });
 }
 
 void ClusterControl::KillAll() {
   if (runtime_clusters_ != nullptr) runtime_clusters_->KillAll();
-  rds_api_->Kill();
-  publisher_->Kill();
-  supervisor_->KillAll();
+  supervisor_->processes().KillAll();
 }
 
 }  // namespace sixfold::control

@@ -178,7 +178,7 @@ class ClusterControl final : public ManagedCluster {
   Status OpenSockets(const RecordedProcesses& recorded, const ControlOptions& options);
   void OpenSharedStores(const ControlOptions& options);
   Status JoinCluster(const ControlOptions& options);
-  void CreateSupervisor(const ControlOptions& options);
+  void CreateSupervisor(const ControlOptions& options, const RecordedProcesses& recorded);
   void CreatePublisher(const ControlOptions& options);
   void StartRecordingEvents(bool adopted);
   void CreateControllers(const ControlOptions& options);

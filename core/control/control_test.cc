@@ -109,13 +109,13 @@ TEST_F(ControlTest, RestartsWithBackOffUntilStopped) {
   settings.restart_delay_ms_min = 1;
   settings.restart_delay_ms_max = 4;
   int starts = 0;
-  Supervised child(
-      loop_, clock_, *state_, settings, "child", [this] { return Shell("exit 3"); },
-      Supervised::Events{[&](bool) { ++starts; },
-                         [&](const ProcessEnd&) {
-                           if (starts == 5) loop_.Stop();
-                         }});
-  child.Start(std::nullopt);
+  Supervised child({loop_, clock_, *state_, settings}, ProcessKind::kProxy, "", Shell("exit 3"),
+                   {.started = [&](bool) { ++starts; },
+                    .ended =
+                        [&](const ProcessEnd&) {
+                          if (starts == 5) loop_.Stop();
+                        }});
+  child.SetWanted(true);
   loop_.Run();
   EXPECT_EQ(starts, 5);
   EXPECT_EQ(child.last_end()->exit_status, 3);
@@ -127,11 +127,9 @@ TEST_F(ControlTest, RestartsWithBackOffUntilStopped) {
 TEST_F(ControlTest, ChildThatIgnoresSigtermIsKilledAfterTimeout) {
   ClusterSettings settings;
   settings.stop_timeout_ms = 50;
-  Supervised child(
-      loop_, clock_, *state_, settings, "child",
-      [this] { return Shell("trap '' TERM; echo up; while :; do sleep 0.01; done"); },
-      Supervised::Events{[](bool) {}, [](const ProcessEnd&) {}});
-  child.Start(std::nullopt);
+  Supervised child({loop_, clock_, *state_, settings}, ProcessKind::kProxy, "",
+                   Shell("trap '' TERM; echo up; while :; do sleep 0.01; done"), {});
+  child.SetWanted(true);
   EventLoop::Watch poll;
   poll = loop_.Every(5'000, [&] {
     if (LogText().find("up") == std::string::npos) return;

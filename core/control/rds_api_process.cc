@@ -7,21 +7,9 @@
 
 namespace sixfold::control {
 
-RdsApiProcess::RdsApiProcess(EventLoop& loop, const Clock& clock, const ClusterConfig& owner,
-                             ControlState& state, std::string program_dir)
-    : loop_(loop),
-      clock_(clock),
-      owner_(owner),
-      state_(state),
-      program_dir_(std::move(program_dir)) {}
-
-Status RdsApiProcess::Open(std::map<std::string, ProcessIdentity>* recorded) {
-  if (const auto earlier = recorded->extract(kName)) {
-    KillAndWait(earlier.mapped());
-    RETURN_IF_ERROR(state_.ForgetProcess(kName));
-  }
+Status RdsApiProcess::Open(const ClusterConfig& owner) {
   ASSIGN_OR_RETURN(const Config applied,
-                   LoadConfig(owner_.AppliedConfigFile(), MissingPassword::kIgnore));
+                   LoadConfig(owner.AppliedConfigFile(), MissingPassword::kIgnore));
   return Listen(applied.rds_api);
 }
 
@@ -46,45 +34,29 @@ Status RdsApiProcess::Listen(const std::optional<RdsApiConfig>& wanted) {
   return OkStatus();
 }
 
-ProcessSpec RdsApiProcess::Spec() const {
-  return {.name = kName,
-          .arguments = {program_dir_ + "/" + kName, "--config", owner_.AppliedConfigFile()},
-          .log_file = owner_.LogFile("rds-api", ""),
-          .inherited = {socket_.get()}};
-}
-
-void RdsApiProcess::Start() {
-  if (!settings_) return;
-  child_ = std::make_unique<Supervised>(
-      loop_, clock_, state_, owner_.settings, kName, [this] { return Spec(); },
-      Supervised::Events{[](bool) {}, [](const ProcessEnd&) {}});
-  child_->Start(std::nullopt);
+void RdsApiProcess::Start(ProcessTable& table) {
+  const auto pass_socket = [this](const Supervised&, ProcessSpec* spec) {
+    spec->inherited = {socket_.get()};
+  };
+  child_ = &table.Add(ProcessKind::kRdsApi, "", {pass_socket});
+  child_->SetWanted(settings_.has_value());
 }
 
 void RdsApiProcess::Apply(const Config& file, ChangeSummary* summary) {
   // The process reads the keys for every request, so it keeps its transactions when they change.
   if (settings_ && file.rds_api) settings_->credentials = file.rds_api->credentials;
   if (file.rds_api == settings_) return;
-  if (child_ != nullptr && child_->running()) KillAndWait(child_->identity());
-  child_.reset();
+  child_->SetWanted(false);
+  if (child_->running()) KillAndWait(child_->identity());  // It holds the old socket.
   if (const Status listening = Listen(file.rds_api); !listening.ok()) {
     summary->warnings.push_back(
         fmt::format("the RDS API is not available: {}. Correct rds_api and apply the file again",
                     MessageOf(listening)));
     return log::Warning("{}", summary->warnings.back());
   }
-  Start();
+  child_->SetWanted(settings_.has_value());
   summary->applied.push_back(settings_ ? "RDS API: serving at " + url_ : "RDS API: disabled");
   log::Info("applied: {}", summary->applied.back());
-}
-
-void RdsApiProcess::Stop(std::function<void()> done) {
-  if (child_ == nullptr) return done();
-  child_->Stop(std::move(done));
-}
-
-void RdsApiProcess::Kill() {
-  if (child_ != nullptr) child_->Kill();
 }
 
 }  // namespace sixfold::control

@@ -8,13 +8,11 @@
 // All methods run on the event loop's thread.
 #pragma once
 
-#include <functional>
-#include <memory>
 #include <optional>
 #include <string>
 
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/supervisor/supervised.h"
+#include "core/control/supervisor/process_table.h"
 
 namespace sixfold::control {
 
@@ -22,42 +20,23 @@ struct ChangeSummary;
 
 class RdsApiProcess {
  public:
-  static constexpr const char* kName = "sixfold-rds-api";
-
-  /// Starts nothing. The references must outlive the object.
-  RdsApiProcess(EventLoop& loop, const Clock& clock, const ClusterConfig& owner,
-                ControlState& state, std::string program_dir);
-
-  /// Kills the process of an earlier sixfoldd, removes it from `recorded`, and listens on the
-  /// address in the applied configuration. Returns AlreadyExists if that address is in use.
-  Status Open(std::map<std::string, ProcessIdentity>* recorded);
-  /// Starts the process, if the API is enabled.
-  void Start();
+  /// Listens on the address in the applied configuration. Returns AlreadyExists if it is in use.
+  Status Open(const ClusterConfig& owner);
+  /// Adds the process to `table`, and starts it if the API is enabled.
+  void Start(ProcessTable& table);
   /// Follows a change of `rds_api` in the applied configuration, and describes it in `summary`.
   void Apply(const Config& file, ChangeSummary* summary);
-  /// Stops the process for good. `done` runs when it has exited.
-  void Stop(std::function<void()> done);
-  void Kill();
 
   /// Returns the URL of the API, or an empty string if it is disabled.
   const std::string& url() const { return url_; }
-  /// Returns the pid, or 0 if no process is running.
-  uint64_t pid() const { return child_ == nullptr ? 0 : child_->identity().pid; }
 
  private:
   Status Listen(const std::optional<RdsApiConfig>& wanted);
-  ProcessSpec Spec() const;
-
-  EventLoop& loop_;
-  const Clock& clock_;
-  const ClusterConfig& owner_;
-  ControlState& state_;
-  const std::string program_dir_;
 
   std::optional<RdsApiConfig> settings_;  // The settings of the listening socket and the process.
   UniqueFd socket_;
   std::string url_;
-  std::unique_ptr<Supervised> child_;
+  Supervised* child_ = nullptr;  // Null until Start().
 };
 
 }  // namespace sixfold::control

@@ -5,15 +5,17 @@
 #include <iterator>
 
 #include "core/base/log.h"
+#include "core/control/backup/backup_settings.h"
 #include "core/control/events/event_history.h"
 #include "core/control/hosts/cluster_store.h"
 #include "core/control/hosts/peer_hosts.h"
-#include "core/control/supervisor/backup_process.h"
+#include "core/control/supervisor/process_table.h"
 
 namespace sixfold::control {
 namespace {
 
 constexpr std::string_view kVerificationKey = "backup/verification";
+constexpr std::string_view kBackupSettingsKey = "backup/settings";
 constexpr uint64_t kBackupRefreshMs = 100;
 constexpr uint64_t kBackupSilenceLimitMs = 15'000;
 
@@ -23,14 +25,25 @@ BackupMonitor::BackupMonitor(const Dependencies& dependencies)
     : clock_(dependencies.clock),
       config_(dependencies.config),
       state_(dependencies.state),
-      process_(dependencies.process),
+      process_(dependencies.processes.Add(
+          ProcessKind::kBackup, "",
+          {.complete_spec = [this](const Supervised&, ProcessSpec*) { RecordSettings(); }})),
       store_(dependencies.store),
       peers_(dependencies.peers),
-      events_(dependencies.events) {
+      events_(dependencies.events),
+      started_with_(state_.Get(kBackupSettingsKey).value_or(std::nullopt).value_or("")) {
+  process_.AdoptIfRunning();
   if (const auto stored = state_.Get(kVerificationKey); stored.ok() && stored->has_value()) {
     if (auto parsed = ParseVerification(**stored); parsed.ok()) verification_ = *std::move(parsed);
   }
   Refresh(clock_.MonotonicMillis());
+}
+
+void BackupMonitor::RecordSettings() {
+  const std::string checksum = BackupSettingsChecksum(config_);
+  // If this write fails, the next sixfoldd merely replaces the process instead of keeping it.
+  if (std::exchange(started_with_, checksum) != checksum)
+    (void)state_.Put(kBackupSettingsKey, checksum);
 }
 
 bool BackupMonitor::runs_here() const { return process_.wanted(); }
@@ -42,7 +55,8 @@ bool BackupMonitor::ShouldRunHere() const {
 }
 
 void BackupMonitor::Poll(bool volume_ready, uint64_t now_ms) {
-  process_.Reconcile((volume_ready || runs_here()) && ShouldRunHere());
+  process_.SetWanted((volume_ready || runs_here()) && ShouldRunHere());
+  if (runs_here() && started_with_ != BackupSettingsChecksum(config_)) process_.Replace();
   const bool process_changed = runs_here() && process_.pid() != status_.pid;
   if (now_ms < next_refresh_ms_ && !process_changed) return;
   next_refresh_ms_ = now_ms + kBackupRefreshMs;
@@ -96,9 +110,8 @@ void BackupMonitor::ReadLocalStatus(uint64_t now_ms) {
   status_.restarts = process_.restarts();
   if (status_.pid == 0 || local_since_us_ != 0) status_.error = process_.failure();
   if (status_.pid != 0 && now_ms - heard_ms_ > kBackupSilenceLimitMs)
-    status_.error =
-        fmt::format("{} has not reported its status for {} s; see {}", BackupProcess::kName,
-                    (now_ms - heard_ms_) / 1000, config_.LogFile("backup", ""));
+    status_.error = fmt::format("{} has not reported its status for {} s; see {}", process_.name(),
+                                (now_ms - heard_ms_) / 1000, config_.LogFile("backup", ""));
 }
 
 void BackupMonitor::ReadPeerReports(uint64_t now_ms) {

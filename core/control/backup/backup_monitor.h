@@ -9,6 +9,9 @@
 //    remain, with an error that says so.
 // 4. Every host stores the newest result of a verification that it has seen, under
 //    "backup/verification" in the control state.
+// 5. A process whose settings are out of date is replaced, even if it was adopted. Their checksum
+// is
+//    stored under "backup/settings".
 //
 // All methods run on the event loop's thread.
 #pragma once
@@ -23,11 +26,12 @@
 
 namespace sixfold::control {
 
-class BackupProcess;
 class ClusterStore;
 class ControlState;
 class EventHistory;
 class PeerHosts;
+class ProcessTable;
+class Supervised;
 
 class BackupMonitor {
  public:
@@ -35,7 +39,7 @@ class BackupMonitor {
     const Clock& clock;
     const ClusterConfig& config;
     ControlState& state;
-    BackupProcess& process;
+    ProcessTable& processes;
     const ClusterStore& store;
     const PeerHosts& peers;
     EventHistory& events;
@@ -71,16 +75,18 @@ class BackupMonitor {
   /// Takes the status from the host that runs the backup, unless that is this host, and the newest
   /// verification from all hosts.
   void ReadPeerReports(uint64_t now_ms);
+  void RecordSettings();
   void LogChangedWarnings();
 
   const Clock& clock_;
   const ClusterConfig& config_;
   ControlState& state_;
-  BackupProcess& process_;
+  Supervised& process_;
   const ClusterStore& store_;
   const PeerHosts& peers_;
   EventHistory& events_;
 
+  std::string started_with_;  // The checksum of the settings that the process has read.
   BackupStatus status_;
   int64_t unchanged_until_us_ = 0;  // The end of the last pause; INT64_MAX during a pause.
   std::optional<BackupVerification> verification_;

@@ -40,7 +40,7 @@ StatusOr<bool> ClusterProcesses::PollStopped() {
 }
 
 void ClusterProcesses::KillAll() {
-  if (cluster_ != nullptr) cluster_->supervisor().KillAll();
+  if (cluster_ != nullptr) cluster_->supervisor().processes().KillAll();
 }
 
 }  // namespace sixfold::control

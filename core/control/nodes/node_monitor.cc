@@ -103,7 +103,8 @@ NodeDescription NodeMonitor::DescribeNode(const StorageNodeConfig& node) const {
       placement != nullptr ? placement->Find(node.name) : nullptr;
   NodeDescription result{
       node.name, node.az, node.host, node.name == node.az, node.mounts, StateOf(node, placed)};
-  if (const Supervised* const daemon = supervisor_.FindProcess("storage-" + node.name))
+  const auto kind = node.name == node.az ? ProcessKind::kStorage : ProcessKind::kStorageNode;
+  if (const Supervised* const daemon = supervisor_.processes().Find(kind, node.name))
     result.pid = daemon->identity().pid;
   if (const StorageStatus* const status = StatusOf(node)) {
     result.reason = ProblemOfDaemon(*status);

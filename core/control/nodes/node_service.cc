@@ -154,7 +154,7 @@ Status NodeService::CheckChange(const ClusterConfig& wanted) const {
 Status NodeService::CheckNewNode(const ClusterConfig& wanted, const StorageNodeConfig& node) const {
   RETURN_IF_ERROR(WithContext(parts_.check_can_grow(), "cannot add storage node " + node.name));
   if (!config_.IsLocal(node)) return OkStatus();  // The node's own host checks its mounts.
-  if (parts_.supervisor.nodes().Find(node.name) != nullptr)
+  if (parts_.supervisor.nodes().Has(node.name))
     return Unavailable("storage node {} is still being removed. Try again", node.name);
   for (const std::string& path : node.mounts) {
     std::error_code error;

@@ -105,7 +105,8 @@ void AddNodeTask::Step() {
 
 /// A node whose daemon cannot start is taken out of the configuration again.
 void AddNodeTask::AwaitJoining() {
-  const Supervised* const daemon = parts_.supervisor.nodes().Find(node_.name);
+  const Supervised* const daemon =
+      parts_.supervisor.processes().Find(ProcessKind::kStorageNode, node_.name);
   if (daemon == nullptr || daemon->restarts() < 2 || daemon->last_end()->exit_status <= 0)
     return Wait("waiting for the node to join");
   const std::string log = parts_.config.LogFile("storage", node_.name);
@@ -150,7 +151,7 @@ void RemoveNodeTask::Abandon(const Status& reason) {
 
 void RemoveNodeTask::Step() {
   if (!listed()) {
-    if (parts_.supervisor.nodes().Find(node_.name) != nullptr) return Wait("stopping the node");
+    if (parts_.supervisor.nodes().Has(node_.name)) return Wait("stopping the node");
     return context_.Finish(
         FormatJsonLossy(nlohmann::ordered_json{{"name", node_.name}, {"az", node_.az}}));
   }

@@ -1,10 +1,6 @@
 #include "core/control/publishing/publisher_process.h"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
 #include <filesystem>
 
 #include "core/base/log.h"
@@ -15,41 +11,30 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kMinPublisherRestartDelayMs = 100;
-constexpr uint64_t kMaxPublisherRestartDelayMs = 10'000;
 // In a paused cluster, the process has this long to notice an event.
 constexpr int64_t kPublisherLingerUs = 5'000'000;
 
 }  // namespace
 
-Status PublisherProcess::EndPredecessor(ControlState& state,
-                                        std::map<std::string, ProcessIdentity>* recorded) {
-  const auto earlier = recorded->extract(kName);
-  if (!earlier) return OkStatus();
-  KillAndWait(earlier.mapped());
-  return state.ForgetProcess(kName);
-}
-
-PublisherProcess::PublisherProcess(const Dependencies& dependencies, const std::string& program_dir,
-                                   std::string history_socket)
+PublisherProcess::PublisherProcess(const Dependencies& dependencies, std::string history_socket)
     : with_(dependencies),
-      program_(program_dir + "/" + kName),
       history_socket_(std::move(history_socket)),
       settings_{with_.config.aws, with_.config.cloudwatch, with_.config.event_subscriptions,
                 with_.config.side_effects},
       configured_(!ConfiguredChannels(with_.config).empty()),
-      since_us_(with_.clock.WallMicros()) {}
+      since_us_(with_.clock.WallMicros()),
+      child_(with_.processes.Add(ProcessKind::kPublisher, "",
+                                 {std::bind_front(&PublisherProcess::CompleteSpec, this)})) {}
 
 void PublisherProcess::Poll(bool paused) {
   NoticeChangedSettings();
-  if (retiring_ && child_->running()) return;
-  // This precedes the reset, because a call that the stop has cancelled leaves a backlog.
+  if (child_.stopping()) return;
   const bool wanted = configured_ && (!paused || HasWorkWhilePaused());
-  if (std::exchange(retiring_, false)) child_.reset();
   settings_pending_ = false;
-  if (!configured_) return RemoveCursors();
-  if (wanted && child_ == nullptr) StartChild();
-  if (!wanted) RetireChild();
+  child_.SetWanted(wanted);
+  // A call that the stop cancels leaves a backlog, so the next poll looks for one again.
+  has_run_ = wanted || child_.stopping();
+  if (!configured_) RemoveCursors();
 }
 
 void PublisherProcess::NoticeChangedSettings() {
@@ -62,47 +47,20 @@ void PublisherProcess::NoticeChangedSettings() {
   configured_ = !ConfiguredChannels(config).empty();
   // A channel that an earlier change has added keeps its start until a process has seen it.
   if (!std::exchange(settings_pending_, true)) since_us_ = with_.clock.WallMicros();
-  RetireChild();
+  child_.SetWanted(false);
 }
 
 bool PublisherProcess::HasWorkWhilePaused() const {
   const int64_t recent_us = with_.clock.WallMicros() - kPublisherLingerUs;
   if (since_us_ >= recent_us || !with_.events.List(with_.config.id, recent_us).empty()) return true;
-  return child_ != nullptr &&
+  return has_run_ &&
          std::ranges::any_of(ReadChannelStatuses(with_.config),
                              [](const ChannelStatus& status) { return status.backlog != 0; });
 }
 
-void PublisherProcess::StartChild() {
-  if (::access(program_.c_str(), X_OK) != 0) {
-    const std::string failure = fmt::format("cannot run {}: {}", program_, std::strerror(errno));
-    if (std::exchange(failure_, failure) != failure) log::Warning("{}", failure);
-    return;
-  }
-  const ClusterConfig& config = with_.config;
-  ProcessSpec spec{
-      .name = kName,
-      .arguments = {program_, "--config", config.AppliedConfigFile(), "--cluster", config.id,
-                    "--history-socket", history_socket_, "--since", std::to_string(since_us_)},
-      .log_file = config.LogFile("publisher", "")};
-  if (config.is_multi_host())
-    spec.arguments.insert(spec.arguments.end(), {"--host", config.this_host});
-  const auto on_exit = [this, log_file = spec.log_file](const ProcessEnd& end) {
-    if (!retiring_)
-      failure_ = fmt::format("{} exited ({}); see {}", kName, end.ToString(), log_file);
-  };
-  child_settings_ = config.settings;
-  child_settings_.restart_delay_ms_min = kMinPublisherRestartDelayMs;
-  child_settings_.restart_delay_ms_max = kMaxPublisherRestartDelayMs;
+void PublisherProcess::CompleteSpec(const Supervised&, ProcessSpec* spec) {
+  spec->AddArguments({"--history-socket", history_socket_, "--since", std::to_string(since_us_)});
   cursors_removed_ = false;
-  child_ = std::make_unique<Supervised>(
-      with_.loop, with_.clock, with_.state, child_settings_, kName, [spec] { return spec; },
-      Supervised::Events{[this](bool) { failure_.clear(); }, on_exit});
-  child_->Start(std::nullopt);
-}
-
-void PublisherProcess::RetireChild() {
-  if (child_ != nullptr && !std::exchange(retiring_, true)) child_->Stop([] {});
 }
 
 /// Makes channels that are enabled again later start from that time.
@@ -114,29 +72,16 @@ void PublisherProcess::RemoveCursors() {
   if (error) log::Warning("cannot remove {}: {}", directory, error.message());
 }
 
-void PublisherProcess::Stop(std::function<void()> done) {
-  if (child_ == nullptr) return done();
-  retiring_ = true;
-  child_->Stop(std::move(done));
-}
-
-void PublisherProcess::Kill() {
-  if (child_ != nullptr) child_->Kill();
-}
-
 PublishingReport PublisherProcess::Describe() const {
-  PublishingReport report{with_.store.is_leader(),
-                          with_.store.has_leader(),
-                          child_ == nullptr ? 0 : child_->identity().pid,
-                          {}};
+  PublishingReport report{with_.store.is_leader(), with_.store.has_leader(), child_.pid(), {}};
   std::vector<ChannelStatus> statuses = ReadChannelStatuses(with_.config);
   auto status = statuses.begin();
   for (ChannelSpec& spec : ConfiguredChannels(with_.config)) {
-    if (!failure_.empty()) {
+    if (!child_.running() && !child_.failure().empty()) {
       status->state = "failing";
-      status->last_error = failure_;
+      status->last_error = child_.failure();
       status->last_error_us = with_.clock.WallMicros();
-    } else if (child_ == nullptr && status->state != "starting") {
+    } else if (!has_run_ && status->state != "starting") {
       status->state = "paused";
     }
     report.channels.emplace_back(std::move(spec), std::move(*status++));

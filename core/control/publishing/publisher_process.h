@@ -9,14 +9,11 @@
 // All methods run on the event loop's thread.
 #pragma once
 
-#include <functional>
-#include <map>
-#include <memory>
 #include <string>
 #include <vector>
 
 #include "core/control/publishing/publishing_status.h"
-#include "core/control/supervisor/supervised.h"
+#include "core/control/supervisor/process_table.h"
 
 namespace sixfold::control {
 
@@ -32,35 +29,23 @@ struct PublishingReport {
 
 class PublisherProcess {
  public:
-  static constexpr const char* kName = "sixfold-publisher";
-
   struct Dependencies {
-    EventLoop& loop;
     const Clock& clock;
     const ClusterConfig& config;
-    ControlState& state;
+    ProcessTable& processes;
     const ClusterStore& store;
     const EventHistory& events;
   };
 
-  /// Ends the process of an earlier sixfoldd, and removes it from `recorded`.
-  static Status EndPredecessor(ControlState& state,
-                               std::map<std::string, ProcessIdentity>* recorded);
-
   /// Starts nothing. The dependencies must outlive the object. `history_socket` is the API socket
   /// of the cluster that has this cluster's history of metrics.
-  PublisherProcess(const Dependencies& dependencies, const std::string& program_dir,
-                   std::string history_socket);
+  PublisherProcess(const Dependencies& dependencies, std::string history_socket);
 
   /// Starts, replaces or stops the process as necessary. Call it periodically.
   void Poll(bool paused);
   /// Starts to replace the process if its settings have changed. A new channel publishes from this
   /// moment on, so call it before a change is confirmed to the user.
   void NoticeChangedSettings();
-  /// Lets the process send its remaining data for a moment. `done` runs when it has exited. Do not
-  /// call Poll() afterwards.
-  void Stop(std::function<void()> done);
-  void Kill();
 
   PublishingReport Describe() const;
 
@@ -74,23 +59,19 @@ class PublisherProcess {
   };
 
   bool HasWorkWhilePaused() const;
-  void StartChild();
-  void RetireChild();
+  void CompleteSpec(const Supervised& child, ProcessSpec* spec);
   void RemoveCursors();
 
   const Dependencies with_;
-  const std::string program_;
   const std::string history_socket_;
 
   Settings settings_;
-  bool configured_;                 // True if `settings_` enable any channel.
-  int64_t since_us_;                // The time from which a new channel publishes.
-  ClusterSettings child_settings_;  // The cluster's settings with a longer backoff.
-  std::unique_ptr<Supervised> child_;
-  bool retiring_ = false;          // True if `child_` has been told to stop.
+  bool configured_;   // True if `settings_` enable any channel.
+  int64_t since_us_;  // The time from which a new channel publishes.
+  Supervised& child_;
+  bool has_run_ = false;           // True if there has been a process since the last Poll().
   bool settings_pending_ = false;  // True if changed settings wait for `child_` to exit.
   bool cursors_removed_ = false;
-  std::string failure_;  // Why the process last exited or could not be started.
 };
 
 /// Returns the metrics of the channels in the Prometheus text format.

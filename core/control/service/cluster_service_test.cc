@@ -58,7 +58,7 @@ class ClusterServiceTest : public testing::Test {
   OpenCalls calls_;
   StorageDaemons storage_{loop_, clock_, config_, *peers_};
   Supervisor supervisor_{
-      {loop_, clock_, config_, *state_, groups_, sockets_, storage_.monitor(), calls_}, "", {}};
+      {loop_, clock_, config_, *state_, groups_, sockets_, storage_.monitor(), calls_}, "", {}, {}};
   std::unique_ptr<Monitoring> monitoring_ =
       Monitoring::Open(loop_, clock_, config_, supervisor_).value();
   FailoverCoordinator failover_{
@@ -72,7 +72,7 @@ class ClusterServiceTest : public testing::Test {
   ReaderScaling scaling_{clock_, config_, supervisor_.instances(), failover_.election(), calls_, {},
                          {},     {}};
   BackupMonitor backup_{
-      {clock_, config_, *state_, supervisor_.backup(), topology_.store(), *peers_, events_}};
+      {clock_, config_, *state_, supervisor_.processes(), topology_.store(), *peers_, events_}};
   std::unique_ptr<Operations> operations_ = Operations::Open(loop_, clock_, *state_).value();
   Backtracks backtracks_{
       {loop_, clock_, config_, supervisor_.instances(), failover_.election(), *operations_}};

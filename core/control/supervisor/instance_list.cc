@@ -56,14 +56,6 @@ std::set<std::string> InstanceList::RemovingIds() const {
   return ids;
 }
 
-std::vector<Supervised*> InstanceList::Processes() const {
-  std::vector<Supervised*> processes;
-  for (LocalInstance* const instance : local_) processes.push_back(&instance->process());
-  for (const auto& instance : removing_)
-    processes.push_back(&static_cast<LocalInstance&>(*instance).process());
-  return processes;
-}
-
 void InstanceList::SendRequest(const std::string& id, const std::string& request,
                                const Call::Done& answer) const {
   Instance* const instance = Find(id);

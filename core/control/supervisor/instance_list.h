@@ -33,8 +33,6 @@ class InstanceList {
   void Remove(const std::string& id, const std::function<void(const Instance&)>& on_removed);
   /// Returns the ids of the removed instances whose processes are still stopping.
   std::set<std::string> RemovingIds() const;
-  /// Returns the processes of the local instances, including those that are being removed.
-  std::vector<Supervised*> Processes() const;
 
   /// Sends a request to an instance's control socket, with a timeout of five seconds. `answer`
   /// receives NotFound if there is no such instance.

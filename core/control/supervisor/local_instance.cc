@@ -21,28 +21,31 @@ constexpr uint64_t kWorkingShare = 20;  // A process that uses 1/20 of a CPU is 
 
 }  // namespace
 
-LocalInstance::LocalInstance(EventLoop& loop, const Clock& clock, ControlState& state,
-                             const ClusterConfig& config, const InstanceConfig& instance,
-                             std::function<ProcessSpec()> make_spec, std::function<void()> ended)
+LocalInstance::LocalInstance(EventLoop& loop, ProcessTable& table, const ClusterConfig& config,
+                             const InstanceConfig& instance, const Supervised::Hooks& hooks)
     : Instance(instance),
       loop_(loop),
       config_(config),
-      process_(loop, clock, state, config.settings, instance.id, std::move(make_spec),
-               Supervised::Events{[](bool) {},
-                                  [this, ended = std::move(ended)](const ProcessEnd& end) {
-                                    page_.reset();
-                                    hung_ = probe_failed_ = super_read_only_ = false;
-                                    backtracking_ = end.exit_status == topology::kRestartExitStatus;
-                                    RecordQuorum(/*without_quorum=*/false);
-                                    configuration_.clear();
-                                    pending_reboot_.clear();
-                                    if (const auto* now = config_.FindInstance(id()))
-                                      SetAz(now->az);
-                                    probe_ = {};
-                                    probed_ms_ = 0;
-                                    ended();
-                                  }}),
+      table_(table),
+      process_(table.Add(ProcessKind::kInstance, instance.id,
+                         {hooks.complete_spec, hooks.started,
+                          [this, ended = hooks.ended](const ProcessEnd& end) {
+                            ForgetProcess(end);
+                            ended(end);
+                          }})),
       reader_(config.StatusPage(instance.id)) {}
+
+void LocalInstance::ForgetProcess(const ProcessEnd& end) {
+  page_.reset();
+  hung_ = probe_failed_ = super_read_only_ = false;
+  backtracking_ = end.exit_status == topology::kRestartExitStatus;
+  RecordQuorum(/*without_quorum=*/false);
+  configuration_.clear();
+  pending_reboot_.clear();
+  if (const auto* now = config_.FindInstance(id())) SetAz(now->az);
+  probe_ = {};
+  probed_ms_ = 0;
+}
 
 Call LocalInstance::SendRequest(std::string_view request, uint64_t timeout_ms, Call::Done done) {
   return Call::OnSocket(loop_, config_.ControlSocket(id()), request, timeout_ms, std::move(done));

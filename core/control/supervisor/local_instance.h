@@ -15,15 +15,16 @@
 #include <string>
 
 #include "core/control/supervisor/instance.h"
-#include "core/control/supervisor/supervised.h"
+#include "core/control/supervisor/process_table.h"
 
 namespace sixfold::control {
 
 class LocalInstance final : public Instance {
  public:
-  LocalInstance(EventLoop& loop, const Clock& clock, ControlState& state,
-                const ClusterConfig& config, const InstanceConfig& instance,
-                std::function<ProcessSpec()> make_spec, std::function<void()> ended);
+  /// Adds a row to `table`, which must outlive the instance.
+  LocalInstance(EventLoop& loop, ProcessTable& table, const ClusterConfig& config,
+                const InstanceConfig& instance, const Supervised::Hooks& hooks);
+  ~LocalInstance() override { table_.Remove(process_); }
 
   /// Reads the status page and checks for a hang. An unusually long gap since the previous poll
   /// means that sixfoldd was not running, and is not counted against the instance.
@@ -51,6 +52,8 @@ class LocalInstance final : public Instance {
   const Supervised& process() const { return process_; }
 
  private:
+  /// Discards what is known about a process that has exited.
+  void ForgetProcess(const ProcessEnd& end);
   /// Updates hung() from the status page. `asleep_ms` is the time for which sixfoldd itself was not
   /// running.
   void CheckProgress(uint64_t now_ms, uint64_t asleep_ms);
@@ -66,7 +69,8 @@ class LocalInstance final : public Instance {
 
   EventLoop& loop_;
   const ClusterConfig& config_;
-  Supervised process_;
+  ProcessTable& table_;
+  Supervised& process_;
   std::string configuration_;  // The last one sent to the process; empty if none.
   topology::InstanceStatusReader reader_;
   uint64_t polled_ms_ = 0;

@@ -12,66 +12,17 @@
 #include "core/cluster/config/runtime_mounts.h"
 
 namespace sixfold::control {
+namespace {
 
-NodeProcesses::Daemon& NodeProcesses::DaemonOf(const StorageNodeConfig& node) {
-  Daemon& daemon = daemons_[node.name];
-  if (daemon.process != nullptr) return daemon;
-  daemon.node = node;
-  const auto make_spec = [this, node] {
-    ProcessSpec spec = make_spec_(node);
-    if (!PathExists(CreationMarker(node.name)).value_or(true)) spec.arguments.push_back("--create");
-    return spec;
-  };
-  daemon.process = std::make_unique<Supervised>(
-      loop_, clock_, state_, config_.settings, "storage-" + node.name, make_spec,
-      Supervised::Events{[](bool) {}, [](const ProcessEnd&) {}});
-  return daemon;
+std::string CreationMarker(const ClusterConfig& config, const std::string& node) {
+  return fmt::format("{}/node-{}.created", config.ControlDir(), node);
 }
 
-void NodeProcesses::Start(const std::map<std::string, ProcessIdentity>& recorded) {
-  RetireUnconfigured();
-  for (const AzConfig& az : config_.azs) {
-    for (const StorageNodeConfig& node : az.nodes) {
-      if (!config_.IsLocal(node)) continue;
-      Supervised& process = *DaemonOf(node).process;
-      const auto found = recorded.find(process.name());
-      process.Start(found == recorded.end() ? std::nullopt : std::optional(found->second));
-    }
-  }
-}
-
-void NodeProcesses::Sync() {
-  RetireUnconfigured();
-  for (const AzConfig& az : config_.azs) {
-    for (const StorageNodeConfig& node : az.nodes) {
-      if (config_.IsLocal(node) && !daemons_.contains(node.name))
-        DaemonOf(node).process->Start(std::nullopt);
-    }
-  }
-}
-
-void NodeProcesses::RetireUnconfigured() {
-  for (auto entry = daemons_.begin(); entry != daemons_.end();) {
-    auto& [name, daemon] = *entry;
-    if (!daemon.leaving && !config_.FindStorageNode(name)) {
-      daemon.leaving = true;
-      daemon.process->Stop([] {});
-    }
-    if (!daemon.leaving || daemon.process->running()) {
-      ++entry;
-      continue;
-    }
-    if (const Status removed = RemoveFiles(daemon.node); !removed.ok())
-      log::Warning("cannot delete the files of storage node {}: {}", name, MessageOf(removed));
-    entry = daemons_.erase(entry);
-  }
-}
-
-Status NodeProcesses::RemoveFiles(const StorageNodeConfig& node) const {
-  Status first_error = SharedMemoryDirectories(config_.id, config_.data_dir, node.name).Remove();
-  std::vector<std::string> paths = {CreationMarker(node.name)};
+Status RemoveNodeFiles(const ClusterConfig& config, const StorageNodeConfig& node) {
+  Status first_error = SharedMemoryDirectories(config.id, config.data_dir, node.name).Remove();
+  std::vector<std::string> paths = {CreationMarker(config, node.name)};
   for (const std::string& mount : node.mounts)
-    paths.insert(paths.end(), {mount + "/sixfold-" + config_.id, WrappedKeyFile(mount, config_)});
+    paths.insert(paths.end(), {mount + "/sixfold-" + config.id, WrappedKeyFile(mount, config)});
   for (const std::string& path : paths) {
     std::error_code error;
     std::filesystem::remove_all(path, error);
@@ -79,32 +30,48 @@ Status NodeProcesses::RemoveFiles(const StorageNodeConfig& node) const {
   }
   // The mounts that a run-time cluster has inherited are directories of its own.
   for (const std::string& mount : node.mounts)
-    if (mount.ends_with(RuntimeClusterSuffix(config_.id))) ::rmdir(mount.c_str());
+    if (mount.ends_with(RuntimeClusterSuffix(config.id))) ::rmdir(mount.c_str());
   return first_error;
 }
 
-std::string NodeProcesses::CreationMarker(const std::string& node) const {
-  return fmt::format("{}/node-{}.created", config_.ControlDir(), node);
+}  // namespace
+
+void NodeProcesses::Sync() {
+  for (const AzConfig& az : config_.azs)
+    for (const StorageNodeConfig& node : az.nodes)
+      if (config_.IsLocal(node) && !Has(node.name)) nodes_[node.name].config = node;
+  std::set<std::string> wanted;
+  for (auto& [name, node] : nodes_) {
+    node.leaving |= !config_.FindStorageNode(name);
+    if (!node.leaving) wanted.insert(name);
+  }
+  const auto complete_spec = [this](const Supervised& daemon, ProcessSpec* spec) {
+    spec->AddArguments({"--az", nodes_.at(daemon.subject()).config.az});
+    if (!PathExists(CreationMarker(config_, daemon.subject())).value_or(true))
+      spec->AddArguments({"--create"});
+  };
+  table_.Reconcile(ProcessKind::kStorageNode, wanted, {complete_spec});
+  for (auto entry = nodes_.begin(); entry != nodes_.end();)
+    entry = PollRemoval(entry->second) ? nodes_.erase(entry) : std::next(entry);
+}
+
+bool NodeProcesses::PollRemoval(Node& node) {
+  if (!node.leaving || table_.Find(ProcessKind::kStorageNode, node.config.name) != nullptr)
+    return false;
+  if (!node.removal.active())
+    node.removal.Start(std::bind_front(RemoveNodeFiles, config_, node.config));
+  const StatusOr<bool> removed = node.removal.Poll();
+  if (!removed.ok())
+    log::Warning("cannot delete the files of storage node {}: {}", node.config.name,
+                 MessageOf(removed.status()));
+  return removed.value_or(true);
 }
 
 void NodeProcesses::RecordCreated(const std::string& node) {
-  const auto daemon = daemons_.find(node);
-  if (daemon == daemons_.end() || daemon->second.leaving ||
-      PathExists(CreationMarker(node)).value_or(true))
-    return;
-  if (const Status written = ReplaceFile(CreationMarker(node), ""); !written.ok())
+  const std::string marker = CreationMarker(config_, node);
+  if (!Has(node) || nodes_.at(node).leaving || PathExists(marker).value_or(true)) return;
+  if (const Status written = ReplaceFile(marker, ""); !written.ok())
     log::Warning("cannot record that storage node {} exists: {}", node, MessageOf(written));
-}
-
-Supervised* NodeProcesses::Find(const std::string& node) const {
-  const auto found = daemons_.find(node);
-  return found == daemons_.end() ? nullptr : found->second.process.get();
-}
-
-std::vector<Supervised*> NodeProcesses::Processes() const {
-  std::vector<Supervised*> processes;
-  for (const auto& [name, daemon] : daemons_) processes.push_back(daemon.process.get());
-  return processes;
 }
 
 }  // namespace sixfold::control

@@ -3,32 +3,25 @@
 // deleted once its daemon has exited. All methods run on the event loop's thread.
 #pragma once
 
-#include <functional>
 #include <map>
-#include <memory>
 #include <string>
-#include <vector>
 
+#include "core/base/runtime/blocking_call.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/supervisor/supervised.h"
+#include "core/control/supervisor/process_table.h"
 
 namespace sixfold::control {
 
 class NodeProcesses {
  public:
-  using MakeSpec = std::function<ProcessSpec(const StorageNodeConfig& node)>;
-
   /// Starts nothing. The arguments must outlive the object.
-  NodeProcesses(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                ControlState& state, MakeSpec make_spec)
-      : loop_(loop),
-        clock_(clock),
-        config_(config),
-        state_(state),
-        make_spec_(std::move(make_spec)) {}
+  NodeProcesses(const ClusterConfig& config, ProcessTable& table)
+      : config_(config), table_(table) {}
+  /// Waits for the deletions that have begun, because the next sixfoldd would not know of them.
+  ~NodeProcesses() {
+    for (const auto& [name, node] : nodes_) node.removal.Wait();
+  }
 
-  /// Starts the daemons of the configured nodes, or adopts those in `recorded`.
-  void Start(const std::map<std::string, ProcessIdentity>& recorded);
   /// Starts the daemons of new nodes, and stops those of nodes that have left the configuration.
   /// Call it only while the cluster is neither paused nor stopping.
   void Sync();
@@ -37,29 +30,22 @@ class NodeProcesses {
   /// Afterward, an empty mount counts as a disk that is missing.
   void RecordCreated(const std::string& node);
 
-  /// Returns the daemon of a node, or null. A removed node has one until that has exited.
-  Supervised* Find(const std::string& node) const;
-  std::vector<Supervised*> Processes() const;
+  /// Returns true for a node of this host, until it has left and its files have been deleted.
+  bool Has(const std::string& node) const { return nodes_.contains(node); }
 
  private:
-  struct Daemon {
-    StorageNodeConfig node;
-    std::unique_ptr<Supervised> process;
+  struct Node {
+    StorageNodeConfig config;
     bool leaving = false;
+    BlockingCall removal;
   };
 
-  /// Returns the daemon of `node`, which is created but not started if there is none.
-  Daemon& DaemonOf(const StorageNodeConfig& node);
-  void RetireUnconfigured();
-  Status RemoveFiles(const StorageNodeConfig& node) const;
-  std::string CreationMarker(const std::string& node) const;
+  /// Returns true once the daemon of a leaving node has exited and the deletion has ended.
+  bool PollRemoval(Node& node);
 
-  EventLoop& loop_;
-  const Clock& clock_;
   const ClusterConfig& config_;
-  ControlState& state_;
-  const MakeSpec make_spec_;
-  std::map<std::string, Daemon> daemons_;  // By the name of the node.
+  ProcessTable& table_;
+  std::map<std::string, Node> nodes_;
 };
 
 }  // namespace sixfold::control

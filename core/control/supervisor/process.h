@@ -17,6 +17,10 @@ namespace sixfold::control {
 
 /// Describes how to start a child process.
 struct ProcessSpec {
+  void AddArguments(std::initializer_list<std::string> more) {
+    arguments.insert(arguments.end(), more);
+  }
+
   std::string name;                      // For example "storage-az-a", "db-1" or "proxy".
   std::vector<std::string> arguments;    // The first is the program's path.
   std::string log_file;                  // Standard output and error are appended here.

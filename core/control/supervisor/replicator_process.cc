@@ -8,7 +8,6 @@
 
 #include "core/base/disk/replace_file.h"
 #include "core/base/log.h"
-#include "core/cluster/topology/instance_status.h"
 
 namespace sixfold::control {
 namespace {
@@ -34,38 +33,22 @@ StatusOr<topology::ReplicatorStatus> ParseReplicatorReply(const StatusOr<std::st
 }  // namespace
 
 ReplicatorProcess::ReplicatorProcess(EventLoop& loop, const Clock& clock,
-                                     const ClusterConfig& config, ControlState& state,
-                                     ProcessSpec spec)
+                                     const ClusterConfig& config, ProcessTable& table)
     : loop_(loop),
       clock_(clock),
       config_(config),
-      child_(loop, clock, state, config.settings, kName, [spec = std::move(spec)] { return spec; },
-             {[this](bool adopted) { reload_due_ = adopted; },
-              [this](const ProcessEnd&) { OnExit(); }}),
-      settings_(ReadReplicatorSettings(config.data_dir)) {}
-
-void ReplicatorProcess::Adopt(const std::optional<ProcessIdentity>& recorded) {
-  if (!recorded || !topology::ProcessAlive(recorded->pid, recorded->start_time)) return;
-  wanted_ = true;
-  child_.Start(recorded);
+      child_(table.Add(ProcessKind::kReplicator, "",
+                       {.started = [this](bool adopted) { reload_due_ = adopted; },
+                        .ended = [this](const ProcessEnd&) { OnExit(); }})),
+      settings_(ReadReplicatorSettings(config.data_dir)) {
+  child_.AdoptIfRunning();
 }
 
 void ReplicatorProcess::Poll(bool on_this_host) {
-  const bool wanted = on_this_host && settings_.has_value();
-  if (wanted_ && !wanted) return Stop([] {});
-  if (!wanted_ && wanted && !child_.running()) {
-    wanted_ = true;
-    child_.Start(std::nullopt);
-  }
-  if (wanted_ && child_.running() && !status_call_.active() &&
-      clock_.MonotonicMillis() >= next_status_ms_)
+  child_.SetWanted(on_this_host && settings_.has_value());
+  if (child_.stopping()) return OnExit();
+  if (child_.running() && !status_call_.active() && clock_.MonotonicMillis() >= next_status_ms_)
     RequestStatus();
-}
-
-void ReplicatorProcess::Stop(std::function<void()> done) {
-  wanted_ = false;
-  OnExit();
-  child_.Stop(std::move(done));
 }
 
 void ReplicatorProcess::OnExit() {

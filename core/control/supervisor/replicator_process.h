@@ -13,7 +13,7 @@
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/topology/replicator.h"
 #include "core/control/supervisor/call.h"
-#include "core/control/supervisor/supervised.h"
+#include "core/control/supervisor/process_table.h"
 
 namespace sixfold::control {
 
@@ -25,19 +25,14 @@ struct ReplicationHealth {
 
 class ReplicatorProcess {
  public:
-  static constexpr const char* kName = "sixfold-replicator";
-
-  /// Reads the settings, and starts nothing. The references must outlive the object.
+  /// Reads the settings, and adopts the process of an earlier sixfoldd. The references must outlive
+  /// the object.
   ReplicatorProcess(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                    ControlState& state, ProcessSpec spec);
+                    ProcessTable& table);
 
-  /// Adopts the process of an earlier sixfoldd, if it is still running.
-  void Adopt(const std::optional<ProcessIdentity>& recorded);
   /// Starts or stops the process, and polls its status. It runs if the cluster has settings and
   /// `on_this_host` is set. Call it periodically.
   void Poll(bool on_this_host);
-  /// Stops the process until the next Poll(). `done` runs when it has exited.
-  void Stop(std::function<void()> done);
 
   /// Stores the settings durably if they differ, or removes them.
   Status Configure(const std::optional<topology::ReplicatorSettings>& settings);
@@ -59,8 +54,7 @@ class ReplicatorProcess {
   const ReplicationHealth& health() const { return health_; }
   void set_health(ReplicationHealth health) { health_ = std::move(health); }
   /// Returns true if this host is responsible for the process, even if it is not running.
-  bool wanted() const { return wanted_; }
-  Supervised& process() { return child_; }
+  bool wanted() const { return child_.wanted(); }
   const Supervised& process() const { return child_; }
 
  private:
@@ -71,8 +65,7 @@ class ReplicatorProcess {
   EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
-  Supervised child_;
-  bool wanted_ = false;
+  Supervised& child_;
   std::optional<topology::ReplicatorSettings> settings_;
   bool reload_due_ = false;
 

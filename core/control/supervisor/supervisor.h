@@ -1,7 +1,6 @@
-// Supervisor owns the processes of one cluster on this host (storage daemons, instances, the proxy,
-// the backup process, the replicator and the read servers) and the list of all instances. It starts
-// the processes or adopts those of an earlier sixfoldd, restarts them when they exit, and stops
-// them in order.
+// Supervisor owns the process table of one cluster on this host, and the list of all instances. It
+// decides when the storage daemons, read servers, instances and the proxy are wanted, and stops the
+// processes in order.
 //
 //   start: storage daemons, read servers and proxy -> instances, once the storage daemons answer
 //   stop:  proxy -> instances -> replicator -> backup -> read servers -> storage daemons
@@ -11,7 +10,6 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -19,24 +17,16 @@
 #include <vector>
 
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/supervisor/backup_process.h"
 #include "core/control/supervisor/instance_groups.h"
 #include "core/control/supervisor/instance_list.h"
 #include "core/control/supervisor/node_processes.h"
-#include "core/control/supervisor/read_server_processes.h"
+#include "core/control/supervisor/process_table.h"
 #include "core/control/supervisor/replicator_process.h"
-#include "core/control/supervisor/supervised.h"
 
 namespace sixfold::control {
 
 class EndpointSockets;
 class StorageMonitor;
-
-/// The processes that the control state lists, by name. They may have exited since.
-using RecordedProcesses = std::map<std::string, ProcessIdentity>;
-
-/// Returns true if any of the processes is still running.
-bool AnyProcessAlive(const RecordedProcesses& recorded);
 
 class Supervisor {
  public:
@@ -61,7 +51,8 @@ class Supervisor {
 
   /// Starts nothing. The dependencies must outlive the supervisor. `program_dir` is the directory
   /// that contains Sixfold's executables.
-  Supervisor(const Dependencies& dependencies, std::string program_dir, Hooks hooks);
+  Supervisor(const Dependencies& dependencies, std::string program_dir,
+             const RecordedProcesses& recorded, Hooks hooks);
 
   /// Sends SIGTERM to the recorded processes that the configuration no longer contains.
   void StopUnconfiguredProcesses(const RecordedProcesses& recorded);
@@ -75,6 +66,9 @@ class Supervisor {
   void StartInstancesWhenStorageAnswers();
   /// Adds an instance to the list, and starts it if it is local and the others have been started.
   void AddInstance(const InstanceConfig& config);
+  /// Runs one read server for each storage node of this host while an instance reads remotely or is
+  /// configured to, or an AZ has several storage nodes. Call it periodically.
+  void SyncReadServers();
 
   /// Probes the proxy once a second, and replaces it if it does not answer. The listening sockets
   /// stay open meanwhile.
@@ -93,51 +87,42 @@ class Supervisor {
   void BeginStop() { stopping_ = true; }
   /// Stops all processes and removes the shared memory, then runs `done`.
   void Stop(std::function<void()> done);
-  /// Sends SIGKILL to the processes that are still running, to speed up Stop().
-  void KillAll();
 
   /// Returns a message for the user if a process cannot work as it is configured.
   std::optional<std::string> FatalProblem() const;
+  /// Appends a message for each read server that is needed and has exited.
+  void AddWarnings(std::vector<std::string>* warnings) const;
   /// Returns the names and pids of the processes that run on this host, including sixfoldd.
   std::vector<std::pair<std::string, uint64_t>> LocalProcesses() const;
 
-  /// Returns the storage daemon, read server, local instance or proxy of that name, or null.
-  Supervised* FindProcess(const std::string& name) const;
-
+  ProcessTable& processes() { return processes_; }
+  const ProcessTable& processes() const { return processes_; }
   InstanceList& instances() { return instances_; }
   const InstanceList& instances() const { return instances_; }
-  const Supervised& proxy() const { return *proxy_; }
+  const Supervised& proxy() const { return proxy_; }
   InstanceGroups& groups() { return groups_; }
-  BackupProcess& backup() { return backup_; }
   NodeProcesses& nodes() { return nodes_; }
-  const NodeProcesses& nodes() const { return nodes_; }
-  ReadServerProcesses& read_servers() { return read_servers_; }
-  const ReadServerProcesses& read_servers() const { return read_servers_; }
   ReplicatorProcess& replicator() { return replicator_; }
   const ReplicatorProcess& replicator() const { return replicator_; }
   /// Returns the storage daemon of an AZ, or null if it runs on another host.
-  const Supervised* storage_daemon(size_t az_index) const { return storage_[az_index].get(); }
+  const Supervised* storage_daemon(size_t az_index) const {
+    return processes_.Find(ProcessKind::kStorage, config_.azs[az_index].name);
+  }
   bool instances_started() const { return instances_started_; }
   bool stopping() const { return stopping_; }
   /// Returns true from the start of Suspend() until Resume().
   bool suspended() const { return suspended_; }
 
  private:
-  ProcessSpec Spec(const std::string& program, const std::string& name,
-                   std::vector<std::string> arguments) const;
-  ProcessSpec StorageSpec(const AzConfig& az) const;
-  ProcessSpec NodeSpec(const StorageNodeConfig& node) const;
-  ProcessSpec ProxySpec() const;
-  ProcessSpec BackupSpec() const;
-  ProcessSpec ReplicatorSpec() const;
-  ProcessSpec ReadServerSpec(const std::string& node) const;
-  void MakeStorageAndProxy();
-  void StartStorage(const RecordedProcesses& recorded);
-  void MakeInstances(const RecordedProcesses& recorded);
+  void AddStorageDaemon(size_t az_index);
+  Supervised& AddProxy();
+  void StartStorage();
+  void StopStorage();
+  bool NeedsReadServers() const;
+  void MakeInstances();
   /// Adds an instance to the list without starting it. Returns null if it runs on another host.
   LocalInstance* MakeInstance(const InstanceConfig& config);
   void StopProcesses(std::function<void()> instances_stopped, std::function<void()> done);
-  void StopStorage();
 
   EventLoop& loop_;
   const Clock& clock_;
@@ -146,20 +131,16 @@ class Supervisor {
   EndpointSockets& sockets_;
   StorageMonitor& storage_monitor_;
   OpenCalls& calls_;
-  const std::string program_dir_;
   const Hooks hooks_;
 
-  std::vector<std::unique_ptr<Supervised>> storage_;  // By AZ index; null for AZs on other hosts.
+  ProcessTable processes_;
   NodeProcesses nodes_;
   InstanceGroups groups_;
   InstanceList instances_;
-  BackupProcess backup_;
   ReplicatorProcess replicator_;
-  ReadServerProcesses read_servers_;
-  std::unique_ptr<Supervised> proxy_;
+  Supervised& proxy_;
   topology::PendingCall proxy_probe_;
   uint64_t proxy_probed_ms_ = 0;
-  RecordedProcesses recorded_instances_;
   uint64_t started_ms_ = 0;  // The start of the grace period; 0 if an instance was already running.
   bool instances_started_ = false;
   bool stopping_ = false;

@@ -8,13 +8,11 @@
 #include "core/control/hosts/peer_hosts.h"
 #include "core/control/state/preflight.h"
 #include "core/control/supervisor/supervisor.h"
-#include "core/control/upgrade/backup_replacement.h"
 #include "core/control/upgrade/host_upgrade.h"
 #include "core/control/upgrade/instance_replacement.h"
 #include "core/control/upgrade/node_replacement.h"
+#include "core/control/upgrade/plain_replacement.h"
 #include "core/control/upgrade/proxy_replacement.h"
-#include "core/control/upgrade/read_server_replacement.h"
-#include "core/control/upgrade/replicator_replacement.h"
 #include "core/control/upgrade/storage_replacement.h"
 
 namespace sixfold::control {
@@ -27,18 +25,18 @@ constexpr uint64_t kWaitingPollUs = 1'000'000;
 
 std::unique_ptr<Replacement> MakeReplacement(const ReplacementContext& cluster,
                                              const UpgradedProcess& process) {
-  if (!process.node.empty()) return std::make_unique<NodeReplacement>(cluster, process);
-  if (process.program == kStorageProgram)
-    return std::make_unique<StorageReplacement>(cluster, process);
-  if (process.program == kReadServerProgram)
-    return std::make_unique<ReadServerReplacement>(cluster, process);
-  if (process.program == kBackupProgram)
-    return std::make_unique<BackupReplacement>(cluster, process);
-  if (process.program == kReplicatorProgram)
-    return std::make_unique<ReplicatorReplacement>(cluster, process);
-  if (process.program == kComputeProgram)
-    return std::make_unique<InstanceReplacement>(cluster, process);
-  return std::make_unique<ProxyReplacement>(cluster, process);
+  switch (*process.kind) {
+    case ProcessKind::kStorage:
+      return std::make_unique<StorageReplacement>(cluster, process);
+    case ProcessKind::kStorageNode:
+      return std::make_unique<NodeReplacement>(cluster, process);
+    case ProcessKind::kInstance:
+      return std::make_unique<InstanceReplacement>(cluster, process);
+    case ProcessKind::kProxy:
+      return std::make_unique<ProxyReplacement>(cluster, process);
+    default:
+      return std::make_unique<PlainReplacement>(cluster, process);
+  }
 }
 
 std::vector<PeerClaim> ClaimsOfPeers(const ClusterConfig& config, const PeerHosts& peers) {
@@ -89,7 +87,7 @@ ClusterUpgrade::ClusterUpgrade(const Dependencies& dependencies, uint32_t level,
 ClusterUpgrade::~ClusterUpgrade() { host_.Remove(this); }
 
 std::vector<UpgradedProcess> ClusterUpgrade::Processes() const {
-  return ListUpgradedProcesses(cluster_.config, cluster_.supervisor,
+  return ListUpgradedProcesses(cluster_.supervisor.processes(),
                                cluster_.failover.election().topology().writer, host_.programs());
 }
 
@@ -210,7 +208,7 @@ void ClusterUpgrade::FinishStep() {
   if (!step->begun()) return;
   const UpgradedProcess& process = step->process();
   log::Info("upgrade: {} runs the installed program", process.name);
-  if (process.program != kComputeProgram) return;
+  if (process.kind != ProcessKind::kInstance) return;
   std::string message = "The DB instance was upgraded.";
   if (const auto& sessions = step->sessions()) {
     sessions_.kept += sessions->kept;

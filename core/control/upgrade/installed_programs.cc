@@ -5,6 +5,8 @@
 #include <cerrno>
 #include <filesystem>
 
+#include "core/control/supervisor/process_kind.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -18,8 +20,9 @@ std::string InstalledPrograms::PathOf(std::string_view program) const {
 
 StatusOr<Release> InstalledPrograms::CommonRelease() const {
   ASSIGN_OR_RETURN(const Release common, ReadRelease(PathOf(kDaemonProgram)));
-  for (const char* program : {kStorageProgram, kReadServerProgram, kBackupProgram,
-                              kReplicatorProgram, kComputeProgram, kProxyProgram}) {
+  using enum ProcessKind;
+  for (const ProcessKind kind : {kStorage, kReadServer, kBackup, kReplicator, kInstance, kProxy}) {
+    const std::string program(TraitsOf(kind).program);
     const std::string path = PathOf(program);
     ASSIGN_OR_RETURN(const Release release, ReadRelease(path));
     if (::access(path.c_str(), X_OK) != 0) return ErrnoStatus(errno, "execute " + path);

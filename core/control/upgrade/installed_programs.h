@@ -11,12 +11,6 @@
 namespace sixfold::control {
 
 inline constexpr char kDaemonProgram[] = "sixfoldd";
-inline constexpr char kStorageProgram[] = "sixfold-storage";
-inline constexpr char kReadServerProgram[] = "sixfold-read-server";
-inline constexpr char kBackupProgram[] = "sixfold-backup";
-inline constexpr char kReplicatorProgram[] = "sixfold-replicator";
-inline constexpr char kComputeProgram[] = "sixfold-compute";
-inline constexpr char kProxyProgram[] = "sixfold-proxy";
 
 class InstalledPrograms {
  public:

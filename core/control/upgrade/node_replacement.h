@@ -24,16 +24,11 @@ class NodeReplacement final : public Replacement {
       const auto lacks_ranges = [&](const PlacedNodeStatus& node) {
         return node.az == context_.config.azs[i].name && node.absent() && node.ranges > 0;
       };
-      if (i != process_.az_index && monitor.answers(i) &&
+      if (i != az_index() && monitor.answers(i) &&
           std::ranges::none_of(monitor.last(i)->placement.nodes, lacks_ranges))
         return "";
     }
     return "all storage nodes of another AZ to be up";
-  }
-  StatusOr<uint64_t> StopOldProcess() override {
-    child()->ExpectExit();
-    child()->Terminate();
-    return 0;
   }
   bool HasStarted(uint64_t, uint64_t) override { return PollStatus().ok(); }
   bool HasCaughtUp(uint64_t) override {
@@ -46,7 +41,7 @@ class NodeReplacement final : public Replacement {
     // A request that is still open shares the ownership of `answer_`.
     if (answer_.use_count() == 1) {
       context_.storage.SendToNode(
-          {.name = process_.node, .host = context_.config.this_host}, R"({"cmd":"status"})",
+          {.name = process_.subject, .host = context_.config.this_host}, R"({"cmd":"status"})",
           kStatusTimeoutMs, [answer = answer_](const StatusOr<std::string>& reply) {
             *answer = reply.ok() ? ParseStorageStatus(*reply) : reply.status();
           });

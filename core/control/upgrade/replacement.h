@@ -15,6 +15,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/upgrade/upgraded_process.h"
 
 namespace sixfold::control {
@@ -22,6 +23,7 @@ namespace sixfold::control {
 class FailoverCoordinator;
 class StorageDaemons;
 class Supervised;
+class Supervisor;
 
 /// The parts of a cluster that replacements work with.
 struct ReplacementContext {
@@ -58,24 +60,19 @@ class Replacement {
   const std::optional<SessionCounts>& sessions() const { return sessions_; }
 
  protected:
-  struct ProcessState {
-    uint64_t pid = 0;       // 0 if no process is running.
-    uint64_t failures = 0;  // The number of unexpected exits so far.
-  };
-
-  /// Returns the current process of this name, or nullopt if there is to be none any more.
-  virtual std::optional<ProcessState> Observe();
   /// Returns what must happen before the process may be stopped, or an empty string.
   virtual std::string Prerequisite(uint64_t now_ms) { return ""; }
   /// Begins to stop the old process. Returns the time that it needs beyond `stop_timeout_ms`.
-  virtual StatusOr<uint64_t> StopOldProcess() = 0;
+  virtual StatusOr<uint64_t> StopOldProcess();
   /// Returns true once the new process `pid` does its work.
   virtual bool HasStarted(uint64_t pid, uint64_t now_ms) = 0;
   /// Returns true once the next process may be replaced.
   virtual bool HasCaughtUp(uint64_t now_ms) { return true; }
 
-  /// Returns the supervisor's record of the process, or null.
+  /// Returns the row of the process in the process table, or null.
   Supervised* child() const;
+  /// Returns the position of a storage daemon's AZ in the configuration.
+  size_t az_index() const;
 
   const ReplacementContext& context_;
   const UpgradedProcess process_;
@@ -84,9 +81,9 @@ class Replacement {
  private:
   enum class Phase { kWaiting, kStopping, kStarting, kCatchingUp };
 
-  Status Begin(const ProcessState& state, uint64_t now_ms);
-  void AwaitExit(const ProcessState& state, uint64_t now_ms);
-  Status AwaitStart(const ProcessState& state, uint64_t now_ms);
+  Status Begin(const Supervised& row, uint64_t now_ms);
+  void AwaitExit(const Supervised& row, uint64_t now_ms);
+  Status AwaitStart(const Supervised& row, uint64_t now_ms);
 
   Phase phase_ = Phase::kWaiting;
   std::string activity_;

@@ -64,25 +64,19 @@ std::optional<AzStatuses> StorageReplacement::PollSurvey(uint64_t now_ms) {
 
 std::string StorageReplacement::Prerequisite(uint64_t now_ms) {
   const auto azs = PollSurvey(now_ms);
-  if (azs && HasQuorumWithoutAz(*azs, process_.az_index, *target_lsn_)) return "";
+  if (azs && HasQuorumWithoutAz(*azs, az_index(), *target_lsn_)) return "";
   return "the copies of the other AZs to be up to date and to form a write quorum";
-}
-
-StatusOr<uint64_t> StorageReplacement::StopOldProcess() {
-  child()->ExpectExit();
-  child()->Terminate();
-  return 0;
 }
 
 bool StorageReplacement::HasStarted(uint64_t, uint64_t now_ms) {
   target_lsn_.reset();
   const auto azs = PollSurvey(now_ms);
-  return azs && (*azs)[process_.az_index];
+  return azs && (*azs)[az_index()];
 }
 
 bool StorageReplacement::HasCaughtUp(uint64_t now_ms) {
   const auto azs = PollSurvey(now_ms);
-  return azs && (*azs)[process_.az_index] && IsAzCaughtUp(*(*azs)[process_.az_index], *target_lsn_);
+  return azs && (*azs)[az_index()] && IsAzCaughtUp(*(*azs)[az_index()], *target_lsn_);
 }
 
 }  // namespace sixfold::control

@@ -37,7 +37,6 @@ class StorageReplacement final : public Replacement {
   };
 
   std::string Prerequisite(uint64_t now_ms) override;
-  StatusOr<uint64_t> StopOldProcess() override;
   bool HasStarted(uint64_t pid, uint64_t now_ms) override;
   bool HasCaughtUp(uint64_t now_ms) override;
 

@@ -4,29 +4,28 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "core/cluster/config/cluster_config.h"
+#include "core/control/supervisor/process_kind.h"
 
 namespace sixfold::control {
 
 class InstalledPrograms;
-class Supervisor;
+class ProcessTable;
 
 struct UpgradedProcess {
-  std::string name;     // For example "storage-az-a", "db-1" or "proxy".
-  std::string program;  // One of the names in installed_programs.h.
+  std::string name;  // For example "storage-az-a", "db-1" or "proxy".
+  std::string program;
   uint64_t pid = 0;
-  std::string log_file;
-  size_t az_index = 0;    // Set for a storage daemon.
+  std::optional<ProcessKind> kind;  // Absent for sixfoldd.
+  std::string subject;
   bool outdated = false;  // True if it does not run the installed program.
-  std::string node = {};  // Set for the daemon of an additional storage node.
 };
 
 /// Returns the running processes. `writer` is the ID of the writer instance, or empty.
-std::vector<UpgradedProcess> ListUpgradedProcesses(const ClusterConfig& config,
-                                                   Supervisor& supervisor,
+std::vector<UpgradedProcess> ListUpgradedProcesses(const ProcessTable& table,
                                                    const std::string& writer,
                                                    const InstalledPrograms& programs);
 

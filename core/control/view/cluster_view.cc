@@ -115,7 +115,7 @@ Health ClusterView::CheckProcesses() const {
        .has_leader = sources_.store.is_leader() || !sources_.store.leader().empty()});
   if (sources_.nodes != nullptr) sources_.nodes->Report(&health);
   ReportReplication(sources_.supervisor.replicator().health(), &health);
-  sources_.supervisor.read_servers().AddWarnings(&health.warnings);
+  sources_.supervisor.AddWarnings(&health.warnings);
   if (!sources_.config.side_effects)
     health.warnings.push_back(PausedSideEffectsText(sources_.config.id));
   // The cluster serves its clients without a backup, so these are not reasons for degradation.
