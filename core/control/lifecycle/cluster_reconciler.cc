@@ -10,6 +10,7 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kReconcileRetryMs = 3'000;
+constexpr uint64_t kDirectoriesTimeoutMs = 30'000;
 
 }  // namespace
 
@@ -25,7 +26,7 @@ void ClusterReconciler::Poll(const ClusterRecord& record) {
     step_.reset();
     preparation_.reset();
     problem_.clear();
-    unlock_ended_ = false;
+    directories_started_ = unlock_ended_ = false;
     retry_ms_ = 0;
   }
   settled_ = false;
@@ -54,6 +55,8 @@ bool ClusterReconciler::PollShutdown() {
 
 StatusOr<bool> ClusterReconciler::Advance(const ClusterRecord& record) {
   const std::string& host = dependencies_.owner.this_host;
+  ASSIGN_OR_RETURN(const bool idle, AwaitDirectories());
+  if (!idle) return false;
   if (record.state == ClusterState::kDeleting) return Remove(record);
   if (record.state == ClusterState::kStopped) {
     ASSIGN_OR_RETURN(const bool stopped, processes_.PollStopped());
@@ -78,13 +81,12 @@ StatusOr<bool> ClusterReconciler::Prepare(const ClusterRecord& record, const Vol
   ASSIGN_OR_RETURN(const ClusterConfig cluster, EnsureConfigFile(record));
   const bool has_step = origin.scope == VolumeOrigin::Scope::kEachHost;
   const bool missed_creation = record.state != ClusterState::kCreating;
-  const bool shares_files = !record.clone_group.empty() && !missed_creation;
-  ASSIGN_OR_RETURN(const bool unlocked, dependencies_.keys.PollUnlock(
-                                            cluster, volume_, shares_files ? record.source : ""));
-  if (!unlocked) return false;
-  // A host that missed the creation starts without copies, and its storage daemons rebuild them.
-  if (has_step && missed_creation) RETURN_IF_ERROR(RemoveCopyDirectories(cluster));
-  RETURN_IF_ERROR(CreateCopyDirectories(cluster));
+  if (!std::exchange(directories_started_, false)) {
+    // A host that missed the creation starts without copies, and its storage daemons rebuild them.
+    ASSIGN_OR_RETURN(directories_started_,
+                     StartDirectories(record, cluster, has_step && missed_creation));
+    return false;
+  }
   RETURN_IF_ERROR(dependencies_.keys.ProtectNewDirectories(cluster));
   if (!has_step || missed_creation) {
     preparation_ = OkStatus();
@@ -95,6 +97,34 @@ StatusOr<bool> ClusterReconciler::Prepare(const ClusterRecord& record, const Vol
                         [this](const Status& status) { preparation_ = status; },
                         [this](const std::string& warning) { step_warning_ = warning; }});
   return false;
+}
+
+StatusOr<bool> ClusterReconciler::StartDirectories(const ClusterRecord& record,
+                                                   const ClusterConfig& cluster,
+                                                   bool discards_copies) {
+  const bool shares_files = !record.clone_group.empty() && record.state == ClusterState::kCreating;
+  ASSIGN_OR_RETURN(const bool unlocked, dependencies_.keys.PollUnlock(
+                                            cluster, volume_, shares_files ? record.source : ""));
+  if (!unlocked) return false;
+  // Removing copies can take minutes on a healthy disk.
+  directories_deadline_ms_ =
+      discards_copies ? UINT64_MAX : dependencies_.clock.MonotonicMillis() + kDirectoriesTimeoutMs;
+  directories_.Start([cluster, discards_copies] {
+    if (discards_copies) RETURN_IF_ERROR(RemoveCopyDirectories(cluster));
+    return CreateCopyDirectories(cluster);
+  });
+  return true;
+}
+
+StatusOr<bool> ClusterReconciler::AwaitDirectories() {
+  if (!directories_.active()) return true;
+  StatusOr<bool> ended = directories_.Poll();
+  // An error no longer matters if the state has changed.
+  if (!ended.ok()) return std::exchange(directories_started_, false) ? ended : true;
+  if (*ended || dependencies_.clock.MonotonicMillis() < directories_deadline_ms_) return ended;
+  return DeadlineExceeded(
+      "the directories on the mounts were not created within {} s. Check whether a disk hangs",
+      kDirectoriesTimeoutMs / 1000);
 }
 
 StatusOr<bool> ClusterReconciler::Run(const ClusterRecord& record, const VolumeOrigin& origin) {

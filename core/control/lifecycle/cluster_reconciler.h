@@ -10,7 +10,8 @@
 // 3. A failure affects only this cluster. It is reported, and retried every few seconds unless the
 //    cluster is being created.
 //
-// All methods run on the event loop's thread. Files are removed on another thread.
+// All methods run on the event loop's thread. The directories on the mounts are created and
+// removed on other threads, so that a hung disk does not delay a failover.
 #pragma once
 
 #include <map>
@@ -19,6 +20,7 @@
 #include <string>
 
 #include "core/base/clock.h"
+#include "core/base/runtime/blocking_call.h"
 #include "core/control/lifecycle/cluster_catalog.h"
 #include "core/control/lifecycle/cluster_definition.h"
 #include "core/control/lifecycle/cluster_processes.h"
@@ -64,6 +66,9 @@ class ClusterReconciler {
   /// Each of these returns true once its goal is reached.
   StatusOr<bool> Advance(const ClusterRecord& record);
   StatusOr<bool> Prepare(const ClusterRecord& record, const VolumeOrigin& origin);
+  StatusOr<bool> StartDirectories(const ClusterRecord& record, const ClusterConfig& cluster,
+                                  bool discards_copies);
+  StatusOr<bool> AwaitDirectories();
   StatusOr<bool> Run(const ClusterRecord& record, const VolumeOrigin& origin);
   StatusOr<bool> Remove(const ClusterRecord& record);
   /// Unlocks the directories of a cluster that does not run, which its backup jobs and its logs
@@ -79,7 +84,10 @@ class ClusterReconciler {
   const std::string volume_;
   ClusterProcesses processes_;
   CatalogUpdater updater_;
-  ClusterState state_;                 // The state that the members below belong to.
+  BlockingCall directories_;  // Nothing else is done while it is active, even in another state.
+  uint64_t directories_deadline_ms_ = 0;
+  ClusterState state_;  // The state that the members below belong to.
+  bool directories_started_ = false;
   std::optional<Status> preparation_;  // The outcome of the directories and the volume step.
   std::unique_ptr<VolumeStep> step_;
   OperationProgress progress_;

@@ -2,7 +2,6 @@
 
 #include <fmt/ranges.h>
 
-#include <future>
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
@@ -13,10 +12,6 @@
 
 namespace sixfold::control {
 
-struct ClusterRemoval::FileRemoval {
-  std::shared_future<Status> outcome;
-};
-
 ClusterRemoval::ClusterRemoval(EventLoop& loop, const ClusterConfig& owner, ClusterRecord record,
                                std::string program_dir)
     : loop_(loop),
@@ -24,15 +19,11 @@ ClusterRemoval::ClusterRemoval(EventLoop& loop, const ClusterConfig& owner, Clus
       record_(std::move(record)),
       program_dir_(std::move(program_dir)) {}
 
-ClusterRemoval::~ClusterRemoval() = default;
-
 StatusOr<bool> ClusterRemoval::Poll() {
-  if (files_ != nullptr) {
-    if (files_->outcome.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
-      return false;
-    if (files_->outcome.get().ok()) return true;
-    return Status(std::exchange(files_, nullptr)->outcome.get());
+  if (files_.active()) {
+    ASSIGN_OR_RETURN(removed_, files_.Poll());
   }
+  if (removed_ || files_.active()) return removed_;
   if (purge_ != nullptr && !purged_) return false;
   const auto file = LoadRuntimeConfig(owner_, record_.id);
   if (!file.ok() && !absl::IsNotFound(file.status())) return file.status();
@@ -45,7 +36,7 @@ StatusOr<bool> ClusterRemoval::Poll() {
     if (file.ok()) RETURN_IF_ERROR(RemoveCopyDirectories(file->clusters.front()));
     return RemoveRuntimeDataDir(owner, id);
   };
-  files_ = std::make_unique<FileRemoval>(FileRemoval{std::async(std::launch::async, remove)});
+  files_.Start(remove);
   return false;
 }
 

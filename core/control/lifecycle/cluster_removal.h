@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/runtime/blocking_call.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/lifecycle/cluster_record.h"
 #include "core/control/operations/job.h"
@@ -24,7 +25,7 @@ class ClusterRemoval {
   /// `loop` and `owner`, the file-defined cluster, must outlive the object.
   ClusterRemoval(EventLoop& loop, const ClusterConfig& owner, ClusterRecord record,
                  std::string program_dir);
-  ~ClusterRemoval();
+  ~ClusterRemoval() { files_.Wait(); }
 
   /// Takes the next step. Returns true once everything is removed. After an error, the next call
   /// tries again.
@@ -33,8 +34,6 @@ class ClusterRemoval {
   std::string warning() const;
 
  private:
-  struct FileRemoval;
-
   void StartPurge(const ClusterConfig& cluster);
 
   EventLoop& loop_;
@@ -45,7 +44,8 @@ class ClusterRemoval {
   bool purged_ = false;
   std::string warning_;                          // The reason why the backup remains.
   std::vector<std::string> hidden_directories_;  // Those on disks that are not mounted.
-  std::unique_ptr<FileRemoval> files_;
+  BlockingCall files_;
+  bool removed_ = false;
 };
 
 }  // namespace sixfold::control
