@@ -28,9 +28,8 @@ MODULES["core/engine/txn"] += group("storage", "client backtrack")
 MODULES["core/server"] = [*ENGINE, "core/engine/replication", *CLUSTER, *group("core/aws", "signature cloud"),
                           *group("storage", "client backtrack global access remote")]
 MODULES["proxy"] = CLUSTER + ["core/protocol"]
-MODULES["core/control"] = CLUSTER + ["core/protocol", *group("core/aws", "signature encryption")]
-MODULES["core/rds"] = MODULES["core/control"] + ["core/control"]
-MODULES["core/publisher"] = MODULES["core/control"] + ["core/control", "core/aws/cloud"]
+MODULES["core/control"] = CLUSTER + ["core/protocol", *group("core/aws", "signature cloud encryption")]
+MODULES["core/rds"] = MODULES["core/publisher"] = MODULES["core/control"] + ["core/control"]
 MODULES["storage/node"] = MODULES["storage/client"] = STORAGE_LIBRARIES + ["core/cluster/topology"]
 MODULES["storage/backtrack"] = MODULES["storage/remote"] = STORAGE_LIBRARIES + ["storage/client"]
 MODULES["storage/global"] = MODULES["storage/node"] + group("storage", "node client backtrack")

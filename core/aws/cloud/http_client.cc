@@ -2,9 +2,12 @@
 
 #include <absl/strings/ascii.h>
 #include <curl/curl.h>
+#include <fcntl.h>
+#include <openssl/ssl.h>
 
 #include <algorithm>
 #include <cctype>
+#include <cerrno>
 #include <chrono>
 #include <cstdio>
 #include <cstring>
@@ -13,7 +16,9 @@
 
 #include "core/base/check.h"
 #include "core/base/clock.h"
+#include "core/base/net/tls_identity.h"
 #include "core/base/random.h"
+#include "core/base/unique_fd.h"
 #include "core/base/version.h"
 
 namespace sixfold::cloud {
@@ -86,6 +91,19 @@ size_t WriteResponseHeader(char* bytes, size_t size, size_t count, void* argumen
         std::string(absl::StripAsciiWhitespace(line.substr(colon + 1)));
   }
   return line.size();
+}
+
+/// Gives a new connection the current certificate, key and CA of a TlsIdentity.
+CURLcode UseTlsIdentity(CURL*, void* context, void* identity) {
+  auto* const to = static_cast<SSL_CTX*>(context);
+  const std::shared_ptr<SSL_CTX> from = static_cast<const TlsIdentity*>(identity)->context();
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get0_chain_certs(from.get(), &chain);
+  const bool copied =
+      SSL_CTX_use_cert_and_key(to, SSL_CTX_get0_certificate(from.get()),
+                               SSL_CTX_get0_privatekey(from.get()), chain, /*override=*/1) == 1 &&
+      SSL_CTX_set1_verify_cert_store(to, SSL_CTX_get_cert_store(from.get())) == 1;
+  return copied ? CURLE_OK : CURLE_SSL_CERTPROBLEM;
 }
 
 /// Refuses a header that could end its line, and so add other headers to the request.
@@ -167,17 +185,18 @@ class HttpClient::Connection {
     curl_easy_reset(easy_);
     error_[0] = '\0';
     SetLimits(request.limits, options);
+    SetTransport(options);
     SetRequest(request, headers.get());
     SetCallbacks(&transfer);
     const CURLcode result = Perform(cancelled);
     if (transfer.refused_allocation) std::rethrow_exception(transfer.refused_allocation);
     if (result == CURLE_OK || (transfer.truncated && !transfer.response.succeeded()))
       return std::move(transfer.response);
-    return StatusOf(result, transfer);
+    return StatusOf(result, transfer, options);
   }
 
  private:
-  Status StatusOf(CURLcode result, const HttpTransfer& transfer) const {
+  Status StatusOf(CURLcode result, const HttpTransfer& transfer, const HttpOptions& options) const {
     const std::string& origin = transfer.request.origin;
     if (result == CURLE_ABORTED_BY_CALLBACK) return RequestCancelled();
     if (transfer.truncated)
@@ -187,6 +206,8 @@ class HttpClient::Connection {
       return InvalidArgument("the response headers of {} are too large", origin);
     if (result == CURLE_SEND_FAIL_REWIND)
       return Unavailable("the request to {} failed: the server closed the connection", origin);
+    // The detailed text has durations, which would make a repeated error look like a new one.
+    if (options.is_internal) return Unavailable("{}", curl_easy_strerror(result));
     return Unavailable("the request to {} failed: {}{}", origin,
                        error_[0] != '\0' ? error_ : curl_easy_strerror(result),
                        result == CURLE_PEER_FAILED_VERIFICATION
@@ -211,7 +232,24 @@ class HttpClient::Connection {
     curl_easy_setopt(easy_, CURLOPT_LOW_SPEED_LIMIT, kStallBytesPerSecond);
     curl_easy_setopt(easy_, CURLOPT_LOW_SPEED_TIME, long{options.stall_timeout_s});
     curl_easy_setopt(easy_, CURLOPT_BUFFERSIZE, kTransferBufferBytes);
+  }
+
+  void SetTransport(const HttpOptions& options) {
     if (!options.ca_file.empty()) curl_easy_setopt(easy_, CURLOPT_CAINFO, options.ca_file.c_str());
+    if (options.is_internal) {
+      curl_easy_setopt(easy_, CURLOPT_PROXY, "");
+      curl_easy_setopt(easy_, CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
+    }
+    if (options.identity != nullptr) {
+      curl_easy_setopt(easy_, CURLOPT_CAINFO, nullptr);
+      curl_easy_setopt(easy_, CURLOPT_CAPATH, nullptr);
+      curl_easy_setopt(easy_, CURLOPT_SSLVERSION, long{CURL_SSLVERSION_TLSv1_2});  // For etcd 3.4.
+      curl_easy_setopt(easy_, CURLOPT_SSL_SESSIONID_CACHE, 0L);
+      curl_easy_setopt(easy_, CURLOPT_SSL_CTX_FUNCTION, UseTlsIdentity);
+      curl_easy_setopt(easy_, CURLOPT_SSL_CTX_DATA, options.identity);
+    }
+    if (!options.unix_socket.empty())
+      curl_easy_setopt(easy_, CURLOPT_UNIX_SOCKET_PATH, options.unix_socket.c_str());
   }
 
   void SetRequest(const HttpRequest& request, curl_slist* headers) {
@@ -221,7 +259,7 @@ class HttpClient::Connection {
     curl_easy_setopt(easy_, CURLOPT_PATH_AS_IS, 1L);
     curl_easy_setopt(easy_, CURLOPT_USERAGENT, fmt::format("sixfold/{}", kVersion).c_str());
     curl_easy_setopt(easy_, CURLOPT_HTTPHEADER, headers);
-    if (request.method == "PUT" || request.method == "POST") {
+    if (request.method == "PUT" || request.method == "POST" || !request.body.empty()) {
       curl_easy_setopt(easy_, CURLOPT_UPLOAD, 1L);
       curl_easy_setopt(easy_, CURLOPT_UPLOAD_BUFFERSIZE,
                        std::min(static_cast<long>(request.body.size()), kTransferBufferBytes));
@@ -330,6 +368,19 @@ std::unique_ptr<HttpClient::Connection> HttpClient::TakeConnection() {
 void HttpClient::ReturnConnection(std::unique_ptr<Connection> connection) {
   MutexLock lock(mutex_);
   if (idle_.size() < kMaxIdleConnections) idle_.push_back(std::move(connection));
+}
+
+StatusOr<HttpResponse> SendOnSocket(const std::string& path, HttpRequest request) {
+  // The path of a descriptor always fits into a socket address.
+  const UniqueFd file(::open(path.c_str(), O_PATH | O_CLOEXEC));
+  if (!file.valid()) return Unavailable("{}", std::strerror(errno));
+  request.origin = "http://sixfold";
+  request.headers["connection"] = "close";
+  return HttpClient({.stall_timeout_s = 0,
+                     .attempt_timeout_ms = 0,
+                     .is_internal = true,
+                     .unix_socket = fmt::format("/proc/self/fd/{}", file.get())})
+      .Send(request);
 }
 
 }  // namespace sixfold::cloud

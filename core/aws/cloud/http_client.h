@@ -1,7 +1,7 @@
-// Sends HTTP requests with libcurl. All of Sixfold's calls to external services use this client.
+// Sends HTTP requests with libcurl. It is Sixfold's only HTTP client.
 //
 // 1. Every attempt is bounded: it ends when the connection cannot be established in time, when the
-//    transfer stalls, or at a deadline.
+//    transfer stalls, or at a deadline. The caller of SendOnSocket() supplies that bound.
 // 2. Retries are bounded in number and in time, and are spread out by random delays.
 // 3. Redirects are not followed, so a signed request reaches only the host that it names.
 // 4. An error message contains no path, header or body, because they may hold credentials.
@@ -10,7 +10,8 @@
 // 7. An HTML page never counts as the successful result of a request other than GET.
 //
 // The client is thread-safe. Each call blocks its thread, and reuses an idle connection if there is
-// one. TLS certificates are verified, and the proxy variables of the environment apply.
+// one. TLS certificates are verified, and the proxy variables of the environment apply to external
+// servers.
 #pragma once
 
 #include <atomic>
@@ -24,6 +25,10 @@
 
 #include "core/base/mutex.h"
 #include "core/base/status.h"
+
+namespace sixfold {
+class TlsIdentity;
+}
 
 namespace sixfold::cloud {
 
@@ -42,7 +47,7 @@ struct HttpRequest {
   std::string path;    // It starts with "/" and is percent-encoded.
   std::string query;   // It is percent-encoded, and has no leading "?".
   std::map<std::string, std::string> headers;  // The names are in lower case.
-  std::string_view body;                       // It is sent with PUT and POST.
+  std::string_view body;
   bool idempotent = true;  // If false, the request is not repeated after a lost response.
   HttpLimits limits;
 };
@@ -64,6 +69,12 @@ struct HttpOptions {
   int64_t retry_period_ms = 15'000;  // No attempt starts later than this after the first.
   int64_t first_delay_ms = 100;      // The limit of the random delay doubles with each attempt.
   std::string ca_file;               // Empty means the system's certificate authorities.
+  /// True for a server of the cluster itself, which is reached with HTTP/1.1 and without a proxy.
+  bool is_internal = false;
+  /// If set, the client presents this certificate, and trusts only its CA. It must outlive the
+  /// client.
+  const TlsIdentity* identity = nullptr;
+  std::string unix_socket;  // If set, requests go to this path instead of their origin.
 };
 
 class HttpClient {
@@ -103,5 +114,9 @@ class HttpClient {
   Mutex mutex_;
   std::vector<std::unique_ptr<Connection>> idle_ ABSL_GUARDED_BY(mutex_);
 };
+
+/// Sends one request to the Unix socket at `path`, which may have any length. The origin of the
+/// request is ignored. Only its limits bound the time. Fails like HttpClient::Send().
+StatusOr<HttpResponse> SendOnSocket(const std::string& path, HttpRequest request);
 
 }  // namespace sixfold::cloud

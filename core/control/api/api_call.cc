@@ -1,92 +1,47 @@
-#include <event2/http.h>
-#include <poll.h>
-#include <sys/socket.h>
+#include <absl/strings/ascii.h>
 
-#include <cerrno>
-#include <cstdio>
-#include <cstring>
-
+#include "core/aws/cloud/http_client.h"
+#include "core/aws/signature/signature_v4.h"
 #include "core/base/clock.h"
-#include "core/base/unique_fd.h"
-#include "core/cluster/topology/unix_socket.h"
 #include "core/control/api/api_server.h"
 
 namespace sixfold::control {
 namespace {
 
-std::string EncodeQueryText(const std::string& text) {
-  const std::unique_ptr<char, decltype(&std::free)> encoded(
-      evhttp_uriencode(text.data(), static_cast<ev_ssize_t>(text.size()), 0), &std::free);
-  return encoded.get();
-}
-
-std::string RequestTarget(const ApiRequest& request) {
-  std::string query;
+cloud::HttpRequest ToHttpRequest(const ApiRequest& request) {
+  const auto encode = [](std::string_view text) {
+    return signature::PercentEncode(text, /*keep_slashes=*/false);
+  };
+  cloud::HttpRequest http{
+      .method = request.method, .headers = request.headers, .body = request.body};
+  // A path can contain a name as the user has typed it.
+  for (const char c : request.path)
+    http.path += absl::ascii_isgraph(c) && c != '#' ? std::string(1, c) : encode({&c, 1});
   for (const auto& [name, value] : request.query)
-    query += fmt::format("{}{}={}", query.empty() ? '?' : '&', EncodeQueryText(name),
-                         EncodeQueryText(value));
-  return request.path + query;
-}
-
-std::string HeaderLines(const ApiRequest& request) {
-  std::string lines;
-  if (!request.caller.empty()) lines = fmt::format("{}: {}\r\n", kCallerHeader, request.caller);
-  for (const auto& [name, value] : request.headers) lines += fmt::format("{}: {}\r\n", name, value);
-  return lines;
-}
-
-Status SendWholeRequest(int fd, std::string_view text, const std::string& socket) {
-  constexpr int kSendTimeoutMs = 10'000;
-  while (!text.empty()) {
-    const ssize_t sent = ::send(fd, text.data(), text.size(), MSG_NOSIGNAL);
-    if (sent < 0 && errno != EAGAIN) return ErrnoStatus(errno, "send to " + socket);
-    if (sent >= 0) {
-      text.remove_prefix(static_cast<size_t>(sent));
-    } else if (pollfd writable{fd, POLLOUT, 0}; ::poll(&writable, 1, kSendTimeoutMs) == 0) {
-      return DeadlineExceeded("{}: the server does not read the request", socket);
-    }
-  }
-  return OkStatus();
+    http.query +=
+        fmt::format("{}{}={}", http.query.empty() ? "" : "&", encode(name), encode(value));
+  http.headers["content-type"] = "application/json";
+  if (!request.caller.empty()) http.headers[kCallerHeader] = request.caller;
+  return http;
 }
 
 }  // namespace
 
 StatusOr<ApiResponse> CallApi(const std::string& socket, const ApiRequest& request,
                               uint64_t timeout_ms, const std::function<void()>& on_wait) {
-  ASSIGN_OR_RETURN(const UniqueFd fd, topology::ConnectUnix(socket, SOCK_STREAM));
-  // With HTTP/1.0 the response ends when the connection closes, so only the status line needs
-  // parsing.
-  const std::string text = fmt::format(
-      "{} {} HTTP/1.0\r\nHost: sixfold\r\n{}Content-Type: application/json\r\nContent-Length: "
-      "{}\r\n\r\n{}",
-      request.method, RequestTarget(request), HeaderLines(request), request.body.size(),
-      request.body);
-  RETURN_IF_ERROR(SendWholeRequest(fd.get(), text, socket));
-  const SystemClock clock;
-  const uint64_t deadline_ms = clock.MonotonicMillis() + timeout_ms;
-  std::string response;
-  char buffer[16384];
-  while (true) {
-    const uint64_t now_ms = clock.MonotonicMillis();
-    if (now_ms >= deadline_ms)
-      return DeadlineExceeded("{}: no response within {} ms", socket, timeout_ms);
-    pollfd waiting{fd.get(), POLLIN, 0};
-    const int ready =
-        ::poll(&waiting, 1, static_cast<int>(std::min<uint64_t>(deadline_ms - now_ms, 1000)));
-    if (ready == 0 && on_wait) on_wait();
-    const ssize_t count = ::recv(fd.get(), buffer, sizeof(buffer), 0);
-    if (count < 0 && (errno == EAGAIN || errno == EINTR)) continue;
-    if (count < 0) return ErrnoStatus(errno, "receive from " + socket);
-    if (count == 0) break;
-    response.append(buffer, static_cast<size_t>(count));
-  }
-  ApiResponse parsed;
-  const size_t body = response.find("\r\n\r\n");
-  if (std::sscanf(response.c_str(), "HTTP/1.%*d %d", &parsed.http_status) != 1 ||
-      body == std::string::npos)
-    return Unavailable("{}: the connection closed without a response", socket);
-  parsed.body = response.substr(body + 4);
-  return parsed;
+  const uint64_t started_ms = SystemClock().MonotonicMillis();
+  uint64_t reported_s = 0;
+  cloud::HttpRequest http = ToHttpRequest(request);
+  http.limits.cancelled = [&] {
+    const uint64_t waited_ms = SystemClock().MonotonicMillis() - started_ms;
+    if (std::exchange(reported_s, waited_ms / 1000) != waited_ms / 1000 && on_wait) on_wait();
+    return waited_ms >= timeout_ms;
+  };
+  auto response = cloud::SendOnSocket(socket, std::move(http));
+  if (absl::IsCancelled(response.status()))
+    return DeadlineExceeded("{}: no response within {} ms", socket, timeout_ms);
+  RETURN_IF_ERROR(WithContext(response.status(), socket));
+  return ApiResponse{response->code, std::move(response->body)};
 }
 
 }  // namespace sixfold::control

@@ -101,7 +101,7 @@ struct ApiResponse {
   std::string body;
 };
 /// Sends one request on a new connection to the Unix socket `socket`, and blocks until the response
-/// is complete. `on_wait` runs once a second while no data arrives. Returns DeadlineExceeded after
+/// is complete. `on_wait` runs once a second meanwhile. Returns DeadlineExceeded after
 /// `timeout_ms`. An HTTP error status is a normal result. The values in `request.headers` must not
 /// contain line breaks.
 StatusOr<ApiResponse> CallApi(const std::string& socket, const ApiRequest& request,

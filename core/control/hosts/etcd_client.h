@@ -1,5 +1,6 @@
-// A client for etcd's version 3 API over its JSON gateway. It sends one request at a time and runs
-// on the event loop's thread. After a request fails, the next one goes to the next endpoint.
+// A client for etcd's version 3 API over its JSON gateway. It sends one request at a time, on a
+// thread of its own. Its methods and callbacks run on the event loop's thread. After a request
+// fails, the next one goes to the next endpoint.
 //
 // Over HTTPS, the client presents this host's certificate. The certificate of etcd must be signed
 // by the cluster's CA and must name the address of the endpoint.
@@ -11,14 +12,13 @@
 #include <string_view>
 #include <vector>
 
+#include "core/aws/cloud/http_client.h"
+#include "core/base/net/tls_identity.h"
 #include "core/base/runtime/event_loop.h"
+#include "core/base/runtime/worker_thread.h"
 #include "core/base/status.h"
 
-struct evhttp_connection;
-struct evhttp_request;
-
 namespace sixfold {
-class TlsIdentity;
 struct ClusterConfig;
 }  // namespace sixfold
 
@@ -28,35 +28,35 @@ class EtcdClient {
  public:
   using Done = std::function<void(StatusOr<std::string> json)>;
 
-  /// Creates a client. `endpoints` must not be empty, and each has the form "host:port".
-  EtcdClient(EventLoop& loop, std::vector<std::string> endpoints);
-  /// Creates a client for the cluster's endpoints, which may also have the form
-  /// "https://host:port". It begins with the member on this host, if there is one.
+  /// Creates a client. `endpoints` must not be empty, and each has the form "host:port" or
+  /// "https://host:port".
+  EtcdClient(EventLoop& loop, std::vector<std::string> endpoints, const TlsFiles& tls = {});
+  /// Creates a client for the cluster's endpoints. It begins with the member on this host, if there
+  /// is one.
   EtcdClient(EventLoop& loop, const ClusterConfig& cluster);
   ~EtcdClient();
 
   bool busy() const { return done_ != nullptr; }
   /// Sends a POST request to `path`, which starts with "/v3/". Must not be called while busy().
-  /// `done` receives the response body, Unavailable, or DeadlineExceeded after one second. It never
+  /// `done` receives the response body, or Unavailable after at most a few seconds. It never
   /// runs before this function returns.
   void Post(const std::string& path, const std::string& json, Done done);
   const std::string& endpoint() const { return endpoints_[current_]; }
 
  private:
-  static void OnResponse(evhttp_request* request, void* self);
+  /// Runs on the worker's thread.
+  StatusOr<std::string> Exchange(const cloud::HttpRequest& request);
   void Finish(StatusOr<std::string> answer);
-  Status Connect();
-  void Disconnect();
 
-  EventLoop& loop_;
   const std::vector<std::string> endpoints_;
   size_t current_ = 0;
-  StatusOr<std::unique_ptr<TlsIdentity>> tls_;  // Holds an error if no endpoint uses HTTPS.
-  evhttp_connection* connection_ = nullptr;
-  evhttp_request* request_ = nullptr;
+  bool connected_ = false;                            // True if the last request has succeeded.
+  const StatusOr<std::unique_ptr<TlsIdentity>> tls_;  // Null if no endpoint uses HTTPS.
+  cloud::HttpClient http_;
   Done done_;
-  EventLoop::Watch timeout_;
-  EventLoop::Watch finishing_;
+  /// The worker stores the answer here. Its callback does nothing if this has been destroyed.
+  const std::shared_ptr<StatusOr<std::string>> answer_ = std::make_shared<StatusOr<std::string>>();
+  WorkerThread worker_;
 };
 
 /// Returns how often a host reads a key that other hosts change. The interval grows with the number

@@ -1,13 +1,10 @@
 #include "storage/backup/jobs/live_volume.h"
 
-#include <poll.h>
-#include <sys/socket.h>
-
 #include <nlohmann/json.hpp>
 
+#include "core/aws/cloud/http_client.h"
 #include "core/base/net/tls_identity.h"
 #include "core/cluster/topology/control_socket.h"
-#include "core/cluster/topology/unix_socket.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/source/agreed_hash.h"
 #include "storage/backup/upload/log_buffer.h"
@@ -31,15 +28,13 @@ constexpr uint64_t kHashedRangeBytes = 16 << 20;
 
 /// Asks this host's sixfoldd to pass the request on to the storage daemon of another host.
 void RequestRemoteCheckpoint(const ClusterConfig& cluster, const AzConfig& az) {
-  constexpr std::string_view kBody = R"({"cmd":"checkpoint"})";
-  const auto socket = topology::ConnectUnix(cluster.ApiSocket(), SOCK_STREAM);
-  if (!socket.ok()) return;
-  const std::string request =
-      fmt::format("POST /v1/storage/{} HTTP/1.0\r\nHost: sixfold\r\nContent-Length: {}\r\n\r\n{}",
-                  az.name, kBody.size(), kBody);
-  if (::send(socket->get(), request.data(), request.size(), MSG_NOSIGNAL) < 0) return;
-  pollfd response{socket->get(), POLLIN, 0};
-  ::poll(&response, 1, kControlCallMs);
+  // The request is repeated until a checkpoint is seen.
+  cloud::SendOnSocket(cluster.ApiSocket(),
+                      {.method = "POST",
+                       .path = "/v1/storage/" + az.name,
+                       .body = R"({"cmd":"checkpoint"})",
+                       .limits = {SystemClock().MonotonicMillis(), kControlCallMs}})
+      .IgnoreError();
 }
 
 }  // namespace
