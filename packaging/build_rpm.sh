@@ -10,7 +10,7 @@ out="$(mkdir -p "$2" && realpath "$2")"
 cd "$(dirname "$0")/.."
 . packaging/release.sh
 linked_in="libabsl-dev libboost-dev libcli11-dev libevent-dev libfmt-dev libicu-dev liblmdb-dev libspdlog-dev \
-libmysqlcppconn-dev liburing-dev libxxhash-dev libyaml-cpp-dev libzstd-dev nlohmann-json3-dev zlib1g-dev"
+libmysqlcppconn-dev libpugixml-dev liburing-dev libxxhash-dev libyaml-cpp-dev libzstd-dev nlohmann-json3-dev zlib1g-dev"
 
 rm -rf "$out"/sixfold* "$out/work"
 fill_in packaging/rpm/sixfold.spec.in | sed "s|@BUILD@|$build|; s|@LINKED_IN@|$linked_in|" >"$out/sixfold.spec"

@@ -157,6 +157,8 @@ TEST(AwsErrorTest, ReadsEveryFormatAndToleratesMalformedBodies) {
   };
   EXPECT_EQ(describe("<Error><Code>C</Code><Message>a &lt; b.</Message></Error>"),
             "C (HTTP 400): a < b");
+  EXPECT_EQ(describe("<E><!-- <Code>X</Code> --><Code a='1'>C</Code><Message>&#x61;</Message></E>"),
+            "C (HTTP 400): a");
   EXPECT_EQ(describe(R"({"Message":"m"})", {{"x-amzn-errortype", "T:http://internal/"}}),
             "T (HTTP 400): m");
   for (const std::string& body :

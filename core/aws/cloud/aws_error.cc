@@ -35,8 +35,8 @@ AwsError ReadErrorFields(const HttpResponse& response) {
     error.message =
         FirstJsonString(object, {"message", "Message", "errorMessage", "OriginalMessage"});
   } else if (body.starts_with('<')) {
-    error.type = XmlElementText(body, "Code");
-    error.message = XmlElementText(body, "Message");
+    error.type = XmlElementText(body, "Code").value_or("");
+    error.message = XmlElementText(body, "Message").value_or("");
   } else {
     error.message = body;
   }

@@ -1,6 +1,7 @@
 #include "core/aws/cloud/s3_response.h"
 
 #include <charconv>
+#include <pugixml.hpp>
 
 #include "core/aws/cloud/xml_text.h"
 #include "core/base/text.h"
@@ -39,17 +40,22 @@ std::string_view RemedyForS3Error(StatusCode code, std::string_view error) {
 
 StatusOr<S3ListPage> ParseS3ListPage(std::string_view xml) {
   const Status malformed = Unavailable("the server's list of objects is malformed");
-  const std::string truncated = XmlElementText(xml, "IsTruncated");
-  if (xml.find("</ListBucketResult>") == xml.npos || (truncated != "true" && truncated != "false"))
+  pugi::xml_document document;
+  // A key can consist of spaces.
+  if (!document.load_buffer(xml.data(), xml.size(),
+                            pugi::parse_default | pugi::parse_ws_pcdata_single))
     return malformed;
+  const pugi::xml_node result = document.child("ListBucketResult");
+  const std::string_view truncated = result.child_value("IsTruncated");
+  if (truncated != "true" && truncated != "false") return malformed;
   S3ListPage page;
   if (truncated == "true") {
-    page.continuation_token = XmlElementText(xml, "NextContinuationToken");
+    page.continuation_token = result.child_value("NextContinuationToken");
     if (page.continuation_token.empty()) return malformed;
   }
-  while (const auto contents = TakeXmlElement(&xml, "Contents")) {
-    ObjectInfo object{.name = XmlElementText(*contents, "Key")};
-    const std::string size = XmlElementText(*contents, "Size");
+  for (const pugi::xml_node contents : result.children("Contents")) {
+    ObjectInfo object{.name = contents.child_value("Key")};
+    const std::string size = contents.child_value("Size");
     const auto parsed = std::from_chars(size.data(), size.data() + size.size(), object.bytes);
     if (object.name.empty() || parsed.ec != std::errc()) return malformed;
     page.objects.push_back(std::move(object));
@@ -59,11 +65,13 @@ StatusOr<S3ListPage> ParseS3ListPage(std::string_view xml) {
 
 Status StatusOfS3Response(const HttpResponse& response) {
   if (response.code == 200 || response.code == 204) return OkStatus();
-  const std::string error(TruncateUtf8(XmlElementText(response.body, "Code"), kMaxS3MessageBytes));
+  const std::string error(
+      TruncateUtf8(XmlElementText(response.body, "Code").value_or(""), kMaxS3MessageBytes));
   const StatusCode code = CodeOfS3Error(response.code, error);
   if (error.empty()) return MakeStatus(code, "the server answered HTTP {}", response.code);
   // The other elements are left out, because they can repeat the request's credentials.
-  std::string message(TruncateUtf8(XmlElementText(response.body, "Message"), kMaxS3MessageBytes));
+  std::string message(
+      TruncateUtf8(XmlElementText(response.body, "Message").value_or(""), kMaxS3MessageBytes));
   if (message.ends_with('.')) message.pop_back();
   return MakeStatus(code, "{} (HTTP {}): {}{}", error, response.code, message,
                     RemedyForS3Error(code, error));

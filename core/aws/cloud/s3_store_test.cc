@@ -101,10 +101,10 @@ TEST(S3StoreTest, ListsAllPages) {
 }
 
 TEST(S3StoreTest, RejectsIncompleteLists) {
-  for (const char* xml :
-       {"", "<html></html>", "<ListBucketResult><IsTruncated>false</IsTruncated>",
-        "<IsTruncated>true</IsTruncated></ListBucketResult>",
-        "<IsTruncated>false</IsTruncated><Contents><Key>k</Key></Contents></ListBucketResult>"})
+  for (const char* xml : {"", "<html></html>", "<ListBucketResult><IsTruncated>false</IsTruncated>",
+                          "<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>",
+                          "<ListBucketResult><IsTruncated>false</IsTruncated><Contents><Key>k</"
+                          "Key></Contents></ListBucketResult>"})
     EXPECT_TRUE(absl::IsUnavailable(ParseS3ListPage(xml).status())) << xml;
 }
 

@@ -1,4 +1,4 @@
-// Extracts elements from the simple XML documents that AWS returns. They are untrusted input.
+// Reads single values from the XML documents that AWS returns. They are untrusted input.
 #pragma once
 
 #include <optional>
@@ -7,10 +7,8 @@
 
 namespace sixfold::cloud {
 
-/// Returns the contents of the next element called `name`, and advances `*xml` past it.
-std::optional<std::string_view> TakeXmlElement(std::string_view* xml, std::string_view name);
-
-/// Returns the text of the first element called `name`, or an empty string if there is none.
-std::string XmlElementText(std::string_view xml, std::string_view name);
+/// Returns the text of the first element called `name`, at any depth. Returns nullopt if there is
+/// none, or if the document is malformed.
+std::optional<std::string> XmlElementText(std::string_view xml, std::string_view name);
 
 }  // namespace sixfold::cloud

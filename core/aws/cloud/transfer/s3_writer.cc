@@ -41,7 +41,7 @@ Status S3Writer::BeginUpload(const CallLimits& limits) {
   AwsCall call{.query = {{"uploads", ""}}, .idempotent = true, .limits = limits};
   call.headers["content-type"] = "application/octet-stream";
   ASSIGN_OR_RETURN(const HttpResponse response, client_.Send("write", object_, std::move(call)));
-  std::string id = XmlElementText(response.body, "UploadId");
+  std::string id = XmlElementText(response.body, "UploadId").value_or("");
   if (id.empty() || id.size() > kMaxUploadTokenBytes)
     return Unavailable("cannot write {}: the server sent no valid upload ID", ToString(object_));
   upload_id_ = std::move(id);
@@ -84,7 +84,7 @@ Status S3Writer::CompleteUpload(const CallLimits& limits) {
   call.headers["content-type"] = "application/xml";
   ASSIGN_OR_RETURN(const HttpResponse response, Publish(std::move(call)));
   // S3 sends the code 200 before it does the work, and reports a later failure in the body.
-  if (response.body.find("</CompleteMultipartUploadResult>") == std::string::npos)
+  if (!XmlElementText(response.body, "CompleteMultipartUploadResult"))
     return Unavailable("cannot write {}: the server did not complete the upload",
                        ToString(object_));
   upload_id_.clear();
