@@ -18,6 +18,7 @@
 #include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
+#include "core/base/os/stop_signals.h"
 #include "core/cluster/release/feature_level.h"
 #include "core/control/cluster_control.h"
 #include "core/control/daemon_restart.h"

@@ -15,14 +15,6 @@ namespace {
 
 constexpr char kRestartVariable[] = "SIXFOLD_RESTART";
 
-void MaskStopSignals(int how) {
-  sigset_t signals;
-  sigemptyset(&signals);
-  sigaddset(&signals, SIGTERM);
-  sigaddset(&signals, SIGINT);
-  ::pthread_sigmask(how, &signals, nullptr);
-}
-
 }  // namespace
 
 Status RestartDaemon(const std::vector<std::string>& arguments,
@@ -53,8 +45,5 @@ std::optional<topology::Listeners> TakeRestartSockets() {
   }
   return sockets.ok() ? *std::move(sockets) : topology::Listeners();
 }
-
-void BlockStopSignals() { MaskStopSignals(SIG_BLOCK); }
-void UnblockStopSignals() { MaskStopSignals(SIG_UNBLOCK); }
 
 }  // namespace sixfold::control

@@ -22,9 +22,5 @@ Status RestartDaemon(const std::vector<std::string>& arguments, const topology::
 /// Returns the sockets that the previous program passed on, or nullopt if this process was not
 /// started by RestartDaemon(). Must be called before other threads start.
 std::optional<topology::Listeners> TakeRestartSockets();
-/// Defers SIGTERM and SIGINT. Call it before the old program gives up its handlers.
-void BlockStopSignals();
-/// Delivers the signals that BlockStopSignals() has deferred, in this program or the previous one.
-void UnblockStopSignals();
 
 }  // namespace sixfold::control

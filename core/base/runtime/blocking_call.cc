@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/os/stop_signals.h"
 
 namespace sixfold {
 
@@ -17,6 +18,7 @@ void BlockingCall::Start(std::function<Status()> function) {
   CHECK(!active());
   outcome_ = std::make_shared<Outcome>();
   std::thread([outcome = outcome_, function = std::move(function)] {
+    BlockStopSignals();
     outcome->status = function();
     outcome->ready = true;
     outcome->ready.notify_all();

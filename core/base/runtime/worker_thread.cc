@@ -12,6 +12,7 @@
 
 #include "core/base/mutex.h"
 #include "core/base/os/crash_handler.h"
+#include "core/base/os/stop_signals.h"
 
 namespace sixfold {
 
@@ -51,6 +52,7 @@ struct WorkerThread::Queue {
   Queue(TaskLoop& loop, Priority priority)
       : home(loop), thread([this, priority] {
           const AlternateSignalStack signal_stack;
+          BlockStopSignals();
           if (priority != Priority::kNormal) SetIdleIoPriority();
           if (priority == Priority::kLowIoAndCpu) LowerCpuPriority();
           Loop();
