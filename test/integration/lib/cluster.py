@@ -128,7 +128,11 @@ class Cluster:
         self.run = self.directory / "var/run"
 
     def __enter__(self):
-        return self.start()
+        with contextlib.ExitStack() as on_failure:
+            on_failure.push(self)
+            self.start()
+            on_failure.pop_all()
+        return self
 
     def __exit__(self, kind, error, trace):
         if kind is None:
