@@ -381,7 +381,7 @@ bool ReadDatetime(const StoreOperation& s, std::string_view kind, DateTime* out)
   } else if (s.from.IsNumeric()) {
     constexpr double kLargestDatetimeNumber = 99999999999999;
     const double number = ToDouble(s.value, s.from, s.Quiet());
-    truncated = number >= 0 && number <= kLargestDatetimeNumber;
+    truncated = number > 0 && number <= kLargestDatetimeNumber;
   }
   ReportTemporal(s, kind, truncated);
   return ok;
