@@ -160,7 +160,7 @@ class Statements(BinlogTest):
         self.replicate("DELETE FROM by_KEY PARTITION (p1)", "ALTER TABLE by_KEY TRUNCATE PARTITION ALL")
 
     def test_a_character_that_mysql_converts_differently_prevents_a_new_character_set(self):
-        self.replicate("CREATE TABLE t (c TEXT) CHARSET sjis", "INSERT INTO t VALUES ('日本語'), (x'815F')")
+        run(self.source, "CREATE TABLE t (c TEXT) CHARSET sjis", "INSERT INTO t VALUES ('日本語'), (x'815F')")
         with self.assertSqlError(1592, "INSERT ... SELECT"):
             run(self.source, "ALTER TABLE t CONVERT TO CHARSET utf8mb4")
         self.replicate("CREATE TABLE u (c TEXT)", "INSERT INTO u SELECT * FROM t", "DELETE FROM t WHERE c = x'815F'",

@@ -97,7 +97,7 @@ class Interruptions(MigrationTest):
         self.assert_reported(self.migrate("--cutover", "--set-read-only", succeeds=False)["errors"], "view `shop`.`unlogged` is missing")
         self.source.run_script("SET sql_log_bin = 0; DROP VIEW shop.unlogged; SET sql_log_bin = 1; CREATE DATABASE own; CREATE TABLE own.t (b INT)")
         self.assert_reported(self.migrate("--cutover", succeeds=False)["errors"], "database `own` is new on the source")
-        self.assert_reported(self.migrate("--verify", succeeds=False)["errors"], "table `own`.`t` has other columns")
+        self.assert_reported(self.migrate("--verify", succeeds=False)["errors"], "table `own`.`t` has different columns")
         self.assertEqual(self.target.query("SELECT a FROM own.t"), ((1,),))
         self.assertTrue(self.target.query("SHOW REPLICA STATUS"))
 
