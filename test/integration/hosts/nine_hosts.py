@@ -53,7 +53,8 @@ class NineHosts(IntegrationTest):
         a.ctl("host", "remove", old.name)
         old.wait_for_exit()
         cluster.forget_host(old)
-        self.assertEqual(len(new.hosts()), 9)
+        observer = a if old is new else new  # A failover may have made the new host the one that was removed.
+        self.assertEqual(len(observer.hosts()), 9)
 
     def kill_and_restart(self, cluster, load, victim):
         began = time.monotonic()
