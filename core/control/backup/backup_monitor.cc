@@ -7,8 +7,8 @@
 #include "core/base/log.h"
 #include "core/control/backup/backup_settings.h"
 #include "core/control/events/event_history.h"
-#include "core/control/hosts/cluster_store.h"
 #include "core/control/hosts/peer_hosts.h"
+#include "core/control/hosts/topology_store.h"
 #include "core/control/supervisor/process_table.h"
 
 namespace sixfold::control {

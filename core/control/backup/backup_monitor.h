@@ -26,7 +26,7 @@
 
 namespace sixfold::control {
 
-class ClusterStore;
+class TopologyStore;
 class ControlState;
 class EventHistory;
 class PeerHosts;
@@ -40,7 +40,7 @@ class BackupMonitor {
     const ClusterConfig& config;
     ControlState& state;
     ProcessTable& processes;
-    const ClusterStore& store;
+    const TopologyStore& store;
     const PeerHosts& peers;
     EventHistory& events;
   };
@@ -82,7 +82,7 @@ class BackupMonitor {
   const ClusterConfig& config_;
   ControlState& state_;
   Supervised& process_;
-  const ClusterStore& store_;
+  const TopologyStore& store_;
   const PeerHosts& peers_;
   EventHistory& events_;
 

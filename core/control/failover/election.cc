@@ -45,7 +45,7 @@ bool NeedsRestartForWriters(const Instance* instance) {
 }  // namespace
 
 Election::Election(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                   ClusterStore& store, const StorageHealth& storage,
+                   TopologyStore& store, const StorageHealth& storage,
                    std::vector<Instance*> instances)
     : loop_(loop),
       clock_(clock),

@@ -1,7 +1,7 @@
 // Election chooses the writer instance, fails over when the writer is lost, and maintains the
 // topology record (core/cluster/topology/topology.h), which names the writer and its epoch. Each
 // new writer has a higher epoch than the previous one. Of a cluster's sixfoldd processes, only the
-// leader (hosts/cluster_store.h) makes these decisions, except after the loss of a host
+// leader (hosts/topology_store.h) makes these decisions, except after the loss of a host
 // (fast_failover.h).
 //
 //   none -> promoting -> steady -> none         (the writer exits, hangs or loses its role)
@@ -37,7 +37,7 @@
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/topology/topology.h"
-#include "core/control/hosts/cluster_store.h"
+#include "core/control/hosts/topology_store.h"
 #include "core/control/supervisor/call.h"
 #include "core/control/supervisor/instance.h"
 
@@ -55,7 +55,7 @@ class Election {
  public:
   using Reply = std::function<void(const Status&)>;
 
-  Election(EventLoop& loop, const Clock& clock, const ClusterConfig& config, ClusterStore& store,
+  Election(EventLoop& loop, const Clock& clock, const ClusterConfig& config, TopologyStore& store,
            const StorageHealth& storage, std::vector<Instance*> instances);
 
   /// Polls the instances and, if this host is the leader, resumes from the last published record.
@@ -158,7 +158,7 @@ class Election {
   EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
-  ClusterStore& store_;
+  TopologyStore& store_;
   const StorageHealth& storage_;
   std::vector<Instance*> instances_;
   bool is_leader_ = false;

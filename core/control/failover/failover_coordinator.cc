@@ -37,7 +37,7 @@ std::string EncodeFailoverReply(const FailoverResult& result) {
 }
 
 FailoverCoordinator::FailoverCoordinator(EventLoop& loop, const Clock& clock,
-                                         const ClusterConfig& config, ClusterStore& store,
+                                         const ClusterConfig& config, TopologyStore& store,
                                          const StorageHealth& storage,
                                          const InstanceList& instances, PeerHosts& peers)
     : clock_(clock),

@@ -30,7 +30,7 @@ class FailoverCoordinator {
  public:
   /// The arguments must outlive the object.
   FailoverCoordinator(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                      ClusterStore& store, const StorageHealth& storage,
+                      TopologyStore& store, const StorageHealth& storage,
                       const InstanceList& instances, PeerHosts& peers);
   FailoverCoordinator(const FailoverCoordinator&) = delete;
 
@@ -74,7 +74,7 @@ class FailoverCoordinator {
 
   const Clock& clock_;
   const ClusterConfig& config_;
-  const ClusterStore& store_;
+  const TopologyStore& store_;
   const InstanceList& instances_;
   PeerHosts& peers_;
   Election election_;

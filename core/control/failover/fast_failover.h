@@ -25,7 +25,7 @@
 
 #include "core/base/clock.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/hosts/cluster_store.h"
+#include "core/control/hosts/topology_store.h"
 #include "core/control/supervisor/instance.h"
 
 namespace sixfold::control {
@@ -37,7 +37,7 @@ class FastFailover {
                                          uint64_t timeout_ms, Call::Done done)>;
 
   /// The references must outlive the object.
-  FastFailover(const Clock& clock, const ClusterConfig& config, ClusterStore& store,
+  FastFailover(const Clock& clock, const ClusterConfig& config, TopologyStore& store,
                CallStorage call_storage)
       : clock_(clock), config_(config), store_(store), call_storage_(std::move(call_storage)) {}
 
@@ -60,7 +60,7 @@ class FastFailover {
 
   const Clock& clock_;
   const ClusterConfig& config_;
-  ClusterStore& store_;
+  TopologyStore& store_;
   const CallStorage call_storage_;
 
   uint64_t polled_ms_ = 0;

@@ -84,7 +84,7 @@ class FastFailoverTest : public ::testing::Test {
 
   PollClock clock_;
   ClusterConfig config_;
-  LocalStore store_{{}, [](const topology::Topology&) {}};
+  LocalTopologyStore store_{{}, [](const topology::Topology&) {}};
   std::vector<std::unique_ptr<ReportedInstance>> instances_;
   std::map<std::string, std::string> answers_;
   FastFailover failover_{clock_, config_, store_,

@@ -5,7 +5,7 @@
 
 #include "core/control/failover/election.h"
 #include "core/control/health/storage_health.h"
-#include "core/control/hosts/cluster_store.h"
+#include "core/control/hosts/topology_store.h"
 #include "core/control/supervisor/instance.h"
 
 namespace sixfold::control {
@@ -66,7 +66,7 @@ class RebootsTest : public testing::Test {
   EventLoop loop_;
   SystemClock clock_;
   ClusterConfig config_;
-  LocalStore store_{{}, [](const auto&) {}};
+  LocalTopologyStore store_{{}, [](const auto&) {}};
   FakeInstance writer_{"db-1"}, reader_{"db-2"};
   StorageHealth storage_{config_};
   Election election_{loop_, clock_, config_, store_, storage_, {&writer_, &reader_}};

@@ -7,11 +7,11 @@
 #include <filesystem>
 
 #include "core/base/disk/temporary_directory.h"
-#include "core/control/hosts/cluster_store.h"
 #include "core/control/hosts/etcd_client.h"
 #include "core/control/hosts/host_links.h"
 #include "core/control/hosts/host_watch.h"
 #include "core/control/hosts/remote_instance.h"
+#include "core/control/hosts/topology_store.h"
 #include "test/lib/test_certificates.h"
 
 namespace sixfold::control {
@@ -218,10 +218,10 @@ TEST(EtcdClient, TriesTheNextEndpointAfterAFailure) {
   EXPECT_THAT(errors[2], HasSubstr("etcd at 127.0.0.1:1"));
 }
 
-TEST(LocalStore, IsTheLeaderAndAppliesRecordsImmediately) {
+TEST(LocalTopologyStore, IsTheLeaderAndAppliesRecordsImmediately) {
   std::vector<uint64_t> in_force;
-  LocalStore store({},
-                   [&](const topology::Topology& record) { in_force.push_back(record.revision); });
+  LocalTopologyStore store(
+      {}, [&](const topology::Topology& record) { in_force.push_back(record.revision); });
   EXPECT_TRUE(store.is_leader());
   topology::Topology record;
   record.revision = 3;

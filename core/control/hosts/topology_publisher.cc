@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/base/log.h"
-#include "core/control/hosts/etcd_store.h"
+#include "core/control/hosts/etcd_topology_store.h"
 #include "core/control/hosts/peer_hosts.h"
 
 namespace sixfold::control {
@@ -18,7 +18,7 @@ TopologyPublisher::TopologyPublisher(EventLoop& loop, const Clock& clock,
     MakeLocalStore();
     return;
   }
-  auto etcd = std::make_unique<EtcdStore>(
+  auto etcd = std::make_unique<EtcdTopologyStore>(
       loop, clock, config_, [this](const topology::Topology& record) { OnRecord(record); });
   etcd_ = etcd.get();
   store_ = std::move(etcd);
@@ -36,7 +36,7 @@ void TopologyPublisher::DiscardRecord() {
 }
 
 void TopologyPublisher::MakeLocalStore() {
-  store_ = std::make_unique<LocalStore>(
+  store_ = std::make_unique<LocalTopologyStore>(
       record_, [this](const topology::Topology& record) { OnRecord(record); });
 }
 

@@ -11,11 +11,11 @@
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/topology/topology.h"
-#include "core/control/hosts/cluster_store.h"
+#include "core/control/hosts/topology_store.h"
 
 namespace sixfold::control {
 
-class EtcdStore;
+class EtcdTopologyStore;
 class PeerHosts;
 
 class TopologyPublisher {
@@ -31,9 +31,9 @@ class TopologyPublisher {
   /// record of a new one. Invalidates the references that store() has returned.
   void DiscardRecord();
 
-  ClusterStore& store() { return *store_; }
+  TopologyStore& store() { return *store_; }
   /// Returns the store if the cluster has several hosts, and null otherwise.
-  EtcdStore* etcd() { return etcd_; }
+  EtcdTopologyStore* etcd() { return etcd_; }
 
  private:
   void MakeLocalStore();
@@ -42,8 +42,8 @@ class TopologyPublisher {
 
   const ClusterConfig& config_;
   PeerHosts& peers_;
-  std::unique_ptr<ClusterStore> store_;
-  EtcdStore* etcd_ = nullptr;
+  std::unique_ptr<TopologyStore> store_;
+  EtcdTopologyStore* etcd_ = nullptr;
   topology::Topology record_;   // The record as this host's processes see it.
   bool record_written_ = true;  // True if the file contains record_.
 };

@@ -3,7 +3,7 @@
 #include "core/base/log.h"
 #include "core/base/random.h"
 #include "core/base/uuid.h"
-#include "core/control/hosts/etcd_store.h"
+#include "core/control/hosts/etcd_topology_store.h"
 #include "core/control/hosts/topology_publisher.h"
 #include "core/control/state/control_state.h"
 #include "core/control/state/preflight.h"
@@ -46,7 +46,7 @@ Status VolumeCreation::Assign(const std::string& volume_id, bool format) {
 }
 
 Status VolumeCreation::AgreeOnVolume(EventLoop& loop, const Clock& clock) {
-  EtcdStore& etcd = *topology_.etcd();
+  EtcdTopologyStore& etcd = *topology_.etcd();
   SystemRandom random;
   const bool begun = !volume_id_.empty();
   etcd.ProposeVolume(begun ? volume_id_ : Uuid::Generate(random).ToString());
@@ -80,7 +80,7 @@ bool VolumeCreation::TryComplete(const StorageMonitor& storage) {
     return false;
   }
   log::Info("cluster {}: created volume {} with six copies", config_.id, volume_id_);
-  if (EtcdStore* const etcd = topology_.etcd()) etcd->RecordCreated();
+  if (EtcdTopologyStore* const etcd = topology_.etcd()) etcd->RecordCreated();
   creating_ = false;
   return true;
 }

@@ -5,7 +5,7 @@
 
 #include "core/base/log.h"
 #include "core/control/events/event_history.h"
-#include "core/control/hosts/cluster_store.h"
+#include "core/control/hosts/topology_store.h"
 #include "core/control/monitor/metrics_text.h"
 
 namespace sixfold::control {

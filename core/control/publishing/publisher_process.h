@@ -17,7 +17,7 @@
 
 namespace sixfold::control {
 
-class ClusterStore;
+class TopologyStore;
 class EventHistory;
 
 struct PublishingReport {
@@ -33,7 +33,7 @@ class PublisherProcess {
     const Clock& clock;
     const ClusterConfig& config;
     ProcessTable& processes;
-    const ClusterStore& store;
+    const TopologyStore& store;
     const EventHistory& events;
   };
 

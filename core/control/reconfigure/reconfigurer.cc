@@ -8,7 +8,7 @@
 #include "core/base/log.h"
 #include "core/control/events/event_history.h"
 #include "core/control/failover/failover_coordinator.h"
-#include "core/control/hosts/etcd_store.h"
+#include "core/control/hosts/etcd_topology_store.h"
 #include "core/control/reconfigure/scaled_readers.h"
 #include "core/control/supervisor/endpoint_sockets.h"
 #include "core/control/supervisor/supervisor.h"

@@ -31,7 +31,7 @@
 namespace sixfold::control {
 
 class EndpointSockets;
-class EtcdStore;
+class EtcdTopologyStore;
 class EventHistory;
 class FailoverCoordinator;
 class Supervisor;
@@ -86,7 +86,7 @@ class Reconfigurer {
     EndpointSockets& sockets;
     Supervisor& supervisor;
     FailoverCoordinator& failover;
-    EtcdStore* etcd;  // Null on a single host.
+    EtcdTopologyStore* etcd;  // Null on a single host.
     const ResourceStore& resources;
     EventHistory& events;
   };
@@ -201,7 +201,7 @@ class Reconfigurer {
   EndpointSockets& sockets_;
   Supervisor& supervisor_;
   FailoverCoordinator& failover_;
-  EtcdStore* const etcd_;
+  EtcdTopologyStore* const etcd_;
   const ResourceStore& resources_;
   EventHistory& events_;
   const std::string config_path_;

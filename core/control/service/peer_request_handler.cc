@@ -5,7 +5,7 @@
 #include "core/base/json_text.h"
 #include "core/control/backup/backup_monitor.h"
 #include "core/control/failover/failover_coordinator.h"
-#include "core/control/hosts/etcd_store.h"
+#include "core/control/hosts/etcd_topology_store.h"
 #include "core/control/hosts/peer_hosts.h"
 #include "core/control/hosts/topology_publisher.h"
 #include "core/control/reconfigure/maintenance.h"

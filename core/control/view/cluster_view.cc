@@ -250,7 +250,7 @@ VolumeDescription ClusterView::DescribeVolume() const {
 }
 
 HostDescription ClusterView::DescribeHost(const HostConfig& host) const {
-  const ClusterStore& store = sources_.store;
+  const TopologyStore& store = sources_.store;
   const bool self = host.name == sources_.config.this_host;
   return {.name = host.name,
           .address = HostAddress(host),

@@ -16,7 +16,7 @@ namespace sixfold::control {
 
 class Backtracks;
 class BackupMonitor;
-class ClusterStore;
+class TopologyStore;
 class ControlGroups;
 class Election;
 class EndpointSockets;
@@ -39,7 +39,7 @@ class ClusterView {
     const StorageDaemons& storage;
     const VolumeCreation& volume;
     const PeerHosts& peers;
-    const ClusterStore& store;
+    const TopologyStore& store;
     const Election& election;
     const Backtracks& backtracks;
     const Maintenance& maintenance;

@@ -1,4 +1,4 @@
-#include "core/control/hosts/etcd_store.h"
+#include "core/control/hosts/etcd_topology_store.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -49,8 +49,8 @@ std::string PutWhere(const Json& compare, const std::string& key, const std::str
 
 }  // namespace
 
-EtcdStore::EtcdStore(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                     RecordCallback on_record)
+EtcdTopologyStore::EtcdTopologyStore(EventLoop& loop, const Clock& clock,
+                                     const ClusterConfig& config, RecordCallback on_record)
     : loop_(loop),
       clock_(clock),
       config_(config),
@@ -63,24 +63,24 @@ EtcdStore::EtcdStore(EventLoop& loop, const Clock& clock, const ClusterConfig& c
   });
 }
 
-EtcdStore::~EtcdStore() = default;
+EtcdTopologyStore::~EtcdTopologyStore() = default;
 
-std::string EtcdStore::Key(const std::string& name) const {
+std::string EtcdTopologyStore::Key(const std::string& name) const {
   return "/sixfold/" + config_.id + "/" + name;
 }
 
-std::string EtcdStore::LeaderValue() const { return config_.this_host + " " + lease_; }
+std::string EtcdTopologyStore::LeaderValue() const { return config_.this_host + " " + lease_; }
 
-bool EtcdStore::is_leader() const {
+bool EtcdTopologyStore::is_leader() const {
   return holds_leader_key_ && !resigned_ && clock_.MonotonicMillis() < lease_until_ms_;
 }
 
-bool EtcdStore::has_leader() const {
+bool EtcdTopologyStore::has_leader() const {
   const bool other_host_leads = !leader_.empty() && leader_ != config_.this_host;
   return is_leader() || (other_host_leads && keys_are_current_ && !resigned_);
 }
 
-void EtcdStore::SetLeader(bool is_leader, std::string_view why) {
+void EtcdTopologyStore::SetLeader(bool is_leader, std::string_view why) {
   if (holds_leader_key_ == is_leader) return;
   holds_leader_key_ = is_leader;
   if (!is_leader) {
@@ -92,12 +92,12 @@ void EtcdStore::SetLeader(bool is_leader, std::string_view why) {
             is_leader || why.empty() ? "" : ": ", is_leader ? "" : why);
 }
 
-void EtcdStore::LoseLease(std::string_view why) {
+void EtcdTopologyStore::LoseLease(std::string_view why) {
   lease_.clear();
   SetLeader(false, why);
 }
 
-void EtcdStore::RecordError(const std::string& last_error) {
+void EtcdTopologyStore::RecordError(const std::string& last_error) {
   if (last_error_.empty() && !last_error.empty())
     log::Warning("cluster {}: {}", config_.id, last_error);
   if (!last_error_.empty() && last_error.empty())
@@ -105,33 +105,33 @@ void EtcdStore::RecordError(const std::string& last_error) {
   last_error_ = last_error;
 }
 
-void EtcdStore::Put(const topology::Topology& record) {
+void EtcdTopologyStore::Put(const topology::Topology& record) {
   if (!is_leader()) return;
   pending_record_ = record;
   SendNextRequest();
 }
 
-void EtcdStore::UseProvisionally(const topology::Topology& record) {
+void EtcdTopologyStore::UseProvisionally(const topology::Topology& record) {
   CHECK(record.epoch > record_.epoch && record.revision == 0);
   provisional_ = true;
   record_ = record;
   on_record_(record_);
 }
 
-void EtcdStore::UseStoredRecord(topology::Topology record) {
+void EtcdTopologyStore::UseStoredRecord(topology::Topology record) {
   if (provisional_ && record.epoch < record_.epoch) return;
   provisional_ = false;
   record_ = std::move(record);
   on_record_(record_);
 }
 
-void EtcdStore::PutReaders(const std::string& readers) {
+void EtcdTopologyStore::PutReaders(const std::string& readers) {
   if (!is_leader()) return;
   pending_readers_ = readers;
   SendNextRequest();
 }
 
-void EtcdStore::Resign() {
+void EtcdTopologyStore::Resign() {
   if (resigned_) return;
   SetLeader(false, "sixfoldd is shutting down");
   resigned_ = true;
@@ -140,14 +140,14 @@ void EtcdStore::Resign() {
 }
 
 /// Revokes the lease. If the request fails, the lease expires by itself.
-void EtcdStore::Revoke() {
+void EtcdTopologyStore::Revoke() {
   if (lease_.empty()) return;
   const std::string lease = std::exchange(lease_, "");
   client_.Post("/v3/lease/revoke", FormatJson(Json{{"ID", lease}}), [](const auto&) {});
 }
 
 /// Sends the most urgent request that is due, unless one is in progress.
-void EtcdStore::SendNextRequest() {
+void EtcdTopologyStore::SendNextRequest() {
   if (client_.busy() || resigned_) return;
   const uint64_t now_ms = clock_.MonotonicMillis();
   const uint64_t third_ms = config_.etcd.lease_s * 1000 / 3;
@@ -164,7 +164,7 @@ void EtcdStore::SendNextRequest() {
   if (!created_ && record_created_) return CreateKey("created", "1", "");
 }
 
-void EtcdStore::Post(const std::string& path, const std::string& json, Handle handle) {
+void EtcdTopologyStore::Post(const std::string& path, const std::string& json, Handle handle) {
   const uint64_t sent_ms = clock_.MonotonicMillis();
   client_.Post(path, json, [this, handle, sent_ms](StatusOr<std::string> answer) {
     if (resigned_) return Revoke();
@@ -180,29 +180,29 @@ void EtcdStore::Post(const std::string& path, const std::string& json, Handle ha
 }
 
 /// Handles a failed request. It may or may not have taken effect, so the keys are read again.
-void EtcdStore::OnRequestFailed(const std::string& last_error) {
+void EtcdTopologyStore::OnRequestFailed(const std::string& last_error) {
   keys_are_current_ = false;
   storing_.reset();
   read_due_ = true;
   RecordError(last_error);
 }
 
-void EtcdStore::GrantLease() {
+void EtcdTopologyStore::GrantLease() {
   Post("/v3/lease/grant", FormatJson(Json{{"TTL", config_.etcd.lease_s}, {"ID", 0}}),
-       &EtcdStore::OnGranted);
+       &EtcdTopologyStore::OnGranted);
 }
 
-void EtcdStore::OnGranted(const std::string& json, uint64_t sent_ms) {
+void EtcdTopologyStore::OnGranted(const std::string& json, uint64_t sent_ms) {
   lease_ = ParseJsonText(json).at("ID").get<std::string>();
   renewed_ms_ = sent_ms;
   lease_until_ms_ = sent_ms + config_.etcd.lease_s * 900;
 }
 
-void EtcdStore::KeepAlive() {
-  Post("/v3/lease/keepalive", FormatJson(Json{{"ID", lease_}}), &EtcdStore::OnLeaseRenewed);
+void EtcdTopologyStore::KeepAlive() {
+  Post("/v3/lease/keepalive", FormatJson(Json{{"ID", lease_}}), &EtcdTopologyStore::OnLeaseRenewed);
 }
 
-void EtcdStore::OnLeaseRenewed(const std::string& json, uint64_t sent_ms) {
+void EtcdTopologyStore::OnLeaseRenewed(const std::string& json, uint64_t sent_ms) {
   const Json result = ParseJsonText(json).at("result");
   if (TextOf(result, "TTL", "0") == "0")
     return LoseLease("etcd reports that its lease has expired");
@@ -210,17 +210,17 @@ void EtcdStore::OnLeaseRenewed(const std::string& json, uint64_t sent_ms) {
   lease_until_ms_ = sent_ms + config_.etcd.lease_s * 900;
 }
 
-void EtcdStore::ReadKeys() {
+void EtcdTopologyStore::ReadKeys() {
   read_due_ = false;
   read_ms_ = clock_.MonotonicMillis();
   std::string end = Key("");
   ++end.back();  // The end of the prefix range: "0" follows "/" in ASCII.
   Post("/v3/kv/range",
        FormatJson(Json{{"key", EncodeBase64(Key(""))}, {"range_end", EncodeBase64(end)}}),
-       &EtcdStore::OnRead);
+       &EtcdTopologyStore::OnRead);
 }
 
-void EtcdStore::OnRead(const std::string& json, uint64_t) {
+void EtcdTopologyStore::OnRead(const std::string& json, uint64_t) {
   std::string leader, record, revision = "0", volume, readers;
   bool created = false;
   const Json answer = ParseJsonText(json);
@@ -255,34 +255,34 @@ void EtcdStore::OnRead(const std::string& json, uint64_t) {
             leader.empty() ? "" : "the leader key in etcd belongs to " + leader_);
 }
 
-void EtcdStore::CreateKey(const std::string& name, const std::string& value,
-                          const std::string& lease) {
+void EtcdTopologyStore::CreateKey(const std::string& name, const std::string& value,
+                                  const std::string& lease) {
   const Json absent = Json::array({CompareTo(Key(name), "CREATE", "create_revision", "0")});
-  Post("/v3/kv/txn", PutWhere(absent, Key(name), value, lease), &EtcdStore::OnWritten);
+  Post("/v3/kv/txn", PutWhere(absent, Key(name), value, lease), &EtcdTopologyStore::OnWritten);
 }
 
-void EtcdStore::ClaimLeadership() { CreateKey("leader", LeaderValue(), lease_); }
+void EtcdTopologyStore::ClaimLeadership() { CreateKey("leader", LeaderValue(), lease_); }
 
 /// Schedules a read of the keys, which shows whether this host's write succeeded.
-void EtcdStore::OnWritten(const std::string&, uint64_t) { read_due_ = true; }
+void EtcdTopologyStore::OnWritten(const std::string&, uint64_t) { read_due_ = true; }
 
-void EtcdStore::StoreRecord() {
+void EtcdTopologyStore::StoreRecord() {
   storing_ = std::exchange(pending_record_, std::nullopt);
   const Json as_read = CompareTo(Key("topology"), "MOD", "mod_revision", record_revision_);
   Post("/v3/kv/txn",
        PutWhere(Json::array({Holds(Key("leader"), LeaderValue()), as_read}), Key("topology"),
                 topology::EncodeTopology(*storing_)),
-       &EtcdStore::OnRecordStored);
+       &EtcdTopologyStore::OnRecordStored);
 }
 
-void EtcdStore::StoreReaders() {
+void EtcdTopologyStore::StoreReaders() {
   const std::string readers = *std::exchange(pending_readers_, std::nullopt);
   Post("/v3/kv/txn",
        PutWhere(Json::array({Holds(Key("leader"), LeaderValue())}), Key("readers"), readers),
-       &EtcdStore::OnWritten);
+       &EtcdTopologyStore::OnWritten);
 }
 
-void EtcdStore::OnRecordStored(const std::string& json, uint64_t) {
+void EtcdTopologyStore::OnRecordStored(const std::string& json, uint64_t) {
   const Json answer = ParseJsonText(json);
   if (!answer.value("succeeded", false)) {
     storing_.reset();

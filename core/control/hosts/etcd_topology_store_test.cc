@@ -1,6 +1,6 @@
-// Tests EtcdStore with two hosts and a minimal fake etcd, which has keys, revisions, leases that
-// never expire, and conditional transactions.
-#include "core/control/hosts/etcd_store.h"
+// Tests EtcdTopologyStore with two hosts and a minimal fake etcd, which has keys, revisions, leases
+// that never expire, and conditional transactions.
+#include "core/control/hosts/etcd_topology_store.h"
 
 #include <event2/buffer.h>
 #include <event2/http.h>
@@ -107,14 +107,14 @@ class FakeEtcd {
   size_t revoked_ = 0;
 };
 
-class EtcdStoreTest : public testing::Test {
+class EtcdTopologyStoreTest : public testing::Test {
  protected:
   struct Host {
     ClusterConfig config;
     topology::Topology in_force;
-    std::unique_ptr<EtcdStore> store;
+    std::unique_ptr<EtcdTopologyStore> store;
   };
-  EtcdStoreTest() {
+  EtcdTopologyStoreTest() {
     for (Host* host : {&a_, &b_}) {
       host->config.id = "demo";
       host->config.this_host = host == &a_ ? "host-a" : "host-b";
@@ -122,8 +122,8 @@ class EtcdStoreTest : public testing::Test {
       host->config.etcd.lease_s = 1;
     }
   }
-  EtcdStore& Start(Host& host) {
-    host.store = std::make_unique<EtcdStore>(
+  EtcdTopologyStore& Start(Host& host) {
+    host.store = std::make_unique<EtcdTopologyStore>(
         loop_, clock_, host.config,
         [&host](const topology::Topology& record) { host.in_force = record; });
     return *host.store;
@@ -150,27 +150,27 @@ class EtcdStoreTest : public testing::Test {
   Host a_, b_;
 };
 
-TEST_F(EtcdStoreTest, ElectsOneOfTwoHosts) {
-  EtcdStore& a = Start(a_);
+TEST_F(EtcdTopologyStoreTest, ElectsOneOfTwoHosts) {
+  EtcdTopologyStore& a = Start(a_);
   ASSERT_TRUE(Until([&] { return a.is_leader(); }));
-  EtcdStore& b = Start(b_);
+  EtcdTopologyStore& b = Start(b_);
   ASSERT_TRUE(Until([&] { return b.known(); }));
   EXPECT_EQ(b.leader(), "host-a");
   EXPECT_FALSE(b.is_leader());
 }
 
-TEST_F(EtcdStoreTest, RecordTakesEffectOnBothHosts) {
-  EtcdStore& a = Start(a_);
+TEST_F(EtcdTopologyStoreTest, RecordTakesEffectOnBothHosts) {
+  EtcdTopologyStore& a = Start(a_);
   ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   Start(b_);
   a.Put(Record(7));
   EXPECT_TRUE(Until([&] { return a_.in_force.revision == 7 && b_.in_force.revision == 7; }));
 }
 
-TEST_F(EtcdStoreTest, OnlyTheLeaderStoresRecords) {
-  EtcdStore& a = Start(a_);
+TEST_F(EtcdTopologyStoreTest, OnlyTheLeaderStoresRecords) {
+  EtcdTopologyStore& a = Start(a_);
   ASSERT_TRUE(Until([&] { return a.is_leader(); }));
-  EtcdStore& b = Start(b_);
+  EtcdTopologyStore& b = Start(b_);
   ASSERT_TRUE(Until([&] { return b.known(); }));
   b.Put(Record(9));
   a.Put(Record(7));
@@ -178,10 +178,10 @@ TEST_F(EtcdStoreTest, OnlyTheLeaderStoresRecords) {
   EXPECT_EQ(b_.in_force.revision, 7u);
 }
 
-TEST_F(EtcdStoreTest, AllHostsSeeTheLeadersReaders) {
-  EtcdStore& a = Start(a_);
+TEST_F(EtcdTopologyStoreTest, AllHostsSeeTheLeadersReaders) {
+  EtcdTopologyStore& a = Start(a_);
   ASSERT_TRUE(Until([&] { return a.is_leader(); }));
-  EtcdStore& b = Start(b_);
+  EtcdTopologyStore& b = Start(b_);
   ASSERT_TRUE(Until([&] { return b.known(); }));
   b.PutReaders("b's");
   a.PutReaders("a's");
@@ -190,8 +190,8 @@ TEST_F(EtcdStoreTest, AllHostsSeeTheLeadersReaders) {
   EXPECT_TRUE(Until([&] { return a.readers().empty() && b.readers().empty(); }));
 }
 
-TEST_F(EtcdStoreTest, LeadershipExpiresWithoutEtcd) {
-  EtcdStore& a = Start(a_);
+TEST_F(EtcdTopologyStoreTest, LeadershipExpiresWithoutEtcd) {
+  EtcdTopologyStore& a = Start(a_);
   ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   etcd_.behavior = FakeEtcd::Behavior::kFails;
   EXPECT_TRUE(Until([&] { return !a.is_leader(); }));
@@ -200,8 +200,8 @@ TEST_F(EtcdStoreTest, LeadershipExpiresWithoutEtcd) {
   EXPECT_TRUE(Until([&] { return a.is_leader() && a.last_error().empty(); }));
 }
 
-TEST_F(EtcdStoreTest, LosingTheLeaderKeyEndsLeadership) {
-  EtcdStore& a = Start(a_);
+TEST_F(EtcdTopologyStoreTest, LosingTheLeaderKeyEndsLeadership) {
+  EtcdTopologyStore& a = Start(a_);
   ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   etcd_.Set(kLeaderKey, "host-b 99");
   EXPECT_TRUE(Until([&] { return !a.is_leader() && a.leader() == "host-b"; }));
@@ -209,8 +209,8 @@ TEST_F(EtcdStoreTest, LosingTheLeaderKeyEndsLeadership) {
   EXPECT_TRUE(Until([&] { return a.is_leader(); }));
 }
 
-TEST_F(EtcdStoreTest, DoesNotOverwriteAnUnreadRecord) {
-  EtcdStore& a = Start(a_);
+TEST_F(EtcdTopologyStoreTest, DoesNotOverwriteAnUnreadRecord) {
+  EtcdTopologyStore& a = Start(a_);
   ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   etcd_.Set(kRecordKey, topology::EncodeTopology(Record(20)));
   a.Put(Record(7));
@@ -219,8 +219,8 @@ TEST_F(EtcdStoreTest, DoesNotOverwriteAnUnreadRecord) {
 }
 
 /// etcd stores the record, but its response cannot be parsed.
-TEST_F(EtcdStoreTest, RereadsTheKeysAfterAMalformedResponse) {
-  EtcdStore& a = Start(a_);
+TEST_F(EtcdTopologyStoreTest, RereadsTheKeysAfterAMalformedResponse) {
+  EtcdTopologyStore& a = Start(a_);
   ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   etcd_.behavior = FakeEtcd::Behavior::kSendsMalformedJson;
   a.Put(Record(7));
@@ -233,8 +233,8 @@ TEST_F(EtcdStoreTest, RereadsTheKeysAfterAMalformedResponse) {
   EXPECT_TRUE(Until([&] { return a_.in_force.revision == 8; }));
 }
 
-TEST_F(EtcdStoreTest, ResigningRevokesTheLease) {
-  EtcdStore& a = Start(a_);
+TEST_F(EtcdTopologyStoreTest, ResigningRevokesTheLease) {
+  EtcdTopologyStore& a = Start(a_);
   ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   a.Resign();
   EXPECT_FALSE(a.is_leader());

@@ -1,4 +1,4 @@
-// EtcdStore implements ClusterStore for several hosts with these keys in etcd
+// EtcdTopologyStore implements TopologyStore for several hosts with these keys in etcd
 // (docs/internals/formats/host-links.md):
 //
 //   /sixfold/<cluster>/leader    "<host> <lease>" of the leader, attached to that lease
@@ -29,16 +29,16 @@
 
 #include "core/base/clock.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/hosts/cluster_store.h"
 #include "core/control/hosts/etcd_client.h"
+#include "core/control/hosts/topology_store.h"
 
 namespace sixfold::control {
 
-class EtcdStore final : public ClusterStore {
+class EtcdTopologyStore final : public TopologyStore {
  public:
-  EtcdStore(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-            RecordCallback on_record);
-  ~EtcdStore() override;
+  EtcdTopologyStore(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
+                    RecordCallback on_record);
+  ~EtcdTopologyStore() override;
 
   bool is_leader() const override;
   bool has_leader() const override;
@@ -72,7 +72,7 @@ class EtcdStore final : public ClusterStore {
   const std::string& last_error() const { return last_error_; }
 
  private:
-  using Handle = void (EtcdStore::*)(const std::string& json, uint64_t sent_ms);
+  using Handle = void (EtcdTopologyStore::*)(const std::string& json, uint64_t sent_ms);
 
   void SendNextRequest();
   void Post(const std::string& path, const std::string& json, Handle handle);

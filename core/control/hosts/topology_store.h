@@ -1,7 +1,7 @@
-// ClusterStore is the interface through which the sixfoldd processes of a cluster agree on the
+// TopologyStore is the interface through which the sixfoldd processes of a cluster agree on the
 // current topology record (core/cluster/topology/topology.h) and on a leader, the one among them
-// that chooses the writer. A single host needs no agreement and uses LocalStore. Several hosts use
-// EtcdStore.
+// that chooses the writer. A single host needs no agreement and uses LocalTopologyStore. Several
+// hosts use EtcdTopologyStore.
 //
 // Invariants
 // 1. At most one sixfoldd is the leader at any time. A leader stops acting, by its own clock,
@@ -19,12 +19,12 @@
 
 namespace sixfold::control {
 
-class ClusterStore {
+class TopologyStore {
  public:
   /// Receives each new record when it takes effect.
   using RecordCallback = std::function<void(const topology::Topology& record)>;
 
-  virtual ~ClusterStore() = default;
+  virtual ~TopologyStore() = default;
   /// Returns true if this sixfoldd is the leader.
   virtual bool is_leader() const = 0;
   /// Returns true if this host is the leader, or has just read that another host is.
@@ -44,11 +44,11 @@ class ClusterStore {
   virtual void Resign() = 0;
 };
 
-/// Implements ClusterStore for a single host, which is always the leader. The record is held in
+/// Implements TopologyStore for a single host, which is always the leader. The record is held in
 /// memory; the callback is responsible for writing it to the topology file.
-class LocalStore final : public ClusterStore {
+class LocalTopologyStore final : public TopologyStore {
  public:
-  LocalStore(topology::Topology last, RecordCallback on_record)
+  LocalTopologyStore(topology::Topology last, RecordCallback on_record)
       : record_(std::move(last)), on_record_(std::move(on_record)) {}
   bool is_leader() const override { return true; }
   bool has_leader() const override { return true; }
