@@ -8,7 +8,7 @@
 
 #include <optional>
 
-#include "storage/global/commit_assembler.h"
+#include "storage/global/logged_commit.h"
 #include "storage/global/state_writer.h"
 #include "storage/global/stream_messages.h"
 

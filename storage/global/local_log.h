@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "storage/client/volume.h"
-#include "storage/node/state/peer_links.h"
+#include "storage/stream/peer_links.h"
 
 namespace sixfold::storage::global {
 

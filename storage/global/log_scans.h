@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "core/cluster/topology/replicator.h"
-#include "storage/global/commit_assembler.h"
 #include "storage/global/local_log.h"
+#include "storage/global/logged_commit.h"
 
 namespace sixfold::storage::global {
 

@@ -31,7 +31,7 @@
 
 #include "core/base/disk/disk.h"
 #include "storage/node/disk/copy_slot.h"
-#include "storage/node/state/peer_links.h"
+#include "storage/stream/peer_links.h"
 
 namespace sixfold::storage {
 

@@ -8,7 +8,7 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/node/state/mounts.h"
-#include "storage/node/state/peer_links.h"
+#include "storage/stream/peer_links.h"
 
 namespace sixfold::storage {
 

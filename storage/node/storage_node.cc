@@ -20,10 +20,10 @@
 #include "storage/node/scrub/history_scrub.h"
 #include "storage/node/scrub/log_scrub.h"
 #include "storage/node/state/mounts.h"
-#include "storage/node/state/peer_links.h"
 #include "storage/node/status_json.h"
 #include "storage/node/striping/disk_commands.h"
 #include "storage/node/striping/group_compactor.h"
+#include "storage/stream/peer_links.h"
 
 namespace sixfold::storage {
 

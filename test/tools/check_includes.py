@@ -20,7 +20,7 @@ ENGINE = DEFINITIONS + group("core/engine", "txn plan exec")
 MIGRATION = DEFINITIONS + ["core/engine/replication", "core/migrate"]
 CLUSTER = ["core/base", *group("core/cluster", "release config topology")]
 AWS = ["core/base", "core/cluster/config", *group("core/aws", "signature cloud encryption")]
-STORAGE_LIBRARIES = ["core/base", *group("storage", "log quorum lmdb recent copy placement")]
+STORAGE_LIBRARIES = ["core/base", *group("storage", "log quorum lmdb recent copy placement stream")]
 
 # Maps each module to the other modules that it may include.
 MODULES = {module: order[:order.index(module)] for order in (ENGINE, MIGRATION, AWS, CLUSTER, STORAGE_LIBRARIES) for module in order}

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "storage/log/time/clock_comparison.h"
-#include "storage/node/state/peer_links.h"
+#include "storage/stream/peer_links.h"
 
 namespace sixfold::storage::backup {
 

@@ -16,9 +16,9 @@
 
 #include "storage/copy/checkpoint/checkpoint_batch.h"
 #include "storage/node/apply/feed_choice.h"
-#include "storage/node/apply/record_assembler.h"
 #include "storage/node/disk/copy_host.h"
 #include "storage/recent/recent_layer.h"
+#include "storage/stream/record_assembler.h"
 
 namespace sixfold::storage {
 

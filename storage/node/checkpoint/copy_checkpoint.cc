@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "storage/node/apply/record_assembler.h"
+#include "storage/stream/record_assembler.h"
 
 namespace sixfold::storage {
 

@@ -7,7 +7,7 @@
 
 #include "storage/node/log_only/checkpoint_positions.h"
 #include "storage/node/state/copy_set.h"
-#include "storage/node/state/peer_links.h"
+#include "storage/stream/peer_links.h"
 
 namespace sixfold::storage {
 

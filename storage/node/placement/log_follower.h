@@ -6,9 +6,9 @@
 // Must be used only on the home thread, which runs the daemon's event loop.
 #pragma once
 
-#include "storage/node/state/peer_links.h"
 #include "storage/node/state/serving_state.h"
 #include "storage/placement/placement_messages.h"
+#include "storage/stream/peer_links.h"
 
 namespace sixfold::storage {
 

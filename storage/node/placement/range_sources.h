@@ -3,7 +3,7 @@
 #pragma once
 
 #include "storage/node/placement/placement_watch.h"
-#include "storage/node/state/peer_links.h"
+#include "storage/stream/peer_links.h"
 
 namespace sixfold::storage {
 

@@ -15,8 +15,8 @@
 #include "storage/node/repair/rebuild_throttle.h"
 #include "storage/node/state/copy_set.h"
 #include "storage/node/state/node_seams.h"
-#include "storage/node/state/peer_links.h"
 #include "storage/node/state/serving_state.h"
+#include "storage/stream/peer_links.h"
 
 namespace sixfold::storage {
 

@@ -21,9 +21,9 @@
 #include "storage/node/state/copy_set.h"
 #include "storage/node/state/node_options.h"
 #include "storage/node/state/node_seams.h"
-#include "storage/node/state/peer_links.h"
 #include "storage/node/state/serving_state.h"
 #include "storage/node/state/session_set.h"
+#include "storage/stream/peer_links.h"
 
 namespace sixfold::storage {
 

@@ -29,9 +29,9 @@
 #include "storage/node/placement/range_sources.h"
 #include "storage/node/repair/peer_catch_up.h"
 #include "storage/node/state/copy_set.h"
-#include "storage/node/state/peer_links.h"
 #include "storage/node/state/scrub_options.h"
 #include "storage/node/state/serving_state.h"
+#include "storage/stream/peer_links.h"
 
 namespace sixfold::storage {
 

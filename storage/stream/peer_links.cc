@@ -1,4 +1,4 @@
-#include "storage/node/state/peer_links.h"
+#include "storage/stream/peer_links.h"
 
 #include <algorithm>
 #include <utility>

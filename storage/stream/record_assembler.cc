@@ -1,4 +1,4 @@
-#include "storage/node/apply/record_assembler.h"
+#include "storage/stream/record_assembler.h"
 
 #include "core/base/sim_hooks.h"
 #include "storage/log/record_compression.h"

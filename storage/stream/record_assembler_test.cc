@@ -1,4 +1,4 @@
-#include "storage/node/apply/record_assembler.h"
+#include "storage/stream/record_assembler.h"
 
 #include <gtest/gtest.h>
 

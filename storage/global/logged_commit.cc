@@ -1,4 +1,4 @@
-#include "storage/global/commit_assembler.h"
+#include "storage/global/logged_commit.h"
 
 #include <algorithm>
 
