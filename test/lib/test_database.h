@@ -20,6 +20,7 @@
 #include "core/engine/plan/session_context.h"
 #include "core/engine/plan/virtual_table.h"
 #include "core/engine/sql/ast/statement.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/sql/parser.h"
 #include "core/engine/txn/catalog/bootstrap.h"
 #include "core/engine/txn/state/memory_volume.h"
@@ -200,7 +201,7 @@ class TestDatabase {
       sql::ParseOptions options;
       options.allow_parameters = true;
       const sql::ParseResult parsed = sql::Parse(sql, options, &arena);
-      if (IsDdl(*parsed.statement)) {
+      if (sql::HasTrait(*parsed.statement, sql::Trait::kDdl)) {
         last_ = ExecuteDdl(session_, *parsed.statement, sql, sink);
       } else {
         auto prepared = Prepare(session_, *parsed.statement, sql);

@@ -32,11 +32,6 @@ class CatalogView;
 
 namespace sixfold::exec {
 
-/// Returns true if `tree` is a statement that ExecuteDdl() accepts.
-bool IsDdl(const sql::Statement& tree);
-/// Returns true for CREATE TEMPORARY TABLE and DROP TEMPORARY TABLE, which do not commit
-/// implicitly.
-bool IsTemporaryDdl(const sql::Statement& tree);
 /// Executes a DDL statement whose source is `text`. `parameters` holds the values of the `?`
 /// placeholders and stored program variables in CREATE TABLE ... SELECT. Throws SqlError on
 /// failure.
@@ -48,9 +43,6 @@ StatementResult ExecuteDdl(SessionContext& session, const sql::Statement& tree,
 /// privileges.
 StatementResult RebuildTable(SessionContext& session, const sql::TableName& table);
 
-/// Returns true if `tree` is a statement that ExecuteAccountStatement() accepts, such as CREATE
-/// USER, GRANT, REVOKE, SET PASSWORD or SET DEFAULT ROLE.
-bool IsAccountStatement(const sql::Statement& tree);
 /// Returns true if `tree` is a SET PASSWORD or ALTER USER ... IDENTIFIED statement that changes
 /// only the session's own account. Every account may run such a statement, even if its password has
 /// expired.

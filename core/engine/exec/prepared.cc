@@ -14,6 +14,7 @@
 #include "core/engine/plan/query/block.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/txn/catalog/catalog_view.h"
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/compare.h"
@@ -36,12 +37,6 @@ bool SameParameterType(const types::DataType& planned, const Parameter& given) {
   }
   return planned.scale == given.type.scale ||
          !(planned.id == types::TypeId::kDecimal || planned.IsTemporal());
-}
-
-bool ChangesRows(const sql::Statement& tree) {
-  using Kind = sql::Statement::Kind;
-  return tree.kind == Kind::kInsert || tree.kind == Kind::kUpdate || tree.kind == Kind::kDelete ||
-         tree.kind == Kind::kLoadData;
 }
 
 /// Throws ER_WRONG_VALUE (1525) if the plan compares a date with a constant string that is not a
@@ -222,7 +217,7 @@ class PreparedPlan final : public PreparedStatement {
     RequireConvertibleParameters(parameters);
     for (const std::string& text : plan_->memory.unresolved_hints)
       session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kUnresolvedHintName, text);
-    if (ChangesRows(tree_)) session.transaction().MarkReadsForChanges();
+    if (sql::HasTrait(tree_, sql::Trait::kChangesRows)) session.transaction().MarkReadsForChanges();
     if (tree_.kind == sql::Statement::Kind::kDo && needs_transaction())
       session.transaction().MarkLockingReads();
     Execution execution(session, Subqueries(), parameters, plan_->memory.constant_count,

@@ -11,6 +11,7 @@
 #include "core/engine/exec/handler.h"
 #include "core/engine/sql/ast/ast.h"
 #include "core/engine/sql/ast/replica.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -36,11 +37,6 @@
 
 namespace sixfold::server {
 namespace {
-
-bool IsRowChange(const sql::Statement& tree) {
-  using Kind = sql::Statement::Kind;
-  return tree.kind == Kind::kInsert || tree.kind == Kind::kUpdate || tree.kind == Kind::kDelete;
-}
 
 using sql::Statement;
 
@@ -75,7 +71,7 @@ void ReleaseHandlerTables(exec::Handlers& handlers, const Statement& tree) {
     case Statement::Kind::kAlterDatabase:
       return;
     default:
-      if (exec::IsDdl(tree)) handlers.ReleaseMetadataLocks(/*all=*/true);
+      if (sql::HasTrait(tree, sql::Trait::kDdl)) handlers.ReleaseMetadataLocks(/*all=*/true);
   }
 }
 
@@ -174,7 +170,8 @@ ExecutedStatement Dispatcher::Dispatch(const StatementRequest& request, exec::Re
   const Statement& tree = *request.tree;
   session_.limits().Admit(tree);
   if (SkipDumpedSystemStatement(session_, tree)) return {};
-  if (!bracket_.in_function() && NeedsWriterLease(tree)) AwaitWriterLease(session_);
+  if (!bracket_.in_function() && !sql::HasTrait(tree, sql::Trait::kNeedsNoWriterLease))
+    AwaitWriterLease(session_);
   // The steps of two-phase commit must not stop halfway.
   const WorkMonitorScope monitor(tree.kind == Kind::kXa ? nullptr : &session_.limits());
   if (session_.transaction_state().xa() != nullptr) RequireAllowedInXa(session_, tree);
@@ -182,7 +179,8 @@ ExecutedStatement Dispatcher::Dispatch(const StatementRequest& request, exec::Re
     ReleaseHandlerTables(*session_.resources().handlers(), tree);
   // Any other statement could reveal what earlier statements have read from undecided commits.
   const bool ends_transaction = tree.kind == Kind::kCommit || tree.kind == Kind::kRollback;
-  if (!IsRowChange(tree) && !ends_transaction && !bracket_.in_function())
+  if (!sql::HasTrait(tree, sql::Trait::kMayReadUndecidedCommits) && !ends_transaction &&
+      !bracket_.in_function())
     bracket_.AwaitDependencies();
   if (CoordinatorSession* const coordinator = runner_.coordinator())
     if (auto executed = coordinator->TryDispatch(request, sink)) return *std::move(executed);
@@ -219,7 +217,8 @@ ExecutedStatement Dispatcher::Dispatch(const StatementRequest& request, exec::Re
       break;
   }
   plans_.EnterStage("executing");
-  if (exec::IsDdl(tree) || exec::IsAccountStatement(tree)) return RunDdl(request, sink);
+  if (sql::HasTrait(tree, sql::Trait::kDdl | sql::Trait::kAccountManagement))
+    return RunDdl(request, sink);
   return RunServerStatement(request, sink);
 }
 
@@ -232,8 +231,9 @@ ExecutedStatement Dispatcher::RunQueryOrChange(const StatementRequest& request,
   const auto run = [&] { return plans_.Run(request, sink); };
   const bool may_reply_early =
       request.tree->kind != Statement::Kind::kInsert && runner_.programs().running() == nullptr;
-  ExecutedStatement executed =
-      IsRowChange(*request.tree) ? bracket_.RunChange(run, may_reply_early) : bracket_.Run(run);
+  ExecutedStatement executed = sql::HasTrait(*request.tree, sql::Trait::kMayReadUndecidedCommits)
+                                   ? bracket_.RunChange(run, may_reply_early)
+                                   : bracket_.Run(run);
   // SET insert_id applies to one statement.
   if (request.tree->kind == Statement::Kind::kInsert &&
       session_.settings().Variable(vars::InsertId()).integer != 0) {
@@ -280,7 +280,8 @@ ExecutedStatement Dispatcher::RunCommit(const StatementRequest& request) {
 
 ExecutedStatement Dispatcher::RunDdl(const StatementRequest& request, exec::ResultSink& sink) {
   runner_.programs().ReleaseProcedureHolds();
-  if (exec::IsTemporaryDdl(*request.tree)) return RunTemporaryDdl(request, sink);
+  if (sql::HasTrait(*request.tree, sql::Trait::kTemporaryDdl))
+    return RunTemporaryDdl(request, sink);
   return RunAsDdl(*request.tree, [&] { return ExecuteDdl(request, sink); });
 }
 
@@ -343,7 +344,7 @@ exec::StatementResult Dispatcher::ExecuteDdl(const StatementRequest& request,
   RequireReadWriteTransaction();
   StatementLogger logger(session_, *request.tree, request.text);
   exec::StatementResult result =
-      exec::IsDdl(*request.tree)
+      sql::HasTrait(*request.tree, sql::Trait::kDdl)
           ? exec::ExecuteDdl(session_, *request.tree, request.text, sink, request.parameters)
           : exec::ExecuteAccountStatement(session_, *request.tree, sink);
   logger.Log();

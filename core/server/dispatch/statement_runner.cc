@@ -9,6 +9,7 @@
 #include "core/engine/exec/ddl.h"
 #include "core/engine/exec/statement.h"
 #include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/sql/parser.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -31,26 +32,6 @@ namespace sixfold::server {
 namespace {
 
 using sql::Statement;
-
-/// Returns true if the statement counts toward MAX_UPDATES_PER_HOUR.
-bool IsUpdate(const Statement& tree) {
-  switch (tree.kind) {
-    case Statement::Kind::kInsert:
-    case Statement::Kind::kUpdate:
-    case Statement::Kind::kDelete:
-    case Statement::Kind::kLoadData:
-      return true;
-    default:
-      return exec::IsDdl(tree) || exec::IsAccountStatement(tree);
-  }
-}
-
-/// Returns true if a rollback undoes all effects of the statement and it reads no input from the
-/// client, so that it can be executed again.
-bool IsRetryable(const Statement& tree) {
-  return tree.kind == Statement::Kind::kSelect || tree.kind == Statement::Kind::kInsert ||
-         tree.kind == Statement::Kind::kUpdate || tree.kind == Statement::Kind::kDelete;
-}
 
 /// Passes the rows of one statement to the ReplyWriter and counts them.
 class ReplyRows final : public exec::ResultSink {
@@ -83,20 +64,6 @@ class ReplyRows final : public exec::ResultSink {
 };
 
 }  // namespace
-
-bool KeepsDiagnostics(const Statement& tree) {
-  if (tree.kind == Statement::Kind::kGetDiagnostics) return true;
-  if (tree.kind != Statement::Kind::kShow) return false;
-  switch (sql::As<sql::ShowStatement>(tree).show) {
-    case sql::ShowKind::kWarnings:
-    case sql::ShowKind::kErrors:
-    case sql::ShowKind::kCountWarnings:
-    case sql::ShowKind::kCountErrors:
-      return true;
-    default:
-      return false;
-  }
-}
 
 StatementRunner::StatementRunner(Server& server, Session& session, ReplyWriter& reply,
                                  CommitListener* listener)
@@ -145,14 +112,16 @@ StatementRunner::Outcome StatementRunner::Run(const StatementRequest& request) {
 /// Starts the statement and checks that the account may run one. Returns false if this instance
 /// has been fenced, in which case it must not answer at all.
 bool StatementRunner::Admit(const StatementRequest& request) {
-  session_.BeginStatement(request.statement_text, KeepsDiagnostics(*request.tree));
+  session_.BeginStatement(request.statement_text,
+                          sql::HasTrait(*request.tree, sql::Trait::kKeepsDiagnostics));
   conditions_at_start_ = session_.diagnostics().total();
   if (request.slot.owner != PlanSlot::Owner::kPreparedStatement)
     WarnAboutSyntax(session_, *request.tree);
   monitor_.Begin(request);
   if (session_.security().bound_account() != nullptr &&
       session_.security().bound_account()->account.limits.any()) {
-    server_.accounts().CountStatement(session_, IsUpdate(*request.tree));
+    server_.accounts().CountStatement(session_,
+                                      sql::HasTrait(*request.tree, sql::Trait::kCountsAsUpdate));
   }
   if (server_.instance().fenced()) return false;
   if (session_.security().must_change_password() &&
@@ -176,8 +145,8 @@ void StatementRunner::ExecuteWithRetries(const StatementRequest& request) {
       return;
     } catch (const SqlError& error) {
       const bool retry = error.code() == ErrorCode::kTableDefChanged && attempt < kMaxAttempts &&
-                         IsRetryable(*request.tree) && !rows.began() && request.sink == nullptr &&
-                         !session_.statement().has_external_effects();
+                         sql::HasTrait(*request.tree, sql::Trait::kRetryable) && !rows.began() &&
+                         request.sink == nullptr && !session_.statement().has_external_effects();
       if (!retry) throw;
       session_.diagnostics().Clear();
     }

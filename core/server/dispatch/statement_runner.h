@@ -40,10 +40,6 @@ class Session;
 class SessionPrograms;
 class WriteForwarder;
 
-/// Returns true for SHOW WARNINGS and the other statements that inspect the diagnostics area and
-/// therefore must not clear it.
-bool KeepsDiagnostics(const sql::Statement& tree);
-
 class StatementRunner {
  public:
   enum class Outcome {

@@ -1,16 +1,13 @@
 #include "core/server/dispatch/writer_lease.h"
 
-#include <algorithm>
 #include <chrono>
 #include <thread>
 
 #include "core/base/blocking.h"
 #include "core/base/clock.h"
-#include "core/engine/sql/ast/ast.h"
 #include "core/engine/txn/transaction_manager.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
-#include "core/server/dispatch/statement_runner.h"
 #include "core/server/instance.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
@@ -21,19 +18,6 @@ namespace {
 constexpr std::chrono::milliseconds kLeasePollInterval(2);
 
 }  // namespace
-
-bool NeedsWriterLease(const sql::Statement& tree) {
-  using Kind = sql::Statement::Kind;
-  if (KeepsDiagnostics(tree)) return false;
-  if (const auto* show = sql::TryAs<sql::ShowStatement>(&tree)) {
-    return show->show != sql::ShowKind::kProcesslist && show->show != sql::ShowKind::kStatus &&
-           show->show != sql::ShowKind::kVariables;
-  }
-  constexpr Kind kLocalKinds[] = {Kind::kCommit,     Kind::kRollback, Kind::kUnlockTables,
-                                  Kind::kDeallocate, Kind::kKill,     Kind::kShutdown,
-                                  Kind::kAlterSystem};
-  return std::ranges::count(kLocalKinds, tree.kind) == 0;
-}
 
 void AwaitWriterLease(Session& session) {
   Instance& instance = session.server().instance();

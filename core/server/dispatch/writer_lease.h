@@ -2,17 +2,9 @@
 // storage/client/writer/epoch_lease.h describes the lease.
 #pragma once
 
-namespace sixfold::sql {
-struct Statement;
-}  // namespace sixfold::sql
-
 namespace sixfold::server {
 
 class Session;
-
-/// Returns false for the statements that inspect or end work on this instance, such as SHOW
-/// PROCESSLIST, KILL and ROLLBACK, and for COMMIT, which the copies themselves refuse.
-bool NeedsWriterLease(const sql::Statement& tree);
 
 /// Waits until the writer's lease covers the time of the call. Returns at once on a reader and in a
 /// single-host cluster. Throws ER_QUERY_INTERRUPTED (1317) if the session is killed, and

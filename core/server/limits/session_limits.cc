@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/server/session/session.h"
@@ -33,29 +34,6 @@ int64_t ShareOfOneSession(uint64_t memory_bytes) {
 int64_t ShareOfAllSessions(uint64_t memory_bytes) {
   return static_cast<int64_t>(
       std::max(MemoryLimits::EffectiveBytes(memory_bytes) / 4 * 3, kMinSessionBytes));
-}
-
-bool ReleasesMemory(const sql::Statement& statement) {
-  using enum sql::Statement::Kind;
-  switch (statement.kind) {
-    case kCommit:
-    case kRollback:
-    case kXa:
-    case kDeallocate:
-    case kDropTable:
-    case kTruncateTable:
-    case kUnlockTables:
-    case kKill:
-      return true;
-    default:
-      return false;
-  }
-}
-
-bool RetainsLittleMemory(const sql::Statement& statement) {
-  using enum sql::Statement::Kind;
-  return statement.kind == kSelect || statement.kind == kShow || statement.kind == kSetVariables ||
-         statement.kind == kGetDiagnostics || statement.kind == kRollbackToSavepoint;
 }
 
 }  // namespace
@@ -98,8 +76,8 @@ bool SessionLimits::HasRoom(size_t bytes) const {
 }
 
 void SessionLimits::Admit(const sql::Statement& statement) const {
-  if (HasRoom() || ReleasesMemory(statement)) return;
-  if (RetainsLittleMemory(statement) &&
+  if (HasRoom() || sql::HasTrait(statement, sql::Trait::kReleasesMemory)) return;
+  if (sql::HasTrait(statement, sql::Trait::kRetainsLittleMemory) &&
       IsWithin(0, limits_.session_bytes / 8 * 9, limits_.total_bytes / 8 * 9)) {
     return;
   }

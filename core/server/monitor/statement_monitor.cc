@@ -8,10 +8,10 @@
 
 #include "core/base/clock.h"
 #include "core/base/memory_account.h"
-#include "core/engine/exec/ddl.h"
 #include "core/engine/exec/result_sink.h"
 #include "core/engine/exec/statement.h"
 #include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/txn/transaction_manager.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/server/auth/accounts.h"
@@ -51,45 +51,24 @@ StatusCounters::Work WorkOf(const Statement& tree) {
     case Statement::Kind::kCommit:
       return Work::kCommit;
     default:
-      return exec::IsDdl(tree) ? Work::kDdl : Work::kOther;
+      return sql::HasTrait(tree, sql::Trait::kDdl) ? Work::kDdl : Work::kOther;
   }
 }
 
 /// Returns true if the statement can contain a password. For other statements, the history skips
 /// the scan for passwords.
 bool MayHavePasswords(const Statement& tree) {
-  switch (tree.kind) {
-    case Statement::Kind::kCreateRoutine:
-    case Statement::Kind::kCreateTrigger:
-    case Statement::Kind::kEvent:
-    case Statement::Kind::kPrepare:
-    case Statement::Kind::kReplica:
-    case Statement::Kind::kUnsupported:
-      return true;
-    case Statement::Kind::kCall:
-      return absl::StartsWithIgnoreCase(
-          std::string(sql::As<sql::CallStatement>(tree).procedure.table), "rds_set_external_");
-    default:
-      return exec::IsAccountStatement(tree);
-  }
+  if (const auto* call = sql::TryAs<sql::CallStatement>(&tree))
+    return absl::StartsWithIgnoreCase(std::string(call->procedure.table), "rds_set_external_");
+  return sql::HasTrait(tree, sql::Trait::kMayHavePasswords);
 }
 
 uint32_t AuditEventsOf(const Statement& tree) {
-  if (exec::IsAccountStatement(tree)) return AuditLog::kQuery | AuditLog::kQueryDcl;
-  if (exec::IsDdl(tree)) return AuditLog::kQuery | AuditLog::kQueryDdl;
-  switch (tree.kind) {
-    case Statement::Kind::kSelect:
-    case Statement::Kind::kInsert:
-    case Statement::Kind::kUpdate:
-    case Statement::Kind::kDelete:
-    case Statement::Kind::kLoadData:
-    case Statement::Kind::kDo:
-    case Statement::Kind::kHandler:
-    case Statement::Kind::kCall:
-      return AuditLog::kQuery | AuditLog::kQueryDml;
-    default:
-      return AuditLog::kQuery;
-  }
+  if (sql::HasTrait(tree, sql::Trait::kAccountManagement))
+    return AuditLog::kQuery | AuditLog::kQueryDcl;
+  if (sql::HasTrait(tree, sql::Trait::kDdl)) return AuditLog::kQuery | AuditLog::kQueryDdl;
+  if (sql::HasTrait(tree, sql::Trait::kDml)) return AuditLog::kQuery | AuditLog::kQueryDml;
+  return AuditLog::kQuery;
 }
 
 std::string_view AuditOperationOf(const Statement& tree) {
@@ -135,26 +114,13 @@ Counted CountedOf(const Statement& tree) {
   }
 }
 
-/// Returns true for the statements that log_slow_admin_statements applies to.
-bool IsAdministrative(const Statement& tree) {
-  switch (tree.kind) {
-    case Statement::Kind::kAlterTable:
-    case Statement::Kind::kCreateIndex:
-    case Statement::Kind::kDropIndex:
-    case Statement::Kind::kMaintainTable:
-      return true;
-    default:
-      return false;
-  }
-}
-
 }  // namespace
 
 void StatementMonitor::Begin(const StatementRequest& request) {
   const Statement& tree = *request.tree;
   begun_ = true;
   may_have_passwords_ = MayHavePasswords(tree);
-  is_administrative_ = IsAdministrative(tree);
+  is_administrative_ = sql::HasTrait(tree, sql::Trait::kAdministrative);
   work_ = WorkOf(tree);
   text_ = request.statement_text;
   // The parameters of an EXECUTE are no longer valid once the connection is parked.

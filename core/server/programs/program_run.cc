@@ -1,6 +1,7 @@
 #include "core/server/programs/program_run.h"
 
 #include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/types/convert.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/sql_mode.h"
@@ -33,7 +34,7 @@ class ValueSink final : public exec::ResultSink {
 bool ClearsDiagnostics(const Instruction& instruction) {
   switch (instruction.op) {
     case Op::kStatement:
-      return !KeepsDiagnostics(*instruction.statement);
+      return !sql::HasTrait(*instruction.statement, sql::Trait::kKeepsDiagnostics);
     case Op::kAssign:
     case Op::kOperand:
     case Op::kJumpUnless:

@@ -6,6 +6,7 @@
 #include "core/base/text.h"
 #include "core/engine/exec/parameter_conversion.h"
 #include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/sql/parser.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -26,47 +27,9 @@
 namespace sixfold::server {
 namespace {
 
-using Kind = sql::Statement::Kind;
 using types::DataType;
 using types::TypeId;
 using types::Value;
-
-bool IsPlannedByExecutor(const sql::Statement& tree) {
-  switch (tree.kind) {
-    case Kind::kSelect:
-    case Kind::kInsert:
-    case Kind::kUpdate:
-    case Kind::kDelete:
-    case Kind::kDo:
-      return true;
-    case Kind::kExplain:
-      return sql::As<sql::ExplainStatement>(tree).statement != nullptr;
-    default:
-      return false;
-  }
-}
-
-bool MayBePrepared(const sql::Statement& tree) {
-  switch (tree.kind) {
-    case Kind::kPrepare:
-    case Kind::kExecute:
-    case Kind::kDeallocate:
-    case Kind::kLoadData:
-    case Kind::kLockTables:
-    case Kind::kUnlockTables:
-    case Kind::kHandler:
-    case Kind::kXa:
-    case Kind::kHelp:
-    case Kind::kGetDiagnostics:
-    case Kind::kSignal:
-    case Kind::kReferenceSystem:
-    case Kind::kTablespace:
-    case Kind::kUnsupported:
-      return false;
-    default:
-      return true;
-  }
-}
 
 // Plans the statement. This reads the catalog, so it uses a short transaction unless one is open.
 std::unique_ptr<exec::PreparedStatement> Plan(Session& session, const Prepared& prepared) {
@@ -213,10 +176,12 @@ void ParseAndPlan(Session& session, Prepared* prepared) {
   if (parsed.parameter_count > UINT16_MAX) throw MakeError(ErrorCode::kPsManyParam);
   prepared->tree = parsed.statement;
   prepared->parameter_count = parsed.parameter_count;
-  if (!MayBePrepared(*prepared->tree)) throw MakeError(ErrorCode::kUnsupportedPs);
+  if (sql::HasTrait(*prepared->tree, sql::Trait::kNotPreparable))
+    throw MakeError(ErrorCode::kUnsupportedPs);
   // Throws ER_NO_DB_ERROR (1046) if a table has no database.
   TablesChangedBy(session, *prepared->tree);
-  if (IsPlannedByExecutor(*prepared->tree)) prepared->plan = Plan(session, *prepared);
+  if (sql::HasTrait(*prepared->tree, sql::Trait::kPlannedWhenPrepared))
+    prepared->plan = Plan(session, *prepared);
 }
 
 }  // namespace

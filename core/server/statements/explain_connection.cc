@@ -2,6 +2,7 @@
 // from its text, with that session's current database.
 #include "core/engine/catalog/accounts.h"
 #include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/sql/parser.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -21,16 +22,7 @@ namespace {
 bool IsExplainable(std::string_view text) {
   Arena arena;
   const sql::ParseResult parsed = sql::Parse(text, {}, &arena);
-  using Kind = sql::Statement::Kind;
-  switch (parsed.statement->kind) {
-    case Kind::kSelect:
-    case Kind::kInsert:
-    case Kind::kUpdate:
-    case Kind::kDelete:
-      return true;
-    default:
-      return false;
-  }
+  return sql::HasTrait(*parsed.statement, sql::Trait::kExplainable);
 }
 
 std::string_view FormatClause(sql::ExplainFormat format) {

@@ -8,6 +8,7 @@
 
 #include "core/engine/exec/ddl.h"
 #include "core/engine/exec/statement.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/txn/catalog/catalog_view.h"
 #include "core/engine/txn/catalog/missing_table.h"
 #include "core/engine/txn/lock/instance_lock.h"
@@ -219,25 +220,10 @@ namespace {
 /// for account statements, whose tables cannot be locked, and ER_LOCK_OR_ACTIVE_TRANSACTION (1192)
 /// for the others.
 void RequireAllowedUnderLockTables(const Statement& tree) {
-  using Kind = Statement::Kind;
-  if (exec::IsAccountStatement(tree)) throw MakeError(ErrorCode::kTableNotLocked, "user");
-  const auto* drop = sql::TryAs<sql::DropRoutineStatement>(&tree);
-  if (drop != nullptr && drop->routine == sql::RoutineKind::kTrigger) return;
-  switch (tree.kind) {
-    case Kind::kCreateDatabase:
-    case Kind::kAlterDatabase:
-    case Kind::kDropDatabase:
-    case Kind::kCreateView:
-    case Kind::kDropView:
-    case Kind::kCreateRoutine:
-    case Kind::kAlterRoutine:
-    case Kind::kDropRoutine:
-    case Kind::kEvent:
-    case Kind::kTablespace:
-      throw MakeError(ErrorCode::kLockOrActiveTransaction);
-    default:
-      break;
-  }
+  if (sql::HasTrait(tree, sql::Trait::kAccountManagement))
+    throw MakeError(ErrorCode::kTableNotLocked, "user");
+  if (sql::HasTrait(tree, sql::Trait::kForbiddenUnderLockTables))
+    throw MakeError(ErrorCode::kLockOrActiveTransaction);
 }
 
 /// Returns the table whose triggers the statement changes, or an empty list.

@@ -3,6 +3,7 @@
 #include "core/base/bytes.h"
 #include "core/engine/exec/ddl.h"
 #include "core/engine/exec/statement.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/txn/commit_refusal.h"
 #include "core/engine/txn/lock/instance_lock.h"
 #include "core/engine/txn/transaction_manager.h"
@@ -208,24 +209,6 @@ exec::StatementResult Recover(StatementContext& context, const sql::XaStatement&
   return rows.Finish();
 }
 
-/// Returns true if the statement would end the branch's transaction outside the XA protocol.
-bool EndsTransaction(const sql::Statement& tree) {
-  using Kind = sql::Statement::Kind;
-  switch (tree.kind) {
-    case Kind::kStartTransaction:
-    case Kind::kCommit:
-    case Kind::kRollback:
-    case Kind::kLockTables:
-    case Kind::kUnlockTables:
-    case Kind::kFlush:
-    case Kind::kReplica:
-    case Kind::kMaintainTable:
-      return true;
-    default:
-      return (exec::IsDdl(tree) && !exec::IsTemporaryDdl(tree)) || exec::IsAccountStatement(tree);
-  }
-}
-
 }  // namespace
 
 XaBranch::XaBranch(txn::PreparedTransactions& branches, Xid xid)
@@ -256,14 +239,12 @@ void XaBranch::ThrowWrongState() const {
 }
 
 void RequireAllowedInXa(Session& session, const sql::Statement& tree) {
-  using Kind = sql::Statement::Kind;
-  const bool savepoint = tree.kind == Kind::kSavepoint || tree.kind == Kind::kRollbackToSavepoint ||
-                         tree.kind == Kind::kReleaseSavepoint;
-  if (EndsTransaction(tree) ||
+  const bool savepoint = sql::HasTrait(tree, sql::Trait::kUsesSavepoint);
+  if (sql::HasTrait(tree, sql::Trait::kForbiddenInXa) ||
       (savepoint && session.transaction_state().xa()->state() != State::kActive)) {
     session.transaction_state().xa()->ThrowWrongState();
   }
-  if (exec::IsTemporaryDdl(tree) && DetachesOnPrepare(session)) {
+  if (sql::HasTrait(tree, sql::Trait::kTemporaryDdl) && DetachesOnPrepare(session)) {
     throw MakeError(ErrorCode::kXaTempTable);
   }
 }

@@ -111,8 +111,6 @@ void RequireSystemUserForDefiner(SessionContext& session, std::string_view defin
 /// recreate the object. This is the session's character set if the text reads the same in it.
 /// Otherwise it is utf8mb4, in which definitions are stored.
 std::string ClientCharsetFor(SessionContext& session, std::string_view text);
-/// Returns true if the statement is ANALYZE TABLE with UPDATE HISTOGRAM or DROP HISTOGRAM.
-bool ChangesHistograms(const sql::Statement& tree);
 /// Updates or drops histograms, and sends one status row for each column to `sink`.
 StatementResult ChangeHistograms(SessionContext& session, const sql::MaintainTableStatement& tree,
                                  ResultSink& sink);

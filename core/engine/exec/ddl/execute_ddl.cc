@@ -19,17 +19,6 @@ bool IsRoutine(sql::RoutineKind kind) {
 
 }  // namespace
 
-bool IsDdl(const sql::Statement& tree) {
-  return (tree.kind >= Kind::kCreateDatabase && tree.kind <= Kind::kAlterRoutine) ||
-         ChangesHistograms(tree);
-}
-
-bool IsTemporaryDdl(const sql::Statement& tree) {
-  if (const auto* create = sql::TryAs<sql::CreateTableStatement>(&tree)) return create->temporary;
-  if (const auto* drop = sql::TryAs<sql::DropTableStatement>(&tree)) return drop->temporary;
-  return false;
-}
-
 StatementResult ExecuteDdl(SessionContext& session, const sql::Statement& tree,
                            std::string_view text, ResultSink& sink,
                            std::span<const Parameter> parameters) {

@@ -8,6 +8,7 @@ namespace sixfold::sql {
 
 /// The base of all statement nodes. Use As() or TryAs() to cast it according to `kind`.
 struct Statement {
+  /// Each kind has a row in statement_traits.cc.
   enum class Kind : uint8_t {
     kSelect,
     kInsert,
@@ -33,7 +34,7 @@ struct Statement {
     kPrepare,
     kExecute,
     kDeallocate,
-    // DDL. The parser treats the range from kCreateDatabase to kAlterRoutine as implicit commits.
+    // DDL.
     kCreateDatabase,
     kAlterDatabase,
     kDropDatabase,
@@ -91,6 +92,8 @@ struct Statement {
     kReturn,
     kCursor,
   };
+  static constexpr size_t kKindCount = static_cast<size_t>(Kind::kCursor) + 1;
+
   explicit Statement(Kind k) : kind(k) {}
 
   Kind kind;

@@ -1,5 +1,6 @@
 // Parses the parameters, characteristics and bodies of stored routines, and checks which statements
 // a body may contain.
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/sql/parse/grammar.h"
 #include "core/engine/sql/program_scope.h"
 #include "core/engine/types/error/error_codes.h"
@@ -49,12 +50,6 @@ std::string_view ForbiddenStatementName(const Statement& statement) {
   }
 }
 
-bool IsTemporary(const Statement& statement) {
-  if (const auto* create = TryAs<CreateTableStatement>(&statement)) return create->temporary;
-  if (const auto* drop = TryAs<DropTableStatement>(&statement)) return drop->temporary;
-  return false;
-}
-
 bool SetsAutocommit(const SetVariablesStatement& set) {
   for (const SetItem& item : set.items) {
     if (item.target == SetTarget::kSystemVariable && EqualNames(item.name, "autocommit")) {
@@ -64,58 +59,15 @@ bool SetsAutocommit(const SetVariablesStatement& set) {
   return false;
 }
 
-/// Returns true if the statement ends the current transaction, explicitly or by an implicit commit.
-bool EndsTransaction(const Statement& statement) {
-  if (statement.kind >= Kind::kCreateDatabase && statement.kind <= Kind::kAlterRoutine) {
-    return !IsTemporary(statement);
-  }
-  switch (statement.kind) {
-    case Kind::kStartTransaction:
-    case Kind::kCommit:
-    case Kind::kCreateUser:
-    case Kind::kAlterUser:
-    case Kind::kDropUser:
-    case Kind::kRenameUser:
-    case Kind::kCreateRole:
-    case Kind::kDropRole:
-    case Kind::kGrant:
-    case Kind::kRevoke:
-    case Kind::kSetPassword:
-    case Kind::kReplica:
-    case Kind::kXa:
-      return true;
-    case Kind::kRollback:
-      return true;
-    default:
-      return false;
-  }
-}
-
-bool ReturnsRows(const Statement& statement) {
-  switch (statement.kind) {
-    case Kind::kSelect:
-      return As<SelectStatement>(statement).query->into.kind == IntoKind::kNone;
-    case Kind::kShow:
-    case Kind::kDescribe:
-    case Kind::kExplain:
-    case Kind::kMaintainTable:
-      return true;
-    default:
-      return false;
-  }
-}
-
 /// Updates the flags of `program` that say which kinds of statement it contains.
 void RecordStatementFlags(const Statement& statement, Program* program) {
-  program->returns_rows |= ReturnsRows(statement);
-  program->ends_transaction |= EndsTransaction(statement);
+  program->returns_rows |= HasTrait(statement, Trait::kReturnsRows);
+  program->ends_transaction |= HasTrait(statement, Trait::kEndsTransaction);
   program->has_flush |= statement.kind == Kind::kFlush;
   const auto* unsupported = TryAs<UnsupportedStatement>(&statement);
   program->has_reset |= statement.kind == Kind::kResetPersist ||
                         (unsupported != nullptr && unsupported->what == "RESET");
-  program->has_dynamic_sql |= statement.kind == Kind::kPrepare ||
-                              statement.kind == Kind::kExecute ||
-                              statement.kind == Kind::kDeallocate;
+  program->has_dynamic_sql |= HasTrait(statement, Trait::kDynamicSql);
   if (const auto* set = TryAs<SetVariablesStatement>(&statement)) {
     program->sets_autocommit |= SetsAutocommit(*set);
   }

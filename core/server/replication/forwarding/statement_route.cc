@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "core/base/work_monitor.h"
-#include "core/engine/exec/ddl.h"
 #include "core/engine/exec/statement.h"
 #include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/names.h"
@@ -124,8 +124,10 @@ class StatementRouter {
   void RequireSupported() const {
     if (tree_.kind == Kind::kXa) RefuseWithForwarding("XA transactions");
     if (tree_.kind == Kind::kLockTables) RefuseWithForwarding("LOCK TABLES");
-    if (exec::IsAccountStatement(tree_)) RefuseWithForwarding("account management");
-    if (exec::IsDdl(tree_) && !exec::IsTemporaryDdl(tree_) &&
+    if (sql::HasTrait(tree_, sql::Trait::kAccountManagement))
+      RefuseWithForwarding("account management");
+    if (sql::HasTrait(tree_, sql::Trait::kDdl) &&
+        !sql::HasTrait(tree_, sql::Trait::kTemporaryDdl) &&
         !ChangesTemporaryTablesOnly(session_, tree_))
       RefuseWithForwarding("DDL");
     const auto* flush = sql::TryAs<sql::FlushStatement>(&tree_);

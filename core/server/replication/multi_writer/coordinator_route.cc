@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/sql/token_editor.h"
 #include "core/engine/txn/state/temporary_tables.h"
 #include "core/engine/types/error/error_codes.h"
@@ -50,15 +51,6 @@ bool NamesProgramVariable(StatementRunner& runner, const StatementRequest& reque
   const sql::TokenEditor tokens(request.text, request.tree->span, runner.session().sql_mode());
   return std::ranges::any_of(run->code().program->variables,
                              [&](const auto& variable) { return HasName(tokens, variable.name); });
-}
-
-/// Returns true for the statements that may build an index or rebuild a table.
-bool MayCopyRows(const sql::Statement& tree) {
-  if (const auto* maintain = sql::TryAs<sql::MaintainTableStatement>(&tree)) {
-    return maintain->maintain == sql::MaintainKind::kOptimize ||
-           maintain->maintain == sql::MaintainKind::kRepair;
-  }
-  return tree.kind == StatementKind::kAlterTable || tree.kind == StatementKind::kCreateIndex;
 }
 
 CoordinatorRoute RouteTableChange(StatementRunner& runner, const StatementRequest& request) {
@@ -122,7 +114,8 @@ bool ConcernsPeer(const sql::Statement& tree) {
   if (const auto* set = sql::TryAs<sql::SetVariablesStatement>(&tree))
     return SetsGlobalVariable(*set);
   if (const auto* show = sql::TryAs<sql::ShowStatement>(&tree))
-    return KeepsDiagnostics(tree) || show->show == sql::ShowKind::kProcesslist;
+    return sql::HasTrait(tree, sql::Trait::kKeepsDiagnostics) ||
+           show->show == sql::ShowKind::kProcesslist;
   if (const auto* call = sql::TryAs<sql::CallStatement>(&tree))
     return EqualNames(call->procedure.table, "rds_kill") ||
            EqualNames(call->procedure.table, "rds_kill_query");
@@ -137,7 +130,7 @@ bool ConcernsPeer(const sql::Statement& tree) {
 
 CoordinatorRoute ChooseCoordinatorRoute(StatementRunner& runner, const StatementRequest& request) {
   const sql::Statement& tree = *request.tree;
-  if (MayCopyRows(tree)) return RouteTableChange(runner, request);
+  if (sql::HasTrait(tree, sql::Trait::kMayCopyRows)) return RouteTableChange(runner, request);
   if (const auto* xa = sql::TryAs<sql::XaStatement>(&tree)) return RouteXa(runner, *xa);
   if (!ConcernsCoordinator(tree)) return CoordinatorRoute::kPeer;
   if (NamesProgramVariable(runner, request))

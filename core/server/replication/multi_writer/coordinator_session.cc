@@ -6,6 +6,7 @@
 
 #include "core/base/log.h"
 #include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/sql/token_editor.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/server/connection_registry.h"
@@ -43,22 +44,6 @@ forwarding::ForwardedStatement FormForCoordinator(StatementRunner& runner,
   if (statement.is_prepared)
     statement.parameters.assign(request.parameters.begin(), request.parameters.end());
   return statement;
-}
-
-/// Returns false for a statement that leaves an open transaction open.
-bool MayEndTransaction(const sql::Statement& tree) {
-  using Kind = sql::Statement::Kind;
-  const auto* xa = sql::TryAs<sql::XaStatement>(&tree);
-  if (xa != nullptr) return xa->command != sql::XaCommand::kEnd;
-  return tree.kind != Kind::kSelect && tree.kind != Kind::kInsert && tree.kind != Kind::kUpdate &&
-         tree.kind != Kind::kDelete && tree.kind != Kind::kRollback;
-}
-
-bool OnlyReads(const sql::Statement& tree) {
-  const auto* xa = sql::TryAs<sql::XaStatement>(&tree);
-  return tree.kind == sql::Statement::Kind::kShow ||
-         (xa != nullptr &&
-          (xa->command == sql::XaCommand::kStart || xa->command == sql::XaCommand::kRecover));
 }
 
 bool EndsConnection(Session& session, const sql::Statement& tree) {
@@ -104,7 +89,8 @@ std::optional<ExecutedStatement> CoordinatorSession::Forward(const StatementRequ
                                         ? forwarding::ResultRelay(runner_.reply())
                                         : forwarding::ResultRelay(sink);
   const bool may_commit =
-      !OnlyReads(tree) && (!remote_.in_transaction() || MayEndTransaction(tree));
+      !sql::HasTrait(tree, sql::Trait::kCommitsNothing) &&
+      (!remote_.in_transaction() || !sql::HasTrait(tree, sql::Trait::kCommitsNoOpenTransaction));
   std::string text;
   auto result = Exchange(FormForCoordinator(runner_, request, &text), results, may_commit);
   if (!result) return std::nullopt;

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "core/engine/exec/ddl.h"
 #include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/sql/printer.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -36,20 +36,6 @@ void EnableExecutedComments(const binlog::SourceDialect& dialect, uint64_t sql_m
     if (is_for_mariadb || (version > sql::kMysqlVersion && version <= dialect.version))
       text->replace(span.begin, start + digits, fmt::format("{:{}}", "/*!", start + digits));
   }
-}
-
-bool IsDatabaseStatement(const sql::Statement& tree) {
-  using enum sql::Statement::Kind;
-  return tree.kind == kCreateDatabase || tree.kind == kAlterDatabase || tree.kind == kDropDatabase;
-}
-
-/// Returns true if the statement can run triggers, stored functions or foreign key actions.
-bool CanChangeUnnamedTables(const sql::Statement& tree) {
-  using enum sql::Statement::Kind;
-  if (const auto* create = sql::TryAs<sql::CreateTableStatement>(&tree))
-    return create->query != nullptr;
-  return tree.kind == kInsert || tree.kind == kUpdate || tree.kind == kDelete ||
-         tree.kind == kSelect || tree.kind == kDo;
 }
 
 /// Keeps the items for which `keeps` is true. Returns true if it has removed any.
@@ -87,7 +73,7 @@ SourceStatement::SourceStatement(std::string text, const binlog::QueryEvent& que
     has_effect_ = translated.has_effect;
   }
   Parse(std::move(text));
-  if (!exec::IsAccountStatement(tree())) UseLocalNames();
+  if (!sql::HasTrait(tree(), sql::Trait::kAccountManagement)) UseLocalNames();
 }
 
 void SourceStatement::Parse(std::string text) {
@@ -131,7 +117,7 @@ void SourceStatement::UseLocalNames() {
 }
 
 FilterResult SourceStatement::Filter() {
-  if (exec::IsAccountStatement(tree()))
+  if (sql::HasTrait(tree(), sql::Trait::kAccountManagement))
     return filter_.Includes("mysql", "user") ? FilterResult::kApply : FilterResult::kFiltered;
   std::vector<sql::TableName> names = StatementTargets(tree());
   if (!names.empty() &&
@@ -172,10 +158,11 @@ void SourceStatement::RemoveFilteredTables() {
 
 void SourceStatement::RequireNoIndirectChanges(const std::vector<sql::TableName>& targets) const {
   const sql::Statement& statement = *parsed_.statement;
-  if (IsDatabaseStatement(statement) && statement.kind != sql::Statement::Kind::kCreateDatabase &&
+  if (sql::HasTrait(statement, sql::Trait::kDatabaseDdl) &&
+      statement.kind != sql::Statement::Kind::kCreateDatabase &&
       !filter_.ExcludesAllOf(SchemaOf(targets.front())))
     ThrowUnfilterable("the statement changes a database of which only some tables are replicated");
-  if (!CanChangeUnnamedTables(statement)) return;
+  if (!sql::HasTrait(statement, sql::Trait::kMayChangeUnnamedTables)) return;
   // These tables cannot have triggers. Amazon RDS logs its heartbeat as such a statement.
   const auto is_system_table = [this](const sql::TableName& name) {
     return SchemaOf(name) == "mysql" && !name.table.empty();

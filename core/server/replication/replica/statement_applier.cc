@@ -3,8 +3,8 @@
 #include <absl/cleanup/cleanup.h>
 
 #include "core/engine/catalog/storage_engines.h"
-#include "core/engine/exec/ddl.h"
 #include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/sql/parser.h"
 #include "core/engine/txn/transaction_manager.h"
 #include "core/engine/types/error/error_codes.h"
@@ -55,8 +55,8 @@ SourceStatementClass ClassOfSourceStatement(const sql::Statement& tree) {
     case Kind::kFlush:
       return SourceStatementClass::kMaintenance;
     default:
-      if (exec::IsTemporaryDdl(tree)) return SourceStatementClass::kChange;
-      if (exec::IsDdl(tree) || exec::IsAccountStatement(tree))
+      if (sql::HasTrait(tree, sql::Trait::kTemporaryDdl)) return SourceStatementClass::kChange;
+      if (sql::HasTrait(tree, sql::Trait::kDdl | sql::Trait::kAccountManagement))
         return SourceStatementClass::kDefinition;
   }
   return SourceStatementClass::kRefused;

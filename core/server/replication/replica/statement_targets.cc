@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "core/engine/exec/ddl.h"
 #include "core/engine/sql/ast/ast.h"
+#include "core/engine/sql/ast/statement_traits.h"
 
 namespace sixfold::server {
 namespace {
@@ -82,7 +82,7 @@ std::vector<sql::TableName> ReferencedTables(const sql::Statement& tree) {
 std::vector<sql::TableName> StatementTargets(const sql::Statement& tree) {
   using Kind = sql::Statement::Kind;
   using sql::As;
-  if (exec::IsAccountStatement(tree)) return {sql::TableName{"mysql", "user"}};
+  if (sql::HasTrait(tree, sql::Trait::kAccountManagement)) return {sql::TableName{"mysql", "user"}};
   switch (tree.kind) {
     case Kind::kInsert:
       return {As<sql::InsertStatement>(tree).table};

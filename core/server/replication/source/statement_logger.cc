@@ -5,6 +5,7 @@
 #include "core/engine/exec/ddl.h"
 #include "core/engine/replication/alter_effects.h"
 #include "core/engine/replication/row_placement.h"
+#include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/sql/printer.h"
 #include "core/engine/sql/token_editor.h"
 #include "core/engine/txn/catalog/catalog_view.h"
@@ -210,8 +211,8 @@ std::string NumberingClauses(Session& session, const sql::AlterTableStatement& a
 
 bool IsExcludedFromBinlog(Session& session, const sql::Statement& tree) {
   const auto* maintain = TryAs<sql::MaintainTableStatement>(&tree);
-  return exec::IsTemporaryDdl(tree) || ChangesTemporaryTablesOnly(session, tree) ||
-         (maintain != nullptr && maintain->no_binlog);
+  return sql::HasTrait(tree, sql::Trait::kTemporaryDdl) ||
+         ChangesTemporaryTablesOnly(session, tree) || (maintain != nullptr && maintain->no_binlog);
 }
 
 }  // namespace
@@ -283,7 +284,7 @@ std::vector<std::string> StatementLogger::Rewrite(binlog::LoggedQuery* query) {
   if (!drop_text_.empty()) return {drop_text_};
   if (logs_definition_) return {DefinitionOfCreatedTable(query)};
   sql::TokenEditor tokens(text_, tree_.span, session_.sql_mode());
-  if (exec::IsAccountStatement(tree_)) {
+  if (sql::HasTrait(tree_, sql::Trait::kAccountManagement)) {
     const catalog::AccountSetPtr accounts = session_.transaction().catalog().Accounts();
     return LoggedAccountStatements(tree_, std::move(tokens),
                                    {*accounts, current_user_, session_.sql_mode()});

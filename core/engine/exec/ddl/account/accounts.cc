@@ -147,11 +147,6 @@ bool ChangesOwnPasswordOnly(SessionContext& session, const sql::Statement& tree)
          });
 }
 
-bool IsAccountStatement(const sql::Statement& tree) {
-  return (tree.kind >= Kind::kCreateUser && tree.kind <= Kind::kRevoke) ||
-         tree.kind == Kind::kSetPassword || tree.kind == Kind::kSetDefaultRole;
-}
-
 StatementResult ExecuteAccountStatement(SessionContext& session, const sql::Statement& tree,
                                         ResultSink& sink) {
   RequireStatementPrivileges(session, tree);

@@ -178,11 +178,6 @@ void SendOutcome(ResultSink& sink, const std::string& table, const Outcome& outc
 
 }  // namespace
 
-bool ChangesHistograms(const sql::Statement& tree) {
-  const auto* maintain = sql::TryAs<sql::MaintainTableStatement>(&tree);
-  return maintain != nullptr && (maintain->update_histogram || maintain->drop_histogram);
-}
-
 StatementResult ChangeHistograms(SessionContext& session, const sql::MaintainTableStatement& tree,
                                  ResultSink& sink) {
   if (tree.histogram_buckets > kBucketsMax)
