@@ -176,7 +176,7 @@ class ExplainPlan final : public Plan {
     plan::RunProfile profile;
     if (analyze_) {
       CountingSink sink;
-      Execution own(execution.session(), Subqueries(), execution.parameters(),
+      Execution own(execution.environment(), Subqueries(), execution.parameters(),
                     inner_->memory.constant_count, inner_->memory.state_count);
       own.profile = &profile;
       inner_->Run(own, sink);

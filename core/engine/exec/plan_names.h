@@ -52,6 +52,7 @@ using plan::ColumnExpr;
 using plan::ConstantExpr;
 using plan::EvalContext;
 using plan::Execution;
+using plan::ExecutionEnvironment;
 using plan::ExplainStep;
 using plan::Expression;
 using plan::FromColumn;

@@ -121,7 +121,7 @@ class SelectIntoFilePlan final : public Plan {
     ServerFileWriter file(ServerFilePath(execution.session(), path_), path_);
     StatementResult result = WriteRows(execution, [&](std::string_view row) { file.Write(row); });
     if (dump_ && result.affected_rows == 0)
-      execution.session().diagnostics().Warn(ErrorCode::kSpFetchNoData);
+      execution.environment().diagnostics().Warn(ErrorCode::kSpFetchNoData);
     file.Finish();
     return result;
   }
@@ -156,7 +156,7 @@ class SelectIntoFilePlan final : public Plan {
     const FieldFormatter formatter = NewFormatter();
     StatementResult result;
     while (RowBatch* batch = cursor->Next()) {
-      execution.session().CheckInterrupted();
+      execution.environment().CheckInterrupted();
       if (dump_ && result.affected_rows + batch->rows() > 1)
         throw MakeError(ErrorCode::kTooManyRows);
       for (uint32_t row = 0; row < batch->rows(); row++)

@@ -97,7 +97,7 @@ class SelectPlan final : public Plan {
     StatementResult result;
     result.has_rows = true;
     if (EvaluatePoint(point_->path, context, batch.arena(), key.data()) == PointState::kKey) {
-      auto reader = execution.session().transaction().NewReader(point_->table);
+      auto reader = execution.instance().transaction().NewReader(point_->table);
       if (!point_->stores.empty()) reader->SelectStores(point_->stores);
       if (reader->Get(point_->path.index, parts, point_columns_, point_->lock, point_->wait,
                       batch.column(0), batch.arena())) {
@@ -133,14 +133,14 @@ class SelectPlan final : public Plan {
     RowBatch* batch = cursor->Next();
     sink.BeginRows(columns);
     uint64_t left =
-        limited_ ? UINT64_MAX : execution.session().UnsignedVariable("sql_select_limit");
+        limited_ ? UINT64_MAX : execution.environment().UnsignedVariable("sql_select_limit");
     for (; batch != nullptr && left > 0; batch = cursor->Next()) {
       batch->set_rows(static_cast<uint32_t>(std::min<uint64_t>(batch->rows(), left)));
       left -= batch->rows();
       result.affected_rows += batch->rows();
       for (const uint32_t column : padded_columns_) PadToParameterScale(column, batch);
       sink.AddRows(*batch);
-      execution.session().CheckInterrupted();
+      execution.environment().CheckInterrupted();
     }
     sink.EndRows();
     SetFoundRows(*query_, result.affected_rows, execution);

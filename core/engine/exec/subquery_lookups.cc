@@ -1,8 +1,8 @@
 #include "core/engine/exec/subquery_lookups.h"
 
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/physical/plan_node.h"
 #include "core/engine/plan/query/block.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/types/compare_values.h"
 #include "core/engine/types/error/require_stack.h"
 
@@ -51,7 +51,7 @@ bool SubqueryLookups::HasMatchingRow(EvalContext& context) {
   cost_ += node_.probe().cost;
   probe_->Open(&context);
   while (const RowBatch* rows = probe_->Next()) {
-    execution_.session().CheckInterrupted();
+    execution_.environment().CheckInterrupted();
     for (uint32_t row = 0; row < rows->rows(); row++) {
       if (MatchesOperands(*rows, row, context)) return true;
     }

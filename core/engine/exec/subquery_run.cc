@@ -167,7 +167,7 @@ class SubqueryRun final : public RunState {
     std::vector<Value> row(keys + 1);
     Arena scratch;
     while (RowBatch* rows = cursor->Next()) {
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
       scratch.Reset();
       const types::ConversionContext conversion = execution_.Conversion(&scratch);
       for (uint32_t r = 0; r < rows->rows(); r++) {
@@ -246,7 +246,7 @@ class SubqueryRun final : public RunState {
         ReadAll(result);
         const types::DataType& type = node_.query().columns[0].type;
         if (ComparesInColumnOrder(node_.left()[0]->type(), type) &&
-            plan::IsOptimizerEnabled(execution_.session())) {
+            plan::IsOptimizerEnabled(execution_.environment())) {
           result->rows = ExtremesOf(*result->rows, type);
         }
         break;
@@ -269,7 +269,7 @@ class SubqueryRun final : public RunState {
   /// under IGNORE, adds a warning and sets the result to NULL.
   void HandleTooManyRows(SubqueryResult* result) {
     if (!execution_.ignores_errors) throw MakeError(ErrorCode::kSubqueryNo1Row);
-    execution_.session().diagnostics().Warn(ErrorCode::kSubqueryNo1Row);
+    execution_.environment().diagnostics().Warn(ErrorCode::kSubqueryNo1Row);
     std::fill(result->row.begin(), result->row.end(), Value::Null());
   }
 
@@ -289,7 +289,7 @@ class SubqueryRun final : public RunState {
     std::vector<Value> row(width);
     Arena scratch;
     while (RowBatch* batch = cursor_->Next()) {
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
       scratch.Reset();
       const types::ConversionContext conversion = execution_.Conversion(&scratch);
       for (uint32_t r = 0; r < batch->rows(); r++) {
@@ -370,7 +370,7 @@ Candidates SearchRows(const SubqueryExpr& node, std::span<const Value> values,
                       SubqueryResult* result, EvalContext& context) {
   const size_t count = result->rows->size();
   if (count >= kMinIndexedAlternatives && result->scans++ == kScansBeforeIndexing &&
-      StoresComparedValues(node) && plan::IsOptimizerEnabled(context.execution->session())) {
+      StoresComparedValues(node) && plan::IsOptimizerEnabled(context.execution->environment())) {
     result->equalities = IndexRows(node, *result->rows, context);
   }
   if (result->equalities == nullptr) return Candidates(count);

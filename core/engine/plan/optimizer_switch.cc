@@ -7,8 +7,8 @@
 
 namespace sixfold::plan {
 
-bool IsOptimizerEnabled(SessionContext& session) {
-  return session.UnsignedVariable("sixfold_optimizer") != 0;
+bool IsOptimizerEnabled(ExecutionEnvironment& environment) {
+  return environment.UnsignedVariable("sixfold_optimizer") != 0;
 }
 
 bool IsConditionPushdownEnabled(SessionContext& session) {

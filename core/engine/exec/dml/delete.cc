@@ -65,7 +65,7 @@ class DeletePlan final : public Plan {
     EvalContext context = execution.Context(execution.arena());
     const uint64_t limit = ToCount(block_.limit->Eval(context));
     while (lost_rows && pipeline.counts().deleted < limit) {
-      const ScopedInnerStatement sees_deletions(execution.session().transaction());
+      const ScopedInnerStatement sees_deletions(execution.instance().transaction());
       lost_rows = DeleteQueryRows(execution, pipeline, limit);
     }
     return pipeline.counts().deleted;
@@ -81,7 +81,7 @@ class DeletePlan final : public Plan {
     Arena arena;
     bool lost_rows = false;
     while (RowBatch* batch = pipeline.counts().deleted < limit ? cursor->Next() : nullptr) {
-      execution.session().CheckInterrupted();
+      execution.environment().CheckInterrupted();
       arena.Reset();
       for (uint32_t r = 0; r < batch->rows() && pipeline.counts().deleted < limit; r++) {
         for (uint32_t c = 0; c < row.size(); c++) row[c] = batch->at(target.begin + c, r);
@@ -96,7 +96,7 @@ class DeletePlan final : public Plan {
     auto cursor = NewCursor(*root_, execution);
     cursor->Open(nullptr);
     while (RowBatch* batch = cursor->Next()) {
-      execution.session().CheckInterrupted();
+      execution.environment().CheckInterrupted();
       for (uint32_t r = 0; r < batch->rows(); r++) rows.Append(*batch, r);
     }
     uint64_t deleted = 0;

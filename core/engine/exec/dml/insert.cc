@@ -57,8 +57,8 @@ class InsertPlan final : public Plan {
   StatementResult Run(Execution& execution, ResultSink&) const override {
     execution.ignores_errors = target_.ignore;
     for (const std::string& column : ignored_generated_columns_) {
-      execution.session().diagnostics().Warn(ErrorCode::kNonDefaultValueForGeneratedColumn, column,
-                                             target_.table->name);
+      execution.environment().diagnostics().Warn(ErrorCode::kNonDefaultValueForGeneratedColumn,
+                                                 column, target_.table->name);
     }
     RowBuilder row_builder(*target_.program, execution, target_.ignore);
     InsertRun run(target_, row_builder, query_ != nullptr ? 0 : rows_.size());
@@ -113,7 +113,7 @@ class InsertPlan final : public Plan {
     auto cursor = NewCursor(*query_->root, execution);
     cursor->Open(nullptr);
     while (RowBatch* batch = cursor->Next()) {
-      execution.session().CheckInterrupted();
+      execution.environment().CheckInterrupted();
       for (uint32_t r = 0; r < batch->rows(); r++) {
         run.BeginRow();
         for (size_t i = 0; i < columns_.size(); i++) {

@@ -20,7 +20,7 @@ OnDuplicate OnDuplicateOf(const InsertTarget& target) {
 
 InsertRun::InsertRun(const InsertTarget& target, RowBuilder& row_builder, uint64_t expected_rows)
     : target_(target),
-      session_(*row_builder.context().session),
+      session_(row_builder.context().session()),
       row_builder_(row_builder),
       pipeline_(session_, target.table, &row_builder,
                 {.on_duplicate = OnDuplicateOf(target),

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "core/engine/exec/operators/scan/key_ranges.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/optimize/sargs.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 
@@ -89,7 +89,7 @@ class SafeUpdateCheck {
 }  // namespace
 
 void RequireKeyInSafeMode(Execution& execution, const QueryBlock& block) {
-  if (block.limit != nullptr || execution.session().UnsignedVariable("sql_safe_updates") == 0)
+  if (block.limit != nullptr || execution.environment().UnsignedVariable("sql_safe_updates") == 0)
     return;
   SafeUpdateCheck check(execution, block);
   if (check.HasFalseCondition()) return;

@@ -195,9 +195,9 @@ class UpdatePlan final : public Plan {
       RunJoined(execution, &result);
     }
     result.info = fmt::format("Rows matched: {}  Changed: {}  Warnings: {}", result.matched_rows,
-                              result.affected_rows, execution.session().diagnostics().total());
+                              result.affected_rows, execution.environment().diagnostics().total());
     if (execution.sets_insert_id) result.insert_id = execution.session().last_insert_id();
-    execution.session().diagnostics().set_row(1);
+    execution.environment().diagnostics().set_row(1);
     return result;
   }
 
@@ -220,7 +220,7 @@ class UpdatePlan final : public Plan {
     cursor->Open(nullptr);
     std::vector<Value> row(width_);
     while (RowBatch* batch = cursor->Next()) {
-      execution.session().CheckInterrupted();
+      execution.environment().CheckInterrupted();
       for (uint32_t r = 0; r < batch->rows(); r++) {
         for (uint32_t c = 0; c < width_; c++) row[c] = batch->at(c, r);
         updater.BeginRow(numbers.empty() ? updater.matched() + 1 : numbers[r], row.data());
@@ -250,7 +250,7 @@ class UpdatePlan final : public Plan {
     auto cursor = NewCursor(*root_, execution);
     cursor->Open(nullptr);
     while (RowBatch* batch = cursor->Next()) {
-      execution.session().CheckInterrupted();
+      execution.environment().CheckInterrupted();
       for (uint32_t r = 0; r < batch->rows(); r++) rows.Append(*batch, r);
     }
     ChangedRows changed_rows(targets_);

@@ -8,7 +8,7 @@
 
 #include "core/engine/exec/functions/arguments.h"
 #include "core/engine/exec/functions/tables.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -37,7 +37,7 @@ struct AesMode {
 
 AesMode CurrentMode(EvalContext& context) {
   types::DataType type;
-  const Value value = context.session->SystemVariable(
+  const Value value = context.instance().SystemVariable(
       "block_encryption_mode", plan::VariableScope::kSession, &type, context.arena);
   AesMode mode;
   mode.name = std::string(value.is_string() ? value.bytes() : string_view("aes-128-ecb"));

@@ -3,8 +3,8 @@
 #include <cmath>
 
 #include "core/engine/exec/functions/json/json_conversion.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/expression/nodes.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/types/convert.h"
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
@@ -26,10 +26,10 @@ types::ConversionContext ConversionOf(EvalContext& context) {
   types::ConversionContext conversion;
   conversion.diagnostics = context.diagnostics;
   conversion.arena = context.arena;
-  if (context.session != nullptr) {
-    conversion.sql_mode = context.session->sql_mode();
+  if (context.environment != nullptr) {
+    conversion.sql_mode = context.environment->sql_mode();
     conversion.time_zone = &SessionZone(context);
-    conversion.statement_time_us = context.session->statement_time_us();
+    conversion.statement_time_us = context.environment->statement_time_us();
   }
   return conversion;
 }
@@ -51,7 +51,7 @@ const types::TimeZone& SessionZone(EvalContext& context) {
   // Cache the last time zone to avoid a lookup for each row. TimeZone objects are never destroyed.
   static thread_local std::string name;
   static thread_local const types::TimeZone* zone = nullptr;
-  const std::string& wanted = context.session->time_zone();
+  const std::string& wanted = context.environment->time_zone();
   if (zone == nullptr || name != wanted) {
     name = wanted;
     zone = types::TimeZone::Find(wanted);
@@ -225,7 +225,7 @@ const types::Charset& CharsetOfArg(const FunctionCall& call, size_t i) {
 bool ExceedsMaxPacket(const FunctionCall& call, EvalContext& context, uint64_t bytes) {
   constexpr uint64_t kMinLimit = 1024;  // The minimum value of max_allowed_packet.
   if (bytes <= kMinLimit) return false;
-  const uint64_t limit = context.session->UnsignedVariable("max_allowed_packet");
+  const uint64_t limit = context.environment->UnsignedVariable("max_allowed_packet");
   if (bytes <= limit) return false;
   context.diagnostics->Warn(ErrorCode::kWarnAllowedPacketOverflowed, call.def().name, limit);
   return true;

@@ -7,8 +7,8 @@
 #include "core/engine/exec/functions/string/like_prefix.h"
 #include "core/engine/exec/functions/tables.h"
 #include "core/engine/exec/functions/temporal/temporal_arguments.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/query/plan_memory.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/types/convert.h"
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
@@ -367,8 +367,8 @@ void BindLike(FunctionCall& call, BindContext& context) {
   if (call.args().size() > 2 && !call.arg(2).IsConstant())
     throw MakeError(ErrorCode::kWrongArguments, "ESCAPE");
   auto state = std::make_unique<LikeState>();
-  const bool backslash = context.session == nullptr || context.in_table_definition ||
-                         (context.session->sql_mode() & types::kSqlModeNoBackslashEscapes) == 0;
+  const bool backslash = context.environment == nullptr || context.in_table_definition ||
+                         (context.environment->sql_mode() & types::kSqlModeNoBackslashEscapes) == 0;
   state->escape = backslash ? '\\' : 0;
   uint8_t coercibility;
   state->collation =

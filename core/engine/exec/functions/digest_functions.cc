@@ -3,7 +3,7 @@
 // differs from the digest that MySQL computes.
 #include "core/engine/exec/functions/arguments.h"
 #include "core/engine/exec/functions/tables.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/sql/digest_text.h"
 #include "core/engine/sql/parser.h"
 #include "core/engine/types/error/error_classes.h"
@@ -18,7 +18,7 @@ using types::Value;
 bool DigestArg(const FunctionCall& call, EvalContext& context, std::string* out) {
   std::string_view text;
   if (!Utf8Arg(call, 0, context, &text)) return false;
-  const uint64_t mode = context.session->sql_mode();
+  const uint64_t mode = context.environment->sql_mode();
   Arena arena;
   try {
     sql::Parse(text, {.sql_mode = mode, .allow_parameters = true}, &arena);

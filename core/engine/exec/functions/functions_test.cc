@@ -80,7 +80,7 @@ class FakeSession final : public SessionContext {
 class FunctionsTest : public ::testing::Test {
  protected:
   FunctionsTest() {
-    context_ = {.session = &session_, .diagnostics = &session_.diagnostics(), .arena = &arena_};
+    context_ = {.environment = &session_, .diagnostics = &session_.diagnostics(), .arena = &arena_};
   }
 
   Expression* Add(DataType type, Value value) {

@@ -47,11 +47,11 @@ types::Value CallRemoteFunction(const FunctionCall& call, EvalContext& context,
   const types::DataType text{.id = types::TypeId::kLongText,
                              .collation = &types::kUtf8mb4Collation};
   ViewOfDocument(types::Value::String(payload), text, 2, name, ConversionOf(context));
-  plan::RemoteFunctions* const remote = context.session->remote_functions();
+  plan::RemoteFunctions* const remote = context.session().remote_functions();
   if (remote == nullptr) throw MakeError(ErrorCode::kNotSupportedYet, name);
   const auto* caller = dynamic_cast<const plan::CallingView*>(call.state());
   std::string result;
-  plan::RunAsDefinerOf(caller == nullptr ? nullptr : caller->view.get(), *context.session,
+  plan::RunAsDefinerOf(caller == nullptr ? nullptr : caller->view.get(), context.session(),
                        [&] { result = (remote->*method)(function, payload); });
   return TextResult(context, result);
 }

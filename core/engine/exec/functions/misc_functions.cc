@@ -32,19 +32,20 @@ void BindName(FunctionCall& call, BindContext&) {
 void BindUuidText(FunctionCall& call, BindContext& context) { BindPlainText(call, context, 36); }
 
 Value EvalDatabase(const FunctionCall&, EvalContext& context) {
-  const std::string& schema = context.session->current_schema();
+  const std::string& schema = context.session().current_schema();
   return schema.empty() ? Value::Null() : TextResult(context, schema);
 }
 Value EvalUser(const FunctionCall&, EvalContext& context) {
-  return TextResult(context, context.session->user() + "@" + context.session->host());
+  return TextResult(context, context.session().user() + "@" + context.session().host());
 }
 Value EvalCurrentUser(const FunctionCall&, EvalContext& context) {
-  return TextResult(context, context.session->account());
+  return TextResult(context, context.session().account());
 }
 
 Value ServerVariable(std::string_view name, EvalContext& context) {
   types::DataType type;
-  return context.session->SystemVariable(name, plan::VariableScope::kGlobal, &type, context.arena);
+  return context.instance().SystemVariable(name, plan::VariableScope::kGlobal, &type,
+                                           context.arena);
 }
 
 Value EvalVersion(const FunctionCall&, EvalContext& context) {
@@ -56,21 +57,21 @@ Value EvalAuroraVersion(const FunctionCall&, EvalContext& context) {
 }
 
 Value EvalConnectionId(const FunctionCall&, EvalContext& context) {
-  const uint64_t replayed = context.session->UnsignedVariable("pseudo_thread_id");
-  return Value::Uint(replayed != 0 ? replayed : context.session->connection_id().value());
+  const uint64_t replayed = context.environment->UnsignedVariable("pseudo_thread_id");
+  return Value::Uint(replayed != 0 ? replayed : context.instance().connection_id().value());
 }
 Value EvalRowCount(const FunctionCall&, EvalContext& context) {
-  return Value::Int(context.session->row_count());
+  return Value::Int(context.session().row_count());
 }
 Value EvalFoundRows(const FunctionCall&, EvalContext& context) {
-  return Value::Int(static_cast<int64_t>(context.session->found_rows()));
+  return Value::Int(static_cast<int64_t>(context.session().found_rows()));
 }
 
 Value EvalLastInsertId(const FunctionCall& call, EvalContext& context) {
-  if (call.args().empty()) return Value::Uint(context.session->last_insert_id());
+  if (call.args().empty()) return Value::Uint(context.session().last_insert_id());
   int64_t id;
   const bool is_null = !IntArg(call, 0, context, &id);
-  context.session->set_last_insert_id(is_null ? 0 : static_cast<uint64_t>(id));
+  context.session().set_last_insert_id(is_null ? 0 : static_cast<uint64_t>(id));
   if (context.execution != nullptr) context.execution->sets_insert_id = true;
   if (is_null) return Value::Null();
   return Value::Uint(static_cast<uint64_t>(id));
@@ -80,8 +81,8 @@ Value EvalSleep(const FunctionCall& call, EvalContext& context) {
   double seconds;
   if (!DoubleArg(call, 0, context, &seconds) || seconds < 0)
     throw MakeError(ErrorCode::kWrongArguments, "sleep");
-  context.session->WaitFor([] { return false; }, static_cast<uint64_t>(seconds * 1000),
-                           /*sleeps=*/true);
+  context.session().WaitFor([] { return false; }, static_cast<uint64_t>(seconds * 1000),
+                            /*sleeps=*/true);
   return Value::Int(0);
 }
 
@@ -90,7 +91,7 @@ Value EvalBenchmark(const FunctionCall& call, EvalContext& context) {
   if (!IntArg(call, 0, context, &count) || count < 0) return Value::Null();
   for (int64_t i = 0; i < count; ++i) {
     (void)call.EvalArg(1, context);
-    if (i % 1024 == 0) context.session->CheckInterrupted();
+    if (i % 1024 == 0) context.environment->CheckInterrupted();
   }
   return Value::Int(0);
 }
@@ -98,9 +99,9 @@ Value EvalBenchmark(const FunctionCall& call, EvalContext& context) {
 /// Returns a UUID in the version 1 format, like MySQL: a timestamp followed by a random node ID.
 Value EvalUuid(const FunctionCall&, EvalContext& context) {
   // The timestamp counts 100 ns intervals since 1582-10-15.
-  const uint64_t time = static_cast<uint64_t>(context.session->clock().WallMicros()) * 10 +
-                        0x01B21DD213814000ull + context.session->random().Uniform(10);
-  const uint64_t node = context.session->random().Next64();
+  const uint64_t time = static_cast<uint64_t>(context.instance().clock().WallMicros()) * 10 +
+                        0x01B21DD213814000ull + context.session().random().Uniform(10);
+  const uint64_t node = context.session().random().Next64();
   return TextResult(context,
                     fmt::format("{:08x}-{:04x}-{:04x}-{:04x}-{:012x}", static_cast<uint32_t>(time),
                                 static_cast<uint16_t>(time >> 32), 0x1000 | (time >> 48 & 0x0fff),
@@ -108,8 +109,9 @@ Value EvalUuid(const FunctionCall&, EvalContext& context) {
 }
 
 Value EvalUuidShort(const FunctionCall&, EvalContext& context) {
-  const uint64_t seconds = static_cast<uint64_t>(context.session->clock().WallMicros()) / 1'000'000;
-  return Value::Uint(NextUuidShort(context.session->connection_id().value(), seconds));
+  const uint64_t seconds =
+      static_cast<uint64_t>(context.instance().clock().WallMicros()) / 1'000'000;
+  return Value::Uint(NextUuidShort(context.instance().connection_id().value(), seconds));
 }
 
 void BindIsUuid(FunctionCall& call, BindContext&) {
@@ -192,9 +194,9 @@ bool LockNameArg(const FunctionCall& call, EvalContext& context, std::string* na
 
 /// Runs `request` on the instance that keeps the session's user-level locks.
 int64_t RequestUserLock(EvalContext& context, const plan::UserLockRequest& request) {
-  if (plan::SharedUserLocks* shared = context.session->shared_user_locks())
+  if (plan::SharedUserLocks* shared = context.session().shared_user_locks())
     if (const std::optional<int64_t> result = shared->Run(request)) return *result;
-  return RunUserLockRequest(*context.session, request);
+  return RunUserLockRequest(context.session(), request);
 }
 
 int64_t RequestUserLock(const FunctionCall& call, EvalContext& context,
@@ -254,7 +256,7 @@ Value EvalLoadFile(const FunctionCall& call, EvalContext& context) {
   if (!Utf8Arg(call, 0, context, &name)) return Value::Null();
   std::string contents;
   try {
-    ServerFileReader file(ServerFilePath(*context.session, name));
+    ServerFileReader file(ServerFilePath(context.session(), name));
     for (std::string piece = file.Next(); !piece.empty(); piece = file.Next()) {
       contents += piece;
       if (ExceedsMaxPacket(call, context, contents.size())) return Value::Null();

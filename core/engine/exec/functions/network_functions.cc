@@ -146,7 +146,7 @@ Value EvalWeightString(const FunctionCall& call, EvalContext& context) {
   collation.AppendWeights(text, &weights);
   collation.AppendWeights(EncodeAscii(*collation.charset, " ", context), &space);
   if (!collation.pad_space) missing = 0;
-  const size_t limit = context.session->UnsignedVariable("max_allowed_packet");
+  const size_t limit = context.environment->UnsignedVariable("max_allowed_packet");
   for (; missing > 0 && weights.size() < limit; --missing) weights += space;
   if (bytes >= 0) {
     if (ExceedsMaxPacket(call, context, static_cast<uint64_t>(bytes))) return Value::Null();
@@ -164,7 +164,7 @@ Value EvalRandomBytes(const FunctionCall& call, EvalContext& context) {
   if (!IntArg(call, 0, context, &count)) return Value::Null();
   if (count < 1 || count > kMaxBytes)
     throw MakeError(ErrorCode::kDataOutOfRange, "length", "random_bytes");
-  return TextResult(context, context.session->random().Bytes(static_cast<size_t>(count)));
+  return TextResult(context, context.session().random().Bytes(static_cast<size_t>(count)));
 }
 
 // Binds FORMAT_BYTES and FORMAT_PICO_TIME, which return strings such as "1.21 MiB".
@@ -214,7 +214,7 @@ Value EvalIcuVersion(const FunctionCall&, EvalContext& context) {
 }
 Value EvalCurrentRole(const FunctionCall&, EvalContext& context) {
   std::string text;
-  for (const auto& [user, host] : context.session->active_roles())
+  for (const auto& [user, host] : context.session().active_roles())
     text += fmt::format("{}`{}`@`{}`", text.empty() ? "" : ",", user, host);
   return TextResult(context, text.empty() ? "NONE" : text);
 }

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/engine/exec/functions/arguments.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/types/metadata.h"
 #include "core/engine/types/sql_mode.h"
 #include "core/engine/types/text/charset.h"
@@ -71,7 +71,7 @@ void SetNullable(FunctionCall& call) {
 namespace {
 
 void SetStrictNulls(FunctionCall& call, BindContext& context, bool nullable) {
-  const uint64_t mode = context.session != nullptr ? context.session->sql_mode() : 0;
+  const uint64_t mode = context.environment != nullptr ? context.environment->sql_mode() : 0;
   DataType type = call.type();
   type.nullable = nullable || (mode & types::kSqlModeStrict) != 0;
   call.set_type(std::move(type));

@@ -32,21 +32,21 @@ void BindGraph(FunctionCall& call, BindContext&) {
 
 /// Returns the connection ID, which serves as the thread ID, as in performance_schema.threads.
 Value EvalCurrentThread(const FunctionCall&, EvalContext& context) {
-  return Value::Uint(context.session->connection_id().value());
+  return Value::Uint(context.instance().connection_id().value());
 }
 
 Value EvalThread(const FunctionCall& call, EvalContext& context) {
   int64_t id;
   if (!IntArg(call, 0, context, &id) || id <= 0) return Value::Null();
   const auto connection = static_cast<uint64_t>(id);
-  return context.session->IsConnected(ConnectionId(connection)) ? Value::Uint(connection)
-                                                                : Value::Null();
+  return context.session().IsConnected(ConnectionId(connection)) ? Value::Uint(connection)
+                                                                 : Value::Null();
 }
 
 Value EvalStrength(const FunctionCall& call, EvalContext& context) {
   std::string_view password;
   if (!Utf8Arg(call, 0, context, &password)) return Value::Null();
-  return Value::Int(PasswordStrength(*context.session, password));
+  return Value::Int(PasswordStrength(context.session(), password));
 }
 
 std::string XmlText(std::string_view text) {
@@ -109,9 +109,9 @@ std::string GraphOf(const catalog::AccountSet& accounts) {
 
 /// Evaluates ROLES_GRAPHML. The graph is empty for a user without the ROLE_ADMIN privilege.
 Value EvalRolesGraph(const FunctionCall&, EvalContext& context) {
-  if (!HasPrivilege(*context.session, "ROLE_ADMIN"))
+  if (!HasPrivilege(context.session(), "ROLE_ADMIN"))
     return TextResult(context, "<?xml version=\"1.0\" encoding=\"UTF-8\"?><graphml />");
-  return TextResult(context, GraphOf(*context.session->transaction().catalog().Accounts()));
+  return TextResult(context, GraphOf(*context.instance().transaction().catalog().Accounts()));
 }
 
 /// Converts a timeout in seconds. The result is 0, which means no limit, only for 0.
@@ -127,10 +127,10 @@ Value EvalPositionWait(const FunctionCall& call, EvalContext& context) {
   if (call.args().size() > 2 && DoubleArg(call, 2, context, &timeout) && timeout < 0)
     throw MakeError(ErrorCode::kWrongArguments, "SOURCE_POS_WAIT.");
   int64_t offset = 0;
-  plan::ReplicationProgress* replication = context.session->replication_progress();
+  plan::ReplicationProgress* replication = context.session().replication_progress();
   if (replication == nullptr || !IntArg(call, 1, context, &offset)) return Value::Null();
   const std::optional<int64_t> waited = replication->WaitForPosition(
-      *context.session, file, std::max<int64_t>(offset, 0), ReplicationTimeoutMs(timeout));
+      context.session(), file, std::max<int64_t>(offset, 0), ReplicationTimeoutMs(timeout));
   return waited ? Value::Int(*waited) : Value::Null();
 }
 
@@ -142,11 +142,11 @@ Value EvalGtidWait(const FunctionCall& call, EvalContext& context) {
   double timeout = 0;
   if (call.args().size() > 1 && (!DoubleArg(call, 1, context, &timeout) || timeout < 0))
     throw MakeError(ErrorCode::kWrongArguments, "WAIT_FOR_EXECUTED_GTID_SET.");
-  plan::ReplicationProgress* replication = context.session->replication_progress();
+  plan::ReplicationProgress* replication = context.session().replication_progress();
   if (replication == nullptr)
     throw MakeError(ErrorCode::kGtidModeOff, "use WAIT_FOR_EXECUTED_GTID_SET");
   const uint64_t timeout_ms = ReplicationTimeoutMs(timeout);
-  return Value::Int(replication->WaitForGtids(*context.session, gtids, timeout_ms) ? 0 : 1);
+  return Value::Int(replication->WaitForGtids(context.session(), gtids, timeout_ms) ? 0 : 1);
 }
 
 constexpr FunctionDef kServerTable[] = {

@@ -6,7 +6,7 @@
 #include "core/engine/exec/operators/node_cursors.h"
 #include "core/engine/exec/operators/rows/hash_index.h"
 #include "core/engine/exec/operators/rows/spill_file.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/txn/transaction.h"
 
 namespace sixfold::exec {
@@ -33,7 +33,7 @@ class DistinctCursor final : public Cursor {
 
   RowBatch* Next() override {
     while (RowBatch* batch = NextInput()) {
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
       uint32_t output_rows = 0;
       for (uint32_t row = 0; row < batch->rows(); row++) {
         if (!IsNew(batch, row)) continue;

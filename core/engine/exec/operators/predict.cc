@@ -127,7 +127,7 @@ class PredictCursor final : public Cursor {
     current_row_.set_rows(1);
     const auto passes = [&](const auto& guard) { return PassesGuard(guard, context); };
     for (size_t i = 0; i < buffer_.size(); ++i) {
-      if (i % types::kMaxBatchRows == 0) execution_.session().CheckInterrupted();
+      if (i % types::kMaxBatchRows == 0) execution_.environment().CheckInterrupted();
       if (!buffer_.row(i)[step.target->flag_slot()].is_null()) continue;
       scratch_.Reset();
       buffer_.CopyTo(i, &current_row_, 0);

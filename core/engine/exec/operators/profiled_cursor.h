@@ -3,7 +3,7 @@
 
 #include "core/base/clock.h"
 #include "core/engine/exec/operators/cursor.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 
 namespace sixfold::exec {
 
@@ -12,7 +12,7 @@ class ProfiledCursor final : public Cursor {
  public:
   ProfiledCursor(const PlanNode& node, std::unique_ptr<Cursor> cursor, Execution& execution)
       : cursor_(std::move(cursor)),
-        clock_(execution.session().clock()),
+        clock_(execution.instance().clock()),
         profile_((*execution.profile)[&node]) {}
 
   void Open(const EvalContext* outer) override {

@@ -7,7 +7,7 @@
 #include "core/engine/exec/operators/node_cursors.h"
 #include "core/engine/exec/operators/rows/hash_index.h"
 #include "core/engine/exec/operators/scan/derived_rows.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -40,14 +40,14 @@ class RecursiveUnionCursor final : public Cursor {
     seen_.Clear();
     index_.Clear();
     rounds_ = 0;
-    rounds_max_ = execution_.session().UnsignedVariable("cte_max_recursion_depth");
+    rounds_max_ = execution_.environment().UnsignedVariable("cte_max_recursion_depth");
     next_part_ = parts_.size();
     Begin(seed_.get(), &op_.types);
   }
 
   RowBatch* Next() override {
     while (source_ != nullptr) {
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
       const RowBatch* from = source_->Next();
       if (from == nullptr) {
         BeginNextPart();

@@ -12,7 +12,7 @@
 #include "core/engine/exec/operators/node_cursors.h"
 #include "core/engine/exec/operators/rows/hash_index.h"
 #include "core/engine/exec/operators/rows/spill_file.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/result_type.h"
 
@@ -45,7 +45,7 @@ class SetOperationCursor final : public Cursor {
   RowBatch* Next() override {
     do {
       while (NextLeft()) {
-        execution_.session().CheckInterrupted();
+        execution_.environment().CheckInterrupted();
         if (!IsUnion() || !op_.all) Select();
         if (batch_.rows() > 0) return &batch_;
       }
@@ -146,7 +146,7 @@ class SetOperationCursor final : public Cursor {
   }
 
   void CountRight() {
-    execution_.session().CheckInterrupted();
+    execution_.environment().CheckInterrupted();
     for (uint32_t row = 0; row < batch_.rows(); row++) {
       const uint64_t hash = TakeKey(row);
       if (const uint32_t at = index_.Find(key_.data(), hash); at != HashIndex::kNone) {

@@ -2,7 +2,7 @@
 #include "core/engine/exec/operators/node_cursors.h"
 #include "core/engine/exec/operators/rows/run_merger.h"
 #include "core/engine/exec/operators/rows/sort_buffer.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/txn/transaction.h"
 
 namespace sixfold::exec {
@@ -81,7 +81,7 @@ class SortCursor final : public Cursor {
       buffer_.Add(*batch);
       if (IsOverMemoryLimit()) buffer_.Shrink();
       if (IsOverMemoryLimit()) SpillRun();
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
     }
     if (merger_.empty()) return buffer_.Sort(skipped_rows_);
     ++work.sorts_on_disk;

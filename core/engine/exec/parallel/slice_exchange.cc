@@ -30,7 +30,7 @@ SliceExchange::SliceExchange(const SliceTask& task, std::vector<Slice> slices,
       threads_(*client.session().parallel_workers()),
       window_(WindowSlices(threads_)),
       max_output_bytes_(std::min<uint64_t>(
-          kMaxSliceOutputBytes, client.session().memory_limit_bytes() / 16 / window_.size())),
+          kMaxSliceOutputBytes, client.environment().memory_limit_bytes() / 16 / window_.size())),
       own_worker_(task_, client, canceled_) {
   idle_workers_.reserve(kMaxLentThreads);  // A leaving thread must not allocate.
   threads_.Count(plan::ParallelEvent::kStarted);
@@ -42,7 +42,7 @@ SliceExchange::~SliceExchange() {
   canceled_ = true;
   while (running_threads_ > 0) changed_.Wait(mutex_);
   threads_.Count(gave_up ? plan::ParallelEvent::kFailed : plan::ParallelEvent::kExecuted);
-  returned_work_.AddTo(&client_.work(), client_.session().transaction().options().uses);
+  returned_work_.AddTo(&client_.work(), client_.instance().transaction().options().uses);
 }
 
 bool SliceExchange::has_failed() const {
@@ -68,7 +68,7 @@ std::optional<SliceExchange::Result> SliceExchange::Next() {
   }
   std::optional<Result> result;
   while (!result) {
-    client_.session().CheckInterrupted();
+    client_.environment().CheckInterrupted();
     while (TryToAddThread()) continue;
     result = TryToFinishCurrent();
   }

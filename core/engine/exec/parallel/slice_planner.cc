@@ -25,7 +25,7 @@ constexpr double kLongFragmentWork = 5'000'000;
 /// Returns the ranges of `path`, or none if evaluating them raises a warning or an error. Only the
 /// serial scan raises those exactly once. `scratch` holds the values of the bounds.
 std::vector<KeyRange> EvaluateRangesSilently(const AccessPath& path, Execution& scratch) {
-  types::Diagnostics& diagnostics = scratch.session().diagnostics();
+  types::Diagnostics& diagnostics = scratch.environment().diagnostics();
   types::Diagnostics conditions = std::exchange(diagnostics, {});
   const absl::Cleanup restore = [&] { diagnostics = std::move(conditions); };
   EvalContext context = scratch.Context(scratch.arena());
@@ -71,7 +71,7 @@ size_t SlicePlanner::SliceCount(double work, double max_work) const {
 std::vector<txn::KeySlice> SlicePlanner::DivideScan(const Fragment& fragment,
                                                     double max_work) const {
   const TableAccess& access = fragment.scan->access;
-  Execution scratch(execution_.session(), execution_.subqueries(), execution_.parameters(),
+  Execution scratch(execution_.environment(), execution_.subqueries(), execution_.parameters(),
                     memory_.constant_count, memory_.state_count);
   const std::vector<KeyRange> ranges = EvaluateRangesSilently(access.path, scratch);
   if (ranges.empty() || ranges.size() > kMaxSlicedRanges) return {};
@@ -86,7 +86,7 @@ std::vector<txn::KeySlice> SlicePlanner::DivideScan(const Fragment& fragment,
   const txn::SliceOptions options{.count = SliceCount(fragment.work, max_work),
                                   .min_rows = forced_ ? 0 : MinSourceRows(fragment)};
   std::vector<txn::KeySlice> slices =
-      execution_.session().transaction().SliceScan(*access.table, requests, options);
+      execution_.instance().transaction().SliceScan(*access.table, requests, options);
   if (slices.size() < 2) slices.clear();
   return slices;
 }

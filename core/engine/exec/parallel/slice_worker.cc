@@ -17,27 +17,27 @@ void RemoveRepeatedWork(uint64_t output_rows, txn::StatementWork* work) {
 SliceWorker::SliceWorker(const SliceTask& task, Execution& client,
                          const std::atomic<bool>& canceled)
     : task_(task),
-      session_(client.session(), canceled),
-      execution_(session_, client.subqueries(), client.parameters(), task.memory->constant_count,
-                 task.memory->state_count) {}
+      environment_(client.session(), canceled),
+      execution_(environment_, client.subqueries(), client.parameters(),
+                 task.memory->constant_count, task.memory->state_count) {}
 
 SliceOutcome SliceWorker::Run(const Slice& slice, uint64_t max_bytes,
                               SliceOutput* output) noexcept {
   SliceOutcome outcome = SliceOutcome::kFailed;
   try {
-    const WorkMonitorScope monitor(&session_);
+    const WorkMonitorScope monitor(&environment_);
     outcome = Compute(slice, max_bytes, output);
   } catch (const std::exception&) {
     // The session's thread repeats the slice, and reports the error if it occurs again.
   }
-  if (session_.diagnostics().total() > 0) outcome = SliceOutcome::kFailed;
+  if (environment_.diagnostics().total() > 0) outcome = SliceOutcome::kFailed;
   if (outcome != SliceOutcome::kDone) {
     // The session's thread may need this memory to repeat the slice.
     cursor_.reset();
     *output = SliceOutput();
   }
-  session_.ReleaseViews();
-  output->work = session_.TakeWork();
+  environment_.ReleaseViews();
+  output->work = environment_.TakeWork();
   RemoveRepeatedWork(output->rows(), &output->work.counters);
   return outcome;
 }
@@ -51,8 +51,8 @@ SliceOutcome SliceWorker::Compute(const Slice& slice, uint64_t max_bytes, SliceO
     output->Append(*batch, task_.slots);
     if (output->bytes() > max_bytes) return SliceOutcome::kTooLarge;
   }
-  session_.transaction().EndStatement();  // This throws if a page could not be read.
-  session_.transaction().BeginStatement();
+  environment_.transaction().EndStatement();  // This throws if a page could not be read.
+  environment_.transaction().BeginStatement();
   return SliceOutcome::kDone;
 }
 

@@ -14,7 +14,7 @@
 
 #include "core/engine/exec/parallel/slice_output.h"
 #include "core/engine/exec/parallel/sliced_cursor.h"
-#include "core/engine/exec/parallel/worker_session.h"
+#include "core/engine/exec/parallel/worker_environment.h"
 
 namespace sixfold::exec {
 
@@ -44,7 +44,7 @@ class SliceWorker {
   SliceOutcome Compute(const Slice& slice, uint64_t max_bytes, SliceOutput* output);
 
   const SliceTask& task_;
-  WorkerSession session_;
+  WorkerEnvironment environment_;
   Execution execution_;
   std::optional<SlicedCursor> cursor_;  // Created for the first slice.
 };

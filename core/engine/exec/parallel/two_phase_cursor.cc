@@ -122,7 +122,7 @@ class TwoPhaseCursor final : public Cursor {
       return true;
     } catch (const TwoPhasesAbandoned&) {
       final_.reset();
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
       execution_.work() = work_before;
       exchange.DiscardWork();
       if (exchange.has_failed()) planner_->RecordFailure();

@@ -18,9 +18,9 @@ constexpr uint64_t kMaxPartialSortRows = 4096;
 
 class TwoPhaseAggregation final : public TwoPhasePlan {
  public:
-  TwoPhaseAggregation(const plan::Aggregation& node, SessionContext& session)
+  TwoPhaseAggregation(const plan::Aggregation& node, ExecutionEnvironment& environment)
       : block_(*node.block),
-        session_(session),
+        environment_(environment),
         partial_(node.child, &partial_block_, node.single, false),
         final_(&partial_rows_, &final_block_, node.single, false),
         batch_(static_cast<uint32_t>(block_.group_by.size() + block_.aggregates.size() +
@@ -89,7 +89,7 @@ class TwoPhaseAggregation final : public TwoPhasePlan {
   }
 
   Aggregate NewAggregate(plan::AggregateKind kind, const std::vector<Expression*>& args) const {
-    return {.kind = kind, .args = args, .type = plan::AggregateType(kind, args, session_)};
+    return {.kind = kind, .args = args, .type = plan::AggregateType(kind, args, environment_)};
   }
 
   Value Average(const Aggregate& average, const Value& sum, const Value& count) {
@@ -103,7 +103,7 @@ class TwoPhaseAggregation final : public TwoPhasePlan {
   }
 
   const QueryBlock& block_;
-  SessionContext& session_;
+  ExecutionEnvironment& environment_;
   Arena arena_;
   QueryBlock partial_block_, final_block_;
   const plan::ValuesRows partial_rows_{{}, {}};  // This is only a placeholder.
@@ -136,7 +136,7 @@ class TwoPhaseSort final : public TwoPhasePlan {
 
 std::unique_ptr<TwoPhasePlan> TwoPhasePlan::Create(const PlanNode& node, Execution& execution) {
   if (const auto* aggregation = dynamic_cast<const plan::Aggregation*>(&node))
-    return std::make_unique<TwoPhaseAggregation>(*aggregation, execution.session());
+    return std::make_unique<TwoPhaseAggregation>(*aggregation, execution.environment());
   const auto& sort = static_cast<const plan::Sort&>(node);
   Arena scratch;
   EvalContext context = execution.Context(&scratch);

@@ -4,9 +4,9 @@
 #include "core/engine/exec/functions/registry.h"
 #include "core/engine/exec/pushdown/pushable_functions.h"
 #include "core/engine/exec/pushdown/request_fields.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/physical/table_access.h"
-#include "core/engine/plan/session_context.h"
 
 namespace sixfold::exec::pushdown {
 namespace {
@@ -169,7 +169,7 @@ Expression* ExpressionDecoder::TakeCall(ByteReader& in, int depth) {
   auto* call = arena_.New<FunctionCall>(def, std::move(arguments));
   if (def->name == "cast") call->set_type(type);
   Require(IsPushableCall(*call), "a function is not supported");
-  BindContext context{&session_, &session_.diagnostics()};
+  BindContext context{&environment_, &environment_.diagnostics()};
   def->bind(*call, context);
   Require(context.converted_to == nullptr && AreIdenticalTypes(call->type(), type) &&
               call->coercibility() == coercibility,

@@ -26,8 +26,8 @@ void PutExpression(std::string* out, const Expression& expression, const TableAc
 class ExpressionDecoder {
  public:
   /// `columns` are the types of the slots that the expressions may read.
-  ExpressionDecoder(SessionContext& session, std::vector<types::DataType> columns)
-      : session_(session), columns_(std::move(columns)) {}
+  ExpressionDecoder(ExecutionEnvironment& environment, std::vector<types::DataType> columns)
+      : environment_(environment), columns_(std::move(columns)) {}
 
   /// Reads one expression. Throws Refusal, or SqlError if a call cannot be bound.
   Expression* Take(ByteReader& in) { return TakeNode(in, 0); }
@@ -44,7 +44,7 @@ class ExpressionDecoder {
   Expression* TakeCachedConstant(ByteReader& in, int depth);
   Expression* TakeCall(ByteReader& in, int depth);
 
-  SessionContext& session_;
+  ExecutionEnvironment& environment_;
   const std::vector<types::DataType> columns_;
   Arena arena_;
   std::vector<Parameter> parameters_;

@@ -1,5 +1,5 @@
 // Lists the built-in functions that a read server evaluates. Their results depend only on their
-// arguments and on the settings in evaluation_session.h, and binding a call again from its
+// arguments and on the settings in request_environment.h, and binding a call again from its
 // arguments yields the same call. Any other function keeps a scan on the instance.
 #pragma once
 

@@ -28,7 +28,7 @@ uint32_t ThreadsForRequests(SessionContext& session) {
 std::unique_ptr<ReplyStream> ReplyStream::Open(const plan::TableScan& scan, std::string program,
                                                SlotRange slots, const PlanMemory& memory,
                                                Execution& execution) {
-  txn::Transaction& transaction = execution.session().transaction();
+  txn::Transaction& transaction = execution.instance().transaction();
   if (!transaction.ReadsOnlySnapshot()) return nullptr;
   std::vector<txn::KeySlice> ranges = KeyRangesOfScan(scan.access, memory, execution);
   if (ranges.empty()) return nullptr;
@@ -54,7 +54,7 @@ ReplyStream::ReplyStream(const TableAccess& access, std::string program, SlotRan
 
 RowBatch* ReplyStream::Next() {
   do {
-    execution_.session().CheckInterrupted();
+    execution_.environment().CheckInterrupted();
   } while (current_.row_count == 0 && TakeReply());
   if (current_.row_count == 0) return nullptr;
   DecodeRows();
@@ -101,7 +101,7 @@ void ReplyStream::CountRowsExamined(TableId store, uint64_t rows) {
   txn::StatementWork& work = execution_.work();
   work.rows_examined += rows;
   (whole_table && !access_.path.ordered ? work.reads_in_scan : work.reads_forward) += rows;
-  const txn::TransactionOptions& options = execution_.session().transaction().options();
+  const txn::TransactionOptions& options = execution_.instance().transaction().options();
   if (options.progress != nullptr) options.progress->fetch_add(1, std::memory_order_relaxed);
   if (options.uses == nullptr) return;
   const IndexId index = whole_table ? IndexId(0) : access_.table->indexes[access_.path.index].id;

@@ -2,8 +2,8 @@
 
 #include "core/engine/exec/operators/cursor_factory.h"
 #include "core/engine/exec/parallel/parallel_safety.h"
-#include "core/engine/exec/pushdown/evaluation_session.h"
 #include "core/engine/exec/pushdown/expression_codec.h"
+#include "core/engine/exec/pushdown/request_environment.h"
 #include "core/engine/exec/pushdown/scan_messages.h"
 #include "core/engine/exec/pushdown/stored_row_cursor.h"
 #include "core/engine/plan/expression/aggregate_types.h"
@@ -38,11 +38,11 @@ std::vector<types::DataType> TypesOfColumns(const StoredColumns& columns) {
 /// The decoded program of a request.
 class ScanProgram {
  public:
-  ScanProgram(ByteReader& in, TableId store, SessionContext& session)
+  ScanProgram(ByteReader& in, TableId store, ExecutionEnvironment& environment)
       : columns_(TakeStoredColumns(in, store)),
-        expressions_(session, TypesOfColumns(columns_)),
+        expressions_(environment, TypesOfColumns(columns_)),
         scan_(columns_.access, TakeExpressions(in)) {
-    if (TakeFlag(in)) TakeGrouping(in, session);
+    if (TakeFlag(in)) TakeGrouping(in, environment);
     Require(in.ok() && in.empty(), "the request is malformed");
   }
 
@@ -61,24 +61,24 @@ class ScanProgram {
     return list;
   }
 
-  Aggregate TakeAggregate(ByteReader& in, SessionContext& session) {
+  Aggregate TakeAggregate(ByteReader& in, ExecutionEnvironment& environment) {
     using enum plan::AggregateKind;
     Aggregate aggregate;
     aggregate.kind = static_cast<plan::AggregateKind>(TakeNumber(in, uint64_t(kBitXor)));
     aggregate.args = TakeExpressions(in);
     Require(aggregate.args.size() == (aggregate.kind == kCountStar ? 0 : 1),
             "an aggregate has the wrong number of arguments");
-    aggregate.type = plan::AggregateType(aggregate.kind, aggregate.args, session);
+    aggregate.type = plan::AggregateType(aggregate.kind, aggregate.args, environment);
     return aggregate;
   }
 
-  void TakeGrouping(ByteReader& in, SessionContext& session) {
+  void TakeGrouping(ByteReader& in, ExecutionEnvironment& environment) {
     block_.group_by = TakeExpressions(in);
     block_.group_descending.resize(block_.group_by.size());
     block_.grouped = true;
     block_.single_group = block_.group_by.empty();
     for (uint64_t left = TakeNumber(in, in.remaining()); left > 0; --left)
-      block_.aggregates.push_back(TakeAggregate(in, session));
+      block_.aggregates.push_back(TakeAggregate(in, environment));
     for (Expression* value : TakeExpressions(in)) {
       block_.first_values.push_back(dynamic_cast<ColumnExpr*>(value));
       Require(block_.first_values.back() != nullptr, "a first value is not a column");
@@ -98,11 +98,11 @@ class ScanProgram {
 class ProgramRun final : private CursorFactory, private plan::SubqueryRunner {
  public:
   ProgramRun(const ScanProgram& program, storage::ReadView& view, ScanPosition& position,
-             SessionContext& session)
+             ExecutionEnvironment& environment)
       : program_(program),
         view_(view),
         position_(position),
-        execution_(session, *this, program.expressions().parameters(),
+        execution_(environment, *this, program.expressions().parameters(),
                    program.expressions().constant_count(), 0) {}
 
   void AppendRows(ScanReply* reply) {
@@ -154,9 +154,9 @@ std::vector<std::string> ResumeKeys(storage::ReadView& view, const txn::MergedCu
 ScanReply ComputeReply(storage::ReadView& view, std::string_view begin, std::string_view end,
                        ByteReader& in, Clock& clock, const MemoryAccount& account) {
   const ScanLimits limits = TakeRequestHeader(in);
-  EvaluationSession session(in, clock, account);
-  const WorkMonitorScope monitor(&session);
-  const ScanProgram program(in, StoreOfRange(begin, end), session);
+  RequestEnvironment environment(in, clock, account);
+  const WorkMonitorScope monitor(&environment);
+  const ScanProgram program(in, StoreOfRange(begin, end), environment);
   ScanReply reply;
   const uint64_t start_ns = clock.MonotonicNanos();
   ScanPosition position{.entries = {view, nullptr, 0, begin, end}};
@@ -166,8 +166,8 @@ ScanReply ComputeReply(storage::ReadView& view, std::string_view begin, std::str
                             position.rows_examined);
   };
   position.entries.SeekForward(begin);
-  ProgramRun(program, view, position, session).AppendRows(&reply);
-  session.Check();
+  ProgramRun(program, view, position, environment).AppendRows(&reply);
+  environment.Check();
   reply.rows_examined = position.rows_examined;
   reply.resume_keys = ResumeKeys(view, position.entries, end, limits.split_keys);
   return reply;

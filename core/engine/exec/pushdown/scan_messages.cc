@@ -1,8 +1,8 @@
 #include "core/engine/exec/pushdown/scan_messages.h"
 
 #include "core/base/version.h"
-#include "core/engine/exec/pushdown/evaluation_session.h"
 #include "core/engine/exec/pushdown/expression_codec.h"
+#include "core/engine/exec/pushdown/request_environment.h"
 #include "core/engine/exec/pushdown/stored_columns.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/query/block.h"
@@ -33,7 +33,7 @@ void PutGrouping(std::string* out, const QueryBlock& grouping, const TableAccess
 std::optional<std::string> EncodeProgram(const plan::TableScan& scan, const QueryBlock* grouping,
                                          Execution& execution) try {
   std::string program;
-  PutSessionSettings(&program, execution.session());
+  PutSessionSettings(&program, execution.environment());
   PutStoredColumns(&program, scan.access);
   PutExpressions(&program, scan.filters, scan.access, execution);
   PutVarint(&program, grouping != nullptr);

@@ -4,8 +4,8 @@
 
 #include "core/engine/exec/operators/scan/key_ranges.h"
 #include "core/engine/exec/operators/scan/partition_pruning.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/query/plan_memory.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/txn/table/index_range.h"
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_classes.h"
@@ -57,9 +57,9 @@ bool AreDisjointSlices(std::vector<txn::KeySlice> slices) {
 
 std::vector<txn::KeySlice> KeyRangesOfScan(const TableAccess& access, const PlanMemory& memory,
                                            Execution& execution) {
-  Execution scratch(execution.session(), execution.subqueries(), execution.parameters(),
+  Execution scratch(execution.environment(), execution.subqueries(), execution.parameters(),
                     memory.constant_count, memory.state_count);
-  types::Diagnostics& diagnostics = execution.session().diagnostics();
+  types::Diagnostics& diagnostics = execution.environment().diagnostics();
   types::Diagnostics conditions = std::exchange(diagnostics, {});
   const absl::Cleanup restore = [&] { diagnostics = std::move(conditions); };
   EvalContext context = scratch.Context(scratch.arena());

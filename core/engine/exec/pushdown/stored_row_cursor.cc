@@ -1,7 +1,7 @@
 #include "core/engine/exec/pushdown/stored_row_cursor.h"
 
 #include "core/engine/exec/pushdown/request_fields.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/txn/encoding/external_values.h"
 #include "core/engine/txn/encoding/secondary_entry.h"
 
@@ -28,7 +28,7 @@ StoredRowCursor::StoredRowCursor(storage::ReadView& view, const StoredColumns& c
 RowBatch* StoredRowCursor::Next() {
   while (position_.entries.Valid()) {
     if (position_.rows_examined > 0 && position_.has_used_budget()) break;
-    execution_.session().CheckInterrupted();
+    execution_.environment().CheckInterrupted();
     batch_.Reset();
     scratch_.Reset();
     EvalContext context = execution_.Context(&scratch_);

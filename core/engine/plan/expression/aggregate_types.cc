@@ -1,7 +1,7 @@
 #include "core/engine/plan/expression/aggregate_types.h"
 
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/expression/nodes.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/types/compare_values.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -61,12 +61,12 @@ DataType JsonType() {
   return type;
 }
 
-DataType GroupConcatType(std::span<Expression* const> args, SessionContext& session) {
+DataType GroupConcatType(std::span<Expression* const> args, ExecutionEnvironment& environment) {
   DataType type;
   type.id = TypeId::kText;
-  const uint64_t limit = session.UnsignedVariable("group_concat_max_len");
+  const uint64_t limit = environment.UnsignedVariable("group_concat_max_len");
   type.length = static_cast<uint32_t>(std::min<uint64_t>(limit, UINT32_MAX));
-  type.collation = session.connection_collation();
+  type.collation = environment.connection_collation();
   uint8_t best = 7;
   for (const Expression* arg : args) {
     if (arg->type().collation == nullptr || arg->coercibility() >= best) continue;
@@ -99,7 +99,7 @@ bool IsByteString(const DataType& type) {
 }
 
 types::DataType AggregateType(AggregateKind kind, std::span<Expression* const> args,
-                              SessionContext& session) {
+                              ExecutionEnvironment& environment) {
   switch (kind) {
     case AggregateKind::kCountStar:
     case AggregateKind::kCount:
@@ -113,7 +113,8 @@ types::DataType AggregateType(AggregateKind kind, std::span<Expression* const> a
     case AggregateKind::kSum:
       return SumType(args[0]->type(), 0, 22);
     case AggregateKind::kAvg: {
-      const int increment = static_cast<int>(session.UnsignedVariable("div_precision_increment"));
+      const int increment =
+          static_cast<int>(environment.UnsignedVariable("div_precision_increment"));
       return SumType(args[0]->type(), increment, increment);
     }
     case AggregateKind::kMin:
@@ -131,7 +132,7 @@ types::DataType AggregateType(AggregateKind kind, std::span<Expression* const> a
     case AggregateKind::kVarSamp:
       return DoubleType();
     case AggregateKind::kGroupConcat:
-      return GroupConcatType(args, session);
+      return GroupConcatType(args, environment);
     case AggregateKind::kJsonObjectAgg:
       if (const types::Collation* keys = args[0]->type().collation;
           keys != nullptr && keys->IsBinary())

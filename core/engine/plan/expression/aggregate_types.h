@@ -8,7 +8,7 @@
 
 namespace sixfold::plan {
 
-class SessionContext;
+class ExecutionEnvironment;
 
 /// Returns true for a binary string other than a hexadecimal or bit literal. Bit operations treat
 /// such a value as bytes rather than as a number.
@@ -16,7 +16,7 @@ bool IsByteString(const types::DataType& type);
 
 /// Returns the result type of an aggregate. Throws SqlError if it does not accept the arguments.
 types::DataType AggregateType(AggregateKind kind, std::span<Expression* const> args,
-                              SessionContext& session);
+                              ExecutionEnvironment& environment);
 /// Returns the result type of a window function that is not an aggregate.
 types::DataType WindowType(sql::AggregateFunction function, std::span<Expression* const> args);
 /// Returns true if both aggregates always have the same result, so that one can be computed for

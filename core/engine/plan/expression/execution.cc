@@ -1,6 +1,6 @@
 #include "core/engine/plan/expression/execution.h"
 
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/temporal/locale.h"
 #include "core/engine/types/temporal/time_zone.h"
@@ -11,23 +11,23 @@ namespace {
 constexpr uint64_t kDefaultSpillBytes = 64ull << 20;
 }  // namespace
 
-Execution::Execution(SessionContext& session, SubqueryRunner& subqueries,
+Execution::Execution(ExecutionEnvironment& environment, SubqueryRunner& subqueries,
                      std::span<const Parameter> parameters, uint32_t constant_count,
                      uint32_t state_count)
-    : session_(session),
+    : environment_(environment),
       subqueries_(subqueries),
       parameters_(parameters),
-      work_(session.work()),
+      work_(environment.work()),
       constants_(constant_count),
       states_(state_count) {
-  conversion_.sql_mode = session.sql_mode();
-  conversion_.statement_time_us = session.statement_time_us();
-  conversion_.diagnostics = &session.diagnostics();
+  conversion_.sql_mode = environment.sql_mode();
+  conversion_.statement_time_us = environment.statement_time_us();
+  conversion_.diagnostics = &environment.diagnostics();
 }
 
 types::ConversionContext Execution::Conversion(Arena* arena) {
   if (conversion_.time_zone == nullptr) {
-    const types::TimeZone* zone = types::TimeZone::Find(session_.time_zone());
+    const types::TimeZone* zone = types::TimeZone::Find(environment_.time_zone());
     conversion_.time_zone = zone != nullptr ? zone : &types::TimeZone::Utc();
   }
   types::ConversionContext context = conversion_;
@@ -40,7 +40,7 @@ const types::LocaleWords& Execution::date_words() {
     Arena arena;
     types::DataType type;
     const types::Value name =
-        session_.SystemVariable("lc_time_names", VariableScope::kSession, &type, &arena);
+        instance().SystemVariable("lc_time_names", VariableScope::kSession, &type, &arena);
     const types::Locale* locale = name.is_string() ? types::FindLocale(name.bytes()) : nullptr;
     date_words_ = locale != nullptr ? locale->words : types::Locales().front().words;
   }
@@ -51,17 +51,17 @@ Execution::~Execution() = default;
 
 uint64_t Execution::SpillBytes() {
   if (spill_bytes_ == 0) {
-    const uint64_t table_bytes = session_.UnsignedVariable("tmp_table_size");
+    const uint64_t table_bytes = environment_.UnsignedVariable("tmp_table_size");
     spill_bytes_ = std::min(table_bytes == 0 ? kDefaultSpillBytes : 4 * table_bytes,
-                            session_.memory_limit_bytes() / 8);
+                            environment_.memory_limit_bytes() / 8);
   }
   return spill_bytes_;
 }
 
 EvalContext Execution::Context(Arena* arena, const EvalContext* outer) {
   EvalContext context;
-  context.session = &session_;
-  context.diagnostics = &session_.diagnostics();
+  context.environment = &environment_;
+  context.diagnostics = &environment_.diagnostics();
   context.arena = arena;
   context.outer = outer;
   context.execution = this;

@@ -58,11 +58,15 @@ using RunProfile = std::unordered_map<const PlanNode*, NodeProfile>;
 /// Holds the mutable state of one execution of a plan.
 class Execution {
  public:
-  Execution(SessionContext& session, SubqueryRunner& subqueries,
+  Execution(ExecutionEnvironment& environment, SubqueryRunner& subqueries,
             std::span<const Parameter> parameters, uint32_t constant_count, uint32_t state_count);
   ~Execution();
 
-  SessionContext& session() { return session_; }
+  ExecutionEnvironment& environment() { return environment_; }
+  /// Return the wider interfaces of the environment. Throw SessionRequired if it lacks them.
+  InstanceEnvironment& instance() { return environment_.AsInstance(); }
+  SessionContext& session() { return environment_.AsSession(); }
+
   SubqueryRunner& subqueries() { return subqueries_; }
   std::span<const Parameter> parameters() const { return parameters_; }
   Arena* arena() { return &arena_; }
@@ -134,7 +138,7 @@ class Execution {
   bool sets_insert_id = false;
 
  private:
-  SessionContext& session_;
+  ExecutionEnvironment& environment_;
   SubqueryRunner& subqueries_;
   std::span<const Parameter> parameters_;
   Arena arena_;

@@ -7,6 +7,7 @@
 #include <functional>
 #include <span>
 
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/types/data_type.h"
 #include "core/engine/types/value.h"
 
@@ -20,12 +21,11 @@ class RowBatch;
 
 namespace sixfold::plan {
 
-class SessionContext;
 class Execution;  // See core/engine/plan/expression/execution.h.
 
 /// The inputs for evaluating an expression on one row.
 struct EvalContext {
-  SessionContext* session = nullptr;
+  ExecutionEnvironment* environment = nullptr;
   types::Diagnostics* diagnostics = nullptr;
   Arena* arena = nullptr;  // Holds results at least until the current batch is done.
   const types::RowBatch* batch = nullptr;  // The current row is row `row` of this batch.
@@ -33,6 +33,10 @@ struct EvalContext {
   /// The current row of the enclosing query block, for correlated subqueries.
   const EvalContext* outer = nullptr;
   Execution* execution = nullptr;
+
+  /// Return the wider interfaces of the environment. Throw SessionRequired if it lacks them.
+  InstanceEnvironment& instance() const { return environment->AsInstance(); }
+  SessionContext& session() const { return environment->AsSession(); }
 };
 
 /// A typed expression whose names have been resolved.

@@ -66,7 +66,7 @@ struct CallingView final : CallState {
 
 /// The inputs and outputs of FunctionDef::bind.
 struct BindContext {
-  SessionContext* session = nullptr;
+  ExecutionEnvironment* environment = nullptr;
   types::Diagnostics* diagnostics = nullptr;
   /// Set by a function that produces ASCII although its result must be in a character set that is
   /// not based on ASCII. The binder then wraps the call in a conversion to this collation.

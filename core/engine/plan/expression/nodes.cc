@@ -48,7 +48,7 @@ types::Value ConstantExpr::Eval(EvalContext& context) const {
 types::Value UserVariableExpr::Eval(EvalContext& context) const {
   CountWork();
   types::DataType current;
-  types::Value value = context.session->UserVariable(name_, &current);
+  types::Value value = context.session().UserVariable(name_, &current);
   // An assignment in the statement does not change the type that the variable had at its start (see
   // "User-Defined Variables" in the MySQL manual).
   if (current.id != type().id && type().id != types::TypeId::kNull &&
@@ -73,14 +73,14 @@ types::Value AssignVariableExpr::Eval(EvalContext& context) const {
     value =
         ConvertToType(value, value_->type(), type(), context.execution->Conversion(context.arena));
   }
-  context.session->SetUserVariable(name_, value, type());
+  context.session().SetUserVariable(name_, value, type());
   return value;
 }
 
 types::Value SystemVariableExpr::Eval(EvalContext& context) const {
   types::DataType type;
-  return context.session->SystemVariable(name_, static_cast<VariableScope>(scope_), &type,
-                                         context.arena);
+  return context.instance().SystemVariable(name_, static_cast<VariableScope>(scope_), &type,
+                                           context.arena);
 }
 
 bool RowExpr::IsConstant() const {

@@ -8,7 +8,7 @@ namespace sixfold::plan {
 
 types::Value StoredCallExpr::Eval(EvalContext& context) const {
   if (function_->model != nullptr) {
-    PredictionBatch batch(*this, *context.session);
+    PredictionBatch batch(*this, context.session());
     batch.AddRow(context);
     return batch.Send(context.arena).front();
   }
@@ -16,7 +16,7 @@ types::Value StoredCallExpr::Eval(EvalContext& context) const {
   for (size_t i = 0; i < args_.size(); ++i) {
     arguments[i] = {args_[i]->Eval(context), args_[i]->type()};
   }
-  return context.session->stored_programs()->CallFunction(*function_, arguments, context.arena);
+  return context.session().stored_programs()->CallFunction(*function_, arguments, context.arena);
 }
 
 }  // namespace sixfold::plan

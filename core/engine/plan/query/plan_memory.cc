@@ -37,7 +37,7 @@ void RequireExplainPrivileges(const PlanMemory& plan, SessionContext& session) {
 
 }  // namespace
 
-void RunAsDefinerOf(const catalog::ViewDef* view, SessionContext& session,
+void RunAsDefinerOf(const catalog::ViewDef* view, AccessControl& session,
                     const std::function<void()>& work) {
   if (view == nullptr) return work();
   try {

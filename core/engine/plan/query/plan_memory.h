@@ -22,6 +22,7 @@ struct Charset;
 namespace sixfold::plan {
 
 class Expression;
+class AccessControl;
 class SessionContext;
 struct QueryBlock;
 
@@ -34,7 +35,7 @@ using ParameterContexts = std::map<uint32_t, ParameterContext>;
 /// Runs `work` as the definer of `view`, or as the session's account if `view` is null. If the
 /// definer is denied access, throws ER_VIEW_INVALID (1356), which does not reveal the underlying
 /// objects of the view.
-void RunAsDefinerOf(const catalog::ViewDef* view, SessionContext& session,
+void RunAsDefinerOf(const catalog::ViewDef* view, AccessControl& session,
                     const std::function<void()>& work);
 
 /// Owns the memory of one plan and records its dependencies.

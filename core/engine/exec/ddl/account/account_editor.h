@@ -11,6 +11,7 @@
 
 #include "core/engine/catalog/accounts.h"
 #include "core/engine/exec/plan_names.h"
+#include "core/engine/plan/access_control.h"
 #include "core/engine/sql/ast/admin.h"
 #include "core/engine/types/error/error_codes.h"
 
@@ -118,8 +119,8 @@ class AccountEditor {
 };
 
 /// Returns true if the session has the given global privilege, static or dynamic.
-bool HasPrivilege(SessionContext& session, std::string_view privilege);
+bool HasPrivilege(plan::AccessControl& session, std::string_view privilege);
 /// Returns true if `name` refers to the session's own account.
-bool IsSessionAccount(const SessionContext& session, const sql::AccountName& name);
+bool IsSessionAccount(const plan::AccessControl& session, const sql::AccountName& name);
 
 }  // namespace sixfold::exec

@@ -120,7 +120,7 @@ void Run(const sql::Statement& tree, AccountEditor* editor) {
 
 }  // namespace
 
-bool HasPrivilege(SessionContext& session, std::string_view privilege) {
+bool HasPrivilege(plan::AccessControl& session, std::string_view privilege) {
   try {
     session.RequirePrivilege(privilege, "", "", "");
     return true;
@@ -130,7 +130,7 @@ bool HasPrivilege(SessionContext& session, std::string_view privilege) {
   }
 }
 
-bool IsSessionAccount(const SessionContext& session, const sql::AccountName& name) {
+bool IsSessionAccount(const plan::AccessControl& session, const sql::AccountName& name) {
   return name.is_current || session.account() == fmt::format("{}@{}", name.user, name.host);
 }
 

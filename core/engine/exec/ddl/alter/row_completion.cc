@@ -43,7 +43,7 @@ RowCompletion::~RowCompletion() = default;
 void RowCompletion::AdjustInvalidValues() {
   RowBuilder& work = evaluator_->row.builder();
   work.DisableStrictMode();
-  evaluator_->earlier_conditions = work.context().session->diagnostics();
+  evaluator_->earlier_conditions = work.context().environment->diagnostics();
 }
 
 void RowCompletion::KeepValuesOf(std::vector<uint32_t> columns) {
@@ -61,7 +61,7 @@ void RowCompletion::Complete(std::span<Value> row, const std::vector<bool>& defa
   }
   evaluator_->pipeline.Insert();
   // The adjusted values were reported when the rows were written.
-  types::Diagnostics& diagnostics = work.context().session->diagnostics();
+  types::Diagnostics& diagnostics = work.context().environment->diagnostics();
   const auto& earlier = evaluator_->earlier_conditions;
   if (earlier && diagnostics.total() != earlier->total()) diagnostics = *earlier;
   for (uint32_t c = 0; c < row.size(); ++c) row[c] = work.column(c);

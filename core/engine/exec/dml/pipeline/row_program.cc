@@ -191,7 +191,7 @@ std::span<Value> RowBuilder::Row() {
 void RowBuilder::NextRow(uint64_t row_number) {
   arena_.Reset();
   auto_increment_assigned_ = false;
-  execution_.session().diagnostics().set_row(row_number);
+  execution_.environment().diagnostics().set_row(row_number);
   row_number_ = row_number;
 }
 
@@ -214,7 +214,7 @@ Value RowBuilder::MissingDefault(uint32_t c, const catalog::ViewDef* view) {
       view == nullptr ? MakeError(ErrorCode::kNoDefaultForField, column.name)
                       : MakeError(ErrorCode::kNoDefaultForViewField, view->schema, view->name);
   if (store_.IsStrict() || HasNoEmptyValue(column.type)) throw SqlError(missing);
-  execution_.session().diagnostics().Add(types::Severity::kWarning, missing);
+  execution_.environment().diagnostics().Add(types::Severity::kWarning, missing);
   return FallbackDefault(column.type, &arena_);
 }
 
@@ -313,7 +313,7 @@ void RowBuilder::SetOnUpdateValues(std::span<const Value> old_row) {
 
 void RowBuilder::DisableStrictMode() {
   store_.adjusts_invalid_values = (store_.conversion.sql_mode & types::kSqlModeStrict) != 0;
-  execution_.session().diagnostics().set_strict(false);
+  execution_.environment().diagnostics().set_strict(false);
 }
 
 Value RowBuilder::NullFor(uint32_t c, bool several_rows) {
@@ -321,14 +321,14 @@ Value RowBuilder::NullFor(uint32_t c, bool several_rows) {
   if (def.type.nullable || nulls_allowed_) return Value::Null();
   if (def.auto_increment && !auto_increment_assigned_) return Value::Null();
   if (def.type.id == types::TypeId::kTimestamp && !def.generated &&
-      execution_.session().UnsignedVariable("explicit_defaults_for_timestamp") == 0)
+      execution_.environment().UnsignedVariable("explicit_defaults_for_timestamp") == 0)
     return StatementTimestamp(execution_.session(), def.type);
   const bool strict =
       (store_.conversion.sql_mode & types::kSqlModeStrict) != 0 && !store_.adjusts_invalid_values;
   if (!ignore_ && (strict || !several_rows)) throw MakeError(ErrorCode::kBadNullError, def.name);
   if (HasNoEmptyValue(def.type)) throw MakeError(ErrorCode::kBadNullErrorNotIgnored, def.name);
   if (null_warned_.empty() || !null_warned_[c])
-    execution_.session().diagnostics().Warn(ErrorCode::kBadNullError, def.name);
+    execution_.environment().diagnostics().Warn(ErrorCode::kBadNullError, def.name);
   if (!null_warned_.empty()) null_warned_[c] = true;
   return EmptyValue(c);
 }
@@ -367,7 +367,7 @@ void RowBuilder::Assign(uint32_t c, Expression* expression, bool several_rows) {
   if (value.is_null() && several_rows && !nulls_allowed_ && TruncatesNull(*expression, def)) {
     const SqlError truncated = MakeError(ErrorCode::kWarnDataTruncated, def.name, row_number_);
     if (store_.IsStrict()) throw SqlError(truncated);
-    execution_.session().diagnostics().Add(types::Severity::kWarning, truncated);
+    execution_.environment().diagnostics().Add(types::Severity::kWarning, truncated);
     return Set(c, EmptyValue(c));
   }
   if (typeid(*expression) != typeid(ColumnExpr))
@@ -416,7 +416,8 @@ bool RowBuilder::Check() {
     const Value value = check.expression->Eval(context_);
     if (types::ToBool(value, check.expression->type(), {.arena = context_.arena})) continue;
     if (!ignore_) throw MakeError(ErrorCode::kViewCheckFailed, check.schema, check.name);
-    execution_.session().diagnostics().Warn(ErrorCode::kViewCheckFailed, check.schema, check.name);
+    execution_.environment().diagnostics().Warn(ErrorCode::kViewCheckFailed, check.schema,
+                                                check.name);
     return false;
   }
   for (const RowProgram::Check& check : program_.checks) {
@@ -424,7 +425,7 @@ bool RowBuilder::Check() {
     const Value value = check.expression->Eval(context_);
     if (value.is_null() || IsTrue(value)) continue;
     if (!ignore_) throw MakeError(ErrorCode::kCheckConstraintViolated, check.name);
-    execution_.session().diagnostics().Warn(ErrorCode::kCheckConstraintViolated, check.name);
+    execution_.environment().diagnostics().Warn(ErrorCode::kCheckConstraintViolated, check.name);
     return false;
   }
   return true;

@@ -10,11 +10,11 @@
 #include "core/engine/exec/functions/fulltext/match_rows.h"
 #include "core/engine/exec/functions/fulltext/ranking.h"
 #include "core/engine/exec/functions/tables.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/expression/execution.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/physical/table_access.h"
 #include "core/engine/plan/query/block.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/sql/ast/expression.h"
 #include "core/engine/txn/table/fulltext_index.h"
 #include "core/engine/txn/table/table_reader.h"
@@ -113,7 +113,7 @@ template <typename Visit>
 void ForEachRow(const MatchedColumns& matched, EvalContext& context,
                 const std::vector<std::string>* rows, const Visit& visit,
                 std::vector<uint32_t>* rows_found = nullptr) {
-  const auto reader = context.session->transaction().NewReader(matched.table);
+  const auto reader = context.instance().transaction().NewReader(matched.table);
   txn::ScanRequest request;
   request.columns = matched.ordinals;
   request.rows = rows;
@@ -128,7 +128,7 @@ void ForEachRow(const MatchedColumns& matched, EvalContext& context,
       visit(TextsOf(matched, batch, row, conversion));
     batch.Reset();
     arena.Reset();
-    context.session->CheckInterrupted();
+    context.environment->CheckInterrupted();
   }
 }
 
@@ -149,7 +149,7 @@ bool ReadStatisticsFromIndex(const MatchedColumns& matched, EvalContext& context
   const SearchQuery& query = run->query;
   if (!query.prefixes().empty() && !query.rules().KeysPreservePrefixes()) return false;
   const auto index =
-      context.session->transaction().NewFulltextIndex(matched.table, *matched.index, run->newest);
+      context.instance().transaction().NewFulltextIndex(matched.table, *matched.index, run->newest);
   std::vector<uint64_t> documents_with;
   for (const SearchWord& word : query.words())
     documents_with.push_back(index->Find(word.key, word.is_prefix, nullptr));
@@ -190,12 +190,13 @@ void Expand(const MatchedColumns& matched, EvalContext& context, FulltextSearchS
 WordRules RulesOf(const MatchedColumns& matched, EvalContext& context) {
   if (matched.has_entries() || (matched.index != nullptr && matched.index->words.ngrams))
     return {matched.index->words, matched.collation};
-  return {{.chars_min =
-               static_cast<uint32_t>(context.session->UnsignedVariable("innodb_ft_min_token_size")),
-           .chars_max =
-               static_cast<uint32_t>(context.session->UnsignedVariable("innodb_ft_max_token_size")),
-           .stopwords = context.session->UnsignedVariable("innodb_ft_enable_stopword") != 0},
-          matched.collation};
+  return {
+      {.chars_min =
+           static_cast<uint32_t>(context.environment->UnsignedVariable("innodb_ft_min_token_size")),
+       .chars_max =
+           static_cast<uint32_t>(context.environment->UnsignedVariable("innodb_ft_max_token_size")),
+       .stopwords = context.environment->UnsignedVariable("innodb_ft_enable_stopword") != 0},
+      matched.collation};
 }
 
 /// Removes the rows that do not match from run->rows, and sorts the rest by descending rank.

@@ -5,7 +5,7 @@
 
 #include "core/engine/exec/functions/numeric/number.h"
 #include "core/engine/exec/functions/tables.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/types/convert.h"
 #include "core/engine/types/result_type.h"
 #include "core/engine/types/sql_mode.h"
@@ -149,7 +149,7 @@ void BindAdditive(FunctionCall& call, bool is_unsigned) {
 void BindPlus(FunctionCall& call, BindContext&) { BindAdditive(call, EitherUnsigned(call)); }
 
 void BindMinus(FunctionCall& call, BindContext& context) {
-  const uint64_t mode = context.session != nullptr ? context.session->sql_mode() : 0;
+  const uint64_t mode = context.environment != nullptr ? context.environment->sql_mode() : 0;
   BindAdditive(call, EitherUnsigned(call) && (mode & types::kSqlModeNoUnsignedSubtraction) == 0);
 }
 
@@ -173,8 +173,8 @@ struct DivisionState : CallState {
 };
 
 int DivisionIncrement(BindContext& context) {
-  return context.session != nullptr
-             ? static_cast<int>(context.session->UnsignedVariable("div_precision_increment"))
+  return context.environment != nullptr
+             ? static_cast<int>(context.environment->UnsignedVariable("div_precision_increment"))
              : 4;
 }
 

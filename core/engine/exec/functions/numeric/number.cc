@@ -2,9 +2,9 @@
 
 #include <cmath>
 
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/query/block.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/types/convert.h"
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
@@ -119,7 +119,7 @@ void WarnWrongArgument(const FunctionCall& call, EvalContext& context, std::stri
 }
 
 types::Value DivisionByZero(EvalContext& context) {
-  const uint64_t mode = context.session != nullptr ? context.session->sql_mode() : 0;
+  const uint64_t mode = context.environment != nullptr ? context.environment->sql_mode() : 0;
   if ((mode & types::kSqlModeErrorForDivisionByZero) != 0 && context.diagnostics != nullptr) {
     context.diagnostics->Warn(ErrorCode::kDivisionByZero);
   }

@@ -322,9 +322,9 @@ void BindRand(FunctionCall& call, BindContext&) {
 
 Value EvalRand(const FunctionCall& call, EvalContext& context) {
   if (call.args().empty()) {
-    if (const auto seeded = context.session->NextSeededRand()) return Value::Double(*seeded);
+    if (const auto seeded = context.session().NextSeededRand()) return Value::Double(*seeded);
     constexpr double kUnit = 1.0 / (uint64_t{1} << 53);
-    return Value::Double(static_cast<double>(context.session->random().Next64() >> 11) * kUnit);
+    return Value::Double(static_cast<double>(context.session().random().Next64() >> 11) * kUnit);
   }
   RandState local_state;  // Used if the call is evaluated outside an execution.
   RandState& run =

@@ -28,7 +28,7 @@ ArgumentSearch* SearchOf(const FunctionCall& call, size_t count, EvalContext& co
   auto& search = context.execution->StateOf<ArgumentSearch>(&call);
   if (search.is_built) return &search;
   if (search.scans++ != kScansBeforeIndexing) return nullptr;
-  return plan::IsOptimizerEnabled(context.execution->session()) ? &search : nullptr;
+  return plan::IsOptimizerEnabled(context.execution->environment()) ? &search : nullptr;
 }
 
 const Comparison* ComparisonAt(const FunctionCall& call, size_t i) {

@@ -6,7 +6,7 @@
 #include "core/base/bytes.h"
 #include "core/engine/exec/functions/spatial/spatial_arguments.h"
 #include "core/engine/exec/functions/spatial/spatial_tables.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/geometry/buffer.h"
@@ -59,7 +59,7 @@ Value EvalBufferStrategy(const FunctionCall& call, EvalContext& context) {
     if (known.has_number != (call.args().size() > 1) || (known.has_number && !(number > 0)))
       ThrowWrongArguments(call);
     const bool counts_points = known.has_number && known.strategy != Strategy::kJoinMiter;
-    const uint64_t points_max = context.session->UnsignedVariable("max_points_in_geometry");
+    const uint64_t points_max = context.environment->UnsignedVariable("max_points_in_geometry");
     if (counts_points && number > static_cast<double>(points_max)) {
       throw MakeError(ErrorCode::kGisMaxPointsInGeometryOverflowed, "points_per_circle", points_max,
                       call.def().name);

@@ -1,6 +1,6 @@
 #include "core/engine/exec/functions/spatial/spatial_arguments.h"
 
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/txn/catalog/catalog_view.h"
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/error/error_codes.h"
@@ -18,7 +18,7 @@ void ThrowInvalidSpatialData(const FunctionCall& call) {
 namespace {
 
 geometry::ReferenceSystemPtr FindSystem(EvalContext& context, uint32_t srid) {
-  return context.session->transaction().catalog().FindReferenceSystem(srid);
+  return context.instance().transaction().catalog().FindReferenceSystem(srid);
 }
 
 }  // namespace

@@ -10,9 +10,9 @@
 #include <array>
 
 #include "core/engine/exec/functions/arguments.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/query/plan_memory.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/text/charset.h"
@@ -186,7 +186,7 @@ const Collation* ConnectionCollation(BindContext& context) {
   // A table definition means the same in every session.
   if (context.in_table_definition) return &types::kUtf8mb4Collation;
   const Collation* collation =
-      context.session != nullptr ? context.session->connection_collation() : nullptr;
+      context.environment != nullptr ? context.environment->connection_collation() : nullptr;
   return collation != nullptr ? collation : &types::kUtf8mb4Collation;
 }
 

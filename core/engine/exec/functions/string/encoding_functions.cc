@@ -10,7 +10,7 @@
 #include "core/engine/exec/functions/arguments.h"
 #include "core/engine/exec/functions/numeric/number.h"
 #include "core/engine/exec/functions/tables.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/text/charset.h"
@@ -300,7 +300,7 @@ Value EvalUncompress(const FunctionCall& call, EvalContext& context) {
   };
   if (packed.size() <= 4) return corrupt();
   uLongf size = LoadFixed<uint32_t>(packed.data()) & 0x3fffffff;
-  const uint64_t limit = context.session->UnsignedVariable("max_allowed_packet");
+  const uint64_t limit = context.environment->UnsignedVariable("max_allowed_packet");
   if (size > limit) {
     context.diagnostics->Warn(ErrorCode::kTooBigForUncompress, limit);
     return Value::Null();

@@ -66,7 +66,7 @@ types::XPathContext ContextOf(const FunctionCall& call, const std::vector<types:
     types::DataType type;
     Value value;
     if (name.starts_with('@')) {
-      value = context.session->UserVariable(name.substr(1), &type);
+      value = context.session().UserVariable(name.substr(1), &type);
     } else {
       size_t i = 0;
       // The parser checked that the name exists.

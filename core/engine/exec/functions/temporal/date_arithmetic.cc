@@ -7,7 +7,7 @@
 #include "core/base/clock.h"
 #include "core/engine/exec/functions/tables.h"
 #include "core/engine/exec/functions/temporal/temporal_arguments.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -63,7 +63,7 @@ Value EvalNow(const FunctionCall& call, EvalContext& context) {
 
 Value EvalSysdate(const FunctionCall& call, EvalContext& context) {
   const int64_t utc = types::DatetimeFromUnixMicros(
-      TruncateMicros(context.session->clock().WallMicros(), call.type().scale));
+      TruncateMicros(context.instance().clock().WallMicros(), call.type().scale));
   return Value::Datetime(SessionZone(context).TimestampToLocal(utc));
 }
 
@@ -76,7 +76,7 @@ Value EvalCurtime(const FunctionCall& call, EvalContext& context) {
 
 DateTime UtcNow(const FunctionCall& call, EvalContext& context) {
   return types::UnpackDatetime(types::DatetimeFromUnixMicros(
-      TruncateMicros(context.session->statement_time_us(), call.type().scale)));
+      TruncateMicros(context.environment->statement_time_us(), call.type().scale)));
 }
 Value EvalUtcTimestamp(const FunctionCall& call, EvalContext& context) {
   return DatetimeResult(UtcNow(call, context));
@@ -329,7 +329,7 @@ bool ToUnixMicros(const DateTime& t, EvalContext& context, int64_t* micros) {
 }
 
 Value EvalUnixTimestamp(const FunctionCall& call, EvalContext& context) {
-  if (call.args().empty()) return Value::Int(context.session->statement_time_us() / 1'000'000);
+  if (call.args().empty()) return Value::Int(context.environment->statement_time_us() / 1'000'000);
   DateTime t;
   int64_t micros;
   if (call.arg(0).type().id == TypeId::kTimestamp) {

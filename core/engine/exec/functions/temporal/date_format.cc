@@ -3,8 +3,8 @@
 
 #include "core/engine/exec/functions/tables.h"
 #include "core/engine/exec/functions/temporal/temporal_arguments.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/expression/execution.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/types/convert.h"
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
@@ -485,7 +485,7 @@ Value EvalStrToDate(const FunctionCall& call, EvalContext& context) {
   types::TemporalWarnings warnings;
   const types::TypeId type = call.type().id;
   // Here NO_ZERO_DATE rejects a zero year, month or day, and NO_ZERO_IN_DATE has no effect.
-  types::DateRules rules = types::DateRulesOf(context.session->sql_mode());
+  types::DateRules rules = types::DateRulesOf(context.environment->sql_mode());
   rules.allow_zero_in_date = rules.allow_zero_date;
   const bool ok =
       reader.Read(&t) && (type == types::TypeId::kTime || (types::CheckDate(t, rules, &warnings) &&

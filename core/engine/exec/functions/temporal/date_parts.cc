@@ -4,8 +4,8 @@
 
 #include "core/engine/exec/functions/tables.h"
 #include "core/engine/exec/functions/temporal/temporal_arguments.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/expression/execution.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -61,8 +61,9 @@ template <bool with_year>
 Value EvalWeek(const FunctionCall& call, EvalContext& context) {
   DateTime t;
   int64_t mode =
-      with_year ? 0
-                : static_cast<int64_t>(context.session->UnsignedVariable("default_week_format"));
+      with_year
+          ? 0
+          : static_cast<int64_t>(context.environment->UnsignedVariable("default_week_format"));
   if (!CompleteDateArg(call, 0, context, &t)) return Value::Null();
   if (call.args().size() > 1 && !IntArg(call, 1, context, &mode)) mode = 0;
   int year;

@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "core/engine/exec/functions/json/json_conversion.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/types/convert.h"
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
@@ -22,8 +22,8 @@ namespace {
 /// Returns true if a date such as February 30 is accepted. A stored date always is, and a string
 /// is under ALLOW_INVALID_DATES.
 bool AcceptsInvalidDate(const DataType& type, EvalContext& context) {
-  return type.IsTemporal() ||
-         (type.IsString() && (context.session->sql_mode() & types::kSqlModeAllowInvalidDates) != 0);
+  return type.IsTemporal() || (type.IsString() && (context.environment->sql_mode() &
+                                                   types::kSqlModeAllowInvalidDates) != 0);
 }
 
 }  // namespace
@@ -41,7 +41,7 @@ bool ReadDatetime(const Value& value, const DataType& type, EvalContext& context
   // Zero dates and zero parts are accepted here, and functions that cannot use them return NULL.
   // NO_ZERO_DATE rejects a zero date only if it is given as a string.
   rules.allow_zero_date =
-      !value.is_string() || (context.session->sql_mode() & types::kSqlModeNoZeroDate) == 0;
+      !value.is_string() || (context.environment->sql_mode() & types::kSqlModeNoZeroDate) == 0;
   return types::ToDatetime(value, type, rules, ConversionOf(context), out);
 }
 
@@ -50,7 +50,7 @@ bool StrictDateArg(const FunctionCall& call, size_t i, EvalContext& context, typ
   const types::DataType& type = call.arg(i).type();
   const bool is_zero = out->year == 0 && out->month == 0 && out->day == 0;
   if (!is_zero || !(type.IsNumeric() || type.id == TypeId::kTimestamp) ||
-      (context.session->sql_mode() & types::kSqlModeNoZeroDate) == 0)
+      (context.environment->sql_mode() & types::kSqlModeNoZeroDate) == 0)
     return true;
   const types::ConversionContext conversion = ConversionOf(context);
   types::WarnIncorrect(conversion, "datetime",
@@ -95,7 +95,7 @@ bool TimeArg(const FunctionCall& call, size_t i, EvalContext& context, int64_t* 
 
 types::DateTime LocalNow(EvalContext& context, int fsp) {
   static constexpr int64_t kUnits[] = {1'000'000, 100'000, 10'000, 1'000, 100, 10, 1};
-  const int64_t now = context.session->statement_time_us();
+  const int64_t now = context.environment->statement_time_us();
   const int64_t utc = types::DatetimeFromUnixMicros(now - now % kUnits[fsp]);
   return types::UnpackDatetime(SessionZone(context).TimestampToLocal(utc));
 }

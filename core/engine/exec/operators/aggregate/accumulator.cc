@@ -6,7 +6,7 @@
 #include "core/engine/exec/operators/aggregate/distinct_rows.h"
 #include "core/engine/exec/operators/rows/compare_rows.h"
 #include "core/engine/exec/operators/rows/row_store.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/json/json.h"
@@ -325,9 +325,9 @@ class GroupConcatAccumulator final : public Accumulator {
   GroupConcatAccumulator(const Aggregate& aggregate, Execution& execution)
       : aggregate_(aggregate),
         execution_(execution),
-        session_(execution.session()),
+        environment_(execution.environment()),
         separator_(SeparatorOf(aggregate)),
-        limit_(session_.UnsignedVariable("group_concat_max_len")),
+        limit_(environment_.UnsignedVariable("group_concat_max_len")),
         rows_(static_cast<uint32_t>(1 + aggregate.order_by.size())) {
     for (size_t i = 0; i < aggregate.order_by.size(); i++) {
       order_.push_back({static_cast<uint32_t>(i + 1), aggregate.order_by[i].descending,
@@ -362,7 +362,7 @@ class GroupConcatAccumulator final : public Accumulator {
     uint64_t& row = execution_.concatenated[&aggregate_];
     row += appended_;
     if (truncated_)
-      session_.diagnostics().Warn(ErrorCode::kCutValueGroupConcat, row, "GROUP_CONCAT()");
+      environment_.diagnostics().Warn(ErrorCode::kCutValueGroupConcat, row, "GROUP_CONCAT()");
     return Value::String(arena->Copy(text_));
   }
 
@@ -393,7 +393,7 @@ class GroupConcatAccumulator final : public Accumulator {
 
   const Aggregate& aggregate_;
   Execution& execution_;
-  SessionContext& session_;
+  ExecutionEnvironment& environment_;
   std::string separator_;
   uint64_t limit_;
   RowStore rows_;

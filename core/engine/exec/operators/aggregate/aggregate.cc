@@ -11,8 +11,8 @@
 #include "core/engine/exec/operators/rows/hash_index.h"
 #include "core/engine/exec/operators/rows/run_merger.h"
 #include "core/engine/exec/operators/rows/spill_file.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/expression/nodes.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/txn/transaction.h"
 
 namespace sixfold::exec {
@@ -99,7 +99,7 @@ class HashAggregateCursor final : public Cursor {
     loaded_ = true;
     if (KeyCount() > 0) ++execution_.work().internal_tables;
     while (RowBatch* batch = child_->Next()) {
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
       scratch_.Reset();
       EvalContext context = execution_.Context(&scratch_, outer_);
       context.batch = batch;
@@ -167,7 +167,7 @@ class HashAggregateCursor final : public Cursor {
       AddSpilledRow(row);
       if (rows % types::kMaxBatchRows != 0) continue;
       scratch_.Reset();
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
     }
     Finish();
   }

@@ -29,7 +29,7 @@ AggregateInputs::AggregateInputs(const QueryBlock& block, Execution& execution)
 }
 
 void AggregateInputs::FindBatchableInputs() {
-  if (inputs_.empty() || !plan::IsOptimizerEnabled(execution_.session())) return;
+  if (inputs_.empty() || !plan::IsOptimizerEnabled(execution_.environment())) return;
   for (Input& input : inputs_) {
     const Aggregate& aggregate = aggregates_[input.ordinal];
     if (IsExactCountOrSum(aggregate)) input.argument = scaled_.Add(*aggregate.args[0]);

@@ -3,8 +3,8 @@
 #include "core/engine/exec/operators/aggregate/aggregate_inputs.h"
 #include "core/engine/exec/operators/node_cursors.h"
 #include "core/engine/exec/operators/rows/hash_index.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/expression/nodes.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/types/compare_values.h"
 
 namespace sixfold::exec {
@@ -54,7 +54,7 @@ class OrderedAggregateCursor final : public Cursor {
  private:
   bool HasInput() {
     if (!ended_ && (input_ == nullptr || next_ == input_->rows())) {
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
       input_ = child_->Next();
       next_ = next_batched_ = 0;
       ended_ = input_ == nullptr;

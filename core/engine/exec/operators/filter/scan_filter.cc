@@ -30,7 +30,7 @@ uint32_t ScanFilter::slot_end() const {
 }
 
 void ScanFilter::Compile(EvalContext& context) {
-  if (!plan::IsOptimizerEnabled(*context.session)) return;
+  if (!plan::IsOptimizerEnabled(*context.environment)) return;
   FilterCompiler compiler(access_, context);
   typed_.resize(conditions_.size());
   for (size_t i = 0; i < typed_.size(); ++i) {

@@ -128,7 +128,7 @@ class HashJoinCursor final : public JoinCursor {
       if (right_batch_ == nullptr || right_row_ >= right_batch_->rows()) {
         // The output refers to data in the right batch.
         if (!output_.empty()) return &output_.batch();
-        execution_.session().CheckInterrupted();
+        execution_.environment().CheckInterrupted();
         right_batch_ = right_->Next();
         right_row_ = 0;
         right_done_ = right_batch_ == nullptr;
@@ -242,7 +242,7 @@ class HashJoinCursor final : public JoinCursor {
   bool Build() {
     right_->Open(outer_);
     while (RowBatch* batch = right_->Next()) {
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
       scratch_.Reset();
       EvalContext context = execution_.Context(&scratch_, outer_);
       context.batch = batch;
@@ -283,7 +283,7 @@ class HashJoinCursor final : public JoinCursor {
   void PartitionLeftInput(RowBatch* batch) {
     left_parts_ = std::make_unique<SpillPartitions>(execution_, LeftWidth(), 0);
     for (; batch != nullptr; batch = ReplayLeft()) {
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
       scratch_.Reset();
       EvalContext context = execution_.Context(&scratch_, outer_);
       context.batch = batch;

@@ -3,8 +3,8 @@
 
 #include "core/engine/exec/operators/cursor.h"
 #include "core/engine/exec/plan_names.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/physical/joins.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/types/compare_values.h"
 
 namespace sixfold::exec {
@@ -101,7 +101,7 @@ class JoinCursor : public Cursor {
     while (true) {
       if (left_batch_ == nullptr || left_row_ >= left_batch_->rows()) {
         if (!output_.empty()) return &output_.batch();
-        execution_.session().CheckInterrupted();
+        execution_.environment().CheckInterrupted();
         left_batch_ = NextLeftBatch();
         left_row_ = 0;
         if (left_batch_ == nullptr) return nullptr;

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 
 namespace sixfold::exec {
 
@@ -41,7 +41,7 @@ void PagedRows::SwitchToPageOf(size_t row) {
 }
 
 void PagedRows::Read(size_t number) {
-  execution_.session().CheckInterrupted();
+  execution_.environment().CheckInterrupted();
   EvictPages();
   Page& page = pages_[number];
   const size_t end = number + 1 < pages_.size() ? pages_[number + 1].first_row : size();

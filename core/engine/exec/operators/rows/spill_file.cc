@@ -107,7 +107,7 @@ SpillFile::SpillFile(Execution& execution, uint32_t width)
     : space_(execution.session().temporary_space()),
       limit_bytes_(space_ == nullptr
                        ? 0
-                       : execution.session().UnsignedVariable("sixfold_max_temporary_bytes")),
+                       : execution.environment().UnsignedVariable("sixfold_max_temporary_bytes")),
       directory_(SpillDirectory(execution.session())),
       width_(width) {
   ++execution.work().temporary_files;

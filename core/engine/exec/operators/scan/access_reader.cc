@@ -3,8 +3,8 @@
 #include "core/base/work_monitor.h"
 #include "core/engine/exec/functions/fulltext/match_rows.h"
 #include "core/engine/exec/operators/scan/partition_pruning.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/expression/nodes.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/txn/table/table_reader.h"
 #include "core/engine/types/compare_values.h"
 
@@ -33,7 +33,7 @@ bool IsEqualityWithColumns(const AccessPath& path) {
 
 AccessReader::AccessReader(const TableAccess& access, Execution& execution)
     : access_(access),
-      reader_(execution.session().transaction().NewReader(access.table)),
+      reader_(execution.instance().transaction().NewReader(access.table)),
       is_equality_(IsEqualityWithColumns(access.path)) {
   if (access.path.unique_point || is_equality_) key_.resize(access.path.parts.size());
   if (access.path.group_ends)

@@ -3,7 +3,7 @@
 #include "core/engine/exec/operators/node_cursors.h"
 #include "core/engine/exec/operators/scan/derived_rows.h"
 #include "core/engine/exec/operators/scan/scan_cursor.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/numeric/decimal.h"
 
@@ -56,7 +56,7 @@ class DerivedScanCursor final : public ScanCursor {
     auto rows = std::make_unique<DerivedRows>(op_.plan_width, execution_);
     plan_->Open(outer_);
     while (RowBatch* batch = plan_->Next()) {
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
       rows->Append(*batch);
     }
     DerivedRows& filled = *rows;

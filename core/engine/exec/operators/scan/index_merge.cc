@@ -5,7 +5,7 @@
 #include "core/engine/exec/operators/node_cursors.h"
 #include "core/engine/exec/operators/rows/hash_index.h"
 #include "core/engine/exec/operators/scan/access_reader.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 
 namespace sixfold::exec {
 
@@ -34,7 +34,7 @@ class IndexMergeCursor final : public Cursor {
 
   RowBatch* Next() override {
     while (Read()) {
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
       TakeNewRows();
       scratch_.Reset();
       EvalContext context = execution_.Context(&scratch_, outer_);

@@ -3,7 +3,7 @@
 #include "core/engine/exec/operators/filter/scan_filter.h"
 #include "core/engine/exec/operators/node_cursors.h"
 #include "core/engine/exec/operators/scan/access_reader.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/txn/table/table_reader.h"
 
 namespace sixfold::exec {
@@ -35,7 +35,7 @@ class TableScanCursor final : public Cursor {
 
   RowBatch* Next() override {
     while (true) {
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
       ResetBatch();
       scratch_.Reset();
       EvalContext context = execution_.Context(&scratch_, outer_);

@@ -7,7 +7,7 @@
 #include "core/engine/exec/operators/rows/run_merger.h"
 #include "core/engine/exec/operators/window/window_function.h"
 #include "core/engine/exec/operators/window/window_input.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 
 namespace sixfold::exec {
 
@@ -35,7 +35,7 @@ std::unique_ptr<PagedRows> SortedOnDisk(std::unique_ptr<PagedRows> rows,
   // The values of a one-row batch are contiguous.
   for (RowBatch one(width, 1); merger.Next(&one, 0, width); one.Reset()) {
     rows->Append(one.column(0));
-    if (rows->size() % types::kMaxBatchRows == 0) execution.session().CheckInterrupted();
+    if (rows->size() % types::kMaxBatchRows == 0) execution.environment().CheckInterrupted();
   }
   return rows;
 }
@@ -53,7 +53,7 @@ class PassCalls {
   /// order.
   template <typename Take>
   void Compute(size_t row, const Take& take) {
-    if (row % types::kMaxBatchRows == 0) execution_.session().CheckInterrupted();
+    if (row % types::kMaxBatchRows == 0) execution_.environment().CheckInterrupted();
     if (row == partition_.end) {
       partition_ = rows_.LeadingEqualRows({row, rows_.size()}, pass_.partition);
       for (WindowFunction& function : functions_) function.Begin(partition_);
@@ -103,7 +103,7 @@ class WindowCursor final : public Cursor {
     loaded_ = true;
     Arena scratch;
     while (RowBatch* batch = child_->Next()) {
-      execution_.session().CheckInterrupted();
+      execution_.environment().CheckInterrupted();
       scratch.Reset();
       EvalContext context = execution_.Context(&scratch, outer_);
       context.batch = batch;

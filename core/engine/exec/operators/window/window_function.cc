@@ -1,7 +1,7 @@
 #include "core/engine/exec/operators/window/window_function.h"
 
 #include "core/engine/exec/operators/window/sliding_extreme.h"
-#include "core/engine/plan/session_context.h"
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/types/compare_values.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -143,7 +143,7 @@ void WindowFunction::Accumulate(RowRange frame) {
   }
   for (; have.end < frame.end; have.end++) {
     accumulator_->Add(Arguments(have.end));
-    if (have.end % kRowsBetweenChecks == 0) execution_.session().CheckInterrupted();
+    if (have.end % kRowsBetweenChecks == 0) execution_.environment().CheckInterrupted();
   }
 }
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/query/block.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/txn/transaction.h"
 
 namespace sixfold::exec {
@@ -133,7 +133,7 @@ bool WindowInput::NextChunk() {
     depth_ = source.partitions->depth() + 1;
     SpillFile::Reader reader(source.partitions->part(source.part));
     for (Arena arena; reader.Next(row_.data(), &arena); arena.Reset()) Take(row_.data());
-    execution_.session().CheckInterrupted();
+    execution_.environment().CheckInterrupted();
   } while (spilled_ != nullptr);
   return true;
 }

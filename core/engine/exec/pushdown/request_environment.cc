@@ -1,4 +1,4 @@
-#include "core/engine/exec/pushdown/evaluation_session.h"
+#include "core/engine/exec/pushdown/request_environment.h"
 
 #include "core/engine/types/numeric/decimal.h"
 #include "core/engine/types/temporal/time_zone.h"
@@ -25,17 +25,17 @@ uint64_t FingerprintOfTimeZone(const std::string& name) {
 
 }  // namespace
 
-void PutSessionSettings(std::string* out, plan::SessionContext& session) {
-  PutVarint(out, session.sql_mode());
-  PutVarint(out, session.connection_collation()->id);
-  PutLengthPrefixed(out, session.time_zone());
-  PutVarint(out, FingerprintOfTimeZone(session.time_zone()));
-  PutVarint(out, static_cast<uint64_t>(session.statement_time_us()));
-  PutVarint(out, session.UnsignedVariable("div_precision_increment"));
-  PutVarint(out, session.UnsignedVariable("max_allowed_packet"));
+void PutSessionSettings(std::string* out, plan::ExecutionEnvironment& environment) {
+  PutVarint(out, environment.sql_mode());
+  PutVarint(out, environment.connection_collation()->id);
+  PutLengthPrefixed(out, environment.time_zone());
+  PutVarint(out, FingerprintOfTimeZone(environment.time_zone()));
+  PutVarint(out, static_cast<uint64_t>(environment.statement_time_us()));
+  PutVarint(out, environment.UnsignedVariable("div_precision_increment"));
+  PutVarint(out, environment.UnsignedVariable("max_allowed_packet"));
 }
 
-EvaluationSession::EvaluationSession(ByteReader& in, Clock& clock, const MemoryAccount& account)
+RequestEnvironment::RequestEnvironment(ByteReader& in, Clock& clock, const MemoryAccount& account)
     : clock_(clock), account_(account), deadline_ms_(clock.MonotonicMillis() + kMaxRequestMs) {
   sql_mode_ = in.Varint();
   collation_ = types::FindCollation(static_cast<uint16_t>(TakeNumber(in, UINT16_MAX)));
@@ -50,25 +50,25 @@ EvaluationSession::EvaluationSession(ByteReader& in, Clock& clock, const MemoryA
   max_allowed_packet_ = TakeNumber(in, UINT32_MAX);
 }
 
-void EvaluationSession::Check() {
+void RequestEnvironment::Check() {
   Require(diagnostics_.total() == 0, "the request raises a warning");
   Require(AllowsAllocation(0), "the request needs too much memory");
   Require(clock_.MonotonicMillis() < deadline_ms_, "the request takes too long");
 }
 
-bool EvaluationSession::AllowsAllocation(size_t bytes) const {
+bool RequestEnvironment::AllowsAllocation(size_t bytes) const {
   return bytes <= kMaxRequestMemoryBytes &&
          account_.bytes() <= static_cast<int64_t>(kMaxRequestMemoryBytes - bytes);
 }
 
-uint64_t EvaluationSession::memory_limit_bytes() const { return kMaxRequestMemoryBytes; }
+uint64_t RequestEnvironment::memory_limit_bytes() const { return kMaxRequestMemoryBytes; }
 
-uint64_t EvaluationSession::UnsignedVariable(std::string_view name) {
+uint64_t RequestEnvironment::UnsignedVariable(std::string_view name) {
   if (name == "div_precision_increment") return div_precision_increment_;
   if (name == "max_allowed_packet") return max_allowed_packet_;
   if (name == "sixfold_optimizer") return 1;  // Otherwise nothing is pushed down.
   if (name == "tmp_table_size") return kMaxRequestMemoryBytes;
-  Refuse();
+  throw plan::SessionRequired();
 }
 
 }  // namespace sixfold::exec::pushdown

@@ -1,9 +1,8 @@
-// WorkerSession is the session that the cursors and expressions of a parallel worker see.
+// WorkerEnvironment is the environment that the cursors and expressions of a parallel worker see.
 //
 // It has its own transaction, diagnostics area and work counters. It reads the settings of the
-// client's session, which do not change during the statement. Every other request throws Stopped,
-// upon which the session's own thread repeats the work. A function that unexpectedly needs the
-// session therefore costs time, but can neither cause a data race nor change a result.
+// client's session, which do not change during the statement. Work that needs the session itself
+// fails with plan::SessionRequired, and the session's own thread repeats it.
 //
 // Threads: the constructor and the destructor run on the session's thread. The other methods run on
 // one thread at a time.
@@ -21,13 +20,14 @@
 
 namespace sixfold::exec {
 
-class WorkerSession final : public SessionContext, public WorkMonitor {
+class WorkerEnvironment final : public plan::InstanceEnvironment, public WorkMonitor {
  public:
-  /// Ends the work of a worker that was canceled or has asked for something that it may not use.
+  /// Ends the work of a worker that was canceled, has raised a warning, or lacks memory or a
+  /// snapshot.
   struct Stopped : std::exception {};
 
   /// Shares the snapshot of `client`. The work stops soon after `canceled` becomes true.
-  WorkerSession(SessionContext& client, const std::atomic<bool>& canceled);
+  WorkerEnvironment(SessionContext& client, const std::atomic<bool>& canceled);
 
   /// Returns the work that was counted since the previous call.
   SliceWork TakeWork() { return std::exchange(work_, {}); }
@@ -50,8 +50,6 @@ class WorkerSession final : public SessionContext, public WorkMonitor {
   const types::Collation* connection_collation() const override {
     return client_.connection_collation();
   }
-  const types::Collation* results_collation() const override { return client_.results_collation(); }
-  const types::Collation* client_collation() const override { return client_.client_collation(); }
   const std::string& time_zone() const override { return client_.time_zone(); }
   int64_t statement_time_us() const override { return client_.statement_time_us(); }
   Clock& clock() override { return client_.clock(); }
@@ -64,40 +62,12 @@ class WorkerSession final : public SessionContext, public WorkMonitor {
   }
   uint64_t memory_limit_bytes() const override { return client_.memory_limit_bytes(); }
 
-  // The requests that only the session's thread can answer.
-  const std::string& user() const override { throw Stopped(); }
-  const std::string& host() const override { throw Stopped(); }
-  const std::string& account() const override { throw Stopped(); }
-  const std::string& current_schema() const override { throw Stopped(); }
-  bool IsConnected(ConnectionId) const override { throw Stopped(); }
-  std::vector<std::pair<std::string, std::string>> active_roles() const override {
-    throw Stopped();
-  }
-  Random& random() override { throw Stopped(); }
-  plan::TemporarySpace* temporary_space() override { throw Stopped(); }
-  Value UserVariable(std::string_view, types::DataType*) override { throw Stopped(); }
-  void SetUserVariable(std::string_view, const Value&, const types::DataType&) override {
-    throw Stopped();
-  }
-  uint64_t last_insert_id() const override { throw Stopped(); }
-  void set_last_insert_id(uint64_t) override { throw Stopped(); }
-  int64_t row_count() const override { throw Stopped(); }
-  uint64_t found_rows() const override { throw Stopped(); }
-  void set_found_rows(uint64_t) override { throw Stopped(); }
-  void RequirePrivilege(std::string_view, std::string_view, std::string_view,
-                        std::string_view) override {
-    throw Stopped();
-  }
-  VirtualTables& virtual_tables() override { throw Stopped(); }
-  std::string ReadLocalInfile(std::string_view, bool) override { throw Stopped(); }
-  bool WaitFor(const std::function<bool()>&, uint64_t, bool) override { throw Stopped(); }
-
  private:
   /// Returns true if the session, with `more_bytes`, is still far below its memory limit. Workers
   /// stop otherwise, so that they do not take memory that the serial plan needs.
   bool LeavesMemoryToSession(size_t more_bytes) const;
 
-  SessionContext& client_;
+  plan::InstanceEnvironment& client_;
   WorkMonitor& limits_;
   const MemoryAccount& account_;
   const std::atomic<bool>& canceled_;
