@@ -1,5 +1,5 @@
 // Converts the values of `?` parameters to the types that the binder derived from their contexts
-// (core/engine/plan/bind/expression/parameter_context.h).
+// (core/engine/plan/bind/call/parameter_context.h).
 #pragma once
 
 #include <span>

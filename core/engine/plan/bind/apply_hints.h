@@ -6,7 +6,7 @@
 
 #include <string_view>
 
-#include "core/engine/plan/bind/scope.h"
+#include "core/engine/plan/bind/state/scope.h"
 #include "core/engine/plan/query/plan_memory.h"
 
 namespace sixfold::plan {

@@ -31,8 +31,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/engine/plan/bind/assigned_variables.h"
-#include "core/engine/plan/bind/scope.h"
+#include "core/engine/plan/bind/state/assigned_variables.h"
+#include "core/engine/plan/bind/state/scope.h"
 #include "core/engine/plan/known_parameters.h"
 #include "core/engine/plan/optimize/optimizer_context.h"
 #include "core/engine/plan/query/plan_memory.h"

@@ -1,5 +1,5 @@
 // Defines how the probe plan of an IN subquery reads the left operands of IN. A probe plan looks up
-// one set of operands instead of reading the whole subquery (see bind/subquery/subquery_probe.cc).
+// one set of operands instead of reading the whole subquery (see bind/subquery/probe_planner.cc).
 #pragma once
 
 #include <vector>

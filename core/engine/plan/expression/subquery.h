@@ -24,7 +24,7 @@ class SubqueryRunner {
 };
 
 /// The decorrelated form of a subquery, which computes its result for all outer rows at once (see
-/// bind/subquery/batch_subquery.cc). It returns one row [result, keys...] for each distinct key.
+/// bind/subquery/decorrelator.cc). It returns one row [result, keys...] for each distinct key.
 struct SubqueryBatch {
   BoundQuery* query = nullptr;         // Null if the subquery cannot be decorrelated.
   std::vector<Expression*> keys;       // The key expressions over the outer row.
@@ -32,7 +32,7 @@ struct SubqueryBatch {
 };
 
 /// A plan that runs an IN subquery for one set of left operands (see
-/// bind/subquery/subquery_probe.cc). Its result includes every row that equals the operands, where
+/// bind/subquery/probe_planner.cc). Its result includes every row that equals the operands, where
 /// NULL equals NULL, and may include other rows.
 struct SubqueryProbe {
   const PlanNode* root = nullptr;  // Null if there is no probe plan.

@@ -254,7 +254,7 @@ struct QueryBlock {
   /// The conjuncts of WHERE and of the ON clauses of inner joins.
   std::vector<Expression*> conditions;
   /// Conditions of the form `column IN (subquery)` that WHERE implies. They are used only for index
-  /// lookups and are never evaluated as filters (see bind/subquery/subquery_keys.cc).
+  /// lookups and are never evaluated as filters (see bind/subquery/implied_conditions.cc).
   std::vector<Expression*> implied;
 
   bool grouped_syntax = false;  // True if the text has GROUP BY or an aggregate call.

@@ -116,7 +116,7 @@ struct PlanMemory {
   };
   std::vector<NarrowParameter> narrow_parameters;
   /// The contexts of the parameters. They are derived only if the plan is built without parameter
-  /// types (see bind/expression/parameter_context.h).
+  /// types (see bind/call/parameter_context.h).
   ParameterContexts parameter_contexts;
 
   /// A constant string that is compared with a date. Execution fails unless it is a valid date,

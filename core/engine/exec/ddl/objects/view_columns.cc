@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/arena.h"
-#include "core/engine/plan/bind/resolved_names.h"
+#include "core/engine/plan/bind/state/resolved_names.h"
 #include "core/engine/plan/query/block.h"
 #include "core/engine/sql/ast/ddl.h"
 #include "core/engine/types/error/error_codes.h"

@@ -9,7 +9,7 @@
 #include "core/engine/exec/functions/registry.h"
 #include "core/engine/exec/statement.h"
 #include "core/engine/plan/bind/binder.h"
-#include "core/engine/plan/bind/resolved_names.h"
+#include "core/engine/plan/bind/state/resolved_names.h"
 #include "core/engine/plan/query/missing_definer.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/sql/printer.h"

@@ -1,6 +1,6 @@
-#include "core/engine/plan/bind/resolved_names.h"
+#include "core/engine/plan/bind/state/resolved_names.h"
 
-#include "core/engine/plan/bind/scope.h"
+#include "core/engine/plan/bind/state/scope.h"
 
 namespace sixfold::plan {
 

@@ -3,7 +3,7 @@
 
 #include "core/base/work_monitor.h"
 #include "core/engine/plan/bind/binder.h"
-#include "core/engine/plan/bind/resolved_names.h"
+#include "core/engine/plan/bind/state/resolved_names.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/session_context.h"

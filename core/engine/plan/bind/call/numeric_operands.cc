@@ -1,4 +1,4 @@
-#include "core/engine/plan/bind/expression/numeric_operands.h"
+#include "core/engine/plan/bind/call/numeric_operands.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "core/engine/plan/bind/assigned_variables.h"
+#include "core/engine/plan/bind/state/assigned_variables.h"
 
 #include "core/engine/types/names.h"
 

@@ -4,8 +4,8 @@
 
 #include "core/base/work_monitor.h"
 #include "core/engine/plan/bind/binder.h"
-#include "core/engine/plan/bind/expression/numeric_operands.h"
-#include "core/engine/plan/bind/expression/parameter_context.h"
+#include "core/engine/plan/bind/call/numeric_operands.h"
+#include "core/engine/plan/bind/call/parameter_context.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/session_context.h"

@@ -3,7 +3,7 @@
 #include "core/engine/plan/bind/apply_hints.h"
 #include "core/engine/plan/bind/binder.h"
 #include "core/engine/plan/bind/named_partitions.h"
-#include "core/engine/plan/bind/resolved_names.h"
+#include "core/engine/plan/bind/state/resolved_names.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/plan/virtual_table.h"
 #include "core/engine/txn/catalog/catalog_view.h"

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/engine/plan/bind/column_name_index.h"
+#include "core/engine/plan/bind/state/column_name_index.h"
 #include "core/engine/plan/expression/expression.h"
 #include "core/engine/plan/query/block.h"
 

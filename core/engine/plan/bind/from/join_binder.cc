@@ -1,6 +1,6 @@
 // Binds joins: their conditions, the common columns of USING and NATURAL, and the expansion of `*`.
 #include "core/engine/plan/bind/binder.h"
-#include "core/engine/plan/bind/resolved_names.h"
+#include "core/engine/plan/bind/state/resolved_names.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"

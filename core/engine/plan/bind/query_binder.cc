@@ -2,7 +2,7 @@
 // LIMIT clauses that apply to them.
 #include "core/base/work_monitor.h"
 #include "core/engine/plan/bind/binder.h"
-#include "core/engine/plan/bind/recursive.h"
+#include "core/engine/plan/bind/from/recursive.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/optimize/plan_block.h"

@@ -1,4 +1,4 @@
-#include "core/engine/plan/bind/expression/parameter_context.h"
+#include "core/engine/plan/bind/call/parameter_context.h"
 
 #include <algorithm>
 #include <optional>

@@ -1,4 +1,4 @@
-#include "core/engine/plan/bind/recursive.h"
+#include "core/engine/plan/bind/from/recursive.h"
 
 #include <algorithm>
 
