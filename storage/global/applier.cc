@@ -101,7 +101,7 @@ Status Applier::ContinueClearing() {
 }
 
 void Applier::BeginStream(const Position& start) {
-  assembler_.emplace(start.resume);
+  decoder_.emplace(start.resume);
   MemberState next = writer_.submitted();
   next.position = start;
   next.role.generation = start.generation;
@@ -112,7 +112,7 @@ void Applier::BeginStream(const Position& start) {
 Status Applier::ApplyLog(std::string_view batches) {
   MemberState next = writer_.submitted();
   RETURN_IF_ERROR(
-      assembler_->Add(batches, [&](const LoggedBatch& batch) { return ApplyBatch(batch, next); }));
+      decoder_->Add(batches, [&](const LoggedBatch& batch) { return ApplyBatch(batch, next); }));
   // Batches that change no rows advance the position too, because sessions wait for their LSNs.
   return next == writer_.submitted() ? OkStatus() : Commit(next, {}, Epoch());
 }

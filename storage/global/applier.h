@@ -48,7 +48,7 @@ class Applier {
 
   const ReplicatorParts& parts_;
   StateWriter& writer_;
-  std::optional<CommitAssembler> assembler_;
+  std::optional<CommitDecoder> decoder_;
   bool may_have_diverged_ = false;
   uint64_t next_checkpoint_ms_ = 0;
   /// The prefixes that were dropped during seeding. Chunks still show their rows for a while.

@@ -17,16 +17,9 @@
 #include "core/base/bytes.h"
 #include "core/base/uuid.h"
 #include "storage/client/volume.h"
+#include "storage/stream/log_point.h"
 
 namespace sixfold::storage::global {
-
-/// A position between two batches of a log.
-struct LogPoint {
-  Lsn lsn;                // The end of the preceding batch.
-  uint64_t checksum = 0;  // The checksum of that batch, or 0 if it is not known.
-
-  bool operator==(const LogPoint&) const = default;
-};
 
 /// The state of a primary's volume that a secondary has reached. Its LSNs are that volume's.
 struct Position {

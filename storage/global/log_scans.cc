@@ -7,17 +7,17 @@ constexpr uint64_t kLogScanFetchBytes = 1 << 20;
 
 }  // namespace
 
-StatusOr<bool> LogScan::Poll(CommitAssembler::Visitor visit) {
+StatusOr<bool> LogScan::Poll(CommitDecoder::Visitor visit) {
   if (piece_ != nullptr) {
     if (!piece_->done) return false;
     const auto piece = std::move(piece_);
     if (absl::IsOutOfRange(piece->status)) {
-      if (assembler_.end().lsn != Lsn()) return piece->status;
+      if (decoder_.end().lsn != Lsn()) return piece->status;
       recycled_ = requested_;  // The report of the oldest batch was outdated.
     }
-    RETURN_IF_ERROR(assembler_.Add(piece->batches, visit));
+    RETURN_IF_ERROR(decoder_.Add(piece->batches, visit));
   }
-  const Lsn end = assembler_.end().lsn;
+  const Lsn end = decoder_.end().lsn;
   if (end >= until_) return true;
   requested_ = end == Lsn() ? log_.LowestStartAbove(recycled_) : end;
   if (requested_ != kMaxLsn) piece_ = log_.Fetch(requested_, kLogScanFetchBytes);

@@ -15,15 +15,15 @@ namespace sixfold::storage::global {
 class LogScan {
  public:
   /// Starts at `from`, or at the oldest batch if its LSN is 0. `log` must outlive the scan.
-  LogScan(LocalLog& log, LogPoint from, Lsn until) : log_(log), assembler_(from), until_(until) {}
+  LogScan(LocalLog& log, LogPoint from, Lsn until) : log_(log), decoder_(from), until_(until) {}
 
   /// Visits the batches that have arrived, and returns true once they have reached `until`. Fails
-  /// like CommitAssembler::Add(), and with OutOfRange if the log is no longer retained.
-  StatusOr<bool> Poll(CommitAssembler::Visitor visit);
+  /// like CommitDecoder::Add(), and with OutOfRange if the log is no longer retained.
+  StatusOr<bool> Poll(CommitDecoder::Visitor visit);
 
  private:
   LocalLog& log_;
-  CommitAssembler assembler_;
+  CommitDecoder decoder_;
   const Lsn until_;
   Lsn requested_;
   Lsn recycled_;  // The oldest batch is known to be above this LSN.

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "storage/log/record_compression.h"
 #include "storage/log/system_keys.h"
 
 namespace sixfold::storage::global {
@@ -34,11 +33,6 @@ Mutation CombineMutations(const Mutation& first, const Mutation& second) {
 
 }  // namespace
 
-bool Follows(const BatchHeader& header, const LogPoint& point) {
-  return header.prev_end == point.lsn &&
-         (point.checksum == 0 || header.prev_checksum == point.checksum);
-}
-
 std::vector<Mutation> MergeMutations(std::span<const LoggedCommit> commits) {
   std::vector<Mutation> all;
   for (const LoggedCommit& commit : commits)
@@ -57,51 +51,29 @@ std::vector<Mutation> MergeMutations(std::span<const LoggedCommit> commits) {
   return all;
 }
 
-Status CommitAssembler::Add(std::string_view batches, Visitor visit) {
+Status CommitDecoder::Add(std::string_view batches, Visitor visit) {
   while (!batches.empty()) {
     ASSIGN_OR_RETURN(const BatchView view, BatchView::Parse(batches));
     RETURN_IF_ERROR(AddBatch(view, visit));
-    finished_records_.clear();
     batches.remove_prefix(view.bytes().size());
   }
   return OkStatus();
 }
 
-Status CommitAssembler::AddBatch(const BatchView& view, Visitor visit) {
+Status CommitDecoder::AddBatch(const BatchView& view, Visitor visit) {
   const BatchHeader& header = view.header();
-  if (end_.lsn != Lsn() && !Follows(header, end_))
-    return Corrupt("the log batch at LSN {} does not follow LSN {}", header.first_lsn, end_.lsn);
-  end_ = {header.prev_end, header.prev_checksum};
-  if (header.opens_epoch()) unfinished_.reset();
   LoggedBatch batch{
-      .header = header, .clock_time_us = view.clock_time_us(), .reread = ResumePoint()};
-  RETURN_IF_ERROR(view.ForEachRecord([&](const RecordView& record) {
-    if (record.kind() != RecordKind::kCommit) return OkStatus();
-    if (record.is_part()) return AddPart(record, batch);
-    return AddRecordToCommit(record, batch.commits.emplace_back(LoggedCommit{record.lsn()}));
-  }));
-  end_ = {header.end_lsn, header.checksum};
-  batch.resume = ResumePoint();
-  return visit(batch);
-}
-
-Status CommitAssembler::AddPart(const RecordView& record, LoggedBatch& batch) {
-  const RecordHeader& header = record.header();
-  if (!unfinished_ || unfinished_->commit.txn != header.txn ||
-      unfinished_->next_part != header.part) {
-    unfinished_ = UnfinishedCommit{.start = end_, .commit = {.complete = header.part == 0}};
+      .header = header, .clock_time_us = view.clock_time_us(), .reread = LogPoint::Before(header)};
+  if (!header.opens_epoch()) batch.reread = assembler_.first_open_batch().value_or(batch.reread);
+  AssembledLog assembled;
+  RETURN_IF_ERROR(assembler_.Add(view, &assembled));
+  for (const AssembledRecord& each : assembled.records) {
+    if (batch.commits.empty() || batch.commits.back().lsn != each.lsn)
+      batch.commits.push_back({.lsn = each.lsn, .complete = each.complete});
+    RETURN_IF_ERROR(AddRecordToCommit(each.record, batch.commits.back()));
   }
-  unfinished_->next_part = header.part + 1;
-  ASSIGN_OR_RETURN(std::string expanded, ExpandRecord(record));
-  std::string_view bytes = unfinished_->records.emplace_back(std::move(expanded));
-  ASSIGN_OR_RETURN(const RecordView part, RecordView::Parse(&bytes, Lsn()));
-  RETURN_IF_ERROR(AddRecordToCommit(part, unfinished_->commit));
-  if (!record.is_last_part()) return OkStatus();
-  unfinished_->commit.lsn = record.lsn();
-  batch.commits.push_back(std::move(unfinished_->commit));
-  finished_records_.push_back(std::move(unfinished_->records));
-  unfinished_.reset();
-  return OkStatus();
+  batch.resume = assembler_.first_open_batch().value_or(end());
+  return visit(batch);
 }
 
 }  // namespace sixfold::storage::global

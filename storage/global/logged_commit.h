@@ -1,31 +1,26 @@
-// CommitAssembler turns consecutive batches of a log into whole commits. It verifies the checksums
-// and the chain of the batches, expands compressed records, and holds the parts of a large
-// transaction in memory until the last one arrives.
-//
-// A writer sends the parts of one transaction after another, so at most one is unfinished.
+// Decodes the transactions that a RecordAssembler finds in a log into the changes that a global
+// database replicates.
 //
 // Not thread-safe.
 #pragma once
 
 #include <absl/functional/function_ref.h>
 
-#include <deque>
-#include <optional>
 #include <span>
-#include <string>
+#include <string_view>
 #include <vector>
 
 #include "storage/global/global_rows.h"
-#include "storage/log/batch.h"
+#include "storage/stream/record_assembler.h"
 
 namespace sixfold::storage::global {
 
-/// One commit. Its bytes belong to the assembler or to its input.
+/// One commit. Its bytes belong to the decoder or to its input.
 struct LoggedCommit {
   Lsn lsn;
   TxnId txn;
   bool changes_catalog = false;
-  /// False if the commit's first parts precede the point at which the assembler started.
+  /// False if the commit's first parts precede the point at which the decoder started.
   bool complete = true;
   std::string_view position_row;  // The value that it gives to kGlobalPositionKey, if any.
   /// Its changes to keys that are not local (system_keys.h).
@@ -40,47 +35,34 @@ struct LoggedBatch {
   BatchHeader header;
   int64_t clock_time_us = 0;
   std::vector<LoggedCommit> commits;
-  /// The points from which a new assembler would find the commits of this batch, and of the next.
+  /// The points from which a new decoder would find the commits of this batch, and of the next.
   LogPoint reread;
   LogPoint resume;
 };
-
-/// Returns true if the batch directly follows `point`.
-bool Follows(const BatchHeader& header, const LogPoint& point);
 
 /// Returns changes, sorted and with one for each key, that have the effect of all `commits` in
 /// their order.
 std::vector<Mutation> MergeMutations(std::span<const LoggedCommit> commits);
 
-class CommitAssembler {
+class CommitDecoder {
  public:
   /// Receives a batch, which is valid during the call.
   using Visitor = absl::FunctionRef<Status(const LoggedBatch&)>;
 
   /// The first batch must follow `start`, unless its LSN is 0.
-  explicit CommitAssembler(LogPoint start) : end_(start) {}
+  explicit CommitDecoder(LogPoint start)
+      : assembler_({.chain_start = start, .allow_incomplete_until = kMaxLsn}) {}
 
   /// Visits `batches`, which are concatenated without padding. Fails with DataLoss if they are
   /// corrupt or do not continue the log, or with the visitor's error. It must not be used then.
   Status Add(std::string_view batches, Visitor visit);
   /// Returns the end of the last batch.
-  const LogPoint& end() const { return end_; }
+  const LogPoint& end() const { return assembler_.end(); }
 
  private:
-  struct UnfinishedCommit {
-    LogPoint start;
-    LoggedCommit commit;
-    uint32_t next_part = 0;
-    std::deque<std::string> records;  // `commit` points into them.
-  };
-
   Status AddBatch(const BatchView& view, Visitor visit);
-  Status AddPart(const RecordView& record, LoggedBatch& batch);
-  LogPoint ResumePoint() const { return unfinished_ ? unfinished_->start : end_; }
 
-  LogPoint end_;
-  std::optional<UnfinishedCommit> unfinished_;
-  std::deque<std::deque<std::string>> finished_records_;  // They belong to the current batch.
+  RecordAssembler assembler_;
 };
 
 }  // namespace sixfold::storage::global

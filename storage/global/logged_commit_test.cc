@@ -19,7 +19,7 @@ std::vector<std::string> DescribeMutations(const std::vector<Mutation>& mutation
   return described;
 }
 
-class CommitAssemblerTest : public testing::Test {
+class CommitDecoderTest : public testing::Test {
  protected:
   /// Returns the next batch of the log, which has one record.
   std::string NextBatch(const RecordHeader& record, const std::vector<Mutation>& mutations) {
@@ -33,8 +33,8 @@ class CommitAssemblerTest : public testing::Test {
     return std::string(padded.view().substr(0, header.unpadded_bytes()));
   }
 
-  Status Add(CommitAssembler& assembler, const std::string& batches) {
-    return assembler.Add(batches, [this](const LoggedBatch& batch) {
+  Status Add(CommitDecoder& decoder, const std::string& batches) {
+    return decoder.Add(batches, [this](const LoggedBatch& batch) {
       for (const LoggedCommit& commit : batch.commits) {
         seen_.push_back(commit.complete ? "" : "incomplete ");
         for (const Mutation& mutation : commit.mutations) seen_.back() += mutation.key;
@@ -49,27 +49,27 @@ class CommitAssemblerTest : public testing::Test {
   LogPoint resume_;
 };
 
-TEST_F(CommitAssemblerTest, ResumesBeforeAnUnfinishedTransaction) {
+TEST_F(CommitDecoderTest, ResumesBeforeAnUnfinishedTransaction) {
   const LogPoint start = end_;
-  CommitAssembler assembler(start);
+  CommitDecoder decoder(start);
   std::string log = NextBatch({.flags = kPart, .txn = TxnId(1)}, {{kPutRow, "a", ""}});
   log += NextBatch({}, {{kPutRow, kWindowFloorKey, ""}, {kPutRow, "x", ""}});
-  ASSERT_TRUE(Add(assembler, log).ok());
+  ASSERT_TRUE(Add(decoder, log).ok());
   EXPECT_EQ(resume_, start);
 
-  CommitAssembler late(end_);
+  CommitDecoder late(end_);
   const std::string last =
       NextBatch({.flags = kPart | kLastPart, .txn = TxnId(1), .part = 1}, {{kPutRow, "b", ""}});
-  ASSERT_TRUE(Add(assembler, last).ok());
+  ASSERT_TRUE(Add(decoder, last).ok());
   EXPECT_EQ(resume_, end_);
   ASSERT_TRUE(Add(late, last).ok());
   EXPECT_THAT(seen_, ElementsAre("x", "ab", "incomplete b"));
 }
 
-TEST_F(CommitAssemblerTest, RefusesGapsOtherHistoriesAndCorruption) {
+TEST_F(CommitDecoderTest, RefusesGapsOtherHistoriesAndCorruption) {
   const LogPoint start = end_;
   std::string first = NextBatch({}, {{kPutRow, "a", ""}});
-  CommitAssembler gap(start), other({start.lsn, 8}), corrupt(start);
+  CommitDecoder gap(start), other({start.lsn, 8}), corrupt(start);
   EXPECT_TRUE(absl::IsDataLoss(Add(gap, NextBatch({}, {{kPutRow, "b", ""}}))));
   EXPECT_TRUE(absl::IsDataLoss(Add(other, first)));
   first.back() ^= 1;

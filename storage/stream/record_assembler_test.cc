@@ -23,8 +23,10 @@ class Batches {
     header.flags = opens ? kBatchOpensEpoch : 0;
     header.epoch = epoch;
     header.prev_end = tail_;
+    header.prev_checksum = checksum_;
     padded_.push_back(builder.Finish(&header));
     tail_ = header.end_lsn;
+    checksum_ = header.checksum;
     last_first_ = header.first_lsn;
     return BatchView::Verified(header, padded_.back().view());
   }
@@ -33,6 +35,7 @@ class Batches {
  private:
   static constexpr uint64_t kMaxAhead = 1 << 20;
   Lsn tail_ = kFirstLogLsn;
+  uint64_t checksum_ = 7;
   Lsn last_first_;
   std::deque<AlignedBuffer> padded_;
 };
@@ -50,9 +53,8 @@ std::string Part(uint64_t txn, uint32_t part, bool last) {
 
 struct Assembled {
   RecordAssembler assembler;
-  std::vector<RecordAssembler::Ready> ready;
-  std::vector<std::string> buffers;
-  Status Add(const BatchView& batch) { return assembler.Add(batch, &ready, &buffers); }
+  AssembledLog out;
+  Status Add(const BatchView& batch) { return assembler.Add(batch, &out); }
 };
 
 TEST(RecordAssembler, PartsComeOutWithTheLastOnesLsn) {
@@ -61,12 +63,12 @@ TEST(RecordAssembler, PartsComeOutWithTheLastOnesLsn) {
   ASSERT_TRUE(a.Add(log.Add(Part(7, 0, false))).ok());
   const Lsn opened = log.last_first();
   ASSERT_TRUE(a.Add(log.Add(Part(7, 1, false))).ok());
-  EXPECT_TRUE(a.ready.empty());
+  EXPECT_TRUE(a.out.records.empty());
   EXPECT_EQ(a.assembler.oldest_open_part(), opened);
   ASSERT_TRUE(a.Add(log.Add(Part(7, 2, true))).ok());
-  ASSERT_EQ(a.ready.size(), 3u);
-  for (const auto& ready : a.ready) EXPECT_EQ(ready.lsn, a.ready[2].lsn);
-  EXPECT_TRUE(a.ready[0].first_of_large && a.ready[2].last_of_large);
+  ASSERT_EQ(a.out.records.size(), 3u);
+  for (const auto& ready : a.out.records) EXPECT_EQ(ready.lsn, a.out.records[2].lsn);
+  for (uint32_t i = 0; i < 3; ++i) EXPECT_EQ(a.out.records[i].record.header().part, i);
   EXPECT_EQ(a.assembler.oldest_open_part(), kMaxLsn);
 }
 
@@ -83,13 +85,13 @@ TEST(RecordAssembler, CompressedPartsComeOutExpanded) {
   Batches log;
   Assembled a;
   ASSERT_TRUE(a.Add(log.Add(parts)).ok());
-  ASSERT_EQ(a.ready.size(), 2u);
-  for (const auto& ready : a.ready) {
+  ASSERT_EQ(a.out.records.size(), 2u);
+  for (const auto& ready : a.out.records) {
     Mutation mutation;
     ASSERT_TRUE(ready.record.mutations().Next(&mutation));
     EXPECT_EQ(mutation.value, value);
   }
-  EXPECT_EQ(*a.ready[1].record.DroppedPrefixes(), std::vector<std::string_view>{"dropped"});
+  EXPECT_EQ(*a.out.records[1].record.DroppedPrefixes(), std::vector<std::string_view>{"dropped"});
 }
 
 /// A checkpoint at the start of the second transaction would lie inside the first one, and the log
@@ -119,17 +121,63 @@ TEST(RecordAssembler, AnEpochOpeningAnnulsOpenParts) {
   EncodeControlRecord({.kind = RecordKind::kEpochOpening, .epoch = Epoch(2)},
                       EpochOpening{Lsn(1), Lsn(2), std::string(16, 'w')}.Encode(), &opening);
   ASSERT_TRUE(a.Add(log.Add(opening, Epoch(2), true)).ok());
-  EXPECT_FALSE(a.assembler.has_open_parts());
+  EXPECT_FALSE(a.assembler.first_open_batch().has_value());
   EXPECT_EQ(a.assembler.oldest_open_part(), kMaxLsn);
   ASSERT_TRUE(a.Add(log.Add(Part(7, 0, false), Epoch(2))).ok());
   ASSERT_TRUE(a.Add(log.Add(Part(7, 1, true), Epoch(2))).ok());
-  EXPECT_EQ(a.ready.size(), 2u);
+  EXPECT_EQ(a.out.records.size(), 2u);
 }
 
 TEST(RecordAssembler, ALastPartWithoutTheOthersIsAnError) {
   Batches log;
   Assembled a;
   EXPECT_EQ(a.Add(log.Add(Part(7, 2, true))).code(), StatusCode::kDataLoss);
+}
+
+TEST(RecordAssembler, ARepeatedPartDoesNotReplaceAMissingOne) {
+  Batches log;
+  Assembled a;
+  EXPECT_TRUE(
+      absl::IsDataLoss(a.Add(log.Add({Part(7, 0, false), Part(7, 0, false), Part(7, 2, true)}))));
+  EXPECT_TRUE(a.out.records.empty());
+}
+
+TEST(RecordAssembler, ResumesInABatchThatEndsAnEarlierTransaction) {
+  Batches log;
+  Assembled a;
+  ASSERT_TRUE(a.Add(log.Add(Part(7, 0, false))).ok());
+  const BatchView shared = log.Add({Part(7, 1, true), Part(8, 0, false)});
+  ASSERT_TRUE(a.Add(shared).ok());
+  ASSERT_EQ(a.assembler.first_open_batch(), LogPoint::Before(shared.header()));
+
+  Assembled resumed{RecordAssembler({.chain_start = a.assembler.first_open_batch(),
+                                     .allow_incomplete_until = a.out.records.back().lsn})};
+  ASSERT_TRUE(resumed.Add(shared).ok());
+  ASSERT_TRUE(resumed.Add(log.Add(Part(8, 1, true))).ok());
+  ASSERT_EQ(resumed.out.records.size(), 3u);
+  EXPECT_FALSE(resumed.out.records[0].complete);
+  EXPECT_TRUE(resumed.out.records[1].complete && resumed.out.records[2].complete);
+  EXPECT_TRUE(absl::IsDataLoss(resumed.Add(log.Add(Part(9, 1, true)))));
+}
+
+TEST(RecordAssembler, IgnoresTransactionsThatEndAboveTheLastLsn) {
+  Batches log;
+  const BatchView first = log.Add(Part(7, 0, false));
+  Assembled a{RecordAssembler({.last_lsn = first.header().end_lsn})};
+  ASSERT_TRUE(a.Add(first).ok());
+  EXPECT_TRUE(a.Add(log.Add({Part(7, 1, true), Part(8, 5, true)})).ok());
+  EXPECT_TRUE(a.out.records.empty());
+}
+
+TEST(RecordAssembler, VerifiesTheChainAfterAnUnknownStart) {
+  Batches log, other;
+  Assembled a{RecordAssembler({.chain_start = LogPoint()})};
+  ASSERT_TRUE(a.Add(log.Add(Part(7, 0, false))).ok());
+  other.Add(Part(8, 0, false));
+  EXPECT_TRUE(absl::IsDataLoss(a.Add(other.Add(Part(7, 1, false)))));
+  const BatchView second = log.Add(Part(7, 1, false));
+  EXPECT_TRUE(absl::IsDataLoss(a.Add(log.Add(Part(7, 2, false)))));
+  EXPECT_TRUE(a.Add(second).ok());
 }
 
 TEST(RecordAssembler, SplitsAndMergesComeOutInTheOrderOfTheLog) {
@@ -141,12 +189,11 @@ TEST(RecordAssembler, SplitsAndMergesComeOutInTheOrderOfTheLog) {
   Batches log;
   Assembled a;
   ASSERT_TRUE(a.Add(log.Add({split, merge})).ok());
-  EXPECT_TRUE(a.ready.empty());
+  EXPECT_TRUE(a.out.records.empty());
   const Lsn first = log.last_first() + kBatchHeaderBytes;
   const std::vector<GroupChange> expected = {{first + split.size(), GroupId(1), "key"},
                                              {first + split.size() + merge.size(), GroupId(7), ""}};
-  EXPECT_EQ(a.assembler.TakeGroupChanges(), expected);
-  EXPECT_TRUE(a.assembler.TakeGroupChanges().empty());
+  EXPECT_EQ(a.out.group_changes, expected);
 }
 
 }  // namespace

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/sim_hooks.h"
-#include "storage/log/record_compression.h"
 #include "storage/log/system_keys.h"
 
 namespace sixfold::storage::backup {
@@ -60,51 +59,26 @@ LogReplay::LogReplay(BaseStore& base, const ExportManifest& manifest, Lsn target
       target_(target),
       lowest_chunk_lsn_(SIM_BROKEN(kReplayStartsLate) ? manifest.HighestLsn()
                                                       : manifest.LowestLsn()),
-      step_bytes_(step_bytes) {}
+      step_bytes_(step_bytes),
+      // The first parts of a transaction that all chunks contain may precede the stored log.
+      assembler_({.chain_start = LogPoint(),
+                  .allow_incomplete_until = lowest_chunk_lsn_,
+                  .last_lsn = target}) {}
 
 Status LogReplay::Add(LogObject object) {
   buffered_bytes_ += object.batches.size();
   ASSIGN_OR_RETURN(const auto batches,
                    ParseBatches(buffers_.emplace_back(std::move(object.batches))));
   for (const BatchView& batch : batches) RETURN_IF_ERROR(AddBatch(batch));
-  if (buffered_bytes_ < step_bytes_ || last_batch_->end_lsn >= target_) return OkStatus();
-  return Checkpoint(last_batch_->end_lsn);
+  if (buffered_bytes_ < step_bytes_ || assembler_.end().lsn >= target_) return OkStatus();
+  return Checkpoint(assembler_.end().lsn);
 }
 
 Status LogReplay::AddBatch(const BatchView& batch) {
-  const BatchHeader& header = batch.header();
-  if (last_batch_ &&
-      (header.prev_end != last_batch_->end_lsn || header.prev_checksum != last_batch_->checksum))
-    return Corrupt("its batch at LSN {} does not continue the log before it", header.first_lsn);
-  last_batch_ = header;
-  if (header.opens_epoch()) parts_.clear();
-  return batch.ForEachRecord([&](const RecordView& record) {
-    if (record.kind() != RecordKind::kCommit || record.lsn() > target_) return OkStatus();
-    return AddCommit(record);
-  });
-}
-
-Status LogReplay::AddCommit(const RecordView& record) {
-  if (record.is_last_part()) return AddLargeTransaction(record);
-  if (record.is_part()) {
-    ASSIGN_OR_RETURN(parts_[record.header().txn].emplace_back(), ExpandRecord(record));
-    return OkStatus();
-  }
-  return record.lsn() <= lowest_chunk_lsn_ ? OkStatus() : changes_->Add(record.lsn(), record);
-}
-
-Status LogReplay::AddLargeTransaction(const RecordView& last) {
-  std::vector<std::string> parts = std::move(parts_[last.header().txn]);
-  parts_.erase(last.header().txn);
-  // All chunks contain such a transaction, and its first parts may precede the stored log.
-  if (last.lsn() <= lowest_chunk_lsn_) return OkStatus();
-  if (parts.size() != last.header().part)
-    return Corrupt("the large transaction at LSN {} lacks some of its parts", last.lsn());
-  ASSIGN_OR_RETURN(parts.emplace_back(), ExpandRecord(last));
-  for (std::string& part : parts) {
-    std::string_view bytes = buffers_.emplace_back(std::move(part));
-    ASSIGN_OR_RETURN(const RecordView record, RecordView::Parse(&bytes, Lsn()));
-    RETURN_IF_ERROR(changes_->Add(last.lsn(), record));
+  assembled_.records.clear();
+  RETURN_IF_ERROR(assembler_.Add(batch, &assembled_));
+  for (const AssembledRecord& each : assembled_.records) {
+    if (each.lsn > lowest_chunk_lsn_) RETURN_IF_ERROR(changes_->Add(each.lsn, each.record));
   }
   return OkStatus();
 }
@@ -113,13 +87,14 @@ Status LogReplay::Checkpoint(Lsn to) {
   ChangesAfterExport changes(*changes_, manifest_);
   RETURN_IF_ERROR(base_.Checkpoint(changes, to, CheckpointFloors()).status());
   changes_ = std::make_unique<LogCheckpointBatch>();
+  assembled_.Clear();
   buffers_.clear();
   buffered_bytes_ = 0;
   return OkStatus();
 }
 
 Status LogReplay::Finish() {
-  if (!last_batch_ || last_batch_->end_lsn < target_)
+  if (assembler_.end().lsn == Lsn() || assembler_.end().lsn < target_)
     return Corrupt("the backed-up log ends before LSN {}", target_);
   return Checkpoint(target_);
 }

@@ -10,12 +10,11 @@
 #pragma once
 
 #include <deque>
-#include <map>
 #include <memory>
-#include <optional>
 
 #include "storage/backup/format/backup_objects.h"
 #include "storage/copy/base_store.h"
+#include "storage/stream/record_assembler.h"
 
 namespace sixfold::storage::backup {
 
@@ -34,8 +33,6 @@ class LogReplay {
 
  private:
   Status AddBatch(const BatchView& batch);
-  Status AddCommit(const RecordView& record);
-  Status AddLargeTransaction(const RecordView& last);
   Status Checkpoint(Lsn to);
 
   BaseStore& base_;
@@ -44,10 +41,10 @@ class LogReplay {
   const Lsn lowest_chunk_lsn_;
   const size_t step_bytes_;
 
-  std::optional<BatchHeader> last_batch_;
-  std::map<TxnId, std::vector<std::string>> parts_;  // The unfinished large transactions.
+  RecordAssembler assembler_;
+  AssembledLog assembled_;
   std::unique_ptr<LogCheckpointBatch> changes_ = std::make_unique<LogCheckpointBatch>();
-  std::deque<std::string> buffers_;  // The bytes to which `changes_` points.
+  std::deque<std::string> buffers_;  // `changes_` points into them and into `assembled_`.
   size_t buffered_bytes_ = 0;
 };
 

@@ -1,6 +1,8 @@
 #include "storage/node/apply/recent_feeder.h"
 
 #include <cstring>
+#include <span>
+#include <utility>
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
@@ -29,9 +31,8 @@ uint64_t LogFingerprint(const Uuid& volume, Epoch epoch, Lsn end, uint64_t batch
 
 Status RecentFeeder::Reset(Lsn base_applied, std::string_view base_directory) {
   assembler_ = RecordAssembler();
-  ready_.clear();
+  ready_.Clear();
   next_ready_ = 0;
-  part_buffers_.clear();
   in_use_.clear();
   from_log_.clear();
   position_ = changes_from_ = base_applied;
@@ -67,7 +68,7 @@ StatusOr<bool> RecentFeeder::Advance(CopyHost* copy) {
     RETURN_IF_ERROR(Gather(*copy, limit));
   }
   RETURN_IF_ERROR(ApplySlice());
-  return !ready_.empty() || (position_ > before && limit > position_);
+  return !ready_.records.empty() || (position_ > before && limit > position_);
 }
 
 Status RecentFeeder::Gather(CopyHost& copy, Lsn limit) {
@@ -106,16 +107,16 @@ Status RecentFeeder::GatherFromLog(CopyHost& copy, Lsn from, Lsn limit) {
 }
 
 Status RecentFeeder::AddBatch(const BatchView& batch, Lsn end) {
-  const size_t before = ready_.size();
-  RETURN_IF_ERROR(assembler_.Add(batch, &ready_, &part_buffers_));
-  for (GroupChange& change : assembler_.TakeGroupChanges())
+  const size_t before = ready_.records.size();
+  RETURN_IF_ERROR(assembler_.Add(batch, &ready_));
+  for (GroupChange& change : std::exchange(ready_.group_changes, {}))
     group_changes_.push_back(std::move(change));
-  for (size_t i = before; i < ready_.size(); ++i) {
-    if (ready_[i].record.changes_catalog()) NotePlacementRow(ready_[i].record);
-    if (ready_[i].record.dropped_count() == 0) continue;
-    ASSIGN_OR_RETURN(const auto prefixes, ready_[i].record.DroppedPrefixes());
+  for (const AssembledRecord& each : std::span(ready_.records).subspan(before)) {
+    if (each.record.changes_catalog()) NotePlacementRow(each.record);
+    if (each.record.dropped_count() == 0) continue;
+    ASSIGN_OR_RETURN(const auto prefixes, each.record.DroppedPrefixes());
     for (const std::string_view prefix : prefixes)
-      dropped_.push_back({std::string(prefix), ready_[i].lsn});
+      dropped_.push_back({std::string(prefix), each.lsn});
   }
   position_ = end;
   const BatchHeader& header = batch.header();
@@ -135,13 +136,13 @@ Status RecentFeeder::ApplySlice() {
   records_.clear();
   const size_t first = next_ready_;
   size_t bytes = 0;
-  for (; next_ready_ < ready_.size() && bytes < kApplyRoundBytes; ++next_ready_) {
-    const RecordAssembler::Ready& ready = ready_[next_ready_];
+  for (; next_ready_ < ready_.records.size() && bytes < kApplyRoundBytes; ++next_ready_) {
+    const AssembledRecord& ready = ready_.records[next_ready_];
     if (ready.lsn <= recent_->applied()) continue;
     records_.push_back({ready.lsn, ready.record.changes_catalog(), ready.record.mutations()});
     bytes += ready.record.bytes().size();
   }
-  const bool last = next_ready_ == ready_.size();
+  const bool last = next_ready_ == ready_.records.size();
   Status status;
   if (!last) {
     status = recent_->ApplySlice(records_);
@@ -153,9 +154,8 @@ Status RecentFeeder::ApplySlice() {
     next_ready_ = first;
   }
   if (!status.ok() || !last) return status;
-  ready_.clear();
+  ready_.Clear();
   next_ready_ = 0;
-  part_buffers_.clear();
   in_use_.clear();
   from_log_.clear();
   return OkStatus();

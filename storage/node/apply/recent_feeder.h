@@ -44,7 +44,7 @@ class RecentFeeder {
   /// true.
   StatusOr<bool> Advance(CopyHost* copy);
   /// Returns true if a round has been gathered but not fully applied. Finishing it needs no copy.
-  bool in_round() const { return !ready_.empty(); }
+  bool in_round() const { return !ready_.records.empty(); }
   /// Empties the layer and restarts it from the base store in `base_directory`, which is
   /// checkpointed up to `base_applied`. If that fails, the layer is marked as corrupt.
   Status Reset(Lsn base_applied, std::string_view base_directory);
@@ -98,12 +98,11 @@ class RecentFeeder {
   std::optional<std::string> placement_row_;
   bool applies_unwritten_ = false;
   // The state of the current round.
-  std::vector<RecordAssembler::Ready> ready_;
+  AssembledLog ready_;
   size_t next_ready_ = 0;
   /// The start of the oldest open transaction when the round began.
   Lsn open_before_round_ = kMaxLsn;
-  // The views in ready_ point into these three buffers.
-  std::vector<std::string> part_buffers_;
+  // The records in ready_ point into these two buffers, unless they are parts.
   std::vector<SharedBatch> in_use_;
   std::string from_log_;
   std::vector<DurableRecord> records_;

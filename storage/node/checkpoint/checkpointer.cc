@@ -30,12 +30,11 @@ constexpr double kOverdueRecentFill = 0.7;
 /// beginning of a large transaction.
 bool HasOnlyOpenParts(std::string_view batches) {
   RecordAssembler assembler;
-  std::vector<RecordAssembler::Ready> ready;
-  std::vector<std::string> buffers;
+  AssembledLog assembled;
   Lsn first;
   for (std::string_view rest = batches; !rest.empty();) {
     auto batch = BatchView::Parse(rest);
-    if (!batch.ok() || !assembler.Add(*batch, &ready, &buffers).ok()) return false;
+    if (!batch.ok() || !assembler.Add(*batch, &assembled).ok()) return false;
     if (first == Lsn()) first = batch->header().first_lsn;
     rest.remove_prefix(batch->bytes().size());
   }

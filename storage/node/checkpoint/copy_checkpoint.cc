@@ -32,21 +32,20 @@ Status CopyCheckpoint::WriteFromRecent(const CheckpointFloors& floors, Checkpoin
 
 Status CopyCheckpoint::WriteFromLog(const CheckpointFloors& floors, BackgroundWorker& worker) {
   RecordAssembler assembler;
-  std::vector<RecordAssembler::Ready> ready;
-  std::vector<std::string> buffers;
+  AssembledLog assembled;
   for (std::string_view rest = log; !rest.empty();) {
     ASSIGN_OR_RETURN(const BatchView batch, BatchView::Parse(rest));
     rest.remove_prefix(batch.bytes().size());
-    RETURN_IF_ERROR(assembler.Add(batch, &ready, &buffers));
+    RETURN_IF_ERROR(assembler.Add(batch, &assembled));
     to = batch.header().end_lsn;
   }
   // A large transaction that does not end in these batches is left for the next checkpoint.
   to = std::min(to, assembler.oldest_open_part());
   LogCheckpointBatch changes;
-  for (const RecordAssembler::Ready& each : ready) {
+  for (const AssembledRecord& each : assembled.records) {
     if (each.lsn <= to) RETURN_IF_ERROR(changes.Add(each.lsn, each.record));
   }
-  for (const GroupChange& change : assembler.TakeGroupChanges()) changes.AddGroupChange(change);
+  for (const GroupChange& change : assembled.group_changes) changes.AddGroupChange(change);
   return Write(changes, floors, worker);
 }
 
