@@ -21,9 +21,14 @@ LocalLog::LocalLog(Network& network, const Clock& clock, const VolumeOptions& op
       links_(
           network, clock, Hello{options.cluster_id, "replicator"}, [volume] { return volume; },
           options.storage_sockets),
-      has_pins_(options.storage_sockets.size()),
-      avoid_until_ms_(options.storage_sockets.size()),
-      preferred_(options.storage_sockets.size() - 1) {
+      reader_(links_, clock,
+              {.first_daemon = options.storage_sockets.size() - 1,
+               .timeout_ms = kLogFetchTimeoutMs,
+               .avoid_ms = kSlowDaemonAvoidedMs,
+               .tries_all = true,
+               .is_usable = [this](const auto& peer) { return IsUsable(peer); },
+               .before_request = [this](size_t daemon) { EnsurePins(daemon); }}),
+      has_pins_(options.storage_sockets.size()) {
   links_.AddClient(*this);
 }
 
@@ -33,13 +38,8 @@ bool LocalLog::IsUsable(const PeerLinks::Peer& peer) const {
 
 void LocalLog::Tick() {
   links_.KeepConnected();
+  reader_.Tick();
   const uint64_t now_ms = clock_.MonotonicMillis();
-  for (Request& request : requests_) {
-    if (request.piece->done || now_ms < request.deadline_ms) continue;
-    avoid_until_ms_[request.daemon] = now_ms + kSlowDaemonAvoidedMs;
-    AskNextDaemon(request);
-  }
-  requests_.remove_if([](const Request& request) { return request.piece->done; });
   if (now_ms < next_refresh_ms_) return;
   next_refresh_ms_ = now_ms + kLogRefreshMs;
   for (size_t daemon = 0; daemon < has_pins_.size(); ++daemon) {
@@ -52,6 +52,10 @@ void LocalLog::Tick() {
 void LocalLog::SendPins(size_t daemon) {
   PeerLinks::SendRequest(*links_.peers()[daemon], MessageType::kPinSecondaries, pins_);
   has_pins_[daemon] = true;
+}
+
+void LocalLog::EnsurePins(size_t daemon) {
+  if (!has_pins_[daemon]) SendPins(daemon);
 }
 
 Lsn LocalLog::LowestStartAbove(Lsn lsn) const {
@@ -105,67 +109,32 @@ Status LocalLog::CheckTrimmed(Lsn lsn) const {
 }
 
 std::shared_ptr<const LocalLog::Piece> LocalLog::Fetch(Lsn from, uint64_t max_bytes) {
-  for (const Request& request : requests_) {
-    if (request.message.from == from && !request.piece->done) return request.piece;
-  }
-  Request& request = requests_.emplace_back(
-      Request{{.from = from, .max_bytes = max_bytes}, std::make_shared<Piece>()});
-  request.piece->requested_us = clock_.WallMicros();
-  const size_t daemons = has_pins_.size();
-  for (size_t i = daemons; i-- > 0;) request.untried.push_back((preferred_ + i) % daemons);
-  std::stable_partition(request.untried.begin(), request.untried.end(), [&](size_t daemon) {
-    return clock_.MonotonicMillis() < avoid_until_ms_[daemon];
-  });
-  AskNextDaemon(request);
-  return request.piece;
+  std::shared_ptr<Piece>& piece = pending_[from];
+  if (piece != nullptr) return piece;
+  piece = std::make_shared<Piece>(Piece{.requested_us = clock_.WallMicros()});
+  reader_.Read(
+      from, [this, from](LogReply reply) { OnLog(from, std::move(reply)); }, max_bytes);
+  return piece;
 }
 
-void LocalLog::AskNextDaemon(Request& request) {
-  while (!request.untried.empty()) {
-    request.daemon = request.untried.back();
-    request.untried.pop_back();
-    PeerLinks::Peer& peer = *links_.peers()[request.daemon];
-    if (!IsUsable(peer)) continue;
-    // Without pins on this connection, the fetch itself would retain log without a size limit.
-    if (!has_pins_[request.daemon]) SendPins(request.daemon);
-    request.message.tag = links_.NewTag();
-    request.deadline_ms = clock_.MonotonicMillis() + kLogFetchTimeoutMs;
-    return PeerLinks::SendRequest(peer, MessageType::kFetch, request.message);
+void LocalLog::OnLog(Lsn from, LogReply reply) {
+  const std::shared_ptr<Piece> piece = std::move(pending_.extract(from).mapped());
+  piece->done = true;
+  if (reply.result == FetchResult::kOk) {
+    piece->batches = std::move(reply.batches);
+    piece->durable = reply.vdl;
+    on_fetched_();
+  } else if (reply.recycled >= 2) {
+    piece->status =
+        MakeStatus(StatusCode::kOutOfRange, "the log at LSN {} is no longer retained", from);
+  } else {
+    piece->status = Unavailable("no storage daemon provides the log at LSN {}", from);
   }
-  request.piece->done = true;
-  request.piece->status =
-      request.recycled >= 2
-          ? MakeStatus(StatusCode::kOutOfRange, "the log at LSN {} is no longer retained",
-                       request.message.from)
-          : Unavailable("no storage daemon provides the log at LSN {}", request.message.from);
-}
-
-bool LocalLog::OnReply(PeerLinks::Peer&, MessageType, uint64_t tag, std::string_view body) {
-  const auto request = std::ranges::find_if(
-      requests_, [&](const Request& each) { return each.message.tag == tag && !each.piece->done; });
-  if (request == requests_.end()) return false;
-  StatusOr<FetchReply> reply = FetchReply::Decode(body);
-  if (!reply.ok() || reply->result != FetchResult::kOk) {
-    request->recycled += reply.ok() && reply->result == FetchResult::kRecycled;
-    AskNextDaemon(*request);
-    return true;
-  }
-  // A daemon that has nothing new may be cut off from the writer, so another one is asked next.
-  preferred_ = request->daemon + (reply->batches.empty() ? 1 : 0);
-  request->piece->batches = std::move(reply->batches);
-  request->piece->durable = reply->vdl;
-  request->piece->done = true;
-  on_fetched_();
-  return true;
 }
 
 void LocalLog::OnDisconnect(PeerLinks::Peer& peer) {
   for (size_t daemon = 0; daemon < has_pins_.size(); ++daemon) {
-    if (links_.peers()[daemon].get() != &peer) continue;
-    has_pins_[daemon] = false;
-    for (Request& request : requests_) {
-      if (request.daemon == daemon) request.deadline_ms = 0;
-    }
+    if (links_.peers()[daemon].get() == &peer) has_pins_[daemon] = false;
   }
 }
 

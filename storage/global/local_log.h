@@ -5,13 +5,13 @@
 #pragma once
 
 #include <functional>
-#include <list>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "storage/client/volume.h"
-#include "storage/stream/peer_links.h"
+#include "storage/stream/log_reader.h"
 
 namespace sixfold::storage::global {
 
@@ -54,32 +54,21 @@ class LocalLog final : private PeerLinks::Client {
   Status CheckTrimmed(Lsn lsn) const;
 
  private:
-  struct Request {
-    storage::Fetch message;
-    std::shared_ptr<Piece> piece;
-    std::vector<size_t> untried;  // The daemons to ask, starting at the back.
-    size_t daemon = 0;            // The daemon whose reply is awaited.
-    size_t recycled = 0;          // The number of daemons that no longer have the log.
-    uint64_t deadline_ms = 0;
-  };
-
-  bool OnReply(PeerLinks::Peer& peer, MessageType type, uint64_t tag,
-               std::string_view body) override;
+  bool OnReply(PeerLinks::Peer&, MessageType, uint64_t, std::string_view) override { return false; }
   void OnDisconnect(PeerLinks::Peer& peer) override;
-  /// Sends the request to the next daemon, or fails it if none remains.
-  void AskNextDaemon(Request& request);
+  void OnLog(Lsn from, LogReply reply);
   bool IsUsable(const PeerLinks::Peer& peer) const;
   void SendPins(size_t daemon);
+  void EnsurePins(size_t daemon);
 
   const Clock& clock_;
   const Uuid volume_;
   const std::function<void()> on_fetched_;
   PeerLinks links_;
-  std::list<Request> requests_;
+  LogReader reader_;
+  std::map<Lsn, std::shared_ptr<Piece>> pending_;  // The fetches in progress, by their start.
   PinSecondaries pins_;
-  std::vector<bool> has_pins_;            // For each daemon: its connection has carried pins.
-  std::vector<uint64_t> avoid_until_ms_;  // For each daemon: it is asked last until then.
-  size_t preferred_ = 0;                  // The daemon that is asked first.
+  std::vector<bool> has_pins_;  // For each daemon: its connection has carried pins.
   uint64_t next_refresh_ms_ = 0;
 };
 

@@ -1,6 +1,6 @@
-// Manages this daemon's connections to the daemons of the other AZs. Connections are opened on
-// demand. A client puts a unique tag in each request, and receives the reply that has the same tag.
-// Must be used only on the home thread, which runs the daemon's event loop.
+// Manages a process's connections to storage daemons. Connections are opened on demand. A client
+// puts a unique tag in each request, and receives the reply that has the same tag.
+// Must be used only on the thread of the event loop.
 #pragma once
 
 #include <functional>

@@ -23,13 +23,6 @@ Lsn NewestCheckpoint(const HelloReply& hello) {
   return applied;
 }
 
-StatusOr<std::string> BatchesOf(const StatusOr<std::string_view>& body, Lsn from) {
-  RETURN_IF_ERROR(body.status());
-  ASSIGN_OR_RETURN(FetchReply reply, FetchReply::Decode(*body));
-  if (reply.result == FetchResult::kOk) return std::move(reply.batches);
-  return Unavailable("a storage daemon cannot provide the log at LSN {}", from);
-}
-
 }  // namespace
 
 std::optional<Lsn> BarrierOf(std::vector<CopyReport> copies, const Membership& membership) {
@@ -51,7 +44,11 @@ VolumeSource::VolumeSource(Network& network, const Clock& clock, const std::stri
       hello_{cluster_id, "backup"},
       links_(
           network, clock, hello_, [this] { return volume_; }, addresses),
-      log_daemon_(addresses.size() - 1) {
+      log_reader_(links_, clock,
+                  {.first_daemon = addresses.size() - 1,
+                   .timeout_ms = kFetchTimeoutMs,
+                   .is_usable = [this](const auto& peer) { return IsResponsive(peer); },
+                   .before_request = [this](size_t daemon) { SendPin(*PeerOf(daemon)); }}) {
   CHECK(!addresses.empty());
   links_.AddClient(*this);
 }
@@ -63,6 +60,7 @@ void VolumeSource::Tick() {
     if (volume_.IsNil() && peer->greeted) volume_ = peer->hello.volume;
   }
   ExpireRequests();
+  log_reader_.Tick();
   if (survey_) AdvanceSurvey();
 }
 
@@ -132,33 +130,12 @@ void VolumeSource::AdvanceSurvey() {
   done(Unavailable("too few copies of the volume are reachable; check the storage daemons"));
 }
 
-template <typename Message>
-void VolumeSource::Send(PeerLinks::Peer* peer, MessageType type, Message message,
-                        uint64_t timeout_ms, Done<std::string_view> done) {
-  const bool connected = peer != nullptr && peer->greeted;
-  message.tag = links_.NewTag();
-  requests_[message.tag] = {peer, connected ? clock_.MonotonicMillis() + timeout_ms : 0,
-                            std::move(done)};
-  if (connected) PeerLinks::SendRequest(*peer, type, message);
-}
-
 void VolumeSource::FetchLog(Lsn from, Done<std::string> done) {
-  const auto& peers = links_.peers();
-  PeerLinks::Peer* peer = nullptr;
-  for (size_t i = 0; i < peers.size() && peer == nullptr; ++i) {
-    const size_t daemon = (log_daemon_ + i) % peers.size();
-    if (!IsResponsive(*peers[daemon])) continue;
-    peer = peers[daemon].get();
-    log_daemon_ = daemon;
-  }
-  // Without a pin on this connection, the fetch itself would retain log without a size limit.
-  if (peer != nullptr) SendPin(*peer);
-  Send(peer, MessageType::kFetch, Fetch{.from = from, .max_bytes = kBackupFetchBytes},
-       kFetchTimeoutMs, [this, from, done = std::move(done)](StatusOr<std::string_view> body) {
-         StatusOr<std::string> batches = BatchesOf(body, from);
-         if (!batches.ok() || batches->empty()) ++log_daemon_;
-         done(std::move(batches));
-       });
+  auto on_log = [from, done = std::move(done)](LogReply reply) {
+    if (reply.result == FetchResult::kOk) return done(std::move(reply.batches));
+    done(Unavailable("a storage daemon cannot provide the log at LSN {}", from));
+  };
+  log_reader_.Read(from, std::move(on_log), kBackupFetchBytes);
 }
 
 void VolumeSource::PinLog(Lsn from) {
@@ -186,13 +163,12 @@ std::vector<size_t> VolumeSource::DaemonsByCheckpoint() const {
 }
 
 void VolumeSource::CompareRange(size_t daemon, Compare request, Done<CompareReply> done) {
-  Send(PeerOf(daemon), MessageType::kCompare, std::move(request), kCompareTimeoutMs,
-       [done = std::move(done)](StatusOr<std::string_view> body) {
-         StatusOr<CompareReply> reply = body.ok() ? CompareReply::Decode(*body) : body.status();
-         if (reply.ok() && reply->result != FetchResult::kOk)
-           reply = Unavailable("a storage daemon cannot provide its rows");
-         done(std::move(reply));
-       });
+  PeerLinks::Peer* const peer = PeerOf(daemon);
+  const bool connected = peer != nullptr && peer->greeted;  // If not, the next tick fails it.
+  request.tag = links_.NewTag();
+  requests_[request.tag] = {peer, connected ? clock_.MonotonicMillis() + kCompareTimeoutMs : 0,
+                            std::move(done)};
+  if (connected) PeerLinks::SendRequest(*peer, MessageType::kCompare, request);
 }
 
 void VolumeSource::HastenCheckpoint(size_t daemon, Lsn lsn) {
@@ -205,7 +181,10 @@ bool VolumeSource::OnReply(PeerLinks::Peer& peer, MessageType, uint64_t tag,
                            std::string_view body) {
   auto request = requests_.extract(tag);
   if (request.empty()) return false;
-  request.mapped().done(body);
+  StatusOr<CompareReply> reply = CompareReply::Decode(body);
+  if (reply.ok() && reply->result != FetchResult::kOk)
+    reply = Unavailable("a storage daemon cannot provide its rows");
+  request.mapped().done(std::move(reply));
   return true;
 }
 

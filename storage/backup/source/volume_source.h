@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "storage/log/time/clock_comparison.h"
-#include "storage/stream/peer_links.h"
+#include "storage/stream/log_reader.h"
 
 namespace sixfold::storage::backup {
 
@@ -74,7 +74,7 @@ class VolumeSource final : private PeerLinks::Client {
   struct Request {
     PeerLinks::Peer* peer;
     uint64_t deadline_ms;
-    Done<std::string_view> done;
+    Done<CompareReply> done;
   };
   struct PendingSurvey {
     int64_t time_us = 0;
@@ -92,11 +92,6 @@ class VolumeSource final : private PeerLinks::Client {
   PeerLinks::Peer* PeerOf(size_t daemon) const;
   /// Returns true if the daemon has answered its last hello and holds the volume.
   bool IsResponsive(const PeerLinks::Peer& peer) const;
-  /// Sends a message if `peer` is not null and connected. Otherwise the next tick fails the
-  /// request.
-  template <typename Message>
-  void Send(PeerLinks::Peer* peer, MessageType type, Message message, uint64_t timeout_ms,
-            Done<std::string_view> done);
   void SendPin(PeerLinks::Peer& peer);
   void ExpireRequests();
   void AdvanceSurvey();
@@ -107,12 +102,12 @@ class VolumeSource final : private PeerLinks::Client {
   const Hello hello_;
   Uuid volume_;
   PeerLinks links_;
+  LogReader log_reader_;
   std::unique_ptr<PeerLinks> node_links_;  // Null without additional nodes.
   std::vector<std::string> node_addresses_;
-  std::map<uint64_t, Request> requests_;  // By tag.
+  std::map<uint64_t, Request> requests_;  // The compare requests, by tag.
   std::optional<PendingSurvey> survey_;
   std::optional<Lsn> pin_;
-  size_t log_daemon_;  // The daemon that is asked for log first.
 };
 
 }  // namespace sixfold::storage::backup

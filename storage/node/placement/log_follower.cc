@@ -13,38 +13,30 @@ constexpr size_t kFollowDoublingsMax = 4;
 constexpr uint64_t kFollowAwayMs = 30'000;
 constexpr uint64_t kFollowBacklogBytes = 32 << 20;  // A copy with more unwritten log takes none.
 constexpr uint64_t kFollowGapBytes = 1 << 20;       // A copy that is further behind is not awaited.
-constexpr size_t kFollowEmptyRepliesMax = 3;
 
 }  // namespace
 
 LogFollower::LogFollower(const NodeSeams& seams, const NodeOptions& options, CopySet& copies,
                          ServingState& serving)
     : seams_(seams),
-      home_(options.az_index),
       copies_(copies),
       serving_(serving),
       links_(
           seams.network, seams.clock, {options.cluster_id, "storage " + options.az},
           [&copies] { return copies.volume(); }, options.peers),
-      source_(home_) {
+      reader_(links_, seams.clock,
+              {.first_daemon = options.az_index,
+               .return_after_ms = kFollowAwayMs,
+               .timeout_ms = kFollowTimeoutMs,
+               .timeout_doublings = kFollowDoublingsMax,
+               .follows = true}) {
   CHECK_EQ(options.peers.size(), kPlacementAzs);
-  links_.AddClient(*this);
 }
 
 void LogFollower::Tick() {
   links_.KeepConnected();
-  if (tag_ != 0 && seams_.clock.MonotonicMillis() >= deadline_ms_) {
-    ++timeouts_;
-    TurnToNextSource();
-  }
-  if (tag_ == 0) SendRequest();
-}
-
-void LogFollower::TurnToNextSource() {
-  tag_ = 0;
-  empty_replies_ = 0;
-  source_ = (source_ + 1) % kPlacementAzs;
-  return_home_ms_ = seams_.clock.MonotonicMillis() + kFollowAwayMs;
+  reader_.Tick();
+  if (!reader_.busy()) SendRequest();
 }
 
 std::vector<CopyHost*> LogFollower::Receivers() const {
@@ -63,39 +55,25 @@ void LogFollower::SendRequest() {
     highest = std::max(highest, copy->state().vdl());
   }
   if (lowest == kMaxLsn || links_.greeted() == 0) return;
-  const uint64_t now_ms = seams_.clock.MonotonicMillis();
-  if (now_ms >= return_home_ms_) source_ = home_;
-  while (!links_.peers()[source_]->greeted) source_ = (source_ + 1) % kPlacementAzs;
-  requested_ = skips_slower_copy_ || highest - lowest > kFollowGapBytes ? highest : lowest;
-  tag_ = links_.NewTag();
-  deadline_ms_ = now_ms + (kFollowTimeoutMs << std::min(timeouts_, kFollowDoublingsMax));
-  PeerLinks::SendRequest(*links_.peers()[source_], MessageType::kFollowLog,
-                         FollowLog{tag_, requested_});
+  const Lsn from = skips_slower_copy_ || highest - lowest > kFollowGapBytes ? highest : lowest;
+  reader_.Read(from, [this](const LogReply& reply) { OnLog(reply); });
 }
 
-void LogFollower::OnDisconnect(PeerLinks::Peer& peer) {
-  if (&peer == links_.peers()[source_].get()) tag_ = 0;
-}
-
-bool LogFollower::OnReply(PeerLinks::Peer& peer, MessageType, uint64_t tag, std::string_view body) {
-  if (tag != tag_ || tag == 0) return false;
-  tag_ = timeouts_ = 0;
-  const auto reply = FollowLogReply::Decode(body);
-  const Status appended = reply.ok() ? Append(*reply) : reply.status();
-  if (!appended.ok()) log::Warning("discarded log from {}: {}", peer.address, ToString(appended));
-  const bool usable = appended.ok() && reply->result == FetchResult::kOk;
-  if (reply.ok()) skips_slower_copy_ = reply->result == FetchResult::kRecycled;
-  const bool empty = usable && reply->batches.empty();
-  empty_replies_ = empty && reply->vdl > requested_ ? empty_replies_ + 1 : 0;
-  if (!usable || (empty && !reply->has_writer) || empty_replies_ >= kFollowEmptyRepliesMax)
-    TurnToNextSource();
-  if (usable) SendRequest();  // After a failure, the next tick does that.
+void LogFollower::OnLog(const LogReply& reply) {
+  if (!reply.answered) return;
+  skips_slower_copy_ = reply.result == FetchResult::kRecycled;
+  if (const Status appended = Append(reply); !appended.ok()) {
+    log::Warning("discarded log from {}: {}", links_.peers()[reply.daemon]->address,
+                 ToString(appended));
+    reader_.Leave(reply.daemon);
+  } else if (reply.result == FetchResult::kOk) {
+    SendRequest();  // After a failure, the next tick does that.
+  }
   seams_.disk.Flush();
   serving_.AdvanceRecent();
-  return true;
 }
 
-Status LogFollower::Append(const FollowLogReply& reply) {
+Status LogFollower::Append(const LogReply& reply) {
   if (reply.has_writer || reply.vdl > serving_.writer_vdl())
     serving_.RecordWriterProgress(std::max(reply.epoch, serving_.writer_epoch()), reply.vdl,
                                   seams_.clock.MonotonicNanos());

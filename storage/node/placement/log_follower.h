@@ -7,12 +7,11 @@
 #pragma once
 
 #include "storage/node/state/serving_state.h"
-#include "storage/placement/placement_messages.h"
-#include "storage/stream/peer_links.h"
+#include "storage/stream/log_reader.h"
 
 namespace sixfold::storage {
 
-class LogFollower final : public PeerLinks::Client {
+class LogFollower {
  public:
   /// The references must outlive this object.
   LogFollower(const NodeSeams& seams, const NodeOptions& options, CopySet& copies,
@@ -21,32 +20,20 @@ class LogFollower final : public PeerLinks::Client {
   /// Sends a request unless one is being answered. Call it about every 50 ms.
   void Tick();
 
-  // These implement PeerLinks::Client.
-  bool OnReply(PeerLinks::Peer& peer, MessageType type, uint64_t tag,
-               std::string_view body) override;
-  void OnDisconnect(PeerLinks::Peer& peer) override;
-
  private:
   /// Returns the copies that can take more log now.
   std::vector<CopyHost*> Receivers() const;
   void SendRequest();
-  Status Append(const FollowLogReply& reply);
-  void TurnToNextSource();
+  void OnLog(const LogReply& reply);
+  Status Append(const LogReply& reply);
 
   const NodeSeams& seams_;
-  const size_t home_;  // The index of the first node of this AZ among the peers.
   CopySet& copies_;
   ServingState& serving_;
   PeerLinks links_;  // These connections carry nothing else, so no transfer delays the log.
-  size_t source_;
-  uint64_t return_home_ms_ = 0;
-  uint64_t tag_ = 0;  // The tag of the outstanding request, or 0.
-  uint64_t deadline_ms_ = 0;
-  Lsn requested_;
+  LogReader reader_;
   /// True if the log for the copy that is behind was recycled, so that only the other is served.
   bool skips_slower_copy_ = false;
-  size_t empty_replies_ = 0;  // Consecutive replies without log although there is more.
-  size_t timeouts_ = 0;       // Consecutive requests without a reply.
 };
 
 }  // namespace sixfold::storage

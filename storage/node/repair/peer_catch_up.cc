@@ -31,13 +31,13 @@ constexpr uint64_t kCheckpointStartMs = 200;  // A checkpoint that is due starts
 
 /// Holds the catch-up state of one slot.
 struct PeerCatchUp::CatchUp {
-  CopySlot* slot = nullptr;
+  CatchUp(CopySlot& copy, PeerLinks& links, const Clock& clock)
+      : slot(&copy), reader(links, clock, {.timeout_ms = kAnswerTimeoutMs}) {}
+
+  CopySlot* slot;
+  LogReader reader;
   Lsn seen;  // The acknowledged LSN at the last tick.
   int ticks_stuck = 0;
-  uint64_t tag = 0;  // The tag of the outstanding request, or 0.
-  Peer* requested_from = nullptr;
-  uint64_t requested_at_ms = 0;
-  size_t next_peer = 0;
   size_t recycled = 0;  // The number of consecutive replies that the missing log was recycled.
   // The time of the first such reply since the copy last made progress.
   uint64_t recycled_since_ms = 0;
@@ -60,8 +60,7 @@ PeerCatchUp::PeerCatchUp(const NodeSeams& seams, const NodeOptions& options, Cop
       log_only_(log_only) {
   links_.AddClient(*this);
   for (const auto& slot : copies_.slots()) {
-    catch_ups_.push_back(std::make_unique<CatchUp>());
-    catch_ups_.back()->slot = slot.get();
+    catch_ups_.push_back(std::make_unique<CatchUp>(*slot, links_, seams_.clock));
     catch_ups_.back()->wants_base = !slot->offline && (slot->host == nullptr || slot->rebuilding);
   }
 }
@@ -77,7 +76,7 @@ bool PeerCatchUp::TakeOffline(CopySlot& slot) {
   if (is_read) other.base.reset();
   catch_up.base.reset();
   catch_up.log_from = kMaxLsn;
-  catch_up.tag = 0;
+  catch_up.reader.Cancel();
   catch_up.wants_base = false;
   catch_up.ticks_stuck = 0;
   return true;
@@ -118,10 +117,9 @@ void PeerCatchUp::Tick() {
   links_.KeepConnected();
   const uint64_t now_ms = seams_.clock.MonotonicMillis();
   for (const auto& catch_up : catch_ups_) {
-    if (catch_up->tag != 0 && now_ms - catch_up->requested_at_ms > kAnswerTimeoutMs)
-      catch_up->tag = 0;
+    catch_up->reader.Tick();
     if (catch_up->base != nullptr) TickRebuild(*catch_up);
-    if (catch_up->tag != 0 || catch_up->base != nullptr || catch_up->slot->offline) continue;
+    if (catch_up->reader.busy() || catch_up->base != nullptr || catch_up->slot->offline) continue;
     if (catch_up->wants_base) {
       if (now_ms >= catch_up->slot->space.retry_at_ms) BeginRebuild(*catch_up->slot, *catch_up);
     } else if (catch_up->ticks_stuck >= kStalledTicks && !CopyLogFromSibling(*catch_up->slot)) {
@@ -166,7 +164,6 @@ void PeerCatchUp::CheckProgress(CopySlot& slot) {
 
 void PeerCatchUp::OnDisconnect(Peer& peer) {
   for (const auto& catch_up : catch_ups_) {
-    if (catch_up->requested_from == &peer) catch_up->tag = 0;
     if (catch_up->base != nullptr) catch_up->base->OnDisconnect(peer);
   }
 }
@@ -174,10 +171,6 @@ void PeerCatchUp::OnDisconnect(Peer& peer) {
 bool PeerCatchUp::OnReply(Peer& peer, MessageType type, uint64_t tag, std::string_view body) {
   for (const auto& catch_up : catch_ups_) {
     if (catch_up->base != nullptr && catch_up->base->OnReply(peer, tag, body)) return true;
-    if (catch_up->tag != tag || catch_up->requested_from != &peer) continue;
-    const auto reply = FetchReply::Decode(body);
-    if (reply.ok()) OnLog(*catch_up->slot, *catch_up, *reply);
-    return true;
   }
   return false;
 }
@@ -208,19 +201,15 @@ bool PeerCatchUp::CopyLogFromSibling(CopySlot& slot) {
 }
 
 void PeerCatchUp::RequestLog(CopySlot& slot, CatchUp& catch_up) {
-  Peer* const peer = links_.Next(&catch_up.next_peer);
-  if (peer == nullptr) return;
-  catch_up.tag = links_.NewTag();
-  catch_up.requested_from = peer;
-  catch_up.requested_at_ms = seams_.clock.MonotonicMillis();
-  Fetch fetch;
-  fetch.tag = catch_up.tag;
-  fetch.from = slot.host->state().applicable();
-  PeerLinks::SendRequest(*peer, MessageType::kFetch, fetch);
+  catch_up.reader.Read(
+      slot.host->state().applicable(),
+      [this, &slot, &catch_up](const LogReply& reply) { OnLog(slot, catch_up, reply); });
 }
 
-void PeerCatchUp::OnLog(CopySlot& slot, CatchUp& catch_up, const FetchReply& reply) {
-  catch_up.tag = 0;
+void PeerCatchUp::OnLog(CopySlot& slot, CatchUp& catch_up, const LogReply& reply) {
+  if (!reply.answered) return;
+  // The peers take turns, so one whose log this copy rejects cannot stall it.
+  catch_up.reader.Leave(reply.daemon);
   if (slot.host == nullptr) return;
   if (reply.result != FetchResult::kOk && reply.result != FetchResult::kRecycled) return;
   if (reply.batches.empty()) {
@@ -333,7 +322,7 @@ void PeerCatchUp::BeginRebuild(CopySlot& slot, CatchUp& catch_up) {
     ++catch_up.bases_begun;
     if (CopyFrom(sibling, slot, catch_up)) return;
   }
-  Peer* const peer = links_.Next(&catch_up.next_peer);
+  Peer* const peer = catch_up.reader.TakeTurn();
   if (peer == nullptr) return;
   // A peer keeps one image for each connection, so a second fetch would cancel the sibling's.
   const BaseRebuild* const of_sibling = catch_ups_[sibling.number]->base.get();
@@ -408,7 +397,7 @@ void PeerCatchUp::FinishRebuild(CopySlot& slot, CatchUp& catch_up, Lsn image) {
   catch_up.bases_begun = 0;
   // Ask the source first. It retains the log after its image, which others may have recycled.
   for (size_t i = 0; catch_up.base != nullptr && i < links_.peers().size(); ++i) {
-    if (links_.peers()[i].get() == catch_up.base->peer()) catch_up.next_peer = i;
+    if (links_.peers()[i].get() == catch_up.base->peer()) catch_up.reader.Prefer(i);
   }
   SIM_MARK("a base is rebuilt");
   serving_.ResetRecentIfStranded();

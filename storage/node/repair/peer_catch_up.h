@@ -23,7 +23,7 @@
 #include "storage/node/state/node_seams.h"
 #include "storage/node/state/serving_state.h"
 #include "storage/node/state/session_set.h"
-#include "storage/stream/peer_links.h"
+#include "storage/stream/log_reader.h"
 
 namespace sixfold::storage {
 
@@ -65,7 +65,7 @@ class PeerCatchUp final : public PeerLinks::Client {
   /// Returns the amount of log to fetch at a time, which depends on the rate of commits.
   size_t StepBytes() const;
   void RequestLog(CopySlot& slot, CatchUp& catch_up);
-  void OnLog(CopySlot& slot, CatchUp& catch_up, const FetchReply& reply);
+  void OnLog(CopySlot& slot, CatchUp& catch_up, const LogReply& reply);
   void OnLogRecycled(CopySlot& slot, CatchUp& catch_up, Lsn log_start);
   bool CopyLogFromSibling(CopySlot& slot);
   void AppendBatches(CopySlot& slot, std::string_view batches, Lsn vdl);
