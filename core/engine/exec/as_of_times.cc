@@ -144,7 +144,7 @@ int64_t AsOfTimes::Evaluate(const sql::Expression& time) const {
   Binder binder(session_, BuiltinFunctions(), memory, {types}, text_);
   auto* scope = binder.arena()->New<Scope>();
   scope->block = binder.arena()->New<QueryBlock>();
-  const Expression* bound = binder.BindScalarIn(time, scope, plan::Clause::kFrom);
+  const Expression* bound = binder.expressions().BindScalarIn(time, scope, plan::Clause::kFrom);
   if (memory.parameter_count > parameters_.size())
     throw MakeError(ErrorCode::kWrongArguments, "AS OF TIMESTAMP");
   Execution execution(session_, Subqueries(), parameters_, memory.constant_count,

@@ -98,7 +98,7 @@ class HandlerRead {
 
  private:
   Expression* Bind(const sql::Expression& expression) {
-    return binder_.BindScalarIn(expression, program_->scope, plan::Clause::kWhere);
+    return binder_.expressions().BindScalarIn(expression, program_->scope, plan::Clause::kWhere);
   }
 
   static void Send(ResultSink& sink, RowBatch* batch) {

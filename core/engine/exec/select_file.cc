@@ -223,7 +223,7 @@ std::unique_ptr<Plan> PlanSelectIntoFile(SessionContext& session, const sql::Que
                                          const plan::KnownParameters& known) {
   auto plan = std::make_unique<SelectIntoFilePlan>();
   Binder binder(session, BuiltinFunctions(), plan->memory, known, text);
-  plan->query_ = binder.BindTopQuery(query);
+  plan->query_ = binder.queries().BindTopQuery(query);
   plan->path_ = std::string(query.into.file);
   plan->format_ = query.into.format;
   plan->dump_ = query.into.kind == sql::IntoKind::kDumpfile;

@@ -9,6 +9,7 @@
 #include "core/engine/exec/plan.h"
 #include "core/engine/exec/pushdown/pushed_query.h"
 #include "core/engine/exec/select_file.h"
+#include "core/engine/plan/bind/ast_walk.h"
 #include "core/engine/plan/bind/binder.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/physical/row_nodes.h"
@@ -211,7 +212,7 @@ class DoPlan final : public Plan {
 
 std::unique_ptr<Plan> PlanSelectInto(Binder& binder, std::unique_ptr<SelectIntoPlan> plan,
                                      const sql::QueryExpression& query) {
-  plan->query_ = binder.BindTopQuery(query);
+  plan->query_ = binder.queries().BindTopQuery(query);
   if (plan->query_->columns.size() != query.into.variables.size())
     throw MakeError(ErrorCode::kWrongNumberOfColumnsInSelect);
   for (const sql::Expression* target : query.into.variables) {
@@ -271,7 +272,7 @@ std::unique_ptr<Plan> PlanSelect(SessionContext& session, const sql::Statement& 
   }
   auto plan = std::make_unique<SelectPlan>();
   Binder binder(session, BuiltinFunctions(), plan->memory, known, text);
-  plan->query_ = binder.BindTopQuery(query);
+  plan->query_ = binder.queries().BindTopQuery(query);
   plan->limited_ = query.has_limit;
   plan->examined_ = RowsExamined(*plan->query_);
   for (const OutputColumn& column : plan->query_->columns) {
@@ -296,7 +297,8 @@ std::unique_ptr<Plan> PlanDo(SessionContext& session, const sql::Statement& tree
   for (sql::Expression* e : statement.expressions) {
     const bool needs_query = plan::ContainsAggregate(*e) || plan::ContainsWindowCall(*e);
     if (needs_query && !statement.returns_values) e = SelectOf(e, binder.arena());
-    plan->expressions_.push_back(binder.BindScalarIn(*e, scope, plan::Clause::kSelect));
+    plan->expressions_.push_back(
+        binder.expressions().BindScalarIn(*e, scope, plan::Clause::kSelect));
     if (!statement.returns_values) continue;
     ResultColumn column;
     column.type = plan->expressions_.back()->type();

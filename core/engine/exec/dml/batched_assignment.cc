@@ -32,7 +32,7 @@ bool DependsOnUpdate(const Expression* node, const TableRef& target,
 Expression* BindBatchedAssignment(Binder& binder, const sql::Expression& value, Scope* scope,
                                   const TableRef& target, std::span<const uint32_t> assigned,
                                   RowProgram* program, std::vector<uint32_t>* read) {
-  Expression* bound = binder.BindScalarIn(value, scope, plan::Clause::kSelect);
+  Expression* bound = binder.expressions().BindScalarIn(value, scope, plan::Clause::kSelect);
   bool depends = false;
   plan::WalkExpression(bound, [&](Expression* node) {
     depends = depends || DependsOnUpdate(node, target, assigned);

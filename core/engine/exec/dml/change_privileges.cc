@@ -19,23 +19,24 @@ std::optional<std::pair<std::string_view, std::string_view>> GrantedName(const F
 void RequireUpdateOf(Binder& binder, const FromColumn& column) {
   const FromTable& table = *column.table;
   if (const auto name = GrantedName(table)) {
-    binder.RequireColumns("UPDATE", name->first, name->second);
-    binder.UseColumn("UPDATE", name->first, name->second, table.column_names[column.ordinal]);
-    binder.MakeSelectOptional(name->first, name->second);
+    binder.privileges().RequireColumns("UPDATE", name->first, name->second);
+    binder.privileges().UseColumn("UPDATE", name->first, name->second,
+                                  table.column_names[column.ordinal]);
+    binder.privileges().MakeSelectOptional(name->first, name->second);
   }
   if (table.merged == nullptr) return;
-  const Binder::ScopedViewContext view_context(&binder, table.merged->view);
+  const plan::ScopedViewContext view_context(&binder.state(), table.merged->view);
   FromColumn underlying = column;
   if (FollowOneLevel(binder, &underlying)) RequireUpdateOf(binder, underlying);
 }
 
 void RequireDeleteFrom(Binder& binder, const FromTable& table) {
   if (const auto name = GrantedName(table)) {
-    binder.RequirePrivilege("DELETE", name->first, name->second);
-    binder.MakeSelectOptional(name->first, name->second);
+    binder.privileges().RequirePrivilege("DELETE", name->first, name->second);
+    binder.privileges().MakeSelectOptional(name->first, name->second);
   }
   if (table.merged == nullptr) return;
-  const Binder::ScopedViewContext view_context(&binder, table.merged->view);
+  const plan::ScopedViewContext view_context(&binder.state(), table.merged->view);
   RequireDeleteFrom(binder, table.merged->scope->tables.front());
 }
 
@@ -44,28 +45,28 @@ void TargetPrivileges::ForEachLevel(const Require& require, size_t from) {
   if (from == through_.levels.size()) return require(table_.schema, table_.name, nullptr);
   const ViewTarget::Level& level = through_.levels[from];
   require(level.view->schema, level.view->name, &level);
-  const Binder::ScopedViewContext view_context(&binder_, level.view);
+  const plan::ScopedViewContext view_context(&binder_.state(), level.view);
   ForEachLevel(require, from + 1);
 }
 
 void TargetPrivileges::RequireOnTable(std::string_view privilege) {
   ForEachLevel([&](std::string_view schema, std::string_view name, const ViewTarget::Level*) {
-    binder_.RequirePrivilege(privilege, schema, name);
+    binder_.privileges().RequirePrivilege(privilege, schema, name);
   });
 }
 
 void TargetPrivileges::RequireOnColumns(std::string_view privilege,
                                         std::span<const uint32_t> ordinals, bool wildcard) {
   ForEachLevel([&](std::string_view schema, std::string_view name, const ViewTarget::Level* level) {
-    binder_.RequireColumns(privilege, schema, name);
+    binder_.privileges().RequireColumns(privilege, schema, name);
     if (level == nullptr) {
       for (const uint32_t c : ordinals)
-        binder_.UseColumn(privilege, schema, name, table_.columns[c].name, wildcard);
+        binder_.privileges().UseColumn(privilege, schema, name, table_.columns[c].name, wildcard);
       return;
     }
     for (const ViewTarget::Column& column : level->columns) {
       if (std::ranges::count(ordinals, column.ordinal) > 0)
-        binder_.UseColumn(privilege, schema, name, column.name, wildcard);
+        binder_.privileges().UseColumn(privilege, schema, name, column.name, wildcard);
     }
   });
 }

@@ -172,14 +172,15 @@ void BindDelete(SessionContext& session, const sql::DeleteStatement& statement, 
   QueryBlock* block = &plan->block_;
   auto* scope = binder.arena()->New<Scope>();
   scope->block = block;
-  binder.set_scope(scope);
+  binder.state().position.scope = scope;
   if (!statement.with.empty())
-    scope->ctes = binder.AddCtes(statement.with, statement.recursive, nullptr, nullptr);
-  binder.may_modify = [&statement](std::string_view alias, std::string_view) {
+    scope->ctes = binder.ctes().AddCtes(statement.with, statement.recursive, nullptr, nullptr);
+  binder.derived_tables().set_may_modify([&statement](std::string_view alias, std::string_view) {
     return std::any_of(statement.targets.begin(), statement.targets.end(),
                        [&](const sql::TableName& target) { return target.table == alias; });
-  };
-  binder.BindTargetTables(*statement.tables, statement.hints, "DELETE", scope, &block->joins);
+  });
+  binder.from().BindTargetTables(*statement.tables, statement.hints, "DELETE", scope,
+                                 &block->joins);
   plan->single_ = statement.targets.empty();
   plan->ignore_ = statement.ignore;
   plan->strict = !statement.ignore;
@@ -208,21 +209,24 @@ void BindDelete(SessionContext& session, const sql::DeleteStatement& statement, 
     add_target(FindTarget(*scope, name, session.current_schema()));
   }
   if (statement.where != nullptr)
-    binder.BindConjuncts(*statement.where, scope, plan::Clause::kWhere, &block->conditions);
+    binder.conditions().BindConjuncts(*statement.where, scope, plan::Clause::kWhere,
+                                      &block->conditions);
   for (ChangeTarget& target : plan->targets_) {
     MakeTarget(binder, target.ref);
     OutputTarget(binder, block, &target);
   }
   block->visible = static_cast<uint32_t>(block->output.size());
   for (const sql::OrderItem& item : statement.order_by) {
-    Expression* key = binder.BindScalarIn(*item.expression, scope, plan::Clause::kOrderBy);
+    Expression* key =
+        binder.expressions().BindScalarIn(*item.expression, scope, plan::Clause::kOrderBy);
     if (key->IsConstant()) continue;
     block->order_by.push_back({static_cast<uint32_t>(block->output.size()), item.descending});
     block->output.push_back(key);
   }
-  if (statement.targets.empty() && statement.order_by.empty()) binder.InheritOrder(scope, block);
+  if (statement.targets.empty() && statement.order_by.empty())
+    binder.selects().InheritOrder(scope, block);
   if (statement.limit != nullptr) {
-    block->limit = binder.BindScalarIn(*statement.limit, scope, plan::Clause::kLimit);
+    block->limit = binder.expressions().BindScalarIn(*statement.limit, scope, plan::Clause::kLimit);
     if (LacksKey(binder, scope->tables[0], *plan->targets_[0].table))
       plan->view_without_key_ = scope->tables[0].alias;
   }

@@ -16,6 +16,7 @@
 #include "core/engine/plan/bind/ast_walk.h"
 #include "core/engine/plan/bind/binder.h"
 #include "core/engine/plan/bind/named_partitions.h"
+#include "core/engine/plan/bind/state/scope_tables.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/sql/ast/ast.h"
@@ -169,11 +170,11 @@ class InsertBinder {
     TargetPrivileges privileges(binder_, *table, view_);
     privileges.RequireOnColumns("INSERT", plan_->columns_, insert_.columns.empty());
     if (insert_.replace) privileges.RequireOnTable("DELETE");
-    if (view_def_ == nullptr) binder_.RequireSelectIfRead(table->schema, table->name);
+    if (view_def_ == nullptr) binder_.privileges().RequireSelectIfRead(table->schema, table->name);
     target.assigned.assign(table->columns.size(), false);
     for (uint32_t c : plan_->columns_) target.assigned[c] = true;
     if (insert_.query != nullptr) {
-      plan_->query_ = binder_.BindTopQuery(*QueryWithSources(*table));
+      plan_->query_ = binder_.queries().BindTopQuery(*QueryWithSources(*table));
       if (plan_->query_->columns.size() != plan_->columns_.size() + sources_.size())
         throw MakeError(ErrorCode::kWrongValueCountOnRow, 1);
       RejectAmbiguousColumns();
@@ -203,10 +204,10 @@ class InsertBinder {
                                  ? std::string_view(session_.current_schema())
                                  : insert_.table.schema);
     if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
-    binder_.RequireTableVisible(insert_.replace ? "INSERT, DELETE" : "INSERT", schema,
-                                insert_.table.table);
-    catalog::TablePtr table =
-        binder_.FindTable(schema, insert_.table.table, insert_.table.table, /*writes=*/true);
+    binder_.privileges().RequireTableVisible(insert_.replace ? "INSERT, DELETE" : "INSERT", schema,
+                                             insert_.table.table);
+    catalog::TablePtr table = binder_.tables().FindTable(schema, insert_.table.table,
+                                                         insert_.table.table, /*writes=*/true);
     if (table == nullptr) {
       const catalog::ViewPtr view =
           session_.transaction().catalog().FindView(schema, insert_.table.table);
@@ -214,7 +215,7 @@ class InsertBinder {
         session_.RequirePrivilege("INSERT", schema, insert_.table.table, "");
         txn::ThrowMissingTable(session_.transaction().catalog(), schema, insert_.table.table);
       }
-      binder_.UseView(*view, insert_.table.table);
+      binder_.tables().UseView(*view, insert_.table.table);
       view_ = FindViewTarget(binder_, view, false, 0);
       if (view_.table == nullptr) {
         std::vector<std::string_view> wanted;
@@ -324,10 +325,10 @@ class InsertBinder {
   }
 
   Expression* BindValue(const sql::Expression& item, const catalog::ColumnDef& column) {
-    Expression* value =
-        binder_.BindScalarIn(item, plan_->target_.program->scope, plan::Clause::kSelect);
+    Expression* value = binder_.expressions().BindScalarIn(item, plan_->target_.program->scope,
+                                                           plan::Clause::kSelect);
     const bool is_number = column.type.IsNumeric() && value->type().IsHexLiteral();
-    return is_number ? binder_.HexToNumber(value) : value;
+    return is_number ? binder_.calls().HexToNumber(value) : value;
   }
 
   /// Sorts the column references of an ON DUPLICATE KEY UPDATE expression into columns of the
@@ -353,14 +354,15 @@ class InsertBinder {
       type.collation = &types::kUtf8mb4Collation;
       return binder_.arena()->New<SlotExpr>(0, 0, type);
     };
-    binder_.values_column = unknown;
-    binder_.fallback_column = [&](const sql::ColumnReference& name) {
+    binder_.expressions().set_values_column(unknown);
+    binder_.names().set_fallback_column([&](const sql::ColumnReference& name) {
       if (std::ranges::count(sources_, &name) == 0) sources_.push_back(&name);
       return unknown(name);
-    };
-    binder_.BindScalarIn(expression, plan_->target_.program->scope, plan::Clause::kSelect);
-    binder_.values_column = nullptr;
-    binder_.fallback_column = nullptr;
+    });
+    binder_.expressions().BindScalarIn(expression, plan_->target_.program->scope,
+                                       plan::Clause::kSelect);
+    binder_.expressions().set_values_column(nullptr);
+    binder_.names().set_fallback_column(nullptr);
   }
 
   /// Turns SELECT DISTINCT into GROUP BY on the inserted columns, so that the source columns that
@@ -419,7 +421,7 @@ class InsertBinder {
     if (plan_->query_->blocks.size() != 1 || plan_->query_->blocks[0].grouped) return;
     for (const sql::ColumnReference* name : own_names_) {
       FromColumn storage;
-      if (binder_.FindColumn(*plan_->query_->blocks[0].scope, *name, &storage) != nullptr)
+      if (binder_.names().FindColumn(*plan_->query_->blocks[0].scope, *name, &storage) != nullptr)
         throw MakeError(
             ErrorCode::kNonUniqError,
             (name->table.empty() ? "" : std::string(name->table) + ".") + std::string(name->column),
@@ -430,19 +432,21 @@ class InsertBinder {
   void BindOnDuplicate(const catalog::TableDef& table) {
     if (insert_.on_duplicate.empty()) return;
     RowProgram* program = plan_->target_.program;
-    binder_.values_column = [this, program, &table](const sql::ColumnReference& name) {
-      const uint32_t column = TargetColumn(table, name);
-      plan_->target_.values_functions++;
-      return binder_.NewColumn(program->inserted, column);
-    };
+    binder_.expressions().set_values_column(
+        [this, program, &table](const sql::ColumnReference& name) {
+          const uint32_t column = TargetColumn(table, name);
+          plan_->target_.values_functions++;
+          return binder_.names().NewColumn(program->inserted, column);
+        });
     TableRef* source = AddSourceRow();
-    binder_.fallback_column = [this, source](const sql::ColumnReference& name) -> Expression* {
-      for (uint32_t i = 0; i < sources_.size(); i++) {
-        if (sources_[i]->column == name.column && sources_[i]->table == name.table)
-          return binder_.NewColumn(source, i);
-      }
-      return nullptr;
-    };
+    binder_.names().set_fallback_column(
+        [this, source](const sql::ColumnReference& name) -> Expression* {
+          for (uint32_t i = 0; i < sources_.size(); i++) {
+            if (sources_[i]->column == name.column && sources_[i]->table == name.table)
+              return binder_.names().NewColumn(source, i);
+          }
+          return nullptr;
+        });
     if (!insert_.row_alias.empty()) AddRowAlias(table);
     for (const sql::Assignment& assignment : insert_.on_duplicate) {
       const uint32_t column = TargetColumn(table, *assignment.column);
@@ -456,12 +460,12 @@ class InsertBinder {
       if (table.columns[column].generated)
         throw MakeError(ErrorCode::kNonDefaultValueForGeneratedColumn, table.columns[column].name,
                         table.name);
-      Expression* value =
-          binder_.BindScalarIn(*assignment.value, program->scope, plan::Clause::kSelect);
+      Expression* value = binder_.expressions().BindScalarIn(*assignment.value, program->scope,
+                                                             plan::Clause::kSelect);
       plan_->target_.updates.push_back({column, value});
     }
-    binder_.values_column = nullptr;
-    binder_.fallback_column = nullptr;
+    binder_.expressions().set_values_column(nullptr);
+    binder_.names().set_fallback_column(nullptr);
     for (ColumnExpr* column : source->references)
       column->set_slot(program->extra_begin() + column->ordinal());
   }
@@ -482,7 +486,7 @@ class InsertBinder {
     RowProgram* program = plan_->target_.program;
     program->inserted->alias = std::string(insert_.row_alias);
     program->inserted->schema.clear();
-    FromTable* alias = binder_.AddFromTable(program->scope, program->inserted, false);
+    FromTable* alias = plan::AddFromTable(program->scope, program->inserted, false);
     for (size_t i = 0; i < insert_.row_alias_columns.size() && i < plan_->columns_.size(); i++) {
       alias->column_names[plan_->columns_[i]] = std::string(insert_.row_alias_columns[i]);
       program->scope->columns.push_back(

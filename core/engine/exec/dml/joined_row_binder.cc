@@ -8,7 +8,7 @@ Expression* JoinedRowBinder::Bind(const sql::Expression& expression, Scope* scop
                                   plan::Clause clause) {
   std::vector<size_t> known;
   for (const TableRef& table : block_.tables) known.push_back(table.references.size());
-  Expression* bound = binder_.BindScalarIn(expression, scope, clause);
+  Expression* bound = binder_.expressions().BindScalarIn(expression, scope, clause);
   for (size_t t = 0; t < known.size(); t++) {
     TableRef& table = block_.tables[t];
     const std::vector<ColumnExpr*> added(
@@ -22,7 +22,7 @@ Expression* JoinedRowBinder::Bind(const sql::Expression& expression, Scope* scop
 uint32_t JoinedRowBinder::SlotOf(TableRef* table, uint32_t ordinal) {
   if (table == &target_ && ordinal < program_.width()) return ordinal;
   read_.push_back(static_cast<uint32_t>(block_.output.size()));
-  block_.output.push_back(binder_.NewColumn(table, ordinal));
+  block_.output.push_back(binder_.names().NewColumn(table, ordinal));
   return program_.extra_begin() + program_.extra_values++;
 }
 

@@ -251,8 +251,8 @@ ViewTarget FindLoadTarget(SessionContext& session, const sql::TableName& name, B
                                                : name.schema);
   if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
   ViewTarget target;
-  binder.RequireTableVisible("INSERT", schema, name.table);
-  target.table = binder.FindTable(schema, name.table, name.table, /*writes=*/true);
+  binder.privileges().RequireTableVisible("INSERT", schema, name.table);
+  target.table = binder.tables().FindTable(schema, name.table, name.table, /*writes=*/true);
   if (target.table != nullptr) {
     binder.memory().UseTable(schema, name.table, *target.table, name.table, /*writes=*/true);
     target.alias = target.table->name;
@@ -267,7 +267,7 @@ ViewTarget FindLoadTarget(SessionContext& session, const sql::TableName& name, B
     session.RequirePrivilege("INSERT", schema, name.table, "");
     txn::ThrowMissingTable(session.transaction().catalog(), schema, name.table);
   }
-  binder.UseView(**view, name.table);
+  binder.tables().UseView(**view, name.table);
   target = FindViewTarget(binder, *view, /*outer_check=*/false, /*depth=*/0);
   if (target.table == nullptr) throw MakeError(ErrorCode::kNonUpdatableTable, name.table, "LOAD");
   const catalog::TableDef& table = *target.table;
@@ -386,9 +386,10 @@ void BindLoadFields(const sql::LoadDataStatement& load,
     const auto* keyword = sql::TryAs<sql::Default>(assignment.value);
     const bool is_default = keyword != nullptr && keyword->column == nullptr;
     plan->assignments_.push_back(
-        {column, is_default ? nullptr
-                            : binder.BindScalarIn(*assignment.value, plan->target_.program->scope,
-                                                  plan::Clause::kSelect)});
+        {column,
+         is_default ? nullptr
+                    : binder.expressions().BindScalarIn(
+                          *assignment.value, plan->target_.program->scope, plan::Clause::kSelect)});
   }
 }
 
@@ -398,7 +399,8 @@ std::unique_ptr<Plan> PlanLoadData(SessionContext& session, const sql::Statement
                                    std::string_view text, const plan::KnownParameters& known) {
   auto plan = std::make_unique<LoadDataPlan>();
   Binder binder(session, BuiltinFunctions(), plan->memory, known, text);
-  binder.assigned_variables = plan::AssignedVariables::All();  // Fields can be read into variables.
+  binder.state().assigned_variables =
+      plan::AssignedVariables::All();  // Fields can be read into variables.
   const auto& load = sql::As<sql::LoadDataStatement>(tree);
   const std::vector<ViewTarget::Column> columns = BindLoadTarget(session, load, plan.get(), binder);
   BindLoadFile(session, load, plan.get());

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/engine/plan/bind/state/scope_tables.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/sql/as_of_target.h"
@@ -26,7 +27,7 @@ void MakeTarget(Binder& binder, TableRef* ref) {
 void OutputTarget(Binder& binder, QueryBlock* block, ChangeTarget* target) {
   target->begin = static_cast<uint32_t>(block->output.size());
   for (uint32_t c = 0; c < target->output_width(); c++)
-    block->output.push_back(binder.NewColumn(target->ref, c));
+    block->output.push_back(binder.names().NewColumn(target->ref, c));
 }
 
 bool IsNullComplemented(const ChangeTarget& target, const types::Value* row) {
@@ -50,10 +51,10 @@ void AppendRowIdentity(const ChangeTarget& target, const types::Value* row, std:
   for (const catalog::KeyPart& part : target.table->indexes[0].parts) append(row[part.column]);
 }
 
-void RejectReadsOfTarget(const Binder& binder, const catalog::TableDef& table,
+void RejectReadsOfTarget(Binder& binder, const catalog::TableDef& table,
                          const NamedTarget& target) {
   const catalog::ViewDef* view = target.view;
-  for (const Binder::SubqueryTableRead& read : binder.read_by_subqueries()) {
+  for (const plan::SubqueryTableRead& read : binder.tables().read_by_subqueries()) {
     if (read.table != table.id.value()) continue;
     if (!target.only_alias.empty() && read.alias != target.only_alias) continue;
     const bool same_view = view != nullptr && read.view != nullptr &&

@@ -48,8 +48,7 @@ struct NamedTarget {
 /// Throws ER_UPDATE_TABLE_USED (1093) if a subquery reads the target table without materializing
 /// it. If the subquery and the target do not reach the table through the same view, the error is
 /// ER_VIEW_PREVENT_UPDATE (1443).
-void RejectReadsOfTarget(const Binder& binder, const catalog::TableDef& table,
-                         const NamedTarget& target);
+void RejectReadsOfTarget(Binder& binder, const catalog::TableDef& table, const NamedTarget& target);
 
 /// Handles a statement with LIMIT whose target view omits the table's key. Throws
 /// ER_NON_UPDATABLE_TABLE (1288) if updatable_views_with_limit is off, and adds a note otherwise.

@@ -293,16 +293,17 @@ class UpdateBinder {
     QueryBlock* block = &plan_->block_;
     auto* scope = binder_.arena()->New<Scope>();
     scope->block = block;
-    binder_.set_scope(scope);
+    binder_.state().position.scope = scope;
     if (!update_.with.empty())
-      scope->ctes = binder_.AddCtes(update_.with, update_.recursive, nullptr, nullptr);
-    binder_.may_modify = std::bind_front(AssignsTo, std::cref(update_));
-    binder_.BindTargetTables(*update_.tables, update_.hints, "UPDATE", scope, &block->joins);
+      scope->ctes = binder_.ctes().AddCtes(update_.with, update_.recursive, nullptr, nullptr);
+    binder_.derived_tables().set_may_modify(std::bind_front(AssignsTo, std::cref(update_)));
+    binder_.from().BindTargetTables(*update_.tables, update_.hints, "UPDATE", scope, &block->joins);
     plan_->single_ =
         update_.tables->kind == sql::TableReference::Kind::kBase && block->tables.size() == 1;
     FindTargets(scope);
     if (update_.where != nullptr)
-      binder_.BindConjuncts(*update_.where, scope, plan::Clause::kWhere, &block->conditions);
+      binder_.conditions().BindConjuncts(*update_.where, scope, plan::Clause::kWhere,
+                                         &block->conditions);
     for (UpdateTarget& target : plan_->targets_) {
       MakeTarget(binder_, target.change.ref);
       // A semi-consistent read evaluates the conditions twice for a locked row.
@@ -342,8 +343,8 @@ class UpdateBinder {
   /// Returns the base table column that the left side of an assignment refers to.
   FromColumn Resolve(Scope* scope, const sql::ColumnReference& name) {
     FromColumn storage;
-    binder_.set_clause(plan::Clause::kSelect);
-    const FromColumn* found = binder_.FindColumn(*scope, name, &storage);
+    binder_.state().position.clause = plan::Clause::kSelect;
+    const FromColumn* found = binder_.names().FindColumn(*scope, name, &storage);
     if (found == nullptr)
       throw MakeError(ErrorCode::kBadFieldError, std::string(name.column), "field list");
     FromColumn column = *found;
@@ -384,7 +385,7 @@ class UpdateBinder {
   /// Throws ER_VIEW_MULTIUPDATE (1393) if a second base table is modified through the same view.
   void RequireUpdate(Scope* scope, const sql::ColumnReference& name, const FromColumn& underlying) {
     FromColumn storage;
-    const FromColumn& column = *binder_.FindColumn(*scope, name, &storage);
+    const FromColumn& column = *binder_.names().FindColumn(*scope, name, &storage);
     const catalog::ViewDef* view = plan::ViewOf(*column.table);
     const TableRef& table = *underlying.table->ref;
     if (view != nullptr &&
@@ -435,7 +436,7 @@ class UpdateBinder {
         bound.value = BindValue(*assignment.value, scope, block, target);
         bound.value = BatchModelCalls(*assignment.value, bound.value, scope, target);
         if (def.type.IsNumeric() && bound.value->type().IsHexLiteral())
-          bound.value = binder_.HexToNumber(bound.value);
+          bound.value = binder_.calls().HexToNumber(bound.value);
         if (def.type.id == types::TypeId::kJson && plan_->single_)
           AllowUpdateInPlace(bound.value, bound.column);
       }
@@ -461,14 +462,15 @@ class UpdateBinder {
         update_.limit == nullptr)
       throw MakeError(ErrorCode::kWrongUsage, "UPDATE", "ORDER BY");
     for (const sql::OrderItem& item : update_.order_by) {
-      Expression* key = binder_.BindScalarIn(*item.expression, scope, plan::Clause::kOrderBy);
+      Expression* key =
+          binder_.expressions().BindScalarIn(*item.expression, scope, plan::Clause::kOrderBy);
       if (key->IsConstant()) continue;
       block->order_by.push_back({static_cast<uint32_t>(block->output.size()), item.descending});
       block->output.push_back(key);
     }
-    if (plan_->single_ && update_.order_by.empty()) binder_.InheritOrder(scope, block);
+    if (plan_->single_ && update_.order_by.empty()) binder_.selects().InheritOrder(scope, block);
     if (update_.limit == nullptr) return;
-    block->limit = binder_.BindScalarIn(*update_.limit, scope, plan::Clause::kLimit);
+    block->limit = binder_.expressions().BindScalarIn(*update_.limit, scope, plan::Clause::kLimit);
     if (scope->tables.size() == 1 &&
         LacksKey(binder_, scope->tables[0], *plan_->targets_[0].change.table))
       plan_->view_without_key_ = scope->tables[0].alias;

@@ -216,7 +216,8 @@ bool FollowOneLevel(Binder& binder, FromColumn* column) {
   const auto* inner = sql::TryAs<sql::ColumnReference>(WithoutCollation(item.expression));
   if (inner == nullptr) return false;
   FromColumn storage;
-  const FromColumn* found = binder.FindColumn(*column->table->merged->scope, *inner, &storage);
+  const FromColumn* found =
+      binder.names().FindColumn(*column->table->merged->scope, *inner, &storage);
   if (found == nullptr)
     throw MakeError(ErrorCode::kBadFieldError, std::string(inner->column), "field list");
   *column = *found;
@@ -234,7 +235,7 @@ Expression* BindToUpdatedRow(Binder& binder, const sql::Expression& value, Scope
                              RowProgram* program) {
   std::vector<ColumnExpr*>& references = scope->block->tables[0].references;
   const auto known = static_cast<ptrdiff_t>(references.size());
-  Expression* bound = binder.BindScalarIn(value, scope, plan::Clause::kSelect);
+  Expression* bound = binder.expressions().BindScalarIn(value, scope, plan::Clause::kSelect);
   // AssignRowSlots() then sets the slots of the new references, instead of the optimizer.
   std::vector<ColumnExpr*>& of_program = program->ref->references;
   of_program.insert(of_program.end(), references.begin() + known, references.end());
@@ -309,9 +310,9 @@ Scope* ScopeOfLevels(Binder& binder, const RowProgram& program, const ViewTarget
   const ViewTarget::Level& level = levels.front();
   FromTable& table = scope->tables.front();
   table.merged->view = level.view;
-  binder.RequireSelectIfRead(level.view->schema, level.view->name);
+  binder.privileges().RequireSelectIfRead(level.view->schema, level.view->name);
   if (level.computed.empty()) return scope;
-  const Binder::ScopedViewContext view_context(&binder, level.view);
+  const plan::ScopedViewContext view_context(&binder.state(), level.view);
   table.merged->scope = ScopeOfLevels(binder, program, level.source, levels.subspan(1));
   for (const ViewTarget::Computed& computed : level.computed) {
     scope->columns.push_back(
@@ -340,7 +341,7 @@ class UpdateChecks {
       const catalog::ViewDef* named = called != nullptr ? called : view;
       const std::string_view option = view == nullptr ? "" : std::string_view(view->check_option);
       Scope* inside = table.merged->scope;
-      const Binder::ScopedViewContext view_context(&binder_, table.merged->view);
+      const plan::ScopedViewContext view_context(&binder_.state(), table.merged->view);
       Add(*inside, named, cascaded || option == "CASCADED");
       if (!cascaded && option.empty()) continue;
       const sql::QuerySpecification& select = *inside->specification;
@@ -386,10 +387,10 @@ void AddViewChecks(Binder& binder, const catalog::ViewDef& view, const ViewTarge
                    RowProgram* program) {
   for (const ViewTarget::Check& check : resolved.checks) {
     Scope* scope = ScopeOfNames(binder, *program, check.source);
-    const Binder::ScopedViewContext view_context(&binder, check.view);
+    const plan::ScopedViewContext view_context(&binder.state(), check.view);
     program->view_checks.push_back(
         {view.schema, view.name,
-         binder.BindScalarIn(*check.condition, scope, plan::Clause::kWhere)});
+         binder.expressions().BindScalarIn(*check.condition, scope, plan::Clause::kWhere)});
   }
 }
 

@@ -1,6 +1,7 @@
 #include "core/engine/plan/bind/ast_walk.h"
 
 #include "core/base/work_monitor.h"
+#include "core/engine/plan/expression/function.h"
 
 namespace sixfold::plan {
 
@@ -31,6 +32,16 @@ void VisitCase(const sql::Case& node, const Visit& visit) {
     visit(*branch.then);
   }
   VisitIf(node.otherwise, visit);
+}
+
+/// Returns true if `test` holds for the expression or any of its operands, ignoring subqueries.
+template <typename Test>
+bool AnyNode(const sql::Expression& root, const Test& test) {
+  if (test(root)) return true;
+  bool found = false;
+  ForEachOperand(root,
+                 [&](const sql::Expression& operand) { found = found || AnyNode(operand, test); });
+  return found;
 }
 
 }  // namespace
@@ -98,6 +109,55 @@ void ForEachOperand(const sql::Expression& e, const Visit& visit) {
     default:
       return;
   }
+}
+
+bool IsWindowCall(const sql::Expression* written) {
+  const auto* call = written == nullptr ? nullptr : sql::TryAs<sql::AggregateCall>(written);
+  return call != nullptr && call->over != nullptr;
+}
+
+bool ContainsAggregate(const sql::Expression& expression) {
+  return AnyNode(expression, [](const sql::Expression& e) {
+    const auto* call = sql::TryAs<sql::AggregateCall>(&e);
+    return call != nullptr && call->over == nullptr &&
+           call->function != sql::AggregateFunction::kAnyValue;
+  });
+}
+
+bool ContainsWindowCall(const sql::Expression& expression) {
+  return AnyNode(expression, [](const sql::Expression& e) { return IsWindowCall(&e); });
+}
+
+bool HasMergeableForm(const sql::QueryExpression& query) {
+  const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
+  if (select == nullptr || query.has_limit || select->distinct || select->from == nullptr)
+    return false;
+  if (!select->group_by.empty() || select->having != nullptr || !select->windows.empty())
+    return false;
+  for (const sql::SelectItem& item : select->items) {
+    if (ContainsAggregate(*item.expression)) return false;
+  }
+  return true;
+}
+
+bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& functions,
+                 bool eagerly) {
+  return !AnyNode(expression, [&](const sql::Expression& e) {
+    using Kind = sql::Expression::Kind;
+    if (e.kind == Kind::kAggregateCall || e.kind == Kind::kUserVariable ||
+        e.kind == Kind::kUserVariableAssignment) {
+      return true;
+    }
+    if (e.kind == Kind::kSubquery || e.kind == Kind::kExists || e.kind == Kind::kInSubquery ||
+        e.kind == Kind::kQuantified) {
+      return !eagerly;
+    }
+    const auto* call = sql::TryAs<sql::FunctionCall>(&e);
+    if (call == nullptr) return false;
+    const FunctionDef* def = functions.Find(call->name);
+    if (eagerly) return def != nullptr && def->has_external_effects;
+    return def == nullptr || !def->deterministic;  // A stored function runs once per row.
+  });
 }
 
 }  // namespace sixfold::plan

@@ -1,149 +1,64 @@
 #include "core/engine/plan/bind/binder.h"
 
-#include "core/engine/plan/bind/ast_walk.h"
-#include "core/engine/plan/expression/function.h"
-#include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/optimizer_switch.h"
 #include "core/engine/plan/session_context.h"
-#include "core/engine/sql/parser.h"
-#include "core/engine/types/error/error_codes.h"
-#include "core/engine/types/error/sql_error.h"
-#include "core/engine/types/text/collation.h"
 
 namespace sixfold::plan {
 
 Binder::Binder(SessionContext& session, const FunctionLibrary& functions, PlanMemory& memory,
                const KnownParameters& parameters, std::string_view text)
-    : session_(session),
-      functions_(functions),
-      memory_(memory),
-      parameter_types_(parameters.types.begin(), parameters.types.end()),
-      range_counter_(parameters.counter),
-      as_of_resolver_(parameters.as_of),
-      text_(text) {
-  memory_.optimized = IsOptimizerEnabled(session);
+    : range_counter_(parameters.counter),
+      state_{.session = session,
+             .functions = functions,
+             .memory = memory,
+             .text = text,
+             .parameter_types = {parameters.types.begin(), parameters.types.end()},
+             .as_of_resolver = parameters.as_of},
+      privileges_(state_),
+      literals_(state_),
+      calls_(state_, literals_),
+      locks_(privileges_),
+      tables_(state_),
+      names_(state_, privileges_, literals_, calls_, expressions_),
+      expressions_(state_, literals_, calls_, names_, definitions_, subqueries_),
+      definitions_(state_, literals_, calls_, names_, expressions_),
+      conditions_(state_, calls_, expressions_, subqueries_, from_),
+      subqueries_(state_, *this, calls_, names_, expressions_, queries_),
+      derived_tables_(state_, privileges_, locks_, tables_, names_, conditions_, from_, queries_),
+      ctes_(state_, derived_tables_, queries_),
+      from_(state_, privileges_, calls_, tables_, names_, expressions_, conditions_,
+            derived_tables_, ctes_),
+      selects_(state_, *this, calls_, locks_, names_, expressions_, conditions_, subqueries_,
+               from_),
+      queries_(state_, *this, locks_, names_, expressions_, subqueries_, ctes_, selects_) {
+  memory.optimized = IsOptimizerEnabled(session);
 }
 
-std::string_view Binder::session_function_schema() const { return session_.current_schema(); }
-
-types::DataType Binder::session_text_type() const {
-  types::DataType type;
-  type.id = types::TypeId::kVarchar;
-  type.collation = &types::kUtf8mb4Collation;
-  type.length = UINT16_MAX;
-  type.nullable = false;
-  return type;
-}
-
-Expression* Binder::Utf8StringLiteral(std::string_view text) {
-  return arena()->New<LiteralExpr>(types::Value::String(arena()->Copy(text)), session_text_type());
-}
-
-Expression* Binder::BindText(std::string_view text, Scope* scope, Clause clause) {
-  return BindDefinitionExpression(*sql::ParseExpression(arena()->Copy(text), {}, arena()), scope,
-                                  clause);
-}
-
-Expression* Binder::BindDefinitionExpression(const sql::Expression& tree, Scope* scope,
-                                             Clause clause) {
-  definition_depth_++;
-  Expression* bound = Scalar(BindIn(tree, scope, clause));
-  definition_depth_--;
-  return bound;
-}
-
-Expression* Binder::BindGenerated(const catalog::TableDef& table, const catalog::ColumnDef& column,
-                                  Scope* scope, Clause clause) {
-  if (!column.elements) return BindText(*column.generated, scope, clause);
-  const auto& cast =
-      sql::As<sql::Cast>(*sql::ParseExpression(arena()->Copy(*column.generated), {}, arena()));
-  std::string_view index;
-  for (const catalog::IndexDef& def : table.indexes) {
-    const catalog::KeyPart* part = table.ArrayPart(def);
-    if (part != nullptr && &table.columns[part->column] == &column) index = def.name;
-  }
-  return CallDef(functions_.Find("cast array"),
-                 {BindDefinitionExpression(*cast.operand, scope, clause), Utf8StringLiteral(index)},
-                 &*column.elements);
+Expression* Binder::NewColumn(TableRef* table, uint32_t ordinal) {
+  return names_.NewColumn(table, ordinal);
 }
 
 Expression* Binder::GeneratedColumnPattern(QueryBlock* block, TableRef* table, uint32_t ordinal) {
-  const size_t references = table->references.size();
-  auto* scope = arena()->New<Scope>();
-  scope->block = block;
-  AddFromTable(scope, table, true);
-  const catalog::TableDef& definition = *table->table;
-  Expression* pattern =
-      BindGenerated(definition, definition.columns[ordinal], scope, Clause::kWhere);
-  table->references.resize(references);
-  return pattern;
+  return definitions_.GeneratedColumnPattern(block, table, ordinal);
 }
 
-Expression* Binder::DefaultOf(const catalog::ColumnDef& column, const catalog::TableDef& table) {
-  if (column.default_expression) {
-    if (!column.default_expression->starts_with("CURRENT_TIMESTAMP"))
-      throw MakeError(ErrorCode::kDefaultAsValGenerated);
-    auto* scope = arena()->New<Scope>();
-    scope->block = arena()->New<QueryBlock>();
-    scope->block->level = level_;
-    return BindText(*column.default_expression, scope, Clause::kValues);
-  }
-  if (!column.default_literal) {
-    if (column.auto_increment) return IntLiteral(0);
-    if (column.defaults_to_null()) return NullLiteral();
-    if (column.type.id != types::TypeId::kEnum || column.default_dropped)
-      throw MakeError(ErrorCode::kNoDefaultForField, column.name);
-    return arena()->New<LiteralExpr>(types::Value::String(arena()->Copy((*column.type.members)[0])),
-                                     session_text_type());
-  }
-  return arena()->New<LiteralExpr>(types::Value::String(arena()->Copy(*column.default_literal)),
-                                   session_text_type());
+Expression* Binder::IntLiteral(int64_t value) { return literals_.IntLiteral(value); }
+
+Expression* Binder::Utf8StringLiteral(std::string_view text) {
+  return literals_.Utf8StringLiteral(text);
 }
 
-namespace {
-
-/// Returns true if `test` holds for the expression or any of its operands, ignoring subqueries.
-template <typename Test>
-bool AnyNode(const sql::Expression& root, const Test& test) {
-  if (test(root)) return true;
-  bool found = false;
-  ForEachOperand(root,
-                 [&](const sql::Expression& operand) { found = found || AnyNode(operand, test); });
-  return found;
+Expression* Binder::Call(std::string_view function, std::vector<Expression*> args) {
+  return calls_.Call(function, std::move(args));
 }
 
-}  // namespace
-
-bool ContainsAggregate(const sql::Expression& expression) {
-  return AnyNode(expression, [](const sql::Expression& e) {
-    const auto* call = sql::TryAs<sql::AggregateCall>(&e);
-    return call != nullptr && call->over == nullptr &&
-           call->function != sql::AggregateFunction::kAnyValue;
-  });
+Expression* Binder::CallDef(const FunctionDef* def, std::vector<Expression*> args,
+                            const types::DataType* type) {
+  return calls_.CallDef(def, std::move(args), type);
 }
 
-bool ContainsWindowCall(const sql::Expression& expression) {
-  return AnyNode(expression, [](const sql::Expression& e) { return IsWindowCall(&e); });
-}
-
-bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& functions,
-                 bool eagerly) {
-  return !AnyNode(expression, [&](const sql::Expression& e) {
-    using Kind = sql::Expression::Kind;
-    if (e.kind == Kind::kAggregateCall || e.kind == Kind::kUserVariable ||
-        e.kind == Kind::kUserVariableAssignment) {
-      return true;
-    }
-    if (e.kind == Kind::kSubquery || e.kind == Kind::kExists || e.kind == Kind::kInSubquery ||
-        e.kind == Kind::kQuantified) {
-      return !eagerly;
-    }
-    const auto* call = sql::TryAs<sql::FunctionCall>(&e);
-    if (call == nullptr) return false;
-    const FunctionDef* def = functions.Find(call->name);
-    if (eagerly) return def != nullptr && def->has_external_effects;
-    return def == nullptr || !def->deterministic;  // A stored function runs once per row.
-  });
+Expression* Binder::Conjunction(const std::vector<Expression*>& conjuncts) {
+  return calls_.Conjunction(conjuncts);
 }
 
 }  // namespace sixfold::plan

@@ -4,7 +4,7 @@
 #include <span>
 
 #include "core/base/work_monitor.h"
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/call/call_builder.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/expression/subquery.h"

@@ -1,7 +1,5 @@
-// Rewrites the expressions that are evaluated after grouping to read the grouped row layout. The
-// layout holds the group keys, then the aggregates, and then the first value in the group of every
-// other column. Such a column is functionally dependent on the keys, or ONLY_FULL_GROUP_BY is off.
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/grouping.h"
+
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/expression/subquery.h"
 #include "core/engine/types/error/error_codes.h"
@@ -13,7 +11,7 @@ namespace {
 
 class GroupRewriter {
  public:
-  GroupRewriter(Binder& binder, QueryBlock* block) : binder_(binder), block_(block) {}
+  GroupRewriter(Arena* arena, QueryBlock* block) : arena_(arena), block_(block) {}
 
   Expression* Rewrite(Expression* e) {
     if (auto* constant = dynamic_cast<ConstantExpr*>(e)) {
@@ -27,7 +25,7 @@ class GroupRewriter {
         column->Redirect(k);
         return e;
       }
-      auto* slot = binder_.arena()->New<SlotExpr>(k, 0, e->type());
+      auto* slot = arena_->New<SlotExpr>(k, 0, e->type());
       slot->set_coercibility(e->coercibility());
       return slot;
     }
@@ -47,7 +45,7 @@ class GroupRewriter {
     if (column != nullptr && column->depth() == 0) return column->Redirect(k);
     types::DataType type = item->type();
     type.nullable |= block_->rollup;
-    auto* slot = binder_.arena()->New<SlotExpr>(k, 0, std::move(type));
+    auto* slot = arena_->New<SlotExpr>(k, 0, std::move(type));
     slot->set_coercibility(item->coercibility());
     *output = slot;
   }
@@ -62,8 +60,7 @@ class GroupRewriter {
       index++;
     }
     if (index == firsts.size()) {
-      auto* copy =
-          binder_.arena()->New<ColumnExpr>(column->table(), column->ordinal(), 0, column->type());
+      auto* copy = arena_->New<ColumnExpr>(column->table(), column->ordinal(), 0, column->type());
       column->table()->references.push_back(copy);
       firsts.push_back(copy);
     }
@@ -89,7 +86,7 @@ class GroupRewriter {
     }
   }
 
-  Binder& binder_;
+  Arena* arena_;
   QueryBlock* block_;
 };
 
@@ -107,13 +104,13 @@ void RequireGroupKeys(const QueryBlock& block, const Aggregate& aggregate) {
 
 }  // namespace
 
-void RewriteGrouped(Binder& binder, QueryBlock* block) {
+void RewriteGrouped(Arena* arena, QueryBlock* block) {
   const auto keys = static_cast<uint32_t>(block->group_by.size());
   for (uint32_t a = 0; a < block->aggregates.size(); a++) {
     RequireGroupKeys(*block, block->aggregates[a]);
     for (SlotExpr* slot : block->aggregates[a].references) slot->set_slot(keys + a);
   }
-  GroupRewriter rewriter(binder, block);
+  GroupRewriter rewriter(arena, block);
   for (uint32_t k = 0; k < keys; k++) {
     if (block->group_outputs[k] >= 0)
       rewriter.ToKey(k, &block->output[static_cast<size_t>(block->group_outputs[k])]);

@@ -1,7 +1,5 @@
-// Implements the SQL mode ONLY_FULL_GROUP_BY. An expression that is evaluated after grouping may
-// use a column only if it is functionally dependent on the GROUP BY columns. Columns of virtual
-// tables are not checked, because their keys are unknown.
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/only_full_group_by.h"
+
 #include "core/engine/plan/bind/functional_dependencies.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"

@@ -1,11 +1,9 @@
-// Determines the names and origins of result columns, as they are reported to clients.
-//
-// A table column has the name that the query uses, in the same letter case. A column of a view or
-// derived table that MySQL merges has the name from that definition. This also applies to the
-// tables of information_schema, which are views in MySQL.
+#include "core/engine/plan/bind/result_names.h"
+
 #include <algorithm>
 
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/ast_walk.h"
+#include "core/engine/plan/bind/call/call_builder.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/expression/subquery.h"
@@ -21,27 +19,6 @@ std::string_view ItemName(const sql::SelectItem& item) {
   if (item.has_alias) return item.alias;
   if (const auto* column = sql::TryAs<sql::ColumnReference>(item.expression)) return column->column;
   return item.name;
-}
-
-bool HasMergeableForm(const sql::QueryExpression& query) {
-  const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
-  if (select == nullptr || query.has_limit || select->distinct || select->from == nullptr)
-    return false;
-  if (!select->group_by.empty() || select->having != nullptr || !select->windows.empty())
-    return false;
-  for (const sql::SelectItem& item : select->items) {
-    if (ContainsAggregate(*item.expression)) return false;
-  }
-  return true;
-}
-
-std::string Binder::ResultName(const Scope& scope, const sql::SelectItem& item) {
-  const auto* name = sql::TryAs<sql::ColumnReference>(item.expression);
-  if (name == nullptr || item.has_alias) return std::string(ItemName(item));
-  FromColumn storage;
-  const FromColumn* column = FindColumn(scope, *name, &storage);
-  if (column == nullptr || !column->table->defines_result_names) return std::string(name->column);
-  return column->table->column_names[column->ordinal];
 }
 
 namespace {
@@ -137,11 +114,6 @@ void ClearColumnOrigin(ResultColumn* info) {
   if (type.IsTemporal()) type.collation = &types::kUtf8mb4Collation;
   *info = {};
   info->type = std::move(type);
-}
-
-bool IsWindowCall(const sql::Expression* written) {
-  const auto* call = written == nullptr ? nullptr : sql::TryAs<sql::AggregateCall>(written);
-  return call != nullptr && call->over != nullptr;
 }
 
 /// MySQL evaluates window functions in a temporary table whose columns are named after the result

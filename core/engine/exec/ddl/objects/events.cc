@@ -54,13 +54,13 @@ class ScheduleReader {
   /// Evaluates a point in time and returns it in microseconds since the Unix epoch, truncated to
   /// whole seconds. Throws ER_WRONG_VALUE (1525), naming the clause `what`, if it is invalid.
   int64_t EvaluateTime(const sql::Expression& written, std::string_view what) {
-    Expression* value = binder_.BindScalarIn(written, scope_, plan::Clause::kSelect);
+    Expression* value = binder_.expressions().BindScalarIn(written, scope_, plan::Clause::kSelect);
     types::DataType type;
     type.id = types::TypeId::kDatetime;
     Execution execution(session_, Subqueries(), {}, memory_.constant_count, memory_.state_count);
     EvalContext context = execution.Context(execution.arena());
     const types::Value given = value->Eval(context);
-    const types::Value datetime = binder_.CastTo(value, type)->Eval(context);
+    const types::Value datetime = binder_.calls().CastTo(value, type)->Eval(context);
     const types::TimeZone* zone = types::TimeZone::Find(session_.time_zone());
     int64_t utc = 0;
     if (datetime.is_null() || zone == nullptr ||
@@ -78,7 +78,7 @@ class ScheduleReader {
     if (types::UnitHasMicroseconds(unit)) {
       throw MakeError(ErrorCode::kNotSupportedYet, "MICROSECOND");
     }
-    Expression* value = binder_.BindScalarIn(written, scope_, plan::Clause::kSelect);
+    Expression* value = binder_.expressions().BindScalarIn(written, scope_, plan::Clause::kSelect);
     Execution execution(session_, Subqueries(), {}, memory_.constant_count, memory_.state_count);
     EvalContext context = execution.Context(execution.arena());
     const std::string text = TextOf(execution, value->Eval(context), value->type());

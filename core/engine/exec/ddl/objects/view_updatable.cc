@@ -2,6 +2,7 @@
 // of base tables.
 #include "core/base/arena.h"
 #include "core/engine/exec/ddl.h"
+#include "core/engine/plan/bind/ast_walk.h"
 #include "core/engine/plan/bind/binder.h"
 #include "core/engine/sql/parser.h"
 #include "core/engine/txn/catalog/catalog_view.h"

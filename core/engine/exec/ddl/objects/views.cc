@@ -8,6 +8,7 @@
 #include "core/engine/exec/ddl/table/table_builder.h"
 #include "core/engine/exec/functions/registry.h"
 #include "core/engine/exec/statement.h"
+#include "core/engine/plan/bind/ast_walk.h"
 #include "core/engine/plan/bind/binder.h"
 #include "core/engine/plan/bind/state/resolved_names.h"
 #include "core/engine/plan/query/missing_definer.h"
@@ -63,8 +64,8 @@ void BindBody(SessionContext& session, const sql::CreateViewStatement& tree, std
   PlanMemory memory;
   plan::ResolvedNames names;
   Binder binder(session, BuiltinFunctions(), memory, {}, text);
-  binder.resolved = &names;
-  const std::shared_ptr<BoundQuery> query = binder.BindTopQuery(*tree.query);
+  binder.state().resolved = &names;
+  const std::shared_ptr<BoundQuery> query = binder.queries().BindTopQuery(*tree.query);
   if (memory.parameter_count != 0) throw MakeError(ErrorCode::kViewSelectVariable);
   DeferChecksOfMissingDefiners(session, &memory);
   memory.RequirePrivileges(session);

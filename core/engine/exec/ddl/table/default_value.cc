@@ -76,7 +76,8 @@ TypedValue TextInOwnCharset(SessionContext& session, const sql::Literal& literal
   plan::Binder binder(session, BuiltinFunctions(), memory, {}, {});
   auto* scope = memory.arena.New<plan::Scope>();
   scope->block = memory.arena.New<plan::QueryBlock>();
-  const plan::Expression* bound = binder.BindScalarIn(literal, scope, plan::Clause::kValues);
+  const plan::Expression* bound =
+      binder.expressions().BindScalarIn(literal, scope, plan::Clause::kValues);
   plan::EvalContext context;
   return {Value::String(arena->Copy(bound->Eval(context).bytes())), bound->type()};
 }

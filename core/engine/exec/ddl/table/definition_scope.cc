@@ -180,7 +180,8 @@ struct DefinitionScope::Binding {
   /// Binds stored text as the statements that write rows do, independently of the session.
   Expression* Bind(std::string_view text, std::string_view what) {
     try {
-      Expression* bound = binder.BindText(text, program->scope, plan::Clause::kValues);
+      Expression* bound =
+          binder.definitions().BindText(text, program->scope, plan::Clause::kValues);
       CheckRegexpOperands(bound);
       return bound;
     } catch (const SqlError& error) {
@@ -334,7 +335,7 @@ types::Value EvaluateConstantText(SessionContext& session, std::string_view expr
   Binder binder(session, BuiltinFunctions(), memory, {}, {});
   auto* scope = memory.arena.New<Scope>();
   scope->block = memory.arena.New<QueryBlock>();
-  const Expression* bound = binder.BindText(expression, scope, plan::Clause::kValues);
+  const Expression* bound = binder.definitions().BindText(expression, scope, plan::Clause::kValues);
   Execution execution(session, Subqueries(), std::span<const Parameter>(), memory.constant_count,
                       memory.state_count);
   Arena scratch;

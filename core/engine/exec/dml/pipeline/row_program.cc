@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/engine/catalog/session_dependence.h"
+#include "core/engine/plan/bind/state/scope_tables.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/types/column_conversion.h"
@@ -46,21 +47,21 @@ Expression* BitDefault(Binder& binder, const std::string& text) {
   for (char c : text) {
     if (c == '0' || c == '1') bits = bits << 1 | static_cast<uint64_t>(c - '0');
   }
-  return binder.IntLiteral(static_cast<int64_t>(bits));
+  return binder.literals().IntLiteral(static_cast<int64_t>(bits));
 }
 
 RowProgram::Default BindDefaultOf(Binder& binder, const RowProgram& program,
                                   const catalog::ColumnDef& column) {
   RowProgram::Default result;
   if (column.generated || column.auto_increment) {
-    result.expression = binder.NullLiteral();
+    result.expression = binder.literals().NullLiteral();
     result.constant = true;
     return result;
   }
   if (column.default_expression) {
     const size_t read_before = program.ref->references.size();
-    result.expression =
-        binder.BindText(*column.default_expression, program.scope, plan::Clause::kValues);
+    result.expression = binder.definitions().BindText(*column.default_expression, program.scope,
+                                                      plan::Clause::kValues);
     result.reads_row = program.ref->references.size() > read_before;
     result.is_current_timestamp = column.type.id == types::TypeId::kTimestamp &&
                                   column.default_expression->starts_with("CURRENT_TIMESTAMP");
@@ -71,14 +72,15 @@ RowProgram::Default BindDefaultOf(Binder& binder, const RowProgram& program,
       column.default_literal->substr(0, 2) == "b'") {
     result.expression = BitDefault(binder, *column.default_literal);
   } else if (column.default_literal) {
-    result.expression = binder.Utf8StringLiteral(*column.default_literal);
+    result.expression = binder.literals().Utf8StringLiteral(*column.default_literal);
   } else if (column.defaults_to_null()) {
-    result.expression = binder.NullLiteral();
+    result.expression = binder.literals().NullLiteral();
   } else if (column.type.id == types::TypeId::kEnum && column.type.members &&
              !column.type.members->empty()) {  // An ENUM column always has a default.
-    result.expression = column.type.nullable
-                            ? binder.NullLiteral()
-                            : binder.Utf8StringLiteral(types::MemberNames(column.type)[0]);
+    result.expression =
+        column.type.nullable
+            ? binder.literals().NullLiteral()
+            : binder.literals().Utf8StringLiteral(types::MemberNames(column.type)[0]);
   }
   return result;
 }
@@ -88,7 +90,8 @@ void AddGeneratedColumn(Binder& binder, uint32_t c, RowProgram* program) {
   const std::vector<ColumnExpr*>& references = program->ref->references;
   const size_t read_before = references.size();
   RowProgram::Computed computed{
-      c, binder.BindGenerated(table, table.columns[c], program->scope, plan::Clause::kValues)};
+      c, binder.definitions().BindGenerated(table, table.columns[c], program->scope,
+                                            plan::Clause::kValues)};
   for (size_t i = read_before; i < references.size(); i++)
     computed.inputs.push_back(references[i]->ordinal());
   const bool partitions =
@@ -133,7 +136,7 @@ RowProgram* NewRowProgram(Binder& binder, const catalog::TablePtr& table, std::s
   program->ref = &program->block->tables.emplace_back();
   program->ref->block = program->block;
   AddColumns(program->ref, table, alias);
-  binder.AddFromTable(program->scope, program->ref, true);
+  plan::AddFromTable(program->scope, program->ref, true);
   program->inserted = &program->block->tables.emplace_back();
   program->inserted->block = program->block;
   program->inserted->ordinal = 1;
@@ -145,7 +148,8 @@ RowProgram* NewRowProgram(Binder& binder, const catalog::TablePtr& table, std::s
     if (column.generated) AddGeneratedColumn(binder, c, program);
     if (column.on_update) {
       program->on_update.push_back(
-          {c, binder.BindText(*column.on_update, program->scope, plan::Clause::kValues)});
+          {c, binder.definitions().BindText(*column.on_update, program->scope,
+                                            plan::Clause::kValues)});
     }
   }
   program->session_dependent = catalog::SessionDependentColumns(*table);
@@ -153,7 +157,7 @@ RowProgram* NewRowProgram(Binder& binder, const catalog::TablePtr& table, std::s
     if (!check.enforced) continue;
     program->checks.push_back(
         {table->schema, check.name,
-         binder.BindText(check.expression, program->scope, plan::Clause::kWhere),
+         binder.definitions().BindText(check.expression, program->scope, plan::Clause::kWhere),
          catalog::DependsOnSession(*table, check.expression)});
   }
   return program;

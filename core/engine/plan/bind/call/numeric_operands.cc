@@ -33,27 +33,28 @@ bool IsComputedMember(const Expression* expression) {
                          : dynamic_cast<const SubqueryExpr*>(expression) != nullptr;
 }
 
-Expression* AsNumericOperand(Binder& binder, Expression* expression);
+Expression* AsNumericOperand(CallBuilder& calls, Expression* expression);
 
 /// Returns a string expression that converts to the same number as `branch`.
-Expression* AsNumericBranch(Binder& binder, Expression* branch) {
-  branch = AsNumericOperand(binder, branch);
+Expression* AsNumericBranch(CallBuilder& calls, Expression* branch) {
+  branch = AsNumericOperand(calls, branch);
   const DataType& type = branch->type();
   const bool has_bits = IsEnumOrSet(type) || type.id == TypeId::kBit || type.IsHexLiteral();
   if (!has_bits && !type.IsTemporal()) return branch;
-  return binder.Call("concat", {binder.Call(has_bits ? "|" : "+", {branch, binder.IntLiteral(0)})});
+  return calls.Call("concat",
+                    {calls.Call(has_bits ? "|" : "+", {branch, calls.literals().IntLiteral(0)})});
 }
 
-Expression* AsNumericOperand(Binder& binder, Expression* expression) {
-  if (IsComputedMember(expression)) return binder.Call("concat", {expression});
+Expression* AsNumericOperand(CallBuilder& calls, Expression* expression) {
+  if (IsComputedMember(expression)) return calls.Call("concat", {expression});
   if (!expression->type().IsString()) return expression;
   const auto* call = dynamic_cast<const FunctionCall*>(expression);
   if (call == nullptr) return expression;
   std::vector<Expression*> args(call->args().begin(), call->args().end());
   for (size_t i = 0; i < args.size(); ++i) {
-    if (IsBranch(*call, i)) args[i] = AsNumericBranch(binder, args[i]);
+    if (IsBranch(*call, i)) args[i] = AsNumericBranch(calls, args[i]);
   }
-  return std::ranges::equal(args, call->args()) ? expression : binder.Call(call->def().name, args);
+  return std::ranges::equal(args, call->args()) ? expression : calls.Call(call->def().name, args);
 }
 
 /// Returns true if `function` uses argument `i` as a number.
@@ -91,19 +92,19 @@ bool UsesAsNumber(std::string_view function, const DataType* cast_type,
 
 }  // namespace
 
-void AdaptNumericOperands(Binder& binder, std::string_view function, const DataType* cast_type,
+void AdaptNumericOperands(CallBuilder& calls, std::string_view function, const DataType* cast_type,
                           std::vector<Expression*>* args) {
   for (size_t i = 0; i < args->size(); ++i) {
     Expression*& arg = (*args)[i];
     const bool is_text = arg->type().IsString() || IsEnumOrSet(arg->type());
-    if (is_text && UsesAsNumber(function, cast_type, *args, i)) arg = AsNumericOperand(binder, arg);
+    if (is_text && UsesAsNumber(function, cast_type, *args, i)) arg = AsNumericOperand(calls, arg);
   }
 }
 
-Expression* AsCondition(Binder& binder, Expression* condition) {
+Expression* AsCondition(CallBuilder& calls, Expression* condition) {
   const DataType& type = condition->type();
   const bool depends_on_type = type.IsString() || IsEnumOrSet(type) || type.id == TypeId::kJson;
-  return depends_on_type ? binder.Call("is true", {condition}) : condition;
+  return depends_on_type ? calls.Call("is true", {condition}) : condition;
 }
 
 }  // namespace sixfold::plan

@@ -10,17 +10,17 @@
 #include <string_view>
 #include <vector>
 
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/call/call_builder.h"
 
 namespace sixfold::plan {
 
 /// Replaces those of `args` that `function` uses as numbers and that need the adaptation described
 /// above. `cast_type` is the target type of a cast, and is otherwise ignored. It may be null.
-void AdaptNumericOperands(Binder& binder, std::string_view function,
+void AdaptNumericOperands(CallBuilder& calls, std::string_view function,
                           const types::DataType* cast_type, std::vector<Expression*>* args);
 
 /// Returns an expression that is true if `condition` is, and whose value types::IsTrue() can test
 /// without knowing its type.
-Expression* AsCondition(Binder& binder, Expression* condition);
+Expression* AsCondition(CallBuilder& calls, Expression* condition);
 
 }  // namespace sixfold::plan

@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/call/call_builder.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/optimize/sargs.h"
@@ -114,7 +114,7 @@ void DeriveParameterTypes(std::string_view function, std::span<Expression* const
   for (Expression* value : untyped) ApplyContext(value, *widest, memory);
 }
 
-void CastTemporalParameters(Binder& binder, std::string_view function,
+void CastTemporalParameters(CallBuilder& calls, std::string_view function,
                             std::vector<Expression*>* args) {
   static constexpr std::string_view kChoices[] = {"coalesce", "ifnull",   "if",
                                                   "case",     "greatest", "least"};
@@ -124,7 +124,7 @@ void CastTemporalParameters(Binder& binder, std::string_view function,
   if (!context) return;
   const types::DataType type{.id = *context, .scale = 6};
   for (Expression* value : values) {
-    if (IsTemporalMarker(value)) *std::ranges::find(*args, value) = binder.CastTo(value, type);
+    if (IsTemporalMarker(value)) *std::ranges::find(*args, value) = calls.CastTo(value, type);
   }
 }
 

@@ -12,7 +12,7 @@
 
 namespace sixfold::plan {
 
-class Binder;
+class CallBuilder;
 class Expression;
 struct PlanMemory;
 
@@ -25,7 +25,7 @@ void DeriveParameterTypes(std::string_view function, std::span<Expression* const
 /// Casts the parameters among the arguments of `function` to DATETIME(6) or TIME(6) if the other
 /// arguments have that kind of type, as in COALESCE(?, datetime_column). Beside a DATE, a parameter
 /// keeps its type, because its value may include a time.
-void CastTemporalParameters(Binder& binder, std::string_view function,
+void CastTemporalParameters(CallBuilder& calls, std::string_view function,
                             std::vector<Expression*>* args);
 
 }  // namespace sixfold::plan

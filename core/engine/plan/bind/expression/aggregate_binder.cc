@@ -1,13 +1,12 @@
-// Binds aggregates. An aggregate belongs to the innermost query whose columns its arguments read.
-// If that is an enclosing query, the subquery reads the result for that query's current group.
-//
-// Only binding reveals which columns the arguments read. The arguments are therefore bound in place
-// first. If the aggregate belongs to an enclosing query, they are bound again in that query, so
-// that the depths of all their columns, including those in subqueries, are relative to it.
+#include "core/engine/plan/bind/expression/aggregate_binder.h"
+
 #include <algorithm>
 #include <optional>
 
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/call/call_builder.h"
+#include "core/engine/plan/bind/call/literal_builder.h"
+#include "core/engine/plan/bind/expression/expression_binder.h"
+#include "core/engine/plan/bind/expression/window_binder.h"
 #include "core/engine/plan/expression/aggregate_types.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
@@ -101,15 +100,23 @@ AggregateKind AggregateKindOf(sql::AggregateFunction function, bool star) {
   }
 }
 
-Aggregate Binder::BindArgumentsOf(const sql::AggregateCall& call) {
+AggregateBinder::AggregateBinder(BindState& state, LiteralBuilder& literals, CallBuilder& calls,
+                                 ExpressionBinder& expressions, WindowBinder& windows)
+    : state_(state),
+      literals_(literals),
+      calls_(calls),
+      expressions_(expressions),
+      windows_(windows) {}
+
+Aggregate AggregateBinder::BindArgumentsOf(const sql::AggregateCall& call) {
   Aggregate aggregate;
   aggregate.kind = AggregateKindOf(call.function, call.star);
   aggregate.distinct = call.distinct;
   aggregate.separator = std::string(call.separator);
-  const bool was_inside = std::exchange(inside_aggregate_, true);
-  const bool was_allowed = std::exchange(scope_->block->aggregates_allowed, false);
+  const bool was_inside = std::exchange(state_.position.inside_aggregate, true);
+  const bool was_allowed = std::exchange(state_.position.scope->block->aggregates_allowed, false);
   for (const sql::Expression* argument : call.arguments)
-    aggregate.args.push_back(BindScalar(*argument));
+    aggregate.args.push_back(expressions_.BindScalar(*argument));
   for (const sql::OrderItem& item : call.order_by) {
     const sql::Expression* key = item.expression;
     if (const auto* literal = sql::TryAs<sql::Literal>(key);
@@ -119,121 +126,126 @@ Aggregate Binder::BindArgumentsOf(const sql::AggregateCall& call) {
                         "order clause");
       key = call.arguments[literal->integer - 1];
     }
-    const uint32_t external_calls_before = memory_.external_call_count;
-    aggregate.order_by.push_back({BindScalar(*key), item.descending});
+    const uint32_t external_calls_before = state_.memory.external_call_count;
+    aggregate.order_by.push_back({expressions_.BindScalar(*key), item.descending});
     // A position is a second evaluation of the argument, which would repeat the call.
-    if (key != item.expression && memory_.external_call_count != external_calls_before) {
+    if (key != item.expression && state_.memory.external_call_count != external_calls_before) {
       throw MakeError(
           ErrorCode::kNotSupportedYet,
           "a reference to the position of a Lambda call; make the call in a derived table");
     }
   }
-  scope_->block->aggregates_allowed = was_allowed;
-  inside_aggregate_ = was_inside;
+  state_.position.scope->block->aggregates_allowed = was_allowed;
+  state_.position.inside_aggregate = was_inside;
   PrepareArguments(&aggregate);
   return aggregate;
 }
 
-Scope* Binder::EnclosingOwnerOf(const Aggregate& aggregate, bool may_stay) {
+Scope* AggregateBinder::EnclosingOwnerOf(const Aggregate& aggregate, bool may_stay) {
   const std::optional<uint32_t> read = InnermostLevelRead(aggregate);
   if (!read) {  // COUNT(*) in WHERE belongs to the nearest query that allows aggregates.
     const auto can_own_aggregate = [this](const QueryBlock& block) {
-      return block.level < level_ && block.aggregates_allowed;
+      return block.level < state_.position.level && block.aggregates_allowed;
     };
-    return may_stay ? nullptr : EnclosingScope(*scope_, can_own_aggregate);
+    return may_stay ? nullptr : EnclosingScope(*state_.position.scope, can_own_aggregate);
   }
-  if (*read == level_) return nullptr;
-  Scope* owner =
-      EnclosingScope(*scope_, [&](const QueryBlock& block) { return block.level == *read; });
+  if (*read == state_.position.level) return nullptr;
+  Scope* owner = EnclosingScope(*state_.position.scope,
+                                [&](const QueryBlock& block) { return block.level == *read; });
   if (owner != nullptr && owner->block->aggregates_allowed) return owner;
-  if ((session_.sql_mode() & types::kSqlModeAnsi) != 0)
+  if ((state_.session.sql_mode() & types::kSqlModeAnsi) != 0)
     throw MakeError(ErrorCode::kInvalidGroupFuncUse);
   return nullptr;
 }
 
-SlotExpr* Binder::BindEnclosingAggregate(const sql::AggregateCall& call, Scope* owner) {
+SlotExpr* AggregateBinder::BindEnclosingAggregate(const sql::AggregateCall& call, Scope* owner) {
   if (!owner->block->aggregates_allowed) throw MakeError(ErrorCode::kInvalidGroupFuncUse);
   const uint32_t level = owner->block->level;
   std::vector<OpenQuery> between;
-  for (; !open_queries_.empty() && open_queries_.back().level > level; open_queries_.pop_back())
-    between.push_back(open_queries_.back());
-  Scope* const scope = std::exchange(scope_, owner);
-  const uint32_t inner_level = std::exchange(level_, level);
+  for (; !state_.nesting.open_queries.empty() && state_.nesting.open_queries.back().level > level;
+       state_.nesting.open_queries.pop_back())
+    between.push_back(state_.nesting.open_queries.back());
+  Scope* const scope = std::exchange(state_.position.scope, owner);
+  const uint32_t inner_level = std::exchange(state_.position.level, level);
   Aggregate aggregate = BindArgumentsOf(call);
-  level_ = inner_level;
-  scope_ = scope;
-  open_queries_.insert(open_queries_.end(), between.rbegin(), between.rend());
+  state_.position.level = inner_level;
+  state_.position.scope = scope;
+  state_.nesting.open_queries.insert(state_.nesting.open_queries.end(), between.rbegin(),
+                                     between.rend());
 
   SlotExpr* slot = AddAggregate(std::move(aggregate), owner->block);
   for (const OpenQuery& open : between)
     open.query->outer_references.push_back({nullptr, slot, level});
-  outer_results_++;
+  state_.nesting.outer_results++;
   return slot;
 }
 
-SlotExpr* Binder::AddAggregate(Aggregate aggregate, QueryBlock* block) {
-  aggregate.type = AggregateType(aggregate.kind, aggregate.args, session_);
+SlotExpr* AggregateBinder::AddAggregate(Aggregate aggregate, QueryBlock* block) {
+  aggregate.type = AggregateType(aggregate.kind, aggregate.args, state_.session);
   const uint32_t index = FindOrAddAggregate(std::move(aggregate), block);
   Aggregate& stored = block->aggregates[index];
-  auto* slot = arena()->New<SlotExpr>(index, level_ - block->level, stored.type);
+  auto* slot =
+      state_.arena()->New<SlotExpr>(index, state_.position.level - block->level, stored.type);
   slot->set_coercibility(stored.type.collation != nullptr ? 2 : 5);
   slot->set_function_result();
   stored.references.push_back(slot);
   return slot;
 }
 
-Expression* Binder::BindAggregate(const sql::AggregateCall& call) {
-  if (call.over != nullptr) return BindWindow(call);
+Expression* AggregateBinder::BindAggregate(const sql::AggregateCall& call) {
+  if (call.over != nullptr) return windows_.BindWindow(call);
   if (call.function == sql::AggregateFunction::kAnyValue) return BindAnyValue(call);
-  if (scope_ == nullptr || scope_->block == nullptr)
+  if (state_.position.scope == nullptr || state_.position.scope->block == nullptr)
     throw MakeError(ErrorCode::kInvalidGroupFuncUse);
   const bool is_grouping = call.function == sql::AggregateFunction::kGrouping;
-  if (is_grouping && scope_->specification != nullptr && !scope_->specification->with_rollup)
+  if (is_grouping && state_.position.scope->specification != nullptr &&
+      !state_.position.scope->specification->with_rollup)
     throw MakeError(ErrorCode::kInvalidGroupFuncUse);
   // A subquery refers to a select item of an enclosing query by its alias.
-  if (scope_->block->level < level_) return BindEnclosingAggregate(call, scope_);
-  if (inside_aggregate_ && binding_alias_ > 0) throw MakeError(ErrorCode::kInvalidGroupFuncUse);
-  const bool allowed = scope_->block->aggregates_allowed;
+  if (state_.position.scope->block->level < state_.position.level)
+    return BindEnclosingAggregate(call, state_.position.scope);
+  if (state_.position.inside_aggregate && state_.position.alias_depth > 0)
+    throw MakeError(ErrorCode::kInvalidGroupFuncUse);
+  const bool allowed = state_.position.scope->block->aggregates_allowed;
 
   std::vector<size_t> references;
-  for (const OpenQuery& open : open_queries_)
+  for (const OpenQuery& open : state_.nesting.open_queries)
     references.push_back(open.query->outer_references.size());
-  const size_t blocks = memory_.blocks.size();
-  const uint32_t outer_results = outer_results_;
+  const size_t blocks = state_.memory.blocks.size();
+  const uint32_t outer_results = state_.nesting.outer_results;
   Aggregate aggregate = BindArgumentsOf(call);
-  if (Scope* owner = outer_results_ == outer_results
-                         ? EnclosingOwnerOf(aggregate, allowed || inside_aggregate_)
+  if (Scope* owner = state_.nesting.outer_results == outer_results
+                         ? EnclosingOwnerOf(aggregate, allowed || state_.position.inside_aggregate)
                          : nullptr) {
     for (size_t i = 0; i < references.size(); i++)
-      open_queries_[i].query->outer_references.resize(references[i]);
-    memory_.blocks.resize(blocks);
+      state_.nesting.open_queries[i].query->outer_references.resize(references[i]);
+    state_.memory.blocks.resize(blocks);
     return BindEnclosingAggregate(call, owner);
   }
   if (!allowed) throw MakeError(ErrorCode::kInvalidGroupFuncUse);
-  return AddAggregate(std::move(aggregate), scope_->block);
+  return AddAggregate(std::move(aggregate), state_.position.scope->block);
 }
 
 /// ANY_VALUE is not an aggregate. It is bound as its argument, which ONLY_FULL_GROUP_BY then skips.
-Expression* Binder::BindAnyValue(const sql::AggregateCall& call) {
+Expression* AggregateBinder::BindAnyValue(const sql::AggregateCall& call) {
   if (call.arguments.size() != 1)
     throw MakeError(ErrorCode::kWrongParamcountToNativeFct, "ANY_VALUE");
-  const bool in_any_value = std::exchange(inside_any_value_, true);
-  Expression* value = BindScalar(*call.arguments[0]);
-  inside_any_value_ = in_any_value;
-  if (scope_ != nullptr && scope_->block != nullptr) scope_->block->any_values.push_back(value);
+  const bool in_any_value = std::exchange(state_.position.inside_any_value, true);
+  Expression* value = expressions_.BindScalar(*call.arguments[0]);
+  state_.position.inside_any_value = in_any_value;
+  if (state_.position.scope != nullptr && state_.position.scope->block != nullptr)
+    state_.position.scope->block->any_values.push_back(value);
   return value;
 }
 
-/// Converts the arguments to the types that the accumulators expect: a string for GROUP_CONCAT, and
-/// numbers for sums and bit aggregates.
-void Binder::PrepareArguments(Aggregate* aggregate) {
+void AggregateBinder::PrepareArguments(Aggregate* aggregate) {
   auto is_number = [](const types::DataType& type) {
     return type.IsNumeric() || type.id == types::TypeId::kNull;
   };
   types::DataType number;
   switch (aggregate->kind) {
     case AggregateKind::kGroupConcat:
-      aggregate->args = {Call("concat", aggregate->args)};
+      aggregate->args = {calls_.Call("concat", aggregate->args)};
       return;
     case AggregateKind::kBitAnd:
     case AggregateKind::kBitOr:
@@ -241,7 +253,7 @@ void Binder::PrepareArguments(Aggregate* aggregate) {
       if (aggregate->args[0]->type().IsInteger() || IsByteString(aggregate->args[0]->type()))
         return;
       // The | operator converts its operands in the same way as the bit aggregates.
-      aggregate->args[0] = Call("|", {aggregate->args[0], IntLiteral(0)});
+      aggregate->args[0] = calls_.Call("|", {aggregate->args[0], literals_.IntLiteral(0)});
       return;
     case AggregateKind::kSum:
     case AggregateKind::kAvg:
@@ -252,7 +264,7 @@ void Binder::PrepareArguments(Aggregate* aggregate) {
       const types::DataType& type = aggregate->args[0]->type();
       if (is_number(type)) return;
       if (aggregate->distinct && type.IsString()) {
-        aggregate->args[0] = Call("quiet number", aggregate->args);
+        aggregate->args[0] = calls_.Call("quiet number", aggregate->args);
         return;
       }
       number.id = types::TypeId::kDouble;
@@ -273,7 +285,7 @@ void Binder::PrepareArguments(Aggregate* aggregate) {
     default:
       return;
   }
-  aggregate->args[0] = CastTo(aggregate->args[0], number);
+  aggregate->args[0] = calls_.CastTo(aggregate->args[0], number);
 }
 
 }  // namespace sixfold::plan

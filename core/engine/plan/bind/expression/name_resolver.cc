@@ -1,16 +1,20 @@
-// Resolves column names and select list aliases.
+#include "core/engine/plan/bind/expression/name_resolver.h"
+
 #include <algorithm>
 
 #include "core/base/work_monitor.h"
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/ast_walk.h"
+#include "core/engine/plan/bind/call/call_builder.h"
+#include "core/engine/plan/bind/call/literal_builder.h"
+#include "core/engine/plan/bind/expression/expression_binder.h"
+#include "core/engine/plan/bind/result_names.h"
+#include "core/engine/plan/bind/state/required_privileges.h"
 #include "core/engine/plan/bind/state/resolved_names.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
-#include "core/engine/plan/session_context.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/names.h"
-#include "core/engine/types/sql_mode.h"
 
 namespace sixfold::plan {
 
@@ -86,34 +90,17 @@ const FromColumn* FindInOnlyTable(const Scope& scope, std::string_view name) {
 
 }  // namespace
 
-std::string_view ClauseName(Clause clause) {
-  switch (clause) {
-    case Clause::kSelect:
-    case Clause::kValues:
-    case Clause::kSet:
-      return "field list";
-    case Clause::kFrom:
-      return "from clause";
-    case Clause::kOn:
-      return "on clause";
-    case Clause::kWhere:
-      return "where clause";
-    case Clause::kGroupBy:
-      return "group statement";
-    case Clause::kHaving:
-      return "having clause";
-    case Clause::kOrderBy:
-      return "order clause";
-    case Clause::kWindow:
-      return "window";
-    case Clause::kLimit:
-      return "limit clause";
-  }
-  return "field list";
-}
+NameResolver::NameResolver(BindState& state, RequiredPrivileges& privileges,
+                           LiteralBuilder& literals, CallBuilder& calls,
+                           ExpressionBinder& expressions)
+    : state_(state),
+      privileges_(privileges),
+      literals_(literals),
+      calls_(calls),
+      expressions_(expressions) {}
 
-const FromColumn* Binder::FindColumn(const Scope& scope, const sql::ColumnReference& name,
-                                     FromColumn* storage) {
+const FromColumn* NameResolver::FindColumn(const Scope& scope, const sql::ColumnReference& name,
+                                           FromColumn* storage) {
   CountWork(scope.columns.size());
   if (name.table.empty()) {
     if (const FromColumn* column = FindInOnlyTable(scope, name.column)) return column;
@@ -121,7 +108,8 @@ const FromColumn* Binder::FindColumn(const Scope& scope, const sql::ColumnRefere
     for (const FromColumn& column : scope.columns) {
       if (!EqualNames(column.name, name.column)) continue;
       if (found != nullptr)
-        throw MakeError(ErrorCode::kNonUniqError, std::string(name.column), ClauseName(clause_));
+        throw MakeError(ErrorCode::kNonUniqError, std::string(name.column),
+                        ClauseName(state_.position.clause));
       found = &column;
     }
     if (found != nullptr) return found;
@@ -143,7 +131,9 @@ const FromColumn* Binder::FindColumn(const Scope& scope, const sql::ColumnRefere
     const size_t end = only ? *only + 1 : table.column_names.size();
     for (uint32_t c = only.value_or(0); c < end; c++) {
       if (!EqualNames(table.column_names[c], name.column)) continue;
-      if (found) throw MakeError(ErrorCode::kNonUniqError, FullName(name), ClauseName(clause_));
+      if (found)
+        throw MakeError(ErrorCode::kNonUniqError, FullName(name),
+                        ClauseName(state_.position.clause));
       *storage = {table.column_names[c], &table, c};
       found = true;
     }
@@ -151,8 +141,8 @@ const FromColumn* Binder::FindColumn(const Scope& scope, const sql::ColumnRefere
   return found || FindRowId(scope, name, storage) ? storage : nullptr;
 }
 
-const FromColumn* Binder::ColumnOfItem(const Scope& scope, const SelectAlias& item,
-                                       FromColumn* storage) {
+const FromColumn* NameResolver::ColumnOfItem(const Scope& scope, const SelectAlias& item,
+                                             FromColumn* storage) {
   if (item.expression == nullptr) return &item.column;
   const auto* name = sql::TryAs<sql::ColumnReference>(item.expression);
   return name == nullptr ? nullptr : FindColumn(scope, *name, storage);
@@ -160,7 +150,8 @@ const FromColumn* Binder::ColumnOfItem(const Scope& scope, const SelectAlias& it
 
 /// As in MySQL, the search ends at the first item with that name that is not a plain column. Only
 /// different columns before it make the name ambiguous.
-const SelectAlias* Binder::FindAlias(const Scope& scope, std::string_view name, Clause clause) {
+const SelectAlias* NameResolver::FindAlias(const Scope& scope, std::string_view name,
+                                           Clause clause) {
   if (scope.aliases == nullptr) return nullptr;
   CountWork(scope.aliases->size());
   const SelectAlias* found = nullptr;
@@ -180,30 +171,31 @@ const SelectAlias* Binder::FindAlias(const Scope& scope, std::string_view name, 
   return found;
 }
 
-Expression* Binder::BindAlias(const Scope& scope, const SelectAlias& alias) {
+Expression* NameResolver::BindAlias(const Scope& scope, const SelectAlias& alias) {
   if (alias.expression == nullptr) return BindFromColumn(alias.column);
-  if (binding_alias_ > 16)
+  if (state_.position.alias_depth > 16)
     throw MakeError(ErrorCode::kIllegalReference, alias.name, "forward reference in item list");
   // Window functions are computed last, so only the ORDER BY of the same query can refer to them.
-  const bool is_order_by_item = clause_ == Clause::kOrderBy && scope.block->level == level_;
+  const bool is_order_by_item =
+      state_.position.clause == Clause::kOrderBy && scope.block->level == state_.position.level;
   if (!is_order_by_item && ContainsWindowCall(*alias.expression))
     throw MakeError(ErrorCode::kWindowInvalidWindowFuncAliasUse, alias.name);
-  binding_alias_++;
-  const bool aliases_before = aliases_visible_;
-  aliases_visible_ = false;
-  const uint32_t external_calls_before = memory_.external_call_count;
-  Expression* bound = Bind(*alias.expression);
+  state_.position.alias_depth++;
+  const bool aliases_before = state_.position.aliases_visible;
+  state_.position.aliases_visible = false;
+  const uint32_t external_calls_before = state_.memory.external_call_count;
+  Expression* bound = expressions_.Bind(*alias.expression);
   // The reference is a second evaluation of the select item, which would repeat the call.
-  if (memory_.external_call_count != external_calls_before) {
+  if (state_.memory.external_call_count != external_calls_before) {
     throw MakeError(ErrorCode::kNotSupportedYet,
                     "a reference to the alias of a Lambda call; make the call in a derived table");
   }
-  aliases_visible_ = aliases_before;
-  binding_alias_--;
+  state_.position.aliases_visible = aliases_before;
+  state_.position.alias_depth--;
   return bound;
 }
 
-bool Binder::IsGroupKey(const Scope& scope, const FromColumn& column) {
+bool NameResolver::IsGroupKey(const Scope& scope, const FromColumn& column) {
   const std::vector<Expression*>& keys = scope.block->group_by;
   if (keys.empty()) return false;
   if (column.table->merged != nullptr) {
@@ -219,7 +211,7 @@ bool Binder::IsGroupKey(const Scope& scope, const FromColumn& column) {
 
 /// Returns true if `column` is in the select list or in GROUP BY. Any other name in HAVING is
 /// looked up in the enclosing queries.
-bool Binder::IsVisibleInHaving(const Scope& scope, const FromColumn& column) {
+bool NameResolver::IsVisibleInHaving(const Scope& scope, const FromColumn& column) {
   if (scope.aliases == nullptr) return true;
   for (const SelectAlias& alias : *scope.aliases) {
     FromColumn storage;
@@ -228,8 +220,9 @@ bool Binder::IsVisibleInHaving(const Scope& scope, const FromColumn& column) {
   return IsGroupKey(scope, column);
 }
 
-const FromColumn* Binder::FindHavingColumn(const Scope& scope, const sql::ColumnReference& name,
-                                           FromColumn* storage) {
+const FromColumn* NameResolver::FindHavingColumn(const Scope& scope,
+                                                 const sql::ColumnReference& name,
+                                                 FromColumn* storage) {
   const auto is_visible = [&](const FromColumn& c) { return IsVisibleInHaving(scope, c); };
   if (name.table.empty() && CountColumns(scope, name.column) > 1) {
     const auto is_key = [&](const FromColumn& c) { return IsGroupKey(scope, c); };
@@ -242,8 +235,8 @@ const FromColumn* Binder::FindHavingColumn(const Scope& scope, const sql::Column
 
 /// A column that GROUP BY lists hides an alias in HAVING. Inside an ORDER BY expression, any table
 /// column hides an alias. A name that is a whole ORDER BY item does not get here.
-bool Binder::ColumnHidesAlias(const Scope& scope, std::string_view name) {
-  if (clause_ == Clause::kHaving) {
+bool NameResolver::ColumnHidesAlias(const Scope& scope, std::string_view name) {
+  if (state_.position.clause == Clause::kHaving) {
     const auto is_key = [&](const FromColumn& column) { return IsGroupKey(scope, column); };
     return FindHavingMatch(scope, name, is_key) != nullptr;
   }
@@ -253,10 +246,7 @@ bool Binder::ColumnHidesAlias(const Scope& scope, std::string_view name) {
          });
 }
 
-/// Returns a reference to the group key that GROUP BY named through `alias`. Reading the key avoids
-/// running a subquery twice, and yields the NULLs of ROLLUP. Returns null if the item is not a
-/// group key, or if it is a plain column, which RewriteGrouped() matches anyway.
-Expression* Binder::GroupKeyOf(const Scope& scope, const SelectAlias& alias) {
+Expression* NameResolver::GroupKeyOf(const Scope& scope, const SelectAlias& alias) {
   const QueryBlock& block = *scope.block;
   const auto output = static_cast<int>(&alias - scope.aliases->data());
   for (uint32_t k = 0; k < block.group_outputs.size(); k++) {
@@ -274,72 +264,72 @@ Expression* Binder::GroupKeyOf(const Scope& scope, const SelectAlias& alias) {
       copy->set_type(type);
       return copy;
     }
-    auto* slot = arena()->New<SlotExpr>(k, 0, std::move(type));
+    auto* slot = state_.arena()->New<SlotExpr>(k, 0, std::move(type));
     slot->set_coercibility(item->coercibility());
     return slot;
   }
   return nullptr;
 }
 
-/// Records the column that an unaliased select item refers to, so that the stored definition of a
-/// view has the qualified column name in ORDER BY and HAVING.
-void Binder::RecordItemColumn(const Scope& scope, const sql::ColumnReference& name,
-                              const SelectAlias& alias) {
-  if (resolved == nullptr || InView() || alias.is_explicit) return;
+void NameResolver::RecordItemColumn(const Scope& scope, const sql::ColumnReference& name,
+                                    const SelectAlias& alias) {
+  if (!state_.RecordsNames() || alias.is_explicit) return;
   FromColumn storage;
   const FromColumn* column = ColumnOfItem(scope, alias, &storage);
-  if (column != nullptr) resolved->AddColumn(name, *column);
+  if (column != nullptr) state_.resolved->AddColumn(name, *column);
 }
 
-Expression* Binder::BindColumn(const sql::ColumnReference& name) {
+Expression* NameResolver::BindColumn(const sql::ColumnReference& name) {
   // A name in LIMIT can only be a stored program variable, because there is no current row.
-  if (clause_ == Clause::kLimit)
+  if (state_.position.clause == Clause::kLimit)
     throw MakeError(ErrorCode::kSpUndeclaredVar, std::string(name.column));
   FromColumn storage;
-  Scope* start = scope_;
+  Scope* start = state_.position.scope;
   for (Scope* scope = start; scope != nullptr; scope = scope->parent) {
     const bool here = scope == start;
     // HAVING and ORDER BY search the select list first. GROUP BY searches the tables first.
-    const bool aliases =
-        name.table.empty() && (here ? aliases_visible_ : true) && scope->aliases != nullptr;
-    const bool alias_first = here && aliases && !inside_aggregate_ &&
-                             (clause_ == Clause::kOrderBy || clause_ == Clause::kHaving);
+    const bool aliases = name.table.empty() && (here ? state_.position.aliases_visible : true) &&
+                         scope->aliases != nullptr;
+    const bool alias_first =
+        here && aliases && !state_.position.inside_aggregate &&
+        (state_.position.clause == Clause::kOrderBy || state_.position.clause == Clause::kHaving);
     if (alias_first && !ColumnHidesAlias(*scope, name.column)) {
-      if (const SelectAlias* alias = FindAlias(*scope, name.column, clause_)) {
+      if (const SelectAlias* alias = FindAlias(*scope, name.column, state_.position.clause)) {
         RecordItemColumn(*scope, name, *alias);
         if (Expression* key = GroupKeyOf(*scope, *alias)) return key;
         return BindAlias(*scope, *alias);
       }
     }
-    if (here && aliases && clause_ == Clause::kGroupBy && !inside_aggregate_ &&
-        CountColumns(*scope, name.column) > 1) {
+    if (here && aliases && state_.position.clause == Clause::kGroupBy &&
+        !state_.position.inside_aggregate && CountColumns(*scope, name.column) > 1) {
       // The name is ambiguous among the tables, so the select list decides.
-      const SelectAlias* alias = FindAlias(*scope, name.column, clause_);
+      const SelectAlias* alias = FindAlias(*scope, name.column, state_.position.clause);
       if (alias != nullptr) return BindAlias(*scope, *alias);
     }
-    const bool groups_only = here && clause_ == Clause::kHaving && !inside_aggregate_ &&
-                             !inside_any_value_ && binding_alias_ == 0;
+    const bool groups_only = here && state_.position.clause == Clause::kHaving &&
+                             !state_.position.inside_aggregate &&
+                             !state_.position.inside_any_value && state_.position.alias_depth == 0;
     const FromColumn* column =
         groups_only ? FindHavingColumn(*scope, name, &storage) : FindColumn(*scope, name, &storage);
     if (column != nullptr) {
-      if (resolved != nullptr && !InView()) resolved->AddColumn(name, *column);
+      if (state_.RecordsNames()) state_.resolved->AddColumn(name, *column);
       return BindFromColumn(*column);
     }
     if (aliases && !alias_first &&
-        (here || clause_ != Clause::kWhere || scope->aliases != nullptr)) {
-      const SelectAlias* alias = FindAlias(*scope, name.column, clause_);
+        (here || state_.position.clause != Clause::kWhere || scope->aliases != nullptr)) {
+      const SelectAlias* alias = FindAlias(*scope, name.column, state_.position.clause);
       if (alias != nullptr && here) return BindAlias(*scope, *alias);
       if (alias != nullptr) {
         // The alias belongs to an enclosing query. Bind it in that scope, but at the current level.
-        if (clause_ != Clause::kHaving && alias->expression != nullptr &&
+        if (state_.position.clause != Clause::kHaving && alias->expression != nullptr &&
             ContainsAggregate(*alias->expression))
           throw MakeError(ErrorCode::kIllegalReference, alias->name, "reference to group function");
         const ScopedIncrement within(&named_items_);
-        Scope* saved = scope_;
-        scope_ = scope;
-        outer_results_++;
+        Scope* saved = state_.position.scope;
+        state_.position.scope = scope;
+        state_.nesting.outer_results++;
         Expression* bound = BindAlias(*scope, *alias);
-        scope_ = saved;
+        state_.position.scope = saved;
         return bound;
       }
     }
@@ -349,21 +339,23 @@ Expression* Binder::BindColumn(const sql::ColumnReference& name) {
     for (Scope* scope = start; scope != nullptr; scope = scope->parent) {
       for (const FromTable& table : scope->tables) table_known |= NameMatchesTable(table, name);
     }
-    if (!table_known && clause_ == Clause::kSelect && name.column == "*")
-      throw MakeError(ErrorCode::kUnknownTable, std::string(name.table), ClauseName(clause_));
+    if (!table_known && state_.position.clause == Clause::kSelect && name.column == "*")
+      throw MakeError(ErrorCode::kUnknownTable, std::string(name.table),
+                      ClauseName(state_.position.clause));
   }
-  if (fallback_column) {
-    if (Expression* found = fallback_column(name)) return found;
+  if (fallback_column_) {
+    if (Expression* found = fallback_column_(name)) return found;
   }
   if (!name.table.empty() && !AnyTables(start)) {
-    throw MakeError(ErrorCode::kUnknownTable, std::string(name.table), ClauseName(clause_));
+    throw MakeError(ErrorCode::kUnknownTable, std::string(name.table),
+                    ClauseName(state_.position.clause));
   }
-  throw MakeError(ErrorCode::kBadFieldError, FullName(name), ClauseName(clause_));
+  throw MakeError(ErrorCode::kBadFieldError, FullName(name), ClauseName(state_.position.clause));
 }
 
-Expression* Binder::BindViewItem(const MergedView& merged, const sql::Expression& item) {
+Expression* NameResolver::BindViewItem(const MergedView& merged, const sql::Expression& item) {
   try {
-    return Bind(item);
+    return expressions_.Bind(item);
   } catch (const SqlError& error) {
     const ErrorCode code = error.code();
     const bool gone = code == ErrorCode::kBadFieldError || code == ErrorCode::kSpDoesNotExist ||
@@ -373,58 +365,42 @@ Expression* Binder::BindViewItem(const MergedView& merged, const sql::Expression
   }
 }
 
-Expression* Binder::BindFromColumn(const FromColumn& column) {
+Expression* NameResolver::BindFromColumn(const FromColumn& column) {
   CountWork();
   const FromTable& table = *column.table;
-  RecordColumnRead(column, false);
+  privileges_.RecordColumnRead(column, false);
   if (table.merged == nullptr) {
     Expression* bound = NewColumn(table.ref, column.ordinal);
-    return table.ref->kind == TableKind::kBase ? PadCharIfEnabled(bound) : bound;
+    return table.ref->kind == TableKind::kBase ? calls_.PadCharIfEnabled(bound) : bound;
   }
   const MergedView::Item& item = table.merged->items[column.ordinal];
-  const ScopedViewContext view_context(this, table.merged->view);
+  const ScopedViewContext view_context(&state_, table.merged->view);
   if (item.expression == nullptr) return BindFromColumn(item.column);
   const ScopedIncrement within(&named_items_);
-  Scope* saved_scope = scope_;
-  const bool saved_aliases = aliases_visible_;
-  const Clause saved_clause = clause_;
-  scope_ = table.merged->scope;
-  aliases_visible_ = false;
-  clause_ = Clause::kSelect;
+  Scope* saved_scope = state_.position.scope;
+  const bool saved_aliases = state_.position.aliases_visible;
+  const Clause saved_clause = state_.position.clause;
+  state_.position.scope = table.merged->scope;
+  state_.position.aliases_visible = false;
+  state_.position.clause = Clause::kSelect;
   Expression* bound = BindViewItem(*table.merged, *item.expression);
-  scope_ = saved_scope;
-  aliases_visible_ = saved_aliases;
-  clause_ = saved_clause;
+  state_.position.scope = saved_scope;
+  state_.position.aliases_visible = saved_aliases;
+  state_.position.clause = saved_clause;
   if (table.merged->key_table == nullptr ||
       item.expression->kind == sql::Expression::Kind::kColumnReference)
     return bound;
   Expression* key = NewColumn(table.merged->key_table, table.merged->key_column);
-  return Call("if", {Call("is null", {key}), NullLiteral(), bound});
+  return calls_.Call("if", {calls_.Call("is null", {key}), literals_.NullLiteral(), bound});
 }
 
-const Expression* Unpadded(const Expression* expression) {
-  const auto* call = dynamic_cast<const FunctionCall*>(expression);
-  return call != nullptr && call->def().name == "full length" ? call->args()[0] : expression;
-}
-
-Expression* Unpadded(Expression* expression) {
-  return const_cast<Expression*>(Unpadded(static_cast<const Expression*>(expression)));
-}
-
-// Rows and keys are stored without trailing spaces in every SQL mode, so reads add the padding.
-Expression* Binder::PadCharIfEnabled(Expression* stored) {
-  const bool pads = stored->type().id == types::TypeId::kChar && definition_depth_ == 0 &&
-                    (session_.sql_mode() & types::kSqlModePadCharToFullLength) != 0;
-  return pads ? Call("full length", {stored}) : stored;
-}
-
-Expression* Binder::NewColumn(TableRef* table, uint32_t ordinal) {
+Expression* NameResolver::NewColumn(TableRef* table, uint32_t ordinal) {
   const uint32_t table_level = table->block->level;
-  CHECK_LE(table_level, level_);
-  const uint32_t depth = level_ - table_level;
+  CHECK_LE(table_level, state_.position.level);
+  const uint32_t depth = state_.position.level - table_level;
   types::DataType type = table->columns[ordinal].type;
   if (table->inner_of_outer_join) type.nullable = true;
-  auto* column = arena()->New<ColumnExpr>(table, ordinal, depth, std::move(type));
+  auto* column = state_.arena()->New<ColumnExpr>(table, ordinal, depth, std::move(type));
   const bool is_text =
       column->type().collation != nullptr || column->type().id == types::TypeId::kBit;
   // A string column of a derived table keeps the coercibility of the expression that defines it.
@@ -434,12 +410,49 @@ Expression* Binder::NewColumn(TableRef* table, uint32_t ordinal) {
   column->set_coercibility(is_text ? of_text : 5);
   table->references.push_back(column);
   // Every query between the current one and the table's own query becomes correlated.
-  for (auto open = open_queries_.rbegin();
-       open != open_queries_.rend() && open->level > table_level; ++open) {
+  for (auto open = state_.nesting.open_queries.rbegin();
+       open != state_.nesting.open_queries.rend() && open->level > table_level; ++open) {
     open->query->outer_references.push_back(
-        {column, nullptr, table_level, inside_any_value_ || named_items_ > 0});
+        {column, nullptr, table_level, state_.position.inside_any_value || named_items_ > 0});
   }
   return column;
+}
+
+std::vector<FromColumn> NameResolver::ExpandWildcard(const sql::Wildcard& wildcard,
+                                                     const Scope& scope, bool read) {
+  std::vector<FromColumn> columns =
+      wildcard.table.empty() ? scope.columns : ColumnsOfTable(wildcard, scope);
+  if (state_.RecordsNames()) state_.resolved->AddWildcard(wildcard, columns);
+  if (!read) return columns;
+  for (const FromColumn& column : columns) privileges_.RecordColumnRead(column, true);
+  return columns;
+}
+
+std::vector<FromColumn> NameResolver::ColumnsOfTable(const sql::Wildcard& wildcard,
+                                                     const Scope& scope) {
+  std::vector<FromColumn> columns;
+  bool found = false;
+  for (const FromTable& table : scope.tables) {
+    if (table.alias != wildcard.table ||
+        (!wildcard.schema.empty() && table.schema != wildcard.schema))
+      continue;
+    found = true;
+    for (uint32_t c = 0; c < table.column_names.size(); c++) {
+      if (!table.invisible.empty() && table.invisible[c]) continue;
+      columns.push_back({table.column_names[c], &table, c});
+    }
+  }
+  if (!found) throw MakeError(ErrorCode::kBadTableError, std::string(wildcard.table));
+  return columns;
+}
+
+std::string NameResolver::ResultName(const Scope& scope, const sql::SelectItem& item) {
+  const auto* name = sql::TryAs<sql::ColumnReference>(item.expression);
+  if (name == nullptr || item.has_alias) return std::string(ItemName(item));
+  FromColumn storage;
+  const FromColumn* column = FindColumn(scope, *name, &storage);
+  if (column == nullptr || !column->table->defines_result_names) return std::string(name->column);
+  return column->table->column_names[column->ordinal];
 }
 
 }  // namespace sixfold::plan

@@ -1,8 +1,10 @@
-// Binds operators. Each operator becomes a call of the function that has its SQL spelling as its
-// name. Row comparisons are decomposed here, so functions receive only scalars.
+#include "core/engine/plan/bind/expression/operator_binder.h"
+
 #include <algorithm>
 
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/call/call_builder.h"
+#include "core/engine/plan/bind/call/literal_builder.h"
+#include "core/engine/plan/bind/expression/expression_binder.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/expression/shared_operands.h"
@@ -89,28 +91,35 @@ bool IsComparison(BinaryOperator op) { return op <= BinaryOperator::kGreaterEqua
 
 }  // namespace
 
-Expression* Binder::BindUnary(const sql::Unary& unary) {
+OperatorBinder::OperatorBinder(BindState& state, LiteralBuilder& literals, CallBuilder& calls,
+                               ExpressionBinder& expressions)
+    : state_(state), literals_(literals), calls_(calls), expressions_(expressions) {}
+
+Expression* OperatorBinder::BindUnary(const sql::Unary& unary) {
   switch (unary.op) {
     case sql::UnaryOperator::kNegate: {
       if (const auto* literal = sql::TryAs<sql::Literal>(unary.operand)) {
-        if (Expression* folded = BindNegatedLiteral(*literal)) return folded;
+        if (Expression* folded = literals_.BindNegatedLiteral(*literal)) return folded;
       }
-      return Call("unary minus", {DateTextToNumber(HexToNumber(BindScalar(*unary.operand)))});
+      return calls_.Call(
+          "unary minus",
+          {calls_.DateTextToNumber(calls_.HexToNumber(expressions_.BindScalar(*unary.operand)))});
     }
     case sql::UnaryOperator::kNot:
-      return Call("not", {BindScalar(*unary.operand)});
+      return calls_.Call("not", {expressions_.BindScalar(*unary.operand)});
     case sql::UnaryOperator::kBitNot:
-      return Call("~", {HexToNumber(BindScalar(*unary.operand))});
+      return calls_.Call("~", {calls_.HexToNumber(expressions_.BindScalar(*unary.operand))});
   }
   throw MakeError(ErrorCode::kNotSupportedYet, "this operator");
 }
 
-Expression* Binder::BindBinary(const sql::Binary& binary) {
-  Expression* left = Bind(*binary.left);
-  Expression* right = Bind(*binary.right);
+Expression* OperatorBinder::BindBinary(const sql::Binary& binary) {
+  Expression* left = expressions_.Bind(*binary.left);
+  Expression* right = expressions_.Bind(*binary.right);
   if (IsComparison(binary.op)) return Compare(binary.op, left, right);
   if (binary.op == BinaryOperator::kSoundsLike) {
-    return Call("=", {Call("soundex", {Scalar(left)}), Call("soundex", {Scalar(right)})});
+    return calls_.Call(
+        "=", {calls_.Call("soundex", {Scalar(left)}), calls_.Call("soundex", {Scalar(right)})});
   }
   const bool bits = binary.op >= BinaryOperator::kBitOr && binary.op <= BinaryOperator::kShiftRight;
   auto is_bytes = [](const Expression* e) {
@@ -119,22 +128,22 @@ Expression* Binder::BindBinary(const sql::Binary& binary) {
            (literal == nullptr || !literal->is_hex());
   };
   if (!bits || (!is_bytes(left) && !is_bytes(right))) {
-    left = HexToNumber(left);
-    right = HexToNumber(right);
+    left = calls_.HexToNumber(left);
+    right = calls_.HexToNumber(right);
   }
-  return Call(OperatorName(binary.op),
-              {DateTextToNumber(Scalar(left)), DateTextToNumber(Scalar(right))});
+  return calls_.Call(OperatorName(binary.op), {calls_.DateTextToNumber(Scalar(left)),
+                                               calls_.DateTextToNumber(Scalar(right))});
 }
 
-Expression* Binder::Compare(BinaryOperator op, Expression* left, Expression* right) {
-  const std::vector<Expression*> left_items = RowItems(left);
-  const std::vector<Expression*> right_items = RowItems(right);
+Expression* OperatorBinder::Compare(BinaryOperator op, Expression* left, Expression* right) {
+  const std::vector<Expression*> left_items = expressions_.RowItems(left);
+  const std::vector<Expression*> right_items = expressions_.RowItems(right);
   if (left_items.empty() && right_items.empty()) {
     if (left->type().IsNumeric() || left->type().id == types::TypeId::kBit)
-      right = HexToNumber(right);
+      right = calls_.HexToNumber(right);
     if (right->type().IsNumeric() || right->type().id == types::TypeId::kBit)
-      left = HexToNumber(left);
-    return Call(OperatorName(op), {left, right});
+      left = calls_.HexToNumber(left);
+    return calls_.Call(OperatorName(op), {left, right});
   }
   if (left_items.size() != right_items.size()) {
     throw MakeError(ErrorCode::kOperandColumns, std::max<size_t>(1, left_items.size()));
@@ -142,36 +151,37 @@ Expression* Binder::Compare(BinaryOperator op, Expression* left, Expression* rig
   return CompareRows(op, left_items, right_items);
 }
 
-Expression* Binder::CompareRows(BinaryOperator op, const std::vector<Expression*>& left,
-                                const std::vector<Expression*>& right) {
+Expression* OperatorBinder::CompareRows(BinaryOperator op, const std::vector<Expression*>& left,
+                                        const std::vector<Expression*>& right) {
   if (op == BinaryOperator::kEqual || op == BinaryOperator::kNullSafeEqual ||
       op == BinaryOperator::kNotEqual) {
     std::vector<Expression*> parts;
     for (size_t i = 0; i < left.size(); i++) parts.push_back(Compare(op, left[i], right[i]));
-    return Call(op == BinaryOperator::kNotEqual ? "or" : "and", std::move(parts));
+    return calls_.Call(op == BinaryOperator::kNotEqual ? "or" : "and", std::move(parts));
   }
   // (a, b) < (c, d) is equivalent to a < c OR (a = c AND b < d).
   const bool less = op == BinaryOperator::kLess || op == BinaryOperator::kLessEqual;
   const BinaryOperator strict = less ? BinaryOperator::kLess : BinaryOperator::kGreater;
-  auto* shared = arena()->New<SharedOperands>(SharedOperands::Evaluation::kOnFirstRead);
+  auto* shared = state_.arena()->New<SharedOperands>(SharedOperands::Evaluation::kOnFirstRead);
   Expression* result = Compare(op, left.back(), right.back());
   for (size_t i = left.size() - 1; i-- > 0;) {
-    depth_.AddParents(2);
-    Expression* a = shared->Share(left[i], arena());
-    Expression* b = shared->Share(right[i], arena());
-    Expression* tail = Call("and", {Compare(BinaryOperator::kEqual, a, b), result});
-    result = Call("or", {Compare(strict, a, b), tail});
+    state_.nesting.depth.AddParents(2);
+    Expression* a = shared->Share(left[i], state_.arena());
+    Expression* b = shared->Share(right[i], state_.arena());
+    Expression* tail = calls_.Call("and", {Compare(BinaryOperator::kEqual, a, b), result});
+    result = calls_.Call("or", {Compare(strict, a, b), tail});
   }
   return shared->Around(result);
 }
 
-Expression* Binder::BindLogical(const sql::Logical& logical) {
+Expression* OperatorBinder::BindLogical(const sql::Logical& logical) {
   std::vector<Expression*> operands;
-  for (const sql::Expression* operand : logical.operands) operands.push_back(BindScalar(*operand));
-  return Call(logical.is_and ? "and" : "or", std::move(operands));
+  for (const sql::Expression* operand : logical.operands)
+    operands.push_back(expressions_.BindScalar(*operand));
+  return calls_.Call(logical.is_and ? "and" : "or", std::move(operands));
 }
 
-Expression* Binder::BindIsTest(const sql::IsTest& test) {
+Expression* OperatorBinder::BindIsTest(const sql::IsTest& test) {
   std::string name = test.negated ? "is not " : "is ";
   switch (test.test) {
     case sql::TruthTest::kNull:
@@ -185,81 +195,88 @@ Expression* Binder::BindIsTest(const sql::IsTest& test) {
       name += "false";
       break;
   }
-  Expression* operand = BindScalar(*test.operand);
-  const bool filters = test.test == sql::TruthTest::kNull && !test.negated && where_test_ == &test;
-  if (filters && where_test_alone_ && IsAutoIncrement(*operand) &&
-      session_.UnsignedVariable("sql_auto_is_null") != 0) {
-    memory_.volatile_plan = true;
-    if (const uint64_t id = session_.AutoIsNullId(); id != 0) {
+  Expression* operand = expressions_.BindScalar(*test.operand);
+  const bool filters =
+      test.test == sql::TruthTest::kNull && !test.negated && where_test_.test == &test;
+  if (filters && where_test_.is_whole_clause && IsAutoIncrement(*operand) &&
+      state_.session.UnsignedVariable("sql_auto_is_null") != 0) {
+    state_.memory.volatile_plan = true;
+    if (const uint64_t id = state_.session.AutoIsNullId(); id != 0) {
       types::DataType type;
       type.id = types::TypeId::kBigInt;
       type.is_unsigned = true;
-      auto* literal = arena()->New<LiteralExpr>(types::Value::Uint(id), type);
+      auto* literal = state_.arena()->New<LiteralExpr>(types::Value::Uint(id), type);
       literal->set_coercibility(5);
-      return Call("=", {operand, literal});
+      return calls_.Call("=", {operand, literal});
     }
   }
-  if (filters && IsNotNullDate(*operand, *scope_)) {
+  if (filters && IsNotNullDate(*operand, *state_.position.scope)) {
     // As a condition of WHERE, IS NULL on a NOT NULL date column also matches the zero date.
     const types::Value zero = operand->type().id == types::TypeId::kDate
                                   ? types::Value::Date(0)
                                   : types::Value::Datetime(0);
-    auto* literal = arena()->New<LiteralExpr>(zero, operand->type());
+    auto* literal = state_.arena()->New<LiteralExpr>(zero, operand->type());
     literal->set_coercibility(5);
-    return Call("or", {Call(name, {operand}), Call("=", {BindScalar(*test.operand), literal})});
+    return calls_.Call("or", {calls_.Call(name, {operand}),
+                              calls_.Call("=", {expressions_.BindScalar(*test.operand), literal})});
   }
-  return Call(name, {operand});
+  return calls_.Call(name, {operand});
 }
 
-Expression* Binder::BindBetween(const sql::Between& between) {
-  Expression* call = Call("between", {BindScalar(*between.operand), BindScalar(*between.low),
-                                      BindScalar(*between.high)});
-  return between.negated ? Call("not", {call}) : call;
+Expression* OperatorBinder::BindBetween(const sql::Between& between) {
+  Expression* call = calls_.Call(
+      "between", {expressions_.BindScalar(*between.operand), expressions_.BindScalar(*between.low),
+                  expressions_.BindScalar(*between.high)});
+  return between.negated ? calls_.Call("not", {call}) : call;
 }
 
-Expression* Binder::BindInList(const sql::InList& in) {
-  Expression* operand = Bind(*in.operand);
-  std::vector<Expression*> left = RowItems(operand);
+Expression* OperatorBinder::BindInList(const sql::InList& in) {
+  Expression* operand = expressions_.Bind(*in.operand);
+  std::vector<Expression*> left = expressions_.RowItems(operand);
   Expression* result = nullptr;
   if (left.empty()) {
     std::vector<Expression*> args{operand};
-    for (const sql::Expression* item : in.items) args.push_back(BindScalar(*item));
-    result = args.size() == 2 ? Call("=", std::move(args)) : Call("in", std::move(args));
+    for (const sql::Expression* item : in.items) args.push_back(expressions_.BindScalar(*item));
+    result =
+        args.size() == 2 ? calls_.Call("=", std::move(args)) : calls_.Call("in", std::move(args));
   } else {
-    auto* shared = arena()->New<SharedOperands>(SharedOperands::Evaluation::kBeforeBody);
-    for (Expression*& item : left) item = shared->Share(item, arena());
+    auto* shared = state_.arena()->New<SharedOperands>(SharedOperands::Evaluation::kBeforeBody);
+    for (Expression*& item : left) item = shared->Share(item, state_.arena());
     std::vector<Expression*> alternatives;
     for (const sql::Expression* item : in.items) {
-      const std::vector<Expression*> right = RowItems(Bind(*item));
+      const std::vector<Expression*> right = expressions_.RowItems(expressions_.Bind(*item));
       if (right.size() != left.size()) throw MakeError(ErrorCode::kOperandColumns, left.size());
       // Each alternative gets its own nodes, which the optimizer may rewrite, unless they are
       // shared.
       const bool reuses = alternatives.empty() || !shared->operands().empty();
-      const std::vector<Expression*> fresh = reuses ? left : RowItems(Bind(*in.operand));
+      const std::vector<Expression*> fresh =
+          reuses ? left : expressions_.RowItems(expressions_.Bind(*in.operand));
       alternatives.push_back(CompareRows(BinaryOperator::kEqual, fresh, right));
     }
-    result = alternatives.size() == 1 ? alternatives[0] : Call("or", std::move(alternatives));
+    result =
+        alternatives.size() == 1 ? alternatives[0] : calls_.Call("or", std::move(alternatives));
     result = shared->Around(result);
   }
-  return in.negated ? Call("not", {result}) : result;
+  return in.negated ? calls_.Call("not", {result}) : result;
 }
 
-Expression* Binder::BindLike(const sql::Like& like) {
-  std::vector<Expression*> args{BindScalar(*like.operand), BindScalar(*like.pattern)};
-  if (like.escape != nullptr) args.push_back(BindScalar(*like.escape));
-  Expression* call = Call("like", std::move(args));
-  return like.negated ? Call("not", {call}) : call;
+Expression* OperatorBinder::BindLike(const sql::Like& like) {
+  std::vector<Expression*> args{expressions_.BindScalar(*like.operand),
+                                expressions_.BindScalar(*like.pattern)};
+  if (like.escape != nullptr) args.push_back(expressions_.BindScalar(*like.escape));
+  Expression* call = calls_.Call("like", std::move(args));
+  return like.negated ? calls_.Call("not", {call}) : call;
 }
 
 // CASE x WHEN y does not use JSON comparison. A JSON value is compared with a number as a number,
 // and with anything else as a string.
-Expression* Binder::CompareCase(Expression* operand, Expression* when) {
+Expression* OperatorBinder::CompareCase(Expression* operand, Expression* when) {
   const auto is_json = [](const Expression& e) { return e.type().id == types::TypeId::kJson; };
   const auto plain = [&](Expression* document, const Expression& other) -> Expression* {
     if (!is_json(*document)) return document;
-    if (other.type().IsNumeric()) return Call("+", {document, IntLiteral(0)});
+    if (other.type().IsNumeric()) return calls_.Call("+", {document, literals_.IntLiteral(0)});
     const types::DataType text{.collation = types::FindCollation("utf8mb4_bin")};
-    return CallDef(functions_.Find("convert using"), {document}, &text);
+    return calls_.CallDef(state_.functions.Find("convert using"), {document}, &text);
   };
   if (!is_json(*operand) && !is_json(*when)) {
     return Compare(BinaryOperator::kEqual, operand, when);
@@ -267,25 +284,26 @@ Expression* Binder::CompareCase(Expression* operand, Expression* when) {
   return Compare(BinaryOperator::kEqual, plain(operand, *when), plain(when, *operand));
 }
 
-Expression* Binder::BindCase(const sql::Case& node) {
+Expression* OperatorBinder::BindCase(const sql::Case& node) {
   std::vector<Expression*> args;
-  auto* shared = arena()->New<SharedOperands>(SharedOperands::Evaluation::kBeforeBody);
+  auto* shared = state_.arena()->New<SharedOperands>(SharedOperands::Evaluation::kBeforeBody);
   Expression* operand = nullptr;
   for (const sql::CaseBranch& branch : node.branches) {
     if (node.operand != nullptr && shared->operands().empty())
-      operand = shared->Share(Bind(*node.operand), arena());
-    Expression* when = Bind(*branch.when);
+      operand = shared->Share(expressions_.Bind(*node.operand), state_.arena());
+    Expression* when = expressions_.Bind(*branch.when);
     if (operand != nullptr) {
-      const size_t date_literals = memory_.date_literals.size();
+      const size_t date_literals = state_.memory.date_literals.size();
       when = CompareCase(operand, when);
-      memory_.date_literals.resize(date_literals);  // CASE does not check its values in advance.
+      state_.memory.date_literals.resize(
+          date_literals);  // CASE does not check its values in advance.
     }
     if (args.empty()) when = shared->Around(when);  // The first WHEN is always evaluated.
     args.push_back(Scalar(when));
-    args.push_back(BindScalar(*branch.then));
+    args.push_back(expressions_.BindScalar(*branch.then));
   }
-  if (node.otherwise != nullptr) args.push_back(BindScalar(*node.otherwise));
-  return Call("case", std::move(args));
+  if (node.otherwise != nullptr) args.push_back(expressions_.BindScalar(*node.otherwise));
+  return calls_.Call("case", std::move(args));
 }
 
 }  // namespace sixfold::plan

@@ -1,5 +1,6 @@
-// Binds user variables and system variables.
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/expression/variable_binder.h"
+
+#include "core/engine/plan/bind/expression/expression_binder.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/expression/user_variable.h"
 #include "core/engine/plan/session_context.h"
@@ -9,40 +10,42 @@
 
 namespace sixfold::plan {
 
+VariableBinder::VariableBinder(BindState& state, ExpressionBinder& expressions)
+    : state_(state), expressions_(expressions) {}
+
 /// A view must have the same meaning in every session.
-void Binder::RejectVariableInView() const {
-  if (resolved != nullptr) throw MakeError(ErrorCode::kViewSelectVariable);
+void VariableBinder::RejectVariableInView() const {
+  if (state_.resolved != nullptr) throw MakeError(ErrorCode::kViewSelectVariable);
 }
 
-Expression* Binder::BindUserVariable(const sql::UserVariable& variable) {
+Expression* VariableBinder::BindUserVariable(const sql::UserVariable& variable) {
   RejectVariableInView();
   types::DataType type;
-  session_.UserVariable(variable.name, &type);
-  if (type.id == types::TypeId::kNull) type.collation = session_.connection_collation();
-  auto* node = arena()->New<UserVariableExpr>(LowerName(variable.name), type);
+  state_.session.UserVariable(variable.name, &type);
+  if (type.id == types::TypeId::kNull) type.collation = state_.session.connection_collation();
+  auto* node = state_.arena()->New<UserVariableExpr>(LowerName(variable.name), type);
   node->set_coercibility(2);
-  if (!assigned_variables) assigned_variables.emplace(text_);
-  for (OpenQuery& open : open_queries_) {
+  for (OpenQuery& open : state_.nesting.open_queries) {
     open.query->variables.insert(node->name());
-    open.query->volatile_result |= assigned_variables->Contains(node->name());
+    open.query->volatile_result |= state_.MayAssign(node->name());
   }
-  memory_.volatile_plan = true;  // The variable may have another type in the next execution.
+  state_.memory.volatile_plan = true;  // The variable may have another type in the next execution.
   return node;
 }
 
-Expression* Binder::BindAssignment(const sql::UserVariableAssignment& assignment) {
+Expression* VariableBinder::BindAssignment(const sql::UserVariableAssignment& assignment) {
   RejectVariableInView();
-  for (OpenQuery& open : open_queries_) open.query->volatile_result = true;
-  memory_.volatile_plan = true;
-  Expression* value = BindScalar(*assignment.value);
-  auto* node = arena()->New<AssignVariableExpr>(
+  for (OpenQuery& open : state_.nesting.open_queries) open.query->volatile_result = true;
+  state_.memory.volatile_plan = true;
+  Expression* value = expressions_.BindScalar(*assignment.value);
+  auto* node = state_.arena()->New<AssignVariableExpr>(
       LowerName(assignment.name), value,
-      VariableType(value->type(), session_.connection_collation()));
+      VariableType(value->type(), state_.session.connection_collation()));
   node->set_coercibility(2);
   return node;
 }
 
-Expression* Binder::BindSystemVariable(const sql::SystemVariable& variable) {
+Expression* VariableBinder::BindSystemVariable(const sql::SystemVariable& variable) {
   RejectVariableInView();
   VariableScope scope = VariableScope::kDefault;
   if (variable.scope == sql::VariableScope::kGlobal) scope = VariableScope::kGlobal;
@@ -50,9 +53,10 @@ Expression* Binder::BindSystemVariable(const sql::SystemVariable& variable) {
   std::string name(variable.name);
   if (!variable.base.empty()) name = std::string(variable.base) + "." + name;
   types::DataType type;
-  session_.SystemVariable(name, scope, &type, arena());
-  memory_.session_only = true;  // The type has the length of this session's value.
-  auto* node = arena()->New<SystemVariableExpr>(LowerName(name), static_cast<uint8_t>(scope), type);
+  state_.session.SystemVariable(name, scope, &type, state_.arena());
+  state_.memory.session_only = true;  // The type has the length of this session's value.
+  auto* node =
+      state_.arena()->New<SystemVariableExpr>(LowerName(name), static_cast<uint8_t>(scope), type);
   node->set_coercibility(3);
   return node;
 }

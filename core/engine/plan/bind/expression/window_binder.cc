@@ -1,10 +1,15 @@
-// Binds window functions, their frames, and named windows with their inheritance.
+#include "core/engine/plan/bind/expression/window_binder.h"
+
 #include <unordered_map>
 
 #include "core/base/work_monitor.h"
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/call/call_builder.h"
+#include "core/engine/plan/bind/call/literal_builder.h"
+#include "core/engine/plan/bind/expression/aggregate_binder.h"
+#include "core/engine/plan/bind/expression/expression_binder.h"
 #include "core/engine/plan/expression/aggregate_types.h"
 #include "core/engine/plan/expression/nodes.h"
+#include "core/engine/plan/session_context.h"
 #include "core/engine/sql/printer.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -98,10 +103,20 @@ void CheckNamedWindows(const sql::QuerySpecification& select) {
   }
 }
 
-Expression* Binder::BindWindow(const sql::AggregateCall& call) {
-  QueryBlock* block = scope_ == nullptr ? nullptr : scope_->block;
-  const bool in_query = block != nullptr && block->windows_allowed && !inside_aggregate_;
-  if (!in_query || (clause_ != Clause::kSelect && clause_ != Clause::kOrderBy))
+WindowBinder::WindowBinder(BindState& state, LiteralBuilder& literals, CallBuilder& calls,
+                           ExpressionBinder& expressions, AggregateBinder& aggregates)
+    : state_(state),
+      literals_(literals),
+      calls_(calls),
+      expressions_(expressions),
+      aggregates_(aggregates) {}
+
+Expression* WindowBinder::BindWindow(const sql::AggregateCall& call) {
+  QueryBlock* block = state_.position.scope == nullptr ? nullptr : state_.position.scope->block;
+  const bool in_query =
+      block != nullptr && block->windows_allowed && !state_.position.inside_aggregate;
+  if (!in_query ||
+      (state_.position.clause != Clause::kSelect && state_.position.clause != Clause::kOrderBy))
     throw MakeError(ErrorCode::kWindowInvalidWindowFuncUse,
                     std::string(sql::AggregateName(call.function)));
   using F = sql::AggregateFunction;
@@ -114,7 +129,7 @@ Expression* Binder::BindWindow(const sql::AggregateCall& call) {
   if (window.is_aggregate) window.aggregate = AggregateKindOf(call.function, call.star);
   const auto index = static_cast<uint32_t>(block->windows.size());
   for (const sql::Expression* argument : call.arguments)
-    window.args.push_back(BindScalar(*argument));
+    window.args.push_back(expressions_.BindScalar(*argument));
   if (block->windows.size() > index)
     throw MakeError(ErrorCode::kWindowInvalidWindowFuncUse,
                     std::string(sql::AggregateName(block->windows[index].function)));
@@ -125,12 +140,12 @@ Expression* Binder::BindWindow(const sql::AggregateCall& call) {
     Aggregate aggregate;
     aggregate.kind = window.aggregate;
     aggregate.args = std::move(window.args);
-    PrepareArguments(&aggregate);
+    aggregates_.PrepareArguments(&aggregate);
     window.args = std::move(aggregate.args);
   }
-  window.type = window.is_aggregate ? AggregateType(window.aggregate, window.args, session_)
+  window.type = window.is_aggregate ? AggregateType(window.aggregate, window.args, state_.session)
                                     : WindowType(call.function, window.args);
-  auto* slot = arena()->New<SlotExpr>(index, 0, window.type);
+  auto* slot = state_.arena()->New<SlotExpr>(index, 0, window.type);
   slot->set_coercibility(window.type.collation != nullptr ? 2 : 5);
   slot->set_function_result();
   window.references.push_back(slot);
@@ -138,16 +153,16 @@ Expression* Binder::BindWindow(const sql::AggregateCall& call) {
   return slot;
 }
 
-void Binder::BindWindowSpecification(const sql::WindowSpecification& over, WindowCall* window,
-                                     int depth) {
+void WindowBinder::BindWindowSpecification(const sql::WindowSpecification& over, WindowCall* window,
+                                           int depth) {
   if (depth > kWindowDepthMax) throw MakeError(ErrorCode::kWindowCircularityInWindowGraph);
   if (!over.base_name.empty()) {
-    const sql::WindowSpecification* base = NamedWindow(*scope_, over.base_name);
+    const sql::WindowSpecification* base = NamedWindow(*state_.position.scope, over.base_name);
     CheckInheritance(over, *base, window->name);
     BindWindowSpecification(*base, window, depth + 1);
   }
   // Setting the clause rejects window functions inside a window specification.
-  const Clause clause = std::exchange(clause_, Clause::kWindow);
+  const Clause clause = std::exchange(state_.position.clause, Clause::kWindow);
   // An integer would be a position in the select list, which a window does not allow.
   const auto key = [&](const sql::Expression& written) {
     const auto* literal = sql::TryAs<sql::Literal>(&written);
@@ -155,9 +170,10 @@ void Binder::BindWindowSpecification(const sql::WindowSpecification& over, Windo
       throw MakeError(ErrorCode::kWindowIllegalOrderBy, window->name);
     // As in MySQL, an expression may refer to select list aliases, but a bare name may not.
     const bool is_name = written.kind == sql::Expression::Kind::kColumnReference;
-    const bool aliases = std::exchange(aliases_visible_, aliases_visible_ || !is_name);
-    Expression* bound = BindScalar(written);
-    aliases_visible_ = aliases;
+    const bool aliases =
+        std::exchange(state_.position.aliases_visible, state_.position.aliases_visible || !is_name);
+    Expression* bound = expressions_.BindScalar(written);
+    state_.position.aliases_visible = aliases;
     return bound;
   };
   for (const sql::Expression* e : over.partition_by) window->partition_by.push_back(key(*e));
@@ -169,14 +185,14 @@ void Binder::BindWindowSpecification(const sql::WindowSpecification& over, Windo
     const bool by_rows = over.frame_unit == sql::FrameUnit::kRows;
     if (!by_rows) BindRangeFrame(over, window);
     if (by_rows && over.frame_start.offset != nullptr)
-      window->frame_start_offset = BindScalar(*over.frame_start.offset);
+      window->frame_start_offset = expressions_.BindScalar(*over.frame_start.offset);
     if (by_rows && over.frame_end.offset != nullptr)
-      window->frame_end_offset = BindScalar(*over.frame_end.offset);
+      window->frame_end_offset = expressions_.BindScalar(*over.frame_end.offset);
   }
-  clause_ = clause;
+  state_.position.clause = clause;
 }
 
-void Binder::BindRangeFrame(const sql::WindowSpecification& over, WindowCall* window) {
+void WindowBinder::BindRangeFrame(const sql::WindowSpecification& over, WindowCall* window) {
   for (int side = 0; side < 2; side++) {
     const sql::FrameBound& bound = side == 0 ? over.frame_start : over.frame_end;
     if (bound.offset == nullptr) continue;
@@ -191,16 +207,17 @@ void Binder::BindRangeFrame(const sql::WindowSpecification& over, WindowCall* wi
     if (type.IsNumeric() && bound.is_interval)
       throw MakeError(ErrorCode::kWindowRangeFrameNumericType, window->name);
     const bool back = (bound.kind == sql::FrameBoundKind::kPreceding) != key.descending;
-    Expression* offset = BindScalar(*bound.offset);
+    Expression* offset = expressions_.BindScalar(*bound.offset);
     (side == 0 ? window->frame_start_offset : window->frame_end_offset) = offset;
-    auto* from = arena()->New<SlotExpr>(0, 0, type);
-    Expression* edge = bound.is_interval
-                           ? Call(back ? "date_sub" : "date_add",
-                                  {from, offset, IntLiteral(static_cast<int64_t>(bound.unit))})
-                           : Call(back ? "-" : "+", {from, offset});
+    auto* from = state_.arena()->New<SlotExpr>(0, 0, type);
+    Expression* edge =
+        bound.is_interval
+            ? calls_.Call(back ? "date_sub" : "date_add",
+                          {from, offset, literals_.IntLiteral(static_cast<int64_t>(bound.unit))})
+            : calls_.Call(back ? "-" : "+", {from, offset});
     auto pair = [&](const char* op) {
-      return Call(op,
-                  {arena()->New<SlotExpr>(0, 0, type), arena()->New<SlotExpr>(1, 0, edge->type())});
+      return calls_.Call(op, {state_.arena()->New<SlotExpr>(0, 0, type),
+                              state_.arena()->New<SlotExpr>(1, 0, edge->type())});
     };
     (side == 0 ? window->range_start : window->range_end) = edge;
     (side == 0 ? window->range_start_less : window->range_end_less) = pair("<");

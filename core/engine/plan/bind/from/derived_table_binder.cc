@@ -1,14 +1,23 @@
-// Binds the derived tables and views of a FROM clause. Each is either materialized or merged into
-// the enclosing query block.
+#include "core/engine/plan/bind/from/derived_table_binder.h"
+
 #include <algorithm>
 
 #include "core/base/work_monitor.h"
 #include "core/engine/plan/bind/apply_hints.h"
 #include "core/engine/plan/bind/ast_walk.h"
 #include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/expression/condition_binder.h"
+#include "core/engine/plan/bind/expression/name_resolver.h"
+#include "core/engine/plan/bind/from/from_binder.h"
+#include "core/engine/plan/bind/from/locking_clauses.h"
+#include "core/engine/plan/bind/from/table_resolver.h"
+#include "core/engine/plan/bind/query_binder.h"
+#include "core/engine/plan/bind/result_names.h"
+#include "core/engine/plan/bind/state/required_privileges.h"
+#include "core/engine/plan/bind/state/scope_tables.h"
 #include "core/engine/plan/expression/nodes.h"
+#include "core/engine/plan/session_context.h"
 #include "core/engine/sql/parser.h"
-#include "core/engine/txn/catalog/missing_table.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/names.h"
@@ -70,19 +79,33 @@ bool ChooseKeyTable(const JoinNest& own, MergedView* merged) {
 
 }  // namespace
 
-void Binder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view schema,
-                        std::string_view alias, const std::vector<std::string>& names, Scope* scope,
-                        JoinNest* nest, bool lateral, uint32_t temporary_id) {
+DerivedTableBinder::DerivedTableBinder(BindState& state, RequiredPrivileges& privileges,
+                                       LockingClauses& locks, TableResolver& tables,
+                                       NameResolver& names, ConditionBinder& conditions,
+                                       FromBinder& from, QueryBinder& queries)
+    : state_(state),
+      privileges_(privileges),
+      locks_(locks),
+      tables_(tables),
+      names_(names),
+      conditions_(conditions),
+      from_(from),
+      queries_(queries) {}
+
+void DerivedTableBinder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view schema,
+                                    std::string_view alias, const std::vector<std::string>& names,
+                                    Scope* scope, JoinNest* nest, bool lateral,
+                                    uint32_t temporary_id) {
   if (!names.empty() && names.size() != query->columns.size())
     throw MakeError(ErrorCode::kViewWrongList);
   RequireDerivedWidth(query->columns.size());
   SetRole(query.get(), "DERIVED");
-  TableRef* ref = NewTableRef(scope, TableKind::kDerived);
+  TableRef* ref = NewTableRef(state_.position, scope, TableKind::kDerived);
   ref->schema = schema;
   ref->name = ref->alias = std::string(alias);
   ref->lateral = lateral;
   ref->temporary_id = temporary_id;
-  ref->allows_pushdown = AllowsConditionPushdown(*scope, alias, session_);
+  ref->allows_pushdown = AllowsConditionPushdown(*scope, alias, state_.session);
   query->readers++;
   for (size_t c = 0; c < query->columns.size(); c++) {
     OutputColumn column = query->columns[c];
@@ -106,56 +129,39 @@ void Binder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view sche
   nest->tables.push_back(ref);
 }
 
-/// Makes the columns of all tables so far visible, and returns the previous column list. A LATERAL
-/// table needs this, because the columns of a join are added to the scope only when it is complete.
-std::vector<FromColumn> Binder::ExposeAllColumns(Scope* scope) {
-  std::vector<FromColumn> joined_so_far = std::move(scope->columns);
-  scope->columns.clear();
-  for (const FromTable& table : scope->tables) {
-    for (uint32_t c = 0; c < table.column_names.size(); c++)
-      scope->columns.push_back({table.column_names[c], &table, c});
-  }
-  return joined_so_far;
-}
-
-void Binder::BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNest* nest) {
+void DerivedTableBinder::BindDerived(const sql::DerivedTable& derived, Scope* scope,
+                                     JoinNest* nest) {
   if (derived.alias.empty()) throw MakeError(ErrorCode::kDerivedMustHaveAlias);
-  const ScopedIncrement within(&derived_depth_);
+  const ScopedIncrement within(&state_.nesting.derived_depth);
   std::vector<std::string> names;
   for (std::string_view name : derived.columns) names.push_back(std::string(name));
   if (!derived.lateral &&
       TryMerge(*derived.query, "", derived.alias, names, scope, scope->parent, scope->ctes, nest))
     return;
-  const uint32_t saved_level = level_;
+  const uint32_t saved_level = state_.position.level;
   Scope* parent = scope->parent;
   if (derived.lateral) {
     parent = scope;
-    level_ = scope->block->level + 1;
+    state_.position.level = scope->block->level + 1;
   } else {
-    level_ = scope->block->level;
+    state_.position.level = scope->block->level;
   }
   std::vector<FromColumn> joined_so_far;
   if (derived.lateral) joined_so_far = ExposeAllColumns(scope);
-  auto query = BindQuery(*derived.query, parent, level_, scope->ctes);
-  level_ = saved_level;
+  auto query = queries_.BindQuery(*derived.query, parent, state_.position.level, scope->ctes);
+  state_.position.level = saved_level;
   if (derived.lateral) scope->columns = std::move(joined_so_far);
-  AddDerived(std::move(query), "", derived.alias, names, scope, nest, derived.lateral, NewState());
+  AddDerived(std::move(query), "", derived.alias, names, scope, nest, derived.lateral,
+             state_.NewState());
   scope->tables.back().defines_result_names = HasMergeableForm(*derived.query);
 }
 
-void Binder::BindTargetTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
-                              std::string_view command, Scope* scope, JoinNest* nest) {
-  // With several tables, it is not yet known which of them are modified and which are only read.
-  target_command_ = from.kind == sql::TableReference::Kind::kBase ? command : "SELECT";
-  const ScopedIncrement within(&target_depth_);
-  BindTables(from, hints, scope, nest);
-}
-
-bool Binder::MergesEagerly(const catalog::ViewDef& view, const sql::QueryExpression& query) {
-  const bool is_changed = target_depth_ > 0 && subquery_depth_ == 0 && derived_depth_ == 0;
-  if (!(is_changed || locked_views_.contains(query.body)) || !HasMergeableForm(query)) return false;
+bool DerivedTableBinder::MergesEagerly(const catalog::ViewDef& view,
+                                       const sql::QueryExpression& query) {
+  const bool is_changed = state_.nesting.InTargetTables();
+  if (!(is_changed || locks_.IsLockedView(query)) || !HasMergeableForm(query)) return false;
   const auto plain = [this](const sql::SelectItem& item) {
-    return IsMergeable(*item.expression, functions_, /*eagerly=*/false);
+    return IsMergeable(*item.expression, state_.functions, /*eagerly=*/false);
   };
   const auto& items = sql::As<sql::QuerySpecification>(*query.body).items;
   if (std::all_of(items.begin(), items.end(), plain)) return false;
@@ -166,43 +172,47 @@ bool Binder::MergesEagerly(const catalog::ViewDef& view, const sql::QueryExpress
   // Only binding can show whether a subquery is correlated, and a merge cannot be undone. Therefore
   // the view is bound once on trial with a separate binder.
   PlanMemory memory;
-  Binder trial(session_, functions_, memory, {}, view.select_text);
-  trial.depth_ = depth_;
-  trial.open_views_ = open_views_;
-  trial.inner_view_ = inner_view_;
-  trial.definer_view_ = definer_view_;
-  trial.BindTopQuery(query);
-  return !trial.has_dependent_item_;
+  Binder trial(state_.session, state_.functions, memory, {}, view.select_text);
+  trial.state().nesting.depth = state_.nesting.depth;
+  trial.state().views = state_.views;
+  trial.derived_tables().open_views_ = open_views_;
+  trial.queries().BindTopQuery(query);
+  return !trial.subqueries().has_dependent_item();
 }
 
-bool Binder::IsModifiedView(const catalog::ViewDef& view, const sql::QueryExpression& query,
-                            std::string_view alias) const {
+bool DerivedTableBinder::IsModifiedView(const catalog::ViewDef& view,
+                                        const sql::QueryExpression& query,
+                                        std::string_view alias) const {
   const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
-  if (!may_modify || select == nullptr || subquery_depth_ > 0 || derived_depth_ > 0) return false;
+  if (!may_modify_ || select == nullptr || state_.nesting.subquery_depth > 0 ||
+      state_.nesting.derived_depth > 0)
+    return false;
   for (size_t i = 0; i < select->items.size(); i++) {
     const bool renamed = i < view.column_names.size();
-    if (may_modify(alias, renamed ? view.column_names[i] : ItemName(select->items[i]))) return true;
+    if (may_modify_(alias, renamed ? view.column_names[i] : ItemName(select->items[i])))
+      return true;
   }
   return false;
 }
 
-void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scope* scope,
-                      JoinNest* nest) {
-  RequireColumns("SELECT", view->schema, view->name);
-  UseView(*view, InView() ? "" : alias);
-  const std::string_view text = arena()->Copy(view->select_text);
-  sql::QueryExpression* query = sql::ParseQuery(text, {}, arena());
+void DerivedTableBinder::BindView(const catalog::ViewPtr& view, std::string_view alias,
+                                  Scope* scope, JoinNest* nest) {
+  privileges_.RequireColumns("SELECT", view->schema, view->name);
+  tables_.UseView(*view, state_.InView() ? "" : alias);
+  const std::string_view text = state_.arena()->Copy(view->select_text);
+  sql::QueryExpression* query = sql::ParseQuery(text, {}, state_.arena());
   if (open_views_.empty()) {
-    named_view_ = view.get();
-    named_view_alias_ = arena()->Copy(alias);
-    named_view_is_inner_target_ = outer_join_depth_ > 0 && IsModifiedView(*view, *query, alias);
+    named_view_ = {view.get(), state_.arena()->Copy(alias)};
+    named_view_is_inner_target_ =
+        state_.position.outer_join_depth > 0 && IsModifiedView(*view, *query, alias);
   }
   const std::pair name(view->schema, view->name);
   if (std::ranges::count(open_views_, name) > 0)
     throw MakeError(ErrorCode::kViewRecursive, view->schema, view->name);
   open_views_.push_back(name);
-  if (view->algorithm != "TEMPTABLE") RecordViewLockingClause(*scope, view->schema, alias, *query);
-  const ScopedViewContext view_context(this, view);
+  if (view->algorithm != "TEMPTABLE")
+    locks_.RecordViewLockingClause(*scope, view->schema, alias, *query);
+  const ScopedViewContext view_context(&state_, view);
   try {
     const bool merged = view->algorithm != "TEMPTABLE" &&
                         TryMerge(*query, view->schema, alias, view->column_names, scope, nullptr,
@@ -210,16 +220,13 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
     if (merged) {
       scope->tables.back().merged->view = view;
     } else {
-      const ScopedIncrement within(&derived_depth_);
-      const uint32_t saved_level = level_;
-      level_ = scope->block->level;
-      const txn::LockMode saved_lock = forced_lock;
-      forced_lock = txn::LockMode::kNone;
-      auto bound = BindQuery(*query, nullptr, level_, nullptr);
-      forced_lock = saved_lock;
-      level_ = saved_level;
+      const ScopedIncrement within(&state_.nesting.derived_depth);
+      const uint32_t saved_level = state_.position.level;
+      state_.position.level = scope->block->level;
+      auto bound = queries_.BindQuery(*query, nullptr, state_.position.level, nullptr);
+      state_.position.level = saved_level;
       AddDerived(std::move(bound), view->schema, alias, view->column_names, scope, nest, false,
-                 NewState());
+                 state_.NewState());
       scope->tables.back().view = view;
       scope->tables.back().defines_result_names =
           view->algorithm != "TEMPTABLE" && HasMergeableForm(*query);
@@ -235,45 +242,46 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
     throw;
   }
   open_views_.pop_back();
-  if (open_views_.empty()) named_view_ = nullptr;
+  if (open_views_.empty()) named_view_.view = nullptr;
 }
 
-bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema,
-                      std::string_view alias, const std::vector<std::string>& names, Scope* scope,
-                      Scope* inner_parent, const CteEntry* ctes, JoinNest* nest, bool eagerly) {
+bool DerivedTableBinder::TryMerge(const sql::QueryExpression& query, std::string_view schema,
+                                  std::string_view alias, const std::vector<std::string>& names,
+                                  Scope* scope, Scope* inner_parent, const CteEntry* ctes,
+                                  JoinNest* nest, bool eagerly) {
   const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
   if (!HasMergeableForm(query) || !query.with.empty() || !query.locking.empty() ||
       select->sql_calc_found_rows || HintsForbidMerge(*scope, alias)) {
     return false;
   }
   // Rows can be changed or locked only through a merged view.
-  const bool is_target = target_depth_ > 0 && subquery_depth_ == 0 && derived_depth_ == 0;
-  if (!memory_.optimized && !is_target && !locked_views_.contains(query.body)) return false;
+  const bool is_target = state_.nesting.InTargetTables();
+  if (!state_.memory.optimized && !is_target && !locks_.IsLockedView(query)) return false;
   for (const sql::SelectItem& item : select->items) {
-    if (!IsMergeable(*item.expression, functions_, eagerly)) return false;
+    if (!IsMergeable(*item.expression, state_.functions, eagerly)) return false;
   }
-  const bool needs_key = outer_join_depth_ > 0 && HasComputedItem(*select);
-  if (needs_key && !(is_target && named_view_ != nullptr && named_view_is_inner_target_))
+  const bool needs_key = state_.position.outer_join_depth > 0 && HasComputedItem(*select);
+  if (needs_key && !(is_target && named_view_.view != nullptr && named_view_is_inner_target_))
     return false;
-  auto* inner = arena()->New<Scope>();
+  auto* inner = state_.arena()->New<Scope>();
   inner->parent = inner_parent;
   inner->block = scope->block;
   inner->ctes = ctes;
   inner->specification = select;
   JoinNest own;
-  BindTables(*select->from, select->hints, inner, &own);
-  auto* merged = arena()->New<MergedView>();
+  from_.BindTables(*select->from, select->hints, inner, &own);
+  auto* merged = state_.arena()->New<MergedView>();
   merged->scope = inner;
   if (needs_key && !ChooseKeyTable(own, merged))
-    throw MakeError(ErrorCode::kNonUpdatableTable, named_view_alias_, "UPDATE");
+    throw MakeError(ErrorCode::kNonUpdatableTable, named_view_.alias, "UPDATE");
   if (!query.order_by.empty()) merged->order_by = &query.order_by;
   for (const sql::SelectItem& item : select->items) {
     if (const auto* wildcard = sql::TryAs<sql::Wildcard>(item.expression)) {
-      for (const FromColumn& column : ExpandWildcard(*wildcard, *inner))
+      for (const FromColumn& column : names_.ExpandWildcard(*wildcard, *inner))
         merged->items.push_back({nullptr, column});
       continue;
     }
-    merged->items.push_back({item.expression, {ResultName(*inner, item), nullptr, 0}});
+    merged->items.push_back({item.expression, {names_.ResultName(*inner, item), nullptr, 0}});
   }
   RequireDerivedWidth(merged->items.size());
   if (!names.empty() && names.size() != merged->items.size())
@@ -297,12 +305,13 @@ bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema
     scope->columns.push_back({name, &table, i});
   }
   std::vector<Expression*> conditions;
-  if (select->where != nullptr) BindConjuncts(*select->where, inner, Clause::kWhere, &conditions);
+  if (select->where != nullptr)
+    conditions_.BindConjuncts(*select->where, inner, Clause::kWhere, &conditions);
   // On the inner side of an outer join or semijoin, that join moves them to its own condition.
   scope->block->conditions.insert(scope->block->conditions.end(), conditions.begin(),
                                   conditions.end());
   if (merged->order_by != nullptr) {
-    auto* aliases = arena()->New<std::vector<SelectAlias>>();
+    auto* aliases = state_.arena()->New<std::vector<SelectAlias>>();
     for (const MergedView::Item& item : merged->items)
       aliases->push_back({item.column.name, item.expression, item.column, true});
     inner->aliases = aliases;

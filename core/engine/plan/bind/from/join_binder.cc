@@ -1,5 +1,9 @@
-// Binds joins: their conditions, the common columns of USING and NATURAL, and the expansion of `*`.
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/from/join_binder.h"
+
+#include "core/engine/plan/bind/call/call_builder.h"
+#include "core/engine/plan/bind/expression/condition_binder.h"
+#include "core/engine/plan/bind/expression/name_resolver.h"
+#include "core/engine/plan/bind/from/from_binder.h"
 #include "core/engine/plan/bind/state/resolved_names.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/types/error/error_codes.h"
@@ -8,34 +12,11 @@
 
 namespace sixfold::plan {
 
-std::vector<FromColumn> Binder::ExpandWildcard(const sql::Wildcard& wildcard, const Scope& scope,
-                                               bool read) {
-  std::vector<FromColumn> columns =
-      wildcard.table.empty() ? scope.columns : ColumnsOfTable(wildcard, scope);
-  if (resolved != nullptr && !InView()) resolved->AddWildcard(wildcard, columns);
-  if (!read) return columns;
-  for (const FromColumn& column : columns) RecordColumnRead(column, true);
-  return columns;
-}
+JoinBinder::JoinBinder(BindState& state, CallBuilder& calls, NameResolver& names,
+                       ConditionBinder& conditions, FromBinder& from)
+    : state_(state), calls_(calls), names_(names), conditions_(conditions), from_(from) {}
 
-std::vector<FromColumn> Binder::ColumnsOfTable(const sql::Wildcard& wildcard, const Scope& scope) {
-  std::vector<FromColumn> columns;
-  bool found = false;
-  for (const FromTable& table : scope.tables) {
-    if (table.alias != wildcard.table ||
-        (!wildcard.schema.empty() && table.schema != wildcard.schema))
-      continue;
-    found = true;
-    for (uint32_t c = 0; c < table.column_names.size(); c++) {
-      if (!table.invisible.empty() && table.invisible[c]) continue;
-      columns.push_back({table.column_names[c], &table, c});
-    }
-  }
-  if (!found) throw MakeError(ErrorCode::kBadTableError, std::string(wildcard.table));
-  return columns;
-}
-
-void Binder::BindJoin(const sql::JoinTable& join, Scope* scope, JoinNest* nest) {
+void JoinBinder::BindJoin(const sql::JoinTable& join, Scope* scope, JoinNest* nest) {
   const bool left = join.type == sql::JoinType::kLeft;
   const bool right = join.type == sql::JoinType::kRight;
   std::vector<FromColumn> before;
@@ -44,15 +25,15 @@ void Binder::BindJoin(const sql::JoinTable& join, Scope* scope, JoinNest* nest) 
 
   auto inner_nest = std::make_unique<JoinNest>();
   const size_t condition_mark = scope->block->conditions.size();
-  if (right) outer_join_depth_++;
-  BindFrom(*join.left, scope, right ? inner_nest.get() : nest);
-  if (right) outer_join_depth_--;
+  if (right) state_.position.outer_join_depth++;
+  from_.BindFrom(*join.left, scope, right ? inner_nest.get() : nest);
+  if (right) state_.position.outer_join_depth--;
   std::vector<FromColumn> left_columns;
   left_columns.swap(scope->columns);
-  if (left) outer_join_depth_++;
+  if (left) state_.position.outer_join_depth++;
   const size_t right_mark = scope->block->conditions.size();
-  BindFrom(*join.right, scope, left ? inner_nest.get() : nest);
-  if (left) outer_join_depth_--;
+  from_.BindFrom(*join.right, scope, left ? inner_nest.get() : nest);
+  if (left) state_.position.outer_join_depth--;
   std::vector<FromColumn> right_columns;
   right_columns.swap(scope->columns);
   if (join.type == sql::JoinType::kStraight) nest->straight = true;
@@ -74,7 +55,7 @@ void Binder::BindJoin(const sql::JoinTable& join, Scope* scope, JoinNest* nest) 
     scope->columns = left_columns;
     scope->columns.insert(scope->columns.end(), right_columns.begin(), right_columns.end());
     const size_t tables_before = std::exchange(scope->tables_begin, first_table);
-    if (join.on != nullptr) BindConjuncts(*join.on, scope, Clause::kOn, &on);
+    if (join.on != nullptr) conditions_.BindConjuncts(*join.on, scope, Clause::kOn, &on);
     scope->tables_begin = tables_before;
   }
   if (left || right) {
@@ -86,8 +67,8 @@ void Binder::BindJoin(const sql::JoinTable& join, Scope* scope, JoinNest* nest) 
   scope->columns.swap(before);
 }
 
-void Binder::BindUsing(const sql::JoinTable& join, Scope* scope, std::vector<FromColumn> left,
-                       std::vector<FromColumn> right, std::vector<Expression*>* on) {
+void JoinBinder::BindUsing(const sql::JoinTable& join, Scope* scope, std::vector<FromColumn> left,
+                           std::vector<FromColumn> right, std::vector<Expression*>* on) {
   std::vector<std::string> names;
   if (join.natural) {
     for (const FromColumn& l : left) {
@@ -113,17 +94,18 @@ void Binder::BindUsing(const sql::JoinTable& join, Scope* scope, std::vector<Fro
   };
   std::vector<bool> left_used(left.size()), right_used(right.size());
   std::vector<std::pair<FromColumn, FromColumn>> equal;
-  Scope* saved = scope_;
-  scope_ = scope;
+  Scope* saved = state_.position.scope;
+  state_.position.scope = scope;
   for (const std::string& name : names) {
     const size_t l = find(left, name), r = find(right, name);
     left_used[l] = right_used[r] = true;
     equal.emplace_back(left[l], right[r]);
-    on->push_back(Call("=", {BindFromColumn(left[l]), BindFromColumn(right[r])}));
+    on->push_back(
+        calls_.Call("=", {names_.BindFromColumn(left[l]), names_.BindFromColumn(right[r])}));
     merged.push_back(keep_right ? right[r] : left[l]);
   }
-  scope_ = saved;
-  if (resolved != nullptr && !InView()) resolved->AddJoin(join, equal);
+  state_.position.scope = saved;
+  if (state_.RecordsNames()) state_.resolved->AddJoin(join, equal);
   // The common columns come first, in the order of the left table, or of the right table for a
   // RIGHT JOIN. The remaining columns of that table follow, and then those of the other table.
   if (join.natural) {

@@ -1,6 +1,9 @@
-// Binds JSON_TABLE, a derived table whose document may refer to columns of the preceding tables.
+#include "core/engine/plan/bind/from/json_table_binder.h"
+
 #include "core/engine/catalog/type_builder.h"
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/expression/expression_binder.h"
+#include "core/engine/plan/bind/from/derived_table_binder.h"
+#include "core/engine/plan/bind/state/scope_tables.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/physical/json_table_rows.h"
 #include "core/engine/plan/session_context.h"
@@ -93,28 +96,33 @@ class ColumnReader {
 
 }  // namespace
 
-void Binder::BindJsonTable(const sql::JsonTable& json, Scope* scope, JoinNest* nest) {
+JsonTableBinder::JsonTableBinder(BindState& state, ExpressionBinder& expressions,
+                                 DerivedTableBinder& derived_tables)
+    : state_(state), expressions_(expressions), derived_tables_(derived_tables) {}
+
+void JsonTableBinder::BindJsonTable(const sql::JsonTable& json, Scope* scope, JoinNest* nest) {
   auto bound = std::make_shared<BoundQuery>();
-  const uint32_t saved_level = level_;
-  level_ = bound->level = scope->block->level + 1;
-  open_queries_.push_back({level_, bound.get()});
-  auto* inner = arena()->New<Scope>();
+  const uint32_t saved_level = state_.position.level;
+  state_.position.level = bound->level = scope->block->level + 1;
+  state_.nesting.open_queries.push_back({state_.position.level, bound.get()});
+  auto* inner = state_.arena()->New<Scope>();
   inner->parent = scope;
   inner->block = &bound->blocks.emplace_back();
-  inner->block->level = level_;
+  inner->block->level = state_.position.level;
   inner->ctes = scope->ctes;
   std::vector<FromColumn> joined_so_far = ExposeAllColumns(scope);
-  Expression* document = Scalar(BindIn(*json.document, inner, Clause::kOn));
+  Expression* document = Scalar(expressions_.BindIn(*json.document, inner, Clause::kOn));
   scope->columns = std::move(joined_so_far);
   JsonTablePath root;
   root.path = PathOf(*json.path);
-  ColumnReader(session_.connection_collation(), &bound->columns).Read(json.columns, &root);
-  bound->root = arena()->New<JsonTableRows>(document, std::move(root),
-                                            static_cast<uint32_t>(bound->columns.size()));
-  open_queries_.pop_back();
-  level_ = saved_level;
+  ColumnReader(state_.session.connection_collation(), &bound->columns).Read(json.columns, &root);
+  bound->root = state_.arena()->New<JsonTableRows>(document, std::move(root),
+                                                   static_cast<uint32_t>(bound->columns.size()));
+  state_.nesting.open_queries.pop_back();
+  state_.position.level = saved_level;
   const bool lateral = !bound->outer_references.empty();
-  AddDerived(std::move(bound), "", json.alias, {}, scope, nest, lateral, NewState());
+  derived_tables_.AddDerived(std::move(bound), "", json.alias, {}, scope, nest, lateral,
+                             state_.NewState());
 }
 
 }  // namespace sixfold::plan

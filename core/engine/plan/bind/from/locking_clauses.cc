@@ -1,12 +1,12 @@
-// Determines the tables that FOR UPDATE and FOR SHARE lock. As in MySQL, these are the tables in
-// the FROM clause of the SELECT and the underlying tables of views that have a mergeable form,
-// whether or not Sixfold merges them. The tables of derived tables, subqueries and views with
-// grouping are not locked.
+#include "core/engine/plan/bind/from/locking_clauses.h"
+
 #include <algorithm>
 
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/ast_walk.h"
+#include "core/engine/plan/bind/state/required_privileges.h"
 #include "core/engine/sql/printer.h"
 #include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/error/sql_error.h"
 
 namespace sixfold::plan {
 namespace {
@@ -84,25 +84,28 @@ void LockUnderlyingTables(const sql::LockingClause& clause, const FromTable& tab
 
 }  // namespace
 
-void Binder::ApplyLock(const sql::LockingClause& clause, const FromTable& table) {
+LockingClauses::LockingClauses(RequiredPrivileges& privileges) : privileges_(privileges) {}
+
+void LockingClauses::ApplyLock(const sql::LockingClause& clause, const FromTable& table) {
   LockUnderlyingTables(clause, table);
   if (clause.strength != sql::LockStrength::kUpdate) return;
   if (const catalog::ViewDef* view = table.view != nullptr ? table.view.get() : ViewOf(table)) {
-    RequirePrivilege(PlanMemory::kLockRows, view->schema, view->name);
+    privileges_.RequirePrivilege(PlanMemory::kLockRows, view->schema, view->name);
   } else if (table.ref != nullptr && table.ref->kind == TableKind::kBase) {
-    RequirePrivilege(PlanMemory::kLockRows, table.ref->schema, table.ref->name);
+    privileges_.RequirePrivilege(PlanMemory::kLockRows, table.ref->schema, table.ref->name);
   }
 }
 
-void Binder::RecordTrailingLockingClauses(const sql::QueryExpression& query) {
+void LockingClauses::RecordTrailingLockingClauses(const sql::QueryExpression& query) {
   const sql::QueryBody* last = query.body;
   while (const sql::QueryBody* inner = LastPartOf(*last)) last = inner;
   if (last != query.body && !query.locking.empty()) last_selects_[last] = &query;
 }
 
 // A materialized view is planned before ApplyLocks() runs, so it must know its clause in advance.
-void Binder::RecordViewLockingClause(const Scope& scope, std::string_view schema,
-                                     std::string_view alias, const sql::QueryExpression& query) {
+void LockingClauses::RecordViewLockingClause(const Scope& scope, std::string_view schema,
+                                             std::string_view alias,
+                                             const sql::QueryExpression& query) {
   if (!HasMergeableForm(query)) return;
   const sql::LockingClause* clause = FindLockingClause(scope.owner, schema, alias);
   if (const auto outer = last_selects_.find(scope.specification);
@@ -113,7 +116,7 @@ void Binder::RecordViewLockingClause(const Scope& scope, std::string_view schema
   if (clause != nullptr) locked_views_[query.body] = clause;
 }
 
-void Binder::ApplyLocks(const Scope& scope) {
+void LockingClauses::ApplyLocks(const Scope& scope) {
   if (const auto view = locked_views_.find(scope.specification); view != locked_views_.end()) {
     for (const FromTable& table : scope.tables) LockUnderlyingTables(*view->second, table);
   }
@@ -123,7 +126,7 @@ void Binder::ApplyLocks(const Scope& scope) {
   ApplyLocksOf(scope.owner, scope);
 }
 
-void Binder::ApplyLocksOf(const sql::QueryExpression* owner, const Scope& scope) {
+void LockingClauses::ApplyLocksOf(const sql::QueryExpression* owner, const Scope& scope) {
   if (owner == nullptr) return;
   std::vector<const FromTable*> locked;
   const auto lock = [&](const sql::LockingClause& clause, const FromTable& table,

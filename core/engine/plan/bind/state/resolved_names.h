@@ -2,7 +2,7 @@
 // definition of a view so that it has the same meaning in every session: columns are qualified as
 // `schema`.`table`.`column`, and every `*` is expanded.
 //
-// The binder fills it through Binder::resolved. It points into the binder's PlanMemory and the
+// The binder fills it through BindState::resolved. It points into the binder's PlanMemory and the
 // syntax tree, and is valid as long as both exist. The names of select items, common table
 // expressions and derived tables are printed as they were written.
 #pragma once

@@ -56,7 +56,7 @@ struct FromTable {
   std::vector<std::string> column_names;
   std::vector<bool> invisible;  // One flag per column, or empty if all columns are visible.
   // True if result columns take their names from `column_names` rather than from the spelling in
-  // the query (see result_names.cc).
+  // the query (see result_names.h).
   bool defines_result_names = false;
   mutable ColumnNameIndex name_index{};  // An index of `column_names`.
 };

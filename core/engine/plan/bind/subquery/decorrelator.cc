@@ -1,42 +1,38 @@
-// Decorrelates a subquery, so that one execution computes its result for all outer rows.
-//
-//   (SELECT 0.2 * AVG(b.n) FROM b WHERE b.k = a.k)
-//
-// This subquery reads b again for each value of a.k. If every outer reference is in such an
-// equality, the subquery is bound a second time without the equalities, and is grouped by their
-// inner sides. One execution then yields the result for every a.k, and the executor switches to
-// that plan once it is cheaper. An outer value that has no group gets the result for no rows.
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/subquery/decorrelator.h"
+
 #include "core/engine/plan/bind/subquery/correlation.h"
+#include "core/engine/plan/bind/subquery/rebind_budget.h"
+#include "core/engine/plan/bind/subquery/subquery_binder.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/expression/subquery.h"
 #include "core/engine/types/compare_values.h"
 
 namespace sixfold::plan {
 
-void Binder::AddBatch(const sql::QueryExpression& query, SubqueryExpr* node) {
+Decorrelator::Decorrelator(BindState& state, SubqueryBinder& subqueries, RebindBudget& rebinds)
+    : state_(state), subqueries_(subqueries), rebinds_(rebinds) {}
+
+void Decorrelator::AddBatch(const sql::QueryExpression& query, SubqueryExpr* node) {
   const BoundQuery& plain = node->query();
   const bool scalar = node->kind() == SubqueryKind::kScalar;
   if (plain.outer_references.empty() || plain.HasSideEffects() || batch_ != nullptr ||
-      !MayRebind() || !HasPlainSelect(query) || plain.blocks.size() != 1 ||
+      !rebinds_.MayRebind() || !HasPlainSelect(query) || plain.blocks.size() != 1 ||
       plain.blocks.front().grouped != scalar || !plain.blocks.front().windows.empty() ||
       (scalar && plain.columns.size() != 1)) {
     return;
   }
-  const Rebinding again(this);
+  const RebindBudget::Attempt again(&rebinds_);
   SubqueryBatch batch;
   batch_ = &batch;
   batch_query_ = &query;
-  std::shared_ptr<BoundQuery> bound = BindNested(query, UseOf(&query));
+  std::shared_ptr<BoundQuery> bound = subqueries_.BindNested(query, subqueries_.UseOf(&query));
   batch_ = nullptr;
   if (batch.keys.empty()) return;
   batch.query = bound.get();
   node->set_batch(std::move(batch));
 }
 
-/// Removes the correlated equalities from the block's conditions and groups by their inner sides.
-/// Returns false if there are no such equalities, or if other outer references remain.
-bool Binder::GroupByOuterKeys(QueryBlock* block, BoundQuery* query) {
+bool Decorrelator::GroupByOuterKeys(QueryBlock* block, BoundQuery* query) {
   std::vector<ColumnExpr*> moved;
   std::vector<Expression*> retained;
   SubqueryBatch batch;
@@ -71,7 +67,7 @@ bool Binder::GroupByOuterKeys(QueryBlock* block, BoundQuery* query) {
     block->group_outputs.push_back(-1);
     OutputColumn key;
     key.type = key.info.type = block->group_by[k]->type();
-    block->output.push_back(arena()->New<SlotExpr>(k, 0, key.type));
+    block->output.push_back(state_.arena()->New<SlotExpr>(k, 0, key.type));
     query->columns.push_back(std::move(key));
   }
   block->visible = static_cast<uint32_t>(block->output.size());

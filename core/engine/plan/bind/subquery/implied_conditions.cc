@@ -1,17 +1,12 @@
-// Derives conditions from the subqueries of WHERE that allow index lookups on the outer table.
-//
-//   ... FROM a WHERE EXISTS (SELECT ... FROM b WHERE b.k = a.k AND b.v > a.v AND b.w = 1)
-//
-// This implies a.k IN (SELECT b.k FROM b WHERE b.w = 1), which is uncorrelated. If b is small and a
-// is large, the optimizer looks up these values in an index of a. The original condition is still
-// evaluated for the rows that are found. No join is added that could duplicate a row, so this works
-// for UPDATE and DELETE as well as SELECT. Similarly, (x, y) IN (...) implies one condition for x
-// and one for y.
+#include "core/engine/plan/bind/subquery/implied_conditions.h"
+
 #include <algorithm>
 
 #include "core/engine/plan/bind/apply_hints.h"
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/expression/name_resolver.h"
 #include "core/engine/plan/bind/subquery/correlation.h"
+#include "core/engine/plan/bind/subquery/rebind_budget.h"
+#include "core/engine/plan/bind/subquery/subquery_binder.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/expression/subquery.h"
 #include "core/engine/plan/physical/row_nodes.h"
@@ -57,7 +52,12 @@ bool CanDropConditions(const sql::QueryExpression& syntax, const BoundQuery& que
 
 }  // namespace
 
-void Binder::AddImplied(const sql::Expression& condition, Expression* bound, Scope* scope) {
+ImpliedConditions::ImpliedConditions(BindState& state, NameResolver& names,
+                                     SubqueryBinder& subqueries, RebindBudget& rebinds)
+    : state_(state), names_(names), subqueries_(subqueries), rebinds_(rebinds) {}
+
+void ImpliedConditions::AddImplied(const sql::Expression& condition, Expression* bound,
+                                   Scope* scope) {
   const auto* subquery = dynamic_cast<const SubqueryExpr*>(bound);
   const sql::QueryExpression* syntax = PredicateSubquery(condition);
   if (subquery == nullptr || syntax == nullptr || subquery->kind() == SubqueryKind::kQuantified ||
@@ -72,15 +72,15 @@ void Binder::AddImplied(const sql::Expression& condition, Expression* bound, Sco
   if (keys->outer_references.empty()) {
     if (sides.size() < 2) return;  // It already has the form column IN (subquery).
   } else {
-    if (!MayRebind() || !CanDropConditions(*syntax, *keys)) return;
+    if (!rebinds_.MayRebind() || !CanDropConditions(*syntax, *keys)) return;
     sides = OuterSides(*subquery);
     if (std::ranges::none_of(sides, is_indexed)) return;
-    const Rebinding again(this);
-    Scope* const scope_before = std::exchange(scope_, scope);
+    const RebindBudget::Attempt again(&rebinds_);
+    Scope* const scope_before = std::exchange(state_.position.scope, scope);
     const sql::QueryExpression* const query_before = std::exchange(keys_query_, syntax);
-    keys = BindNested(*syntax, UseOf(syntax)).get();
+    keys = subqueries_.BindNested(*syntax, subqueries_.UseOf(syntax)).get();
     keys_query_ = query_before;
-    scope_ = scope_before;
+    state_.position.scope = scope_before;
     if (keys->root == nullptr || keys->columns.size() != sides.size()) return;
   }
   for (uint32_t c = 0; c < sides.size(); c++) {
@@ -88,27 +88,26 @@ void Binder::AddImplied(const sql::Expression& condition, Expression* bound, Sco
   }
 }
 
-/// Adds the implied condition `operand` IN (SELECT column FROM query) to `block`.
-void Binder::AddImpliedIn(const Expression& operand, const BoundQuery& query, uint32_t column,
-                          QueryBlock* block) {
+void ImpliedConditions::AddImpliedIn(const Expression& operand, const BoundQuery& query,
+                                     uint32_t column, QueryBlock* block) {
   const OutputColumn& values = query.columns[column];
   if (!HashComparable(operand.type(), values.type)) return;
-  auto* root = arena()->New<Project>(
-      query.root, std::vector<Expression*>{arena()->New<SlotExpr>(column, 0, values.type)});
+  auto* root = state_.arena()->New<Project>(
+      query.root, std::vector<Expression*>{state_.arena()->New<SlotExpr>(column, 0, values.type)});
   root->estimated_rows = query.root->estimated_rows;
   root->estimated_cost = query.root->estimated_cost;
-  auto* projection = arena()->New<BoundQuery>();
+  auto* projection = state_.arena()->New<BoundQuery>();
   projection->columns.push_back(values);
   projection->root = root;
   projection->level = query.level;
   const auto& outer = static_cast<const ColumnExpr&>(operand);
-  block->implied.push_back(NewIn({NewColumn(outer.table(), outer.ordinal())}, projection));
+  block->implied.push_back(
+      subqueries_.NewIn({names_.NewColumn(outer.table(), outer.ordinal())}, projection));
 }
 
-/// Removes the correlated conditions, and appends the inner side of each correlated equality to the
-/// select list, after the items of IN. Returns false if other outer references remain.
-bool Binder::SelectOuterKeys(QueryBlock* block, BoundQuery* query) {
-  const size_t items = UseOf(keys_query_) == SubqueryUse::kExistence ? 0 : block->visible;
+bool ImpliedConditions::SelectOuterKeys(QueryBlock* block, BoundQuery* query) {
+  const size_t items =
+      subqueries_.UseOf(keys_query_) == SubqueryUse::kExistence ? 0 : block->visible;
   block->output.resize(items);
   query->columns.resize(items);
   std::vector<Expression*> retained;

@@ -1,13 +1,12 @@
-// Converts EXISTS and IN to joins. A correlated subquery over one table that is a conjunct of WHERE
-// becomes a semijoin with that table, and NOT EXISTS becomes an antijoin. The optimizer can then
-// choose between an index and a hash table, instead of reading the table for each outer row.
-//
-// The following are not converted: NOT IN, because any NULL affects its result; subqueries with
-// grouping, LIMIT or locking clauses; and uncorrelated subqueries, which run only once anyway.
+#include "core/engine/plan/bind/subquery/semi_join_converter.h"
+
 #include <algorithm>
 
 #include "core/engine/plan/bind/apply_hints.h"
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/expression/condition_binder.h"
+#include "core/engine/plan/bind/expression/expression_binder.h"
+#include "core/engine/plan/bind/from/from_binder.h"
+#include "core/engine/plan/bind/subquery/subquery_binder.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/model_call.h"
 #include "core/engine/plan/expression/nodes.h"
@@ -76,9 +75,18 @@ const sql::QueryExpression* JoinCandidate(const sql::Expression& condition) {
   return syntax.query != nullptr && IsSimple(*syntax.query) ? syntax.query : nullptr;
 }
 
-bool Binder::TryConvertToSemiJoin(const sql::Expression& condition, Expression* bound,
-                                  Scope* scope) {
-  if (semi_joins_ == nullptr || !MayRebind()) return false;
+SemiJoinConverter::SemiJoinConverter(BindState& state, ExpressionBinder& expressions,
+                                     ConditionBinder& conditions, SubqueryBinder& subqueries,
+                                     FromBinder& from)
+    : state_(state),
+      expressions_(expressions),
+      conditions_(conditions),
+      subqueries_(subqueries),
+      from_(from) {}
+
+bool SemiJoinConverter::TryConvertToSemiJoin(const sql::Expression& condition, Expression* bound,
+                                             Scope* scope) {
+  if (state_.position.semi_joins == nullptr || !subqueries_.rebinds().MayRebind()) return false;
   const SemiJoinSyntax syntax = Recognize(condition);
   if (syntax.query == nullptr || !IsSimple(*syntax.query)) return false;
   const auto& select = sql::As<sql::QuerySpecification>(*syntax.query->body);
@@ -89,18 +97,18 @@ bool Binder::TryConvertToSemiJoin(const sql::Expression& condition, Expression* 
   const SubqueryExpr* subquery = SubqueryOf(bound);
   if (subquery == nullptr || !CanJoin(*subquery)) return false;
   if (scope->block->tables.size() + 1 >= kMaxTablesPerBlock) return false;
-  rebinds_++;
-  std::erase(memory_.blocks, &subquery->query().blocks.front());
+  subqueries_.rebinds().CountRebind();
+  std::erase(state_.memory.blocks, &subquery->query().blocks.front());
   AddSemiJoin(select, syntax.operand, syntax.kind, scope);
   return true;
 }
 
-void Binder::AddSemiJoin(const sql::QuerySpecification& select, const sql::Expression* operand,
-                         JoinKind kind, Scope* scope) {
-  JoinNest* nest = std::exchange(semi_joins_, nullptr);
+void SemiJoinConverter::AddSemiJoin(const sql::QuerySpecification& select,
+                                    const sql::Expression* operand, JoinKind kind, Scope* scope) {
+  JoinNest* nest = std::exchange(state_.position.semi_joins, nullptr);
   // The first binding already recorded them.
-  const size_t used_tables = memory_.used_tables.size();
-  auto* inner = arena()->New<Scope>();
+  const size_t used_tables = state_.memory.used_tables.size();
+  auto* inner = state_.arena()->New<Scope>();
   inner->parent = scope;
   inner->block = scope->block;
   inner->ctes = scope->ctes;
@@ -109,20 +117,23 @@ void Binder::AddSemiJoin(const sql::QuerySpecification& select, const sql::Expre
   join.inner = std::make_unique<JoinNest>();
   join.kind = kind;
   std::vector<Expression*> outer_conditions = std::exchange(scope->block->conditions, {});
-  outer_join_depth_++;
-  BindTables(*select.from, select.hints, inner, join.inner.get());
-  outer_join_depth_--;
+  state_.position.outer_join_depth++;
+  from_.BindTables(*select.from, select.hints, inner, join.inner.get());
+  state_.position.outer_join_depth--;
   // The conditions that were added come from a merged view, and belong to the join.
   join.on = std::exchange(scope->block->conditions, std::move(outer_conditions));
-  if (select.where != nullptr) BindConjuncts(*select.where, inner, Clause::kWhere, &join.on);
+  if (select.where != nullptr)
+    conditions_.BindConjuncts(*select.where, inner, Clause::kWhere, &join.on);
   if (operand != nullptr) {
-    Expression* item = BindScalarIn(*select.items[0].expression, inner, Clause::kWhere);
-    join.on.push_back(
-        Compare(sql::BinaryOperator::kEqual, BindScalarIn(*operand, scope, Clause::kWhere), item));
+    Expression* item =
+        expressions_.BindScalarIn(*select.items[0].expression, inner, Clause::kWhere);
+    join.on.push_back(expressions_.operators().Compare(
+        sql::BinaryOperator::kEqual, expressions_.BindScalarIn(*operand, scope, Clause::kWhere),
+        item));
   }
-  memory_.used_tables.resize(used_tables);
+  state_.memory.used_tables.resize(used_tables);
   nest->outer_joins.push_back(std::move(join));
-  semi_joins_ = nest;
+  state_.position.semi_joins = nest;
 }
 
 }  // namespace sixfold::plan

@@ -1,5 +1,8 @@
-// Binds the subqueries in expressions: scalar, EXISTS, IN, ANY and ALL.
-#include "core/engine/plan/bind/binder.h"
+#include "core/engine/plan/bind/subquery/subquery_binder.h"
+
+#include "core/engine/plan/bind/call/call_builder.h"
+#include "core/engine/plan/bind/expression/expression_binder.h"
+#include "core/engine/plan/bind/query_binder.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/expression/subquery.h"
@@ -37,90 +40,91 @@ types::DataType BooleanType() {
 
 }  // namespace
 
-Binder::Rebinding::Rebinding(Binder* binder)
-    : binder_(*binder),
-      blocks_(binder->memory_.blocks.size()),
-      used_tables_(binder->memory_.used_tables.size()),
-      selects_(binder->select_count_) {
-  binder_.rebinds_++;
-}
+SubqueryBinder::SubqueryBinder(BindState& state, OptimizerContext& optimizer, CallBuilder& calls,
+                               NameResolver& names, ExpressionBinder& expressions,
+                               QueryBinder& queries)
+    : state_(state),
+      calls_(calls),
+      expressions_(expressions),
+      queries_(queries),
+      rebinds_(state),
+      decorrelator_(state, *this, rebinds_),
+      implied_conditions_(state, names, *this, rebinds_),
+      probes_(state, optimizer, calls, *this, rebinds_) {}
 
-Binder::Rebinding::~Rebinding() {
-  binder_.memory_.blocks.resize(blocks_);
-  binder_.memory_.used_tables.resize(used_tables_);
-  binder_.select_count_ = selects_;
-}
-
-std::shared_ptr<BoundQuery> Binder::BindNested(const sql::QueryExpression& query, SubqueryUse use) {
-  if (use != SubqueryUse::kRows) subquery_uses_.try_emplace(&query, use);
-  const Clause saved_clause = clause_;
-  const bool saved_aggregate = inside_aggregate_;
-  const bool saved_aliases = aliases_visible_;
-  const txn::LockMode saved_lock = forced_lock;
-  forced_lock = txn::LockMode::kNone;
-  inside_aggregate_ = false;
-  const ScopedIncrement within(&subquery_depth_);
-  auto bound = BindQuery(query, scope_, level_ + 1, scope_ != nullptr ? scope_->ctes : nullptr);
-  inside_aggregate_ = saved_aggregate;
-  forced_lock = saved_lock;
-  clause_ = saved_clause;
-  aliases_visible_ = saved_aliases;
+std::shared_ptr<BoundQuery> SubqueryBinder::BindNested(const sql::QueryExpression& query,
+                                                       SubqueryUse use) {
+  if (use != SubqueryUse::kRows) RecordUse(&query, use);
+  const Clause saved_clause = state_.position.clause;
+  const bool saved_aggregate = state_.position.inside_aggregate;
+  const bool saved_aliases = state_.position.aliases_visible;
+  state_.position.inside_aggregate = false;
+  const ScopedIncrement within(&state_.nesting.subquery_depth);
+  auto bound =
+      queries_.BindQuery(query, state_.position.scope, state_.position.level + 1,
+                         state_.position.scope != nullptr ? state_.position.scope->ctes : nullptr);
+  state_.position.inside_aggregate = saved_aggregate;
+  state_.position.clause = saved_clause;
+  state_.position.aliases_visible = saved_aliases;
   SetRole(bound.get(), bound->outer_references.empty() ? "SUBQUERY" : "DEPENDENT SUBQUERY");
-  bound->volatile_result |= !memory_.optimized && !bound->outer_references.empty();
-  has_dependent_item_ |=
-      subquery_depth_ == 1 && clause_ == Clause::kSelect && !bound->outer_references.empty();
-  arena()->New<std::shared_ptr<BoundQuery>>(bound);
+  bound->volatile_result |= !state_.memory.optimized && !bound->outer_references.empty();
+  has_dependent_item_ |= state_.nesting.subquery_depth == 1 &&
+                         state_.position.clause == Clause::kSelect &&
+                         !bound->outer_references.empty();
+  state_.arena()->New<std::shared_ptr<BoundQuery>>(bound);
   return bound;
 }
 
-Expression* Binder::BindExists(const sql::Exists& exists) {
+Expression* SubqueryBinder::BindExists(const sql::Exists& exists) {
   const bool may_join = exists.query == join_candidate_;
   auto query = BindNested(*exists.query, SubqueryUse::kExistence);
   types::DataType type = BooleanType();
   type.nullable = query->columns[0].type.nullable;
-  auto* node =
-      arena()->New<SubqueryExpr>(SubqueryKind::kExists, query.get(), std::move(type), NewState());
-  if (!may_join) AddBatch(*exists.query, node);
+  auto* node = state_.arena()->New<SubqueryExpr>(SubqueryKind::kExists, query.get(),
+                                                 std::move(type), state_.NewState());
+  if (!may_join) decorrelator_.AddBatch(*exists.query, node);
   return node;
 }
 
-Expression* Binder::BindScalarSubquery(const sql::Subquery& subquery) {
+Expression* SubqueryBinder::BindScalarSubquery(const sql::Subquery& subquery) {
   auto query = BindNested(*subquery.query);
   types::DataType type = query->columns[0].type;
   const bool is_nullable = type.nullable;
   type.nullable = true;
-  auto* node = arena()->New<SubqueryExpr>(SubqueryKind::kScalar, query.get(), type, NewState());
+  auto* node = state_.arena()->New<SubqueryExpr>(SubqueryKind::kScalar, query.get(), type,
+                                                 state_.NewState());
   type.nullable = is_nullable || !node->IsSingleExpression();
   node->set_type(std::move(type));
   node->set_coercibility(query->columns[0].coercibility);
-  AddBatch(*subquery.query, node);
+  decorrelator_.AddBatch(*subquery.query, node);
   return node;
 }
 
-Expression* Binder::BindInSubquery(const sql::InSubquery& in) {
-  Expression* operand = Bind(*in.operand);
-  std::vector<Expression*> left = RowItems(operand);
+Expression* SubqueryBinder::BindInSubquery(const sql::InSubquery& in) {
+  Expression* operand = expressions_.Bind(*in.operand);
+  std::vector<Expression*> left = expressions_.RowItems(operand);
   if (left.empty()) left.push_back(operand);
   auto query = BindNested(*in.query, SubqueryUse::kUnordered);
   if (query->columns.size() != left.size())
     throw MakeError(ErrorCode::kOperandColumns, left.size());
   SubqueryExpr* node = NewIn(std::move(left), query.get());
-  AddProbe(*in.query, node);
-  return in.negated ? Call("not", {node}) : node;
+  probes_.AddProbe(*in.query, node);
+  return in.negated ? calls_.Call("not", {node}) : node;
 }
 
-SubqueryExpr* Binder::NewIn(std::vector<Expression*> left, BoundQuery* query) {
-  auto* node = arena()->New<SubqueryExpr>(SubqueryKind::kIn, query, BooleanType(), NewState());
+SubqueryExpr* SubqueryBinder::NewIn(std::vector<Expression*> left, BoundQuery* query) {
+  auto* node =
+      state_.arena()->New<SubqueryExpr>(SubqueryKind::kIn, query, BooleanType(), state_.NewState());
   std::vector<Expression*> compares;
-  bool hashable = memory_.optimized;
+  bool hashable = state_.memory.optimized;
   for (uint32_t i = 0; i < left.size(); i++) {
-    auto* a = arena()->New<SlotExpr>(0, 0, left[i]->type());
-    auto* b = arena()->New<SlotExpr>(1, 0, query->columns[i].type);
+    auto* a = state_.arena()->New<SlotExpr>(0, 0, left[i]->type());
+    auto* b = state_.arena()->New<SlotExpr>(1, 0, query->columns[i].type);
     a->set_coercibility(left[i]->coercibility());
     b->set_coercibility(query->columns[i].coercibility);
-    compares.push_back(Call("=", {a, b}));
+    compares.push_back(calls_.Call("=", {a, b}));
     hashable = hashable && HashComparable(left[i]->type(), query->columns[i].type);
-    left[i] = CacheConstant(left[i]);
+    left[i] = calls_.CacheConstant(left[i]);
   }
   node->set_left(std::move(left));
   node->set_compares(std::move(compares));
@@ -128,38 +132,43 @@ SubqueryExpr* Binder::NewIn(std::vector<Expression*> left, BoundQuery* query) {
   return node;
 }
 
-Expression* Binder::BindQuantified(const sql::Quantified& quantified) {
+Expression* SubqueryBinder::BindQuantified(const sql::Quantified& quantified) {
   const bool equal = quantified.op == sql::BinaryOperator::kEqual && !quantified.all;
   const bool none = quantified.op == sql::BinaryOperator::kNotEqual && quantified.all;
   if (equal || none) {  // = ANY is equivalent to IN, and <> ALL to NOT IN.
-    auto* in = arena()->New<sql::InSubquery>();
+    auto* in = state_.arena()->New<sql::InSubquery>();
     in->operand = quantified.left;
     in->query = quantified.query;
     in->negated = none;
     return BindInSubquery(*in);
   }
-  Expression* operand = Bind(*quantified.left);
-  std::vector<Expression*> left = RowItems(operand);
+  Expression* operand = expressions_.Bind(*quantified.left);
+  std::vector<Expression*> left = expressions_.RowItems(operand);
   if (left.empty()) left.push_back(operand);
   auto query = BindNested(*quantified.query, SubqueryUse::kUnordered);
   if (query->columns.size() != left.size())
     throw MakeError(ErrorCode::kOperandColumns, left.size());
-  auto* node =
-      arena()->New<SubqueryExpr>(SubqueryKind::kQuantified, query.get(), BooleanType(), NewState());
+  auto* node = state_.arena()->New<SubqueryExpr>(SubqueryKind::kQuantified, query.get(),
+                                                 BooleanType(), state_.NewState());
   if (left.size() > 1) throw MakeError(ErrorCode::kOperandColumns, 1);
   std::vector<Expression*> compares;
   for (uint32_t i = 0; i < left.size(); i++) {
-    auto* a = arena()->New<SlotExpr>(0, 0, left[i]->type());
-    auto* b = arena()->New<SlotExpr>(1, 0, query->columns[i].type);
+    auto* a = state_.arena()->New<SlotExpr>(0, 0, left[i]->type());
+    auto* b = state_.arena()->New<SlotExpr>(1, 0, query->columns[i].type);
     a->set_coercibility(left[i]->coercibility());
     b->set_coercibility(query->columns[i].coercibility);
-    compares.push_back(Call(ComparisonName(quantified.op), {a, b}));
-    left[i] = CacheConstant(left[i]);
+    compares.push_back(calls_.Call(ComparisonName(quantified.op), {a, b}));
+    left[i] = calls_.CacheConstant(left[i]);
   }
   node->set_left(std::move(left));
   node->set_compares(std::move(compares));
   node->set_all(quantified.all);
   return node;
+}
+
+SubqueryUse SubqueryBinder::UseOf(const sql::QueryExpression* query) const {
+  const auto found = subquery_uses_.find(query);
+  return found == subquery_uses_.end() ? SubqueryUse::kRows : found->second;
 }
 
 }  // namespace sixfold::plan

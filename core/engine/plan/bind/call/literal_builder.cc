@@ -1,9 +1,9 @@
-// Converts literals to values, with the types that MySQL gives them.
+#include "core/engine/plan/bind/call/literal_builder.h"
+
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
 
-#include "core/engine/plan/bind/binder.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/session_context.h"
@@ -83,14 +83,17 @@ std::string_view IntroducedText(std::string_view text, const types::Charset& cha
 
 }  // namespace
 
-Expression* Binder::IntLiteral(int64_t value) {
+LiteralBuilder::LiteralBuilder(BindState& state) : state_(state) {}
+
+Expression* LiteralBuilder::IntLiteral(int64_t value) {
   const size_t digits = std::to_string(value).size() - (value < 0 ? 1 : 0);
-  auto* literal = arena()->New<LiteralExpr>(Value::Int(value), LiteralInteger(digits, false));
+  auto* literal =
+      state_.arena()->New<LiteralExpr>(Value::Int(value), LiteralInteger(digits, false));
   literal->set_coercibility(5);
   return literal;
 }
 
-Expression* Binder::BoolLiteral(bool value) {
+Expression* LiteralBuilder::BoolLiteral(bool value) {
   Expression* literal = IntLiteral(value);
   DataType type = literal->type();
   type.length = 1;
@@ -99,45 +102,62 @@ Expression* Binder::BoolLiteral(bool value) {
   return literal;
 }
 
-Expression* Binder::NullLiteral() {
-  auto* literal = arena()->New<LiteralExpr>(Value::Null(), DataType());
+Expression* LiteralBuilder::UnsignedLiteral(uint64_t value) {
+  auto* literal = state_.arena()->New<LiteralExpr>(Value::Uint(value), LiteralInteger(20, true));
+  literal->set_coercibility(5);
+  return literal;
+}
+
+Expression* LiteralBuilder::Utf8StringLiteral(std::string_view text) {
+  const DataType type{.id = TypeId::kVarchar,
+                      .nullable = false,
+                      .length = UINT16_MAX,
+                      .collation = &types::kUtf8mb4Collation};
+  return state_.arena()->New<LiteralExpr>(Value::String(state_.arena()->Copy(text)), type);
+}
+
+Expression* LiteralBuilder::NullLiteral() {
+  auto* literal = state_.arena()->New<LiteralExpr>(Value::Null(), DataType());
   literal->set_coercibility(6);
   return literal;
 }
 
-Expression* Binder::StringLiteral(std::string_view text) {
-  const types::Collation* collation =
-      definition_depth_ > 0 ? &types::kUtf8mb4Collation : session_.connection_collation();
-  return arena()->New<LiteralExpr>(Value::String(arena()->Copy(text)),
-                                   LiteralText(collation, text));
+Expression* LiteralBuilder::StringLiteral(std::string_view text) {
+  const types::Collation* collation = state_.nesting.definition_depth > 0
+                                          ? &types::kUtf8mb4Collation
+                                          : state_.session.connection_collation();
+  return state_.arena()->New<LiteralExpr>(Value::String(state_.arena()->Copy(text)),
+                                          LiteralText(collation, text));
 }
 
-Expression* Binder::NumberLiteral(const sql::Literal& literal, bool negative) {
+Expression* LiteralBuilder::NumberLiteral(const sql::Literal& literal, bool negative) {
   Expression* made = nullptr;
   switch (literal.type) {
     case sql::LiteralType::kInteger: {
       const size_t digits = std::to_string(literal.integer).size();
       if (negative) {
         if (literal.integer > uint64_t{1} << 63) {
-          auto* decimal = arena()->New<Decimal>(Decimal::FromUint(literal.integer).Negated());
-          made = arena()->New<LiteralExpr>(Value::DecimalRef(decimal), LiteralDecimal(*decimal));
+          auto* decimal =
+              state_.arena()->New<Decimal>(Decimal::FromUint(literal.integer).Negated());
+          made = state_.arena()->New<LiteralExpr>(Value::DecimalRef(decimal),
+                                                  LiteralDecimal(*decimal));
         } else {
-          made = arena()->New<LiteralExpr>(Value::Int(static_cast<int64_t>(0 - literal.integer)),
-                                           LiteralInteger(digits, false));
+          made = state_.arena()->New<LiteralExpr>(
+              Value::Int(static_cast<int64_t>(0 - literal.integer)), LiteralInteger(digits, false));
         }
       } else {
         const bool is_unsigned = literal.integer > INT64_MAX;
-        made = arena()->New<LiteralExpr>(is_unsigned
-                                             ? Value::Uint(literal.integer)
-                                             : Value::Int(static_cast<int64_t>(literal.integer)),
-                                         LiteralInteger(digits, is_unsigned));
+        made = state_.arena()->New<LiteralExpr>(
+            is_unsigned ? Value::Uint(literal.integer)
+                        : Value::Int(static_cast<int64_t>(literal.integer)),
+            LiteralInteger(digits, is_unsigned));
       }
       break;
     }
     case sql::LiteralType::kDecimal: {
       const Decimal value = Decimal::FromLiteral(literal.text);
-      auto* stored = arena()->New<Decimal>(negative ? value.Negated() : value);
-      made = arena()->New<LiteralExpr>(Value::DecimalRef(stored), LiteralDecimal(*stored));
+      auto* stored = state_.arena()->New<Decimal>(negative ? value.Negated() : value);
+      made = state_.arena()->New<LiteralExpr>(Value::DecimalRef(stored), LiteralDecimal(*stored));
       break;
     }
     case sql::LiteralType::kFloat: {
@@ -150,7 +170,7 @@ Expression* Binder::NumberLiteral(const sql::Literal& literal, bool negative) {
       const double value = std::strtod(std::string(literal.text).c_str(), nullptr);
       if (!std::isfinite(value))
         throw MakeError(ErrorCode::kIllegalValueForType, "double", std::string(literal.text));
-      made = arena()->New<LiteralExpr>(Value::Double(negative ? -value : value), type);
+      made = state_.arena()->New<LiteralExpr>(Value::Double(negative ? -value : value), type);
       break;
     }
     default:
@@ -160,11 +180,11 @@ Expression* Binder::NumberLiteral(const sql::Literal& literal, bool negative) {
   return made;
 }
 
-Expression* Binder::BindNegatedLiteral(const sql::Literal& literal) {
+Expression* LiteralBuilder::BindNegatedLiteral(const sql::Literal& literal) {
   return NumberLiteral(literal, true);
 }
 
-Expression* Binder::BindLiteral(const sql::Literal& literal) {
+Expression* LiteralBuilder::BindLiteral(const sql::Literal& literal) {
   switch (literal.type) {
     case sql::LiteralType::kNull:
       return NullLiteral();
@@ -188,49 +208,11 @@ Expression* Binder::BindLiteral(const sql::Literal& literal) {
   return NullLiteral();
 }
 
-namespace {
-
-/// Returns true if the call is IF or CASE and `argument` is one of its possible results.
-bool ReturnsArgument(const FunctionCall& call, size_t argument) {
-  const std::string_view name = call.def().name;
-  if (name == "if") return argument > 0;
-  return name == "case" && (argument % 2 == 1 || argument + 1 == call.args().size());
-}
-
-}  // namespace
-
-Expression* Binder::HexToNumber(Expression* expression) {
-  if (const auto* call = dynamic_cast<FunctionCall*>(expression)) {
-    if (!call->type().IsString()) return expression;
-    std::vector<Expression*> args(call->args().begin(), call->args().end());
-    for (size_t i = 0; i < args.size(); ++i) {
-      if (ReturnsArgument(*call, i)) args[i] = HexToNumber(args[i]);
-    }
-    return std::ranges::equal(args, call->args()) ? expression : CallDef(&call->def(), args);
-  }
-  const auto* literal = dynamic_cast<LiteralExpr*>(expression);
-  if (literal == nullptr || !literal->is_hex()) return expression;
-  uint64_t number = 0;
-  // It warns when evaluated.
-  if (literal->value().bytes().size() > sizeof(number)) return expression;
-  for (const char c : literal->value().bytes()) number = number << 8 | static_cast<uint8_t>(c);
-  auto* made = arena()->New<LiteralExpr>(Value::Uint(number), LiteralInteger(20, true));
-  made->set_coercibility(5);
-  return made;
-}
-
-Expression* Binder::DateTextToNumber(Expression* expression) {
-  const auto* call = dynamic_cast<const FunctionCall*>(expression);
-  if (call == nullptr || !call->type().IsString()) return expression;
-  if (call->def().name == "dayname") return Call("weekday", {call->args()[0]});
-  const bool dated = call->def().name == "date_add" || call->def().name == "date_sub";
-  return dated ? Call("date text", {expression}) : expression;
-}
-
-Expression* Binder::TextLiteral(const sql::Literal& literal) {
+Expression* LiteralBuilder::TextLiteral(const sql::Literal& literal) {
   // A table definition means the same in every session.
-  const types::Collation* collation =
-      definition_depth_ > 0 ? &types::kUtf8mb4Collation : session_.connection_collation();
+  const types::Collation* collation = state_.nesting.definition_depth > 0
+                                          ? &types::kUtf8mb4Collation
+                                          : state_.session.connection_collation();
   if (!literal.introducer.empty()) {
     const types::Charset* charset = types::FindCharset(literal.introducer);
     if (charset == nullptr)
@@ -239,36 +221,36 @@ Expression* Binder::TextLiteral(const sql::Literal& literal) {
   } else if (literal.type != sql::LiteralType::kString) {
     collation = &types::kBinaryCollation;
   }
-  std::string_view text = arena()->Copy(literal.text);
+  std::string_view text = state_.arena()->Copy(literal.text);
   if (!literal.introducer.empty() && literal.type == sql::LiteralType::kString) {
     // Expressions in the catalog are in UTF-8, regardless of the client's character set.
-    const bool stored = InView() || definition_depth_ > 0;
-    text = TextAsSent(text, stored ? nullptr : session_.client_collation(), arena());
+    const bool stored = state_.InView() || state_.nesting.definition_depth > 0;
+    text = TextAsSent(text, stored ? nullptr : state_.session.client_collation(), state_.arena());
   }
-  if (!literal.introducer.empty()) text = IntroducedText(text, *collation->charset, arena());
+  if (!literal.introducer.empty()) text = IntroducedText(text, *collation->charset, state_.arena());
   if (literal.type == sql::LiteralType::kString && literal.introducer.empty() &&
       collation->charset != &types::kUtf8mb4Charset && !collation->IsBinary()) {
     std::string converted;
     types::ConvertCharset(text, types::kUtf8mb4Charset, *collation->charset, &converted);
-    text = arena()->Copy(converted);
+    text = state_.arena()->Copy(converted);
   }
   DataType type = LiteralText(collation, text);
   if (collation->IsBinary() && literal.type != sql::LiteralType::kString) {
     type.id = TypeId::kVarbinary;
     type.is_unsigned = literal.introducer.empty();  // It is a number in a numeric context.
-    auto* made = arena()->New<LiteralExpr>(Value::String(text), type);
+    auto* made = state_.arena()->New<LiteralExpr>(Value::String(text), type);
     made->set_hex(literal.introducer.empty());
     return made;
   }
-  return arena()->New<LiteralExpr>(Value::String(text), type);
+  return state_.arena()->New<LiteralExpr>(Value::String(text), type);
 }
 
-Expression* Binder::TemporalLiteral(const sql::Literal& literal) {
+Expression* LiteralBuilder::TemporalLiteral(const sql::Literal& literal) {
   types::ParsedTemporal parsed;
   DataType type;
   type.nullable = false;
   Value value;
-  const types::DateRules rules = types::DateRulesOf(session_.sql_mode());
+  const types::DateRules rules = types::DateRulesOf(state_.session.sql_mode());
   if (literal.type == sql::LiteralType::kTime) {
     const bool ok = types::ParseTime(literal.text, &parsed) && !parsed.warnings.any() &&
                     parsed.value.kind == types::TemporalKind::kTime;
@@ -286,12 +268,12 @@ Expression* Binder::TemporalLiteral(const sql::Literal& literal) {
     if (!ok)
       throw MakeError(ErrorCode::kWrongValue, date ? "DATE" : "DATETIME",
                       std::string(literal.text));
-    types::WarnDeprecatedDelimiter(parsed, literal.text, &session_.diagnostics());
+    types::WarnDeprecatedDelimiter(parsed, literal.text, &state_.session.diagnostics());
     type.id = date ? TypeId::kDate : TypeId::kDatetime;
     type.scale = date ? uint8_t{0} : static_cast<uint8_t>(FractionDigits(parsed));
     if (parsed.has_offset) {  // Convert to the session's time zone.
-      const types::TimeZone* zone = types::TimeZone::Find(session_.time_zone());
-      const types::ConversionContext conversion{.time_zone = zone, .arena = arena()};
+      const types::TimeZone* zone = types::TimeZone::Find(state_.session.time_zone());
+      const types::ConversionContext conversion{.time_zone = zone, .arena = state_.arena()};
       const DataType text{.id = TypeId::kVarchar, .collation = &types::kUtf8mb4Collation};
       types::ToDatetime(Value::String(literal.text), text, rules, conversion, &parsed.value);
     } else if (parsed.nanoseconds > 0) {
@@ -300,7 +282,7 @@ Expression* Binder::TemporalLiteral(const sql::Literal& literal) {
     value = date ? Value::Date(types::PackDate(parsed.value))
                  : Value::Datetime(types::PackDatetime(parsed.value));
   }
-  auto* made = arena()->New<LiteralExpr>(value, type);
+  auto* made = state_.arena()->New<LiteralExpr>(value, type);
   made->set_coercibility(5);
   return made;
 }
