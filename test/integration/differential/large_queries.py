@@ -92,6 +92,24 @@ class LargeQueries(IntegrationTest):
                     cursor.execute(f"SET sixfold_optimizer = ON, aurora_pq_force = {parallel}")
                     self.assertEqual(self.rows(cursor, sql), expected)
 
+    def test_parallel_workers_finish_without_the_session(self):
+        """A worker that needs the session falls back to the serial plan, which only the status variables reveal."""
+        with self.cursor() as cursor:
+            cursor.execute("CREATE TABLE t (id INT PRIMARY KEY, n INT, day DATE)")
+            cursor.executemany("INSERT INTO t VALUES (%s, %s, %s)", [(i, i % 97, f"2024-{i % 12 + 1}-15") for i in range(20000)])
+            status = "SHOW SESSION STATUS LIKE 'Aurora_pq_request_%'"
+            for sql in ("SELECT n, AVG(id / 3) FROM t GROUP BY n",
+                        "SELECT id FROM t WHERE CONCAT(MONTHNAME(day), n) = 'May5' AND WEEK(day) > 1",
+                        "SELECT SUM(b.n) FROM t a JOIN t b ON b.id = a.n WHERE UNIX_TIMESTAMP(a.day) > 0"):
+                with self.subTest(sql=sql):
+                    cursor.execute("SET aurora_parallel_query = OFF, aurora_pq_force = OFF")
+                    expected, before = self.rows(cursor, sql), dict(self.rows(cursor, status))
+                    cursor.execute("SET aurora_parallel_query = ON, aurora_pq_force = ON")
+                    self.assertEqual(self.rows(cursor, sql), expected)
+                    after = dict(self.rows(cursor, status))
+                    self.assertGreater(int(after["Aurora_pq_request_executed"]), int(before["Aurora_pq_request_executed"]))
+                    self.assertEqual(after["Aurora_pq_request_failed"], "0")
+
     def test_large_join_follows_sampled_selectivity(self):
         rng = random.Random(3)
         owners = [(i, "rare" if i % 400 == 0 else "common") for i in range(8000)]
