@@ -50,6 +50,12 @@ TEST(Pagination, ContinuesAfterTheLastKeyWhileItemsChange) {
   EXPECT_THROW(Paginate(ParseForm("MaxRecords=19"), items, "Items", "Item"), AwsError);
 }
 
+TEST(ResponseText, PreservesWhiteSpaceAndTheTextAfterANullByte) {
+  const Json result{{"A", " \r\n\t\"']]>"}, {"B", std::string("x\0y\uFFFF", 6)}, {"C", ""}};
+  EXPECT_EQ(EncodeXml("R", "ns", result),
+            "<R xmlns=\"ns\"><A> &#13;\n\t\"']]&gt;</A><B>x\uFFFDy\uFFFD</B><C></C></R>\n");
+}
+
 TEST(ResponseText, EncodesOneResultAsXmlAndAsJson) {
   const Json result{{"Text", "<a&\x01\xff"},
                     {"Absent", nullptr},

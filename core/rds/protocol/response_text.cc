@@ -1,7 +1,8 @@
 #include "core/rds/protocol/response_text.h"
 
-#include <fmt/format.h>
+#include <pugixml.hpp>
 
+#include "core/aws/cloud/xml_text.h"
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 
@@ -26,55 +27,35 @@ size_t ForbiddenXmlBytes(std::string_view text) {
   return first < ' ' && first != '\t' && first != '\n' && first != '\r' ? 1 : 0;
 }
 
-std::string_view XmlEntityOf(char character) {
-  switch (character) {
-    case '&':
-      return "&amp;";
-    case '<':
-      return "&lt;";
-    case '>':
-      return "&gt;";
-    case '\r':
-      return "&#13;";
-    default:
-      return {};
-  }
-}
-
-void AppendXmlText(const Json& value, std::string* xml) {
+/// Replaces invalid UTF-8 and forbidden characters, for which pugixml does not check.
+std::string ToXmlCharacters(const Json& value) {
   const auto valid = ParseJsonText<Json>(FormatJsonLossy(value)).get<std::string>();
+  std::string text;
   for (std::string_view rest = valid; !rest.empty();) {
     const size_t forbidden = ForbiddenXmlBytes(rest);
-    const std::string_view escaped = forbidden != 0 ? kReplacementCharacter : XmlEntityOf(rest[0]);
-    xml->append(escaped.empty() ? rest.substr(0, 1) : escaped);
+    text.append(forbidden != 0 ? kReplacementCharacter : rest.substr(0, 1));
     rest.remove_prefix(std::max<size_t>(forbidden, 1));
   }
+  return text;
 }
 
-void AppendXmlElement(std::string_view name, const Json& value, std::string* xml);
-
-void AppendXmlContent(const Json& value, std::string* xml) {
+void SetXmlContent(pugi::xml_node element, const Json& value) {
+  const auto append = [&](const std::string& name, const Json& child) {
+    if (!child.is_null()) SetXmlContent(element.append_child(name.c_str()), child);
+  };
   if (value.is_string()) {
-    AppendXmlText(value, xml);
+    element.text() = ToXmlCharacters(value).c_str();
   } else if (IsTimestampValue(value)) {
-    xml->append(FormatUtcTime(value.front().get<int64_t>()));
+    element.text() = FormatUtcTime(value.front().get<int64_t>()).c_str();
   } else if (IsListValue(value)) {
-    for (const Json& item : value.front())
-      AppendXmlElement(value.begin().key().substr(1), item, xml);
+    for (const Json& item : value.front()) append(value.begin().key().substr(1), item);
   } else if (value.is_array()) {
-    for (const Json& item : value) AppendXmlElement("member", item, xml);
+    for (const Json& item : value) append("member", item);
   } else if (value.is_object()) {
-    for (const auto& [name, member] : value.items()) AppendXmlElement(name, member, xml);
+    for (const auto& [name, member] : value.items()) append(name, member);
   } else {
-    xml->append(FormatJson(value));
+    element.text() = FormatJson(value).c_str();
   }
-}
-
-void AppendXmlElement(std::string_view name, const Json& value, std::string* xml) {
-  if (value.is_null()) return;
-  xml->append(fmt::format("<{}>", name));
-  AppendXmlContent(value, xml);
-  xml->append(fmt::format("</{}>", name));
 }
 
 Json ToPlainJson(const Json& value) {
@@ -95,9 +76,11 @@ Json ToPlainJson(const Json& value) {
 }  // namespace
 
 std::string EncodeXml(std::string_view root, std::string_view xml_namespace, const Json& content) {
-  std::string xml = fmt::format("<{} xmlns=\"{}\">", root, xml_namespace);
-  AppendXmlContent(content, &xml);
-  return xml + fmt::format("</{}>\n", root);
+  pugi::xml_document document;
+  pugi::xml_node element = document.append_child(std::string(root).c_str());
+  element.append_attribute("xmlns") = std::string(xml_namespace).c_str();
+  SetXmlContent(element, content);
+  return cloud::FormatXml(element) + "\n";
 }
 
 std::string EncodeJson(const Json& content) {

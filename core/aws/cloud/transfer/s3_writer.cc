@@ -1,5 +1,6 @@
 #include "core/aws/cloud/transfer/s3_writer.h"
 
+#include <pugixml.hpp>
 #include <utility>
 
 #include "core/aws/cloud/xml_text.h"
@@ -74,12 +75,14 @@ StatusOr<HttpResponse> S3Writer::Publish(AwsCall call) const {
 }
 
 Status S3Writer::CompleteUpload(const CallLimits& limits) {
-  std::string xml = "<CompleteMultipartUpload>";
+  pugi::xml_document document;
+  pugi::xml_node upload = document.append_child("CompleteMultipartUpload");
   for (size_t i = 0; i < part_etags_.size(); ++i) {
-    xml += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", i + 1,
-                       part_etags_[i]);
+    pugi::xml_node part = upload.append_child("Part");
+    part.append_child("PartNumber").text() = i + 1;
+    part.append_child("ETag").text() = part_etags_[i].c_str();
   }
-  xml += "</CompleteMultipartUpload>";
+  const std::string xml = FormatXml(upload);
   AwsCall call{.query = {{"uploadId", upload_id_}}, .body = xml, .limits = limits};
   call.headers["content-type"] = "application/xml";
   ASSIGN_OR_RETURN(const HttpResponse response, Publish(std::move(call)));
