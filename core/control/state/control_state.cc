@@ -6,7 +6,7 @@
 namespace sixfold::control {
 namespace {
 
-constexpr size_t kMaxBytes = 16 << 20;
+constexpr size_t kMaxBytes = 256 << 20;
 constexpr std::string_view kProcessPrefix = "process/";
 
 std::string BootId() {

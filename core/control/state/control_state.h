@@ -12,8 +12,9 @@
 //   settings/<instance>     start time of its process, if that runs with outdated settings
 //   maintenance/<instance>  start (Unix time) of the last maintenance window that restarted it
 //   class/<instance>        the size class with which the instance was started
-//   clusters                the records of the run-time clusters (lifecycle/cluster_catalog.h)
-//   resources               the records that belong to no cluster (resources/resource_store.h)
+//   store/...               the store, or this host's copy of it (store/lmdb_store.h)
+//   file/applied            the text of the configuration file when this host last applied it
+//   file/started            "1" once the cluster has come up with the file that a start applied
 //   backup/settings         a checksum of the settings with which the backup process was started
 //   backup/verification     the result of the last verification of the backup
 //   pause                   present while the cluster is paused (pause/pause_record.h)
@@ -49,6 +50,8 @@ class ControlState {
   StatusOr<std::optional<std::string>> Get(std::string_view key) const { return store_->Get(key); }
   /// Stores a value durably.
   Status Put(std::string_view key, std::string_view value);
+  /// Makes several changes atomically and durably.
+  Status Write(const KeyStore::Changes& changes) { return store_->Write(changes); }
   /// Deletes a key durably. A missing key is not an error.
   Status Delete(std::string_view key);
   /// Returns the values whose keys start with `prefix`, by the rest of their keys.
