@@ -7,17 +7,15 @@
 #include "cmd/sixfoldctl/command/table.h"
 #include "cmd/sixfoldctl/storage/compare.h"
 #include "cmd/sixfoldctl/storage/switch_copy.h"
+#include "core/cluster/config/feature_conflicts.h"
 
 namespace sixfold::control {
 namespace {
 
 int Compare(const ClusterConfig& cluster, double timeout_s, bool as_json) {
-  if (cluster.HasAdditionalNodes()) {
-    return ReportFailure(
-        "cannot compare whole copies, because the volume is spread over several storage nodes in "
-        "an AZ. The scrub compares their rows in the background, and `sixfoldctl backup verify` "
-        "compares them with the backup");
-  }
+  if (const Status possible = CheckCompatible(FeaturesOf(cluster), Feature::kCompare);
+      !possible.ok())
+    return ReportFailure(possible);
   std::vector<CopyDigest> digests;
   const Comparison comparison = CompareCopies(cluster, timeout_s, &digests);
   Json copies = Json::array();

@@ -12,6 +12,7 @@
 #include "core/base/random.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/config/cluster_settings_parse.h"
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/config/layout_parser.h"
 #include "core/cluster/config/password_file.h"
 #include "core/cluster/config/yaml_reader.h"
@@ -192,10 +193,6 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
   RETURN_IF_ERROR(ScalingAndMaintenance(location, &cluster));
   RETURN_IF_ERROR(Features(location, &cluster));
   RETURN_IF_ERROR(ParseBackupSections(*this, location, &cluster));
-  if (cluster.full_copies == 3 && !cluster.backup.enabled())
-    return Error(Key(location, "full_copies"),
-                 "log-only copies need a backup, because the loss of an AZ and one disk can leave "
-                 "a single full copy; set backup.url");
   RETURN_IF_ERROR(ParseServiceSections(*this, location, &cluster));
   for (std::string* file : {&cluster.encryption.key_file, &cluster.encryption.vault_token_file})
     if (!file->empty()) *file = Absolute(*file);
@@ -205,10 +202,10 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
       warnings_.push_back(fmt::format("{}:{}: {} is deprecated; use backtrack_window_s instead",
                                       file(), old.node.Mark().line + 1, old.path));
   }
-  if (cluster.HasAdditionalNodes() && cluster.settings.backtrack_window_s > 0)
-    return Error(Key(location, "azs"),
-                 "additional storage nodes cannot be combined with a backtrack window; remove the "
-                 "nodes, or set settings.backtrack_window_s to 0");
+  const FeatureSet features = FeaturesOf(cluster);
+  for (const Feature feature : features)
+    if (const Status compatible = CheckCompatible(features, feature); !compatible.ok())
+      return Error(location, "{}", MessageOf(compatible));
   RETURN_IF_ERROR(CheckCustomEndpoints(*this, location, cluster));
   return cluster;
 }

@@ -1,6 +1,7 @@
 #include "core/control/lifecycle/cloned_volume.h"
 
 #include "core/base/log.h"
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/topology/fork_coordinator.h"
 #include "core/control/backtrack/backtracks.h"
 #include "core/control/hosts/storage_daemons.h"
@@ -86,12 +87,8 @@ Status CheckCanClone(const RuntimeClusters& clusters, const NewClusterRequest& r
   const std::string& id = request.source.empty() ? clusters.owner().id : request.source;
   ManagedCluster* const source = clusters.FindRunning(id);
   if (source == nullptr) return SourceIsNotRunning(id);
-  if (source->config().HasAdditionalNodes()) {
-    return FailedPrecondition(
-        "cannot clone cluster {}: its volume is spread over several storage nodes in an AZ. Use "
-        "`sixfoldctl restore` instead",
-        id);
-  }
+  RETURN_IF_ERROR(
+      WithContext(CheckCompatible(FeaturesOf(source->config()), Feature::kClone), "cluster " + id));
   RETURN_IF_ERROR(source->backtracks().CheckNoneInProgress());
   RETURN_IF_ERROR(source->supervisor().replicator().CheckNotSeeding());
   ClusterConfig clone = source->config();

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/control/backup/backup_status.h"
 #include "core/control/health/health.h"
 #include "core/control/operations/operations.h"
@@ -29,7 +30,7 @@ Status CheckConfigAllowsPause(const ClusterConfig& config) {
   if (!config.serverless || !config.serverless->pauses())
     return FailedPrecondition(
         "serverless.min_acu is not 0; run `sixfoldctl serverless set --min-acu 0`");
-  if (config.is_multi_host()) return FailedPrecondition("clusters on several hosts do not pause");
+  RETURN_IF_ERROR(CheckCompatible(FeaturesOf(config), Feature::kPause));
   if (config.instances.empty()) return FailedPrecondition("it has no instances");
   for (const InstanceConfig& instance : config.instances)
     if (!config.CapacityRangeOf(instance))

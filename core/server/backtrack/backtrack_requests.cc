@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/topology/replicator.h"
 #include "core/engine/txn/binlog/binary_log.h"
 #include "core/engine/txn/transaction_manager.h"
@@ -68,10 +69,11 @@ StatusOr<nlohmann::json> BacktrackWindowJson(storage::VolumeHistory* history,
 }  // namespace
 
 void StartBacktrack(Instance& instance, std::string id, int64_t target_us, BacktrackReply reply) {
-  if (::access(topology::ReplicatorSettingsFile(instance.cluster().data_dir).c_str(), F_OK) == 0) {
-    return reply(FailedPrecondition(
-        "a member of a global database cannot be backtracked; restore it to a point in time"));
-  }
+  FeatureSet features = FeaturesOf(instance.cluster());
+  if (::access(topology::ReplicatorSettingsFile(instance.cluster().data_dir).c_str(), F_OK) == 0)
+    features.insert(Feature::kGlobalMember);
+  if (const Status possible = CheckCompatible(features, Feature::kBacktrack); !possible.ok())
+    return reply(possible);
   const StatusOr<BacktrackThread*> thread = ThreadForRequest(instance, id);
   if (!thread.ok()) return reply(thread.status());
   if (const Status status = RequireBinaryLogOff(instance); !status.ok()) return reply(status);

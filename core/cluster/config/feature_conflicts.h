@@ -1,0 +1,44 @@
+// Lists the features that exclude each other. The validation of a configuration and the errors of
+// the commands use this table, and a test compares it with docs/reference/limitations.md.
+#pragma once
+
+#include <set>
+#include <span>
+#include <string_view>
+
+#include "core/cluster/config/cluster_config.h"
+
+namespace sixfold {
+
+enum class Feature {
+  kAdditionalNodes,
+  kBacktrack,
+  kBacktrackWindow,
+  kClone,
+  kCompare,
+  kGlobalMember,
+  kLogOnlyCopies,
+  kNoBackup,
+  kPause,
+  kSeveralHosts
+};
+
+using FeatureSet = std::set<Feature>;
+
+struct FeatureConflict {
+  Feature one;
+  Feature other;
+  std::string_view reason;
+  std::string_view remedy;
+};
+
+std::span<const FeatureConflict> FeatureConflicts();
+
+/// Returns the features that a configuration uses, even if they take effect only after a restart.
+FeatureSet FeaturesOf(const ClusterConfig& cluster);
+
+/// Returns FailedPrecondition, with the reason and the remedy, if `wanted` excludes a feature in
+/// use.
+Status CheckCompatible(const FeatureSet& in_use, Feature wanted);
+
+}  // namespace sixfold
