@@ -259,7 +259,7 @@ sixfold_module(core/engine/exec UNITS ddl/table dml functions functions/spatial 
   DEPS core_plan core_protocol OpenSSL::Crypto ZLIB::ZLIB)
 sixfold_module(core/server UNITS export replication replication/replica session system_tables system_tables/performance_schema
   DEPS storage_access storage_global core_exec core_protocol core_release core_topology core_cloud core_replication)
-sixfold_module(core/control UNITS disks hosts monitor service
+sixfold_module(core/control UNITS disks hosts lifecycle monitor service supervisor
   DEPS core_release core_topology core_protocol core_encryption nlohmann_json::nlohmann_json
   PkgConfig::LMDB)
 set(directory ${CMAKE_SOURCE_DIR}/core/control/console)

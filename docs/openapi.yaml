@@ -33,8 +33,8 @@ tags:
     description: Inspect and verify the continuous backup, and manage snapshots.
   - name: configuration
     description: |
-      Change the configuration. Each change is written to the configuration file, preserving its comments, and applied.
-      If `api_writes_config` is false, requests that would edit the file fail with status 409.
+      Change the configuration. Each change is stored and applied on all hosts. No request edits a file.
+      If `api_writes_config` is false, all of them except `/v1/apply` fail with status 409.
 
 paths:
   /v1/status:
@@ -1327,6 +1327,45 @@ paths:
         "200": {$ref: "#/components/responses/Operation"}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/clusters/{id}/adopt:
+    parameters:
+      - {name: id, in: path, required: true, description: The ID of a cluster., schema: {type: string}}
+    post:
+      tags: [operations]
+      operationId: adoptCluster
+      summary: Start the intact copies of a cluster that the store has lost
+      x-role: admin
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                confirm: {type: boolean, default: false, description: "The original is gone, so the backup and the side effects may resume."}
+                without_quorum: {type: boolean, default: false, description: Starts fewer than four copies.}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/clusters/{id}/swap_endpoints:
+    parameters:
+      - {name: id, in: path, required: true, description: The ID of a cluster., schema: {type: string}}
+    post:
+      tags: [operations]
+      operationId: swapEndpoints
+      summary: Exchange the addresses of two clusters, without closing their connections
+      x-role: admin
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                with: {type: string, description: The ID of the other cluster.}
+      responses:
+        "200": {$ref: "#/components/responses/Changed"}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/global_clusters:
     get:
       tags: [monitoring]
@@ -1674,7 +1713,7 @@ paths:
     post:
       tags: [configuration]
       operationId: addDisk
-      summary: Add a mount to an AZ and to the configuration file
+      summary: Add a mount to an AZ and to the configuration
       description: Starts an operation of the kind `disk-add`, which ends when the protection groups are spread evenly again.
       x-role: admin
       requestBody:
@@ -1734,7 +1773,7 @@ paths:
     post:
       tags: [configuration]
       operationId: addNode
-      summary: Add a storage node to an AZ and to the configuration file
+      summary: Add a storage node to an AZ and to the configuration
       description: Starts an operation of the kind `node-add`, which ends when the ranges of the AZ are spread evenly.
       x-role: admin
       requestBody:
@@ -1836,7 +1875,7 @@ paths:
                 required: [ok, revision, hosts]
                 properties:
                   ok: {type: boolean}
-                  revision: {type: integer, description: "The latest revision of the shared configuration, or 0 before the first change."}
+                  revision: {type: integer, description: "The latest revision of the shared configuration."}
                   hosts:
                     type: array
                     items:
@@ -1853,7 +1892,6 @@ paths:
                         instances: {type: array, items: {type: string}}
                         revision: {type: integer}
                         problem: {type: string, description: "Explains why the latest revision is not in effect, or is empty."}
-                        file_problem: {type: string, description: "Explains why the host's file differs from that revision, or is empty."}
                         has_ca_key: {type: boolean}
                         memory_bytes: {type: integer}
                         available_memory_bytes: {type: integer}
@@ -1910,11 +1948,14 @@ paths:
     get:
       tags: [configuration]
       operationId: getConfiguration
-      summary: Get the latest revision of the configuration that several hosts share
+      summary: Export the configuration of a cluster
+      description: Only the Unix socket serves this request.
       x-role: admin
+      parameters:
+        - {name: cluster, in: query, description: "Another cluster, which need not be running.", schema: {type: string}}
       responses:
         "200":
-          description: The contents that this host's file should have, including any secrets in it.
+          description: A configuration file for this host, including any secrets.
           content:
             application/json:
               schema:
@@ -1924,14 +1965,14 @@ paths:
                   ok: {type: boolean}
                   revision: {type: integer}
                   yaml: {type: string}
-                  replaces_edits: {type: boolean, description: The host's present file has edits that have not been applied.}
+                  warning: {type: string, description: "Present if the store is unavailable, so that the result may be outdated."}
         default: {$ref: "#/components/responses/Error"}
 
   /v1/apply:
     post:
       tags: [configuration]
       operationId: apply
-      summary: Apply the configuration file to the running cluster
+      summary: Merge the edits in a configuration file into the configuration
       x-role: admin
       requestBody:
         content:
@@ -1940,9 +1981,10 @@ paths:
               type: object
               properties:
                 check: {type: boolean, default: false, description: Reports what would change without changing it.}
-                yaml: {type: string, description: "With `check`, validates this text instead of the file."}
-                config: {type: string, description: The expected path of the file. The request fails if sixfoldd uses another one.}
-                overwrite: {type: boolean, default: false, description: Allows the file to undo changes that were made on other hosts.}
+                yaml: {type: string, description: "Replaces the text of sixfoldd's file. Without `check`, only the Unix socket accepts it."}
+                cluster: {type: string, description: "Another cluster, which need not be running."}
+                config: {type: string, description: "The path of the file. Without `yaml`, the request fails if sixfoldd uses another one."}
+                overwrite: {type: boolean, default: false, description: Also undoes the changes that other requests have made.}
                 force: {$ref: "#/components/schemas/Force"}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
@@ -2635,7 +2677,7 @@ components:
               ok: {type: boolean}
               operation: {$ref: "#/components/schemas/Operation"}
     Changed:
-      description: The change is in the configuration file and has been applied. With `check`, nothing was changed.
+      description: The change is in the store and has been applied. With `check`, nothing was changed.
       content:
         application/json:
           schema:
@@ -2664,7 +2706,7 @@ components:
                   properties:
                     name: {type: string}
                     state: {type: string, enum: [applied, pending, failed]}
-                    detail: {type: string, description: "The reason or, if the host has applied the revision, a problem with its file."}
+                    detail: {type: string, description: "The reason why the revision is not applied."}
     AccessKey:
       description: The access key. Only the response that creates it has its secret.
       content:
@@ -2721,7 +2763,7 @@ components:
       required: [id, origin, state, deletion_protection, endpoints]
       properties:
         id: {type: string}
-        origin: {type: string, description: "`file` for the cluster of the configuration file, or `empty`, `restored` or `cloned`."}
+        origin: {type: string, description: "`file` for the cluster of the configuration file, or `empty`, `restored`, `cloned` or `adopted`."}
         state: {type: string, enum: [creating, starting, available, stopped, closed, deleting]}
         deletion_protection: {type: boolean}
         endpoints:
@@ -2785,7 +2827,6 @@ components:
         source: {type: string, description: The cluster whose configuration it inherited.}
         volume: {type: string}
         created_us: {type: integer, description: Unix time in microseconds.}
-        config_file: {type: string, description: The generated configuration file on this host.}
         problem: {type: string, description: "The reason why a host cannot reach the state or the cluster is not writable, or an empty string."}
         pending_hosts: {type: array, items: {type: string}, description: The hosts that have not yet reached the state.}
     GlobalCluster:

@@ -10,6 +10,7 @@
 #include "cmd/sixfoldctl/capacity/usage_command.h"
 #include "cmd/sixfoldctl/cluster/change_commands.h"
 #include "cmd/sixfoldctl/cluster/cluster_commands.h"
+#include "cmd/sixfoldctl/cluster/config_commands.h"
 #include "cmd/sixfoldctl/cluster/failover_command.h"
 #include "cmd/sixfoldctl/cluster/maintenance_commands.h"
 #include "cmd/sixfoldctl/cluster/migrate_command.h"
@@ -42,6 +43,7 @@ std::vector<std::unique_ptr<Command>> AddAllCommands(CLI::App& app) {
   std::vector<std::unique_ptr<Command>> commands;
   commands.push_back(std::make_unique<StatusCommands>(app));
   commands.push_back(std::make_unique<ClusterCommands>(app));
+  commands.push_back(std::make_unique<ConfigCommands>(app));
   commands.push_back(std::make_unique<ChangeCommands>(app));
   commands.push_back(std::make_unique<HostCommands>(app));
   commands.push_back(std::make_unique<FailoverCommand>(app));

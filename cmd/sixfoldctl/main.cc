@@ -39,7 +39,8 @@ int RunParsedCommand(const std::vector<std::unique_ptr<Command>>& commands,
   const auto selected = SelectCluster(*config, options.cluster_id);
   if (!selected.ok()) return ReportFailure(selected.status());
   for (const auto& command : commands)
-    if (command->parsed()) return command->Run({*selected, options.as_json});
+    if (command->parsed())
+      return command->Run({*selected, options.as_json, !options.cluster_id.empty()});
   return ReportFailure("specify a command; `sixfoldctl --help` lists them");
 }
 

@@ -20,8 +20,8 @@
 #include "core/base/os/crash_handler.h"
 #include "core/base/os/stop_signals.h"
 #include "core/cluster/release/feature_level.h"
-#include "core/control/cluster_control.h"
 #include "core/control/daemon_restart.h"
+#include "core/control/deployment.h"
 #include "core/control/health/health.h"
 #include "core/control/service_manager.h"
 #include "core/control/supervisor/control_groups.h"
@@ -60,21 +60,18 @@ class Daemon {
   }
 
   int Run() {
-    ControlOptions options;
-    options.config_path = config_.path;
-    options.config_text = config_.text;
-    options.program_dir = launch_.program_dir;
-    options.host_upgrade = &upgrade_;
-    options.inherited_sockets = restarted_ ? &*launch_.inherited_sockets : nullptr;
-    options.groups = &groups_;
-    options.file_clusters = config_.clusters;
+    const DaemonContext context{
+        loop_,           clock_,   launch_.program_dir,
+        groups_,         upgrade_, restarted_ ? &*launch_.inherited_sockets : nullptr,
+        config_.clusters};
     for (const ClusterConfig& config : config_.clusters) {
-      auto cluster = ClusterControl::Start(loop_, clock_, config, options);
+      auto cluster = Deployment::Start(context, config_, config);
       if (!cluster.ok()) {
         Fail(std::string(MessageOf(cluster.status())));
         break;
       }
-      clusters_.push_back({.control = std::move(*cluster), .announced = restarted_});
+      clusters_.push_back({.deployment = std::move(*cluster), .announced = restarted_});
+      if (restarted_) clusters_.back().deployment->RecordStarted();
     }
     const auto on_term = loop_.OnSignal(SIGTERM, [this] { Stop(); });
     const auto on_int = loop_.OnSignal(SIGINT, [this] { Stop(); });
@@ -99,7 +96,7 @@ class Daemon {
 
  private:
   struct Cluster {
-    std::unique_ptr<ClusterControl> control;
+    std::unique_ptr<Deployment> deployment;
     bool announced = false;
     uint64_t last_warning_ms = 0;
   };
@@ -111,14 +108,14 @@ class Daemon {
 
   void Stop() {
     if (stopping_) {
-      for (const Cluster& cluster : clusters_) cluster.control->KillAll();
+      for (const Cluster& cluster : clusters_) cluster.deployment->KillAll();
       return;
     }
     stopping_ = true;
     service_manager_.NotifyStopping();
     running_clusters_ = clusters_.size();
     for (const Cluster& cluster : clusters_)
-      cluster.control->Stop([this] {
+      cluster.deployment->Stop([this] {
         if (--running_clusters_ == 0) loop_.Stop();
       });
   }
@@ -143,7 +140,7 @@ class Daemon {
   /// Applies the configuration file to every cluster.
   void Apply() {
     if (stopping_) return;
-    for (const Cluster& cluster : clusters_) cluster.control->ReloadConfig();
+    for (const Cluster& cluster : clusters_) cluster.deployment->ReloadConfig();
   }
 
   void PrintEndpoints(const ClusterControl& cluster) const {
@@ -163,14 +160,15 @@ class Daemon {
     if (stopping_) return;
     for (Cluster& cluster : clusters_) {
       if (cluster.announced) continue;
-      if (const auto problem = cluster.control->supervisor().FatalProblem();
+      if (const auto problem = cluster.deployment->first().supervisor().FatalProblem();
           problem && !IsUpgrading()) {
         Fail(*problem);
         return Stop();
       }
-      const auto health = cluster.control->view().CheckHealth();
+      const auto health = cluster.deployment->first().view().CheckHealth();
       if (health.missing.empty()) {
-        PrintEndpoints(*cluster.control);
+        cluster.deployment->RecordStarted();
+        PrintEndpoints(cluster.deployment->first());
         cluster.announced = true;
         continue;
       }
@@ -179,7 +177,7 @@ class Daemon {
       if (now_ms - cluster.last_warning_ms < kStartupWarningIntervalMs) continue;
       cluster.last_warning_ms = now_ms;
       const std::string text =
-          fmt::format("cluster {}: still waiting: {}", cluster.control->config().id,
+          fmt::format("cluster {}: still waiting: {}", cluster.deployment->first().config().id,
                       fmt::join(health.missing, "; "));
       log::Warning("{}", text);
       service_manager_.ExtendStartTimeout(text, 3 * kStartupWarningIntervalMs * 1000);

@@ -1,54 +1,35 @@
-// HostMembership creates and connects the parts through which the hosts of a file-defined cluster
-// share their configuration (revisions/) and through which hosts join and leave (enrollment/).
-//
-// When it learns that this host has been removed from the cluster, it shuts sixfoldd down. All
+// HostMembership creates and connects the parts through which hosts join and leave a deployment
+// (enrollment/). When it learns that this host has been removed, it shuts sixfoldd down. All
 // methods run on the event loop's thread.
 #pragma once
 
-#include <functional>
-
+#include "core/base/runtime/event_loop.h"
+#include "core/control/cluster_control.h"
 #include "core/control/enrollment/certificate_issuer.h"
 #include "core/control/enrollment/host_service.h"
-#include "core/control/revisions/revision_publisher.h"
+#include "core/control/enrollment/key_exchange.h"
+#include "core/control/lifecycle/managed_cluster.h"
+#include "core/control/store/host_store.h"
 
 namespace sixfold::control {
 
-class PeerRequestHandler;
-
 class HostMembership {
  public:
-  struct Dependencies {
-    EventLoop& loop;
-    const Clock& clock;
-    const ClusterConfig& config;
-    ControlState& state;
-    EventHistory& events;
-    PeerHosts& peers;
-    const InstanceList& instances;
-    FailoverCoordinator& failover;
-    Reconfigurer& reconfigurer;
-    PeerRequestHandler& peer_requests;
-    std::function<bool()> has_runtime_clusters;
-  };
-
-  /// The dependencies must outlive the object.
-  explicit HostMembership(const Dependencies& dependencies);
+  /// The arguments must outlive the object. The hosts communicate over the links of `first`.
+  HostMembership(const DeploymentContext& context, HostStore& store, ClusterControl& first);
   HostMembership(const HostMembership&) = delete;
-
-  void Poll(uint64_t now_ms);
 
   HostService& service() { return service_; }
 
  private:
-  void AddPeerCommands(PeerRequestHandler& requests);
+  void Poll();
 
-  const ClusterConfig& config_;
-  RevisionStore store_;
-  RevisionFollower follower_;
-  RevisionPublisher publisher_;
+  HostStore& store_;
+  ClusterControl& first_;
+  KeyExchange keys_;
   CertificateIssuer issuer_;
   HostService service_;
-  bool departed_ = false;
+  EventLoop::Watch timer_;
 };
 
 }  // namespace sixfold::control

@@ -2,16 +2,15 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "core/control/reconfigure/maintenance.h"
 #include "core/control/reconfigure/maintenance_turn.h"
-#include "core/control/reconfigure/scaled_readers.h"
 #include "core/control/scaling/scaling_policy.h"
+#include "core/control/spec/scaled_readers.h"
 
 namespace sixfold::control {
 namespace {
 
 using testing::ElementsAre;
-using testing::HasSubstr;
-using testing::Not;
 
 /// Simulates a cluster whose readers share `load`. The policy is evaluated once a second, and its
 /// decisions take effect immediately.
@@ -155,40 +154,6 @@ TEST(ScaledReaders, AvoidUnreachableAzsAndGetPortsOnMultipleHosts) {
   EXPECT_EQ(NextReader(cluster, {}, {"az-a", "az-b", "az-c"}).az, "az-b");
 }
 
-TEST(ScaledReaders, SurviveEncodingAndParsing) {
-  const std::vector<InstanceConfig> readers = {
-      {.id = "scaled-1", .az = "az-b", .tier = 15, .port = 7431, .size_class = "db.r.large"},
-      {.id = "scaled-3", .az = "az-c", .tier = 15, .port = 7433}};
-  EXPECT_EQ(*ParseReaders(EncodeReaders(readers)), readers);
-  EXPECT_EQ(EncodeReaders({}), "");
-  EXPECT_TRUE(ParseReaders("")->empty());
-  for (const char* nonsense : {"{", "7", R"([{"id":"scaled-1"}])", R"([{"id":7}])"})
-    EXPECT_FALSE(ParseReaders(nonsense).ok()) << nonsense;
-}
-
-TEST(ScaledReaders, AreRecordedInTheAppliedConfiguration) {
-  const auto own = ParseConfig(kYaml, "c.yaml", "/base");
-  ASSERT_TRUE(own.ok()) << ToString(own.status());
-  EXPECT_TRUE(CheckReservedNames(own->clusters[0]).ok());
-  const InstanceConfig reader = NextReader(own->clusters[0], {});
-  const auto with = WithScaledReaders(*own, "shop", {reader});
-  ASSERT_TRUE(with.ok()) << ToString(with.status());
-  const ClusterConfig& cluster = with->clusters[0];
-  EXPECT_THAT(ScaledReaders(cluster), ElementsAre(reader));
-  EXPECT_EQ(cluster.instances.size(), 3u);
-  EXPECT_EQ(cluster.master_password, "0123");
-  EXPECT_EQ(cluster.tags, own->clusters[0].tags);
-  EXPECT_EQ(cluster.endpoints, own->clusters[0].endpoints);
-  // Other YAML parsers may not accept explicit tags.
-  EXPECT_THAT(with->text, Not(HasSubstr("!<")));
-  EXPECT_THAT(std::string(MessageOf(CheckReservedNames(cluster))),
-              HasSubstr("instance scaled-1 has a name that is reserved for auto_scaling"));
-
-  EXPECT_EQ(WithScaledReaders(*with, "shop", {reader})->text, with->text);
-  const auto without = WithScaledReaders(*with, "shop", {});
-  EXPECT_EQ(without->clusters[0].instances, own->clusters[0].instances);
-}
-
 TEST(ScaledReaders, DoNotExistWithoutAutoScaling) {
   EXPECT_TRUE(IsScaledName("scaled-12"));
   for (const char* name : {"scaled-", "scaled-1a", "scaled", "db-1"})
@@ -198,7 +163,6 @@ TEST(ScaledReaders, DoNotExistWithoutAutoScaling) {
   EXPECT_TRUE(IsScaledReader(cluster, "scaled-1"));
   cluster.auto_scaling.reset();
   EXPECT_FALSE(IsScaledReader(cluster, "scaled-1"));
-  EXPECT_TRUE(CheckReservedNames(cluster).ok());
 }
 
 TEST(Maintenance, RestartsEachInstanceOnceAndTheWriterLast) {

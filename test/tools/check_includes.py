@@ -49,9 +49,9 @@ LAYERS = {
     "core/engine/exec": "functions operators parallel pushdown dml ddl maintenance",
     "core/server": "limits capacity variables monitor logs backtrack remote admin services session auth dispatch replication/source programs "
                    "mysql handoff replication/forwarding replication/multi_writer system_tables replication/replica statements export",
-    "core/control": "state events supervisor operations access health hosts resources failover reconfigure revisions disks scaling capacity monitor "
+    "core/control": "state events supervisor operations access health hosts store resources spec failover reconfigure disks scaling capacity monitor "
                     "enrollment nodes publishing credentials encryption backtrack backup pause upgrade view lifecycle "
-                    "table_restore gateway global metering groups service console api .",
+                    "import table_restore gateway global metering groups service console api .",
     "core/rds": "protocol backend action groups secrets snapshots global clusters maintenance events metrics data_api sts server .",
     "storage/recent": "env trie .",
     "storage/copy": "format checkpoint group split manifest . history transfer clone",

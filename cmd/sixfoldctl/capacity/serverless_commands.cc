@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfoldctl/command/apply_config.h"
+#include "cmd/sixfoldctl/command/change_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
 #include "core/base/json_text.h"
@@ -71,20 +71,12 @@ ServerlessCommands::ServerlessCommands(CLI::App& app)
 
 int ServerlessCommands::Run(const Invocation& call) {
   if (show_->parsed()) return ShowServerless(call);
-  ConfigEdit edit{.action = ConfigEdit::Action::kSetNames, .cluster = call.cluster.id};
-  if (set_->parsed()) {
-    edit.mapping = "serverless";
-    for (const auto& [key, text] : values_) {
-      const Json number = TryParseJsonText<Json>(text);
-      if (!text.empty())
-        edit.values.emplace_back(key, number.is_number() ? FormatJson(number) : ToYamlScalar(text));
-    }
-    if (edit.values.empty())
-      return ReportFailure("serverless set: specify an option, for example --max-acu 8");
-  } else {
-    edit.values.emplace_back("serverless", "");
-  }
-  return EditAndApply(call.cluster, call.config_path, edit, call.as_json);
+  Json range;
+  for (const auto& [key, text] : values_)
+    if (!text.empty()) range[key] = text;
+  if (set_->parsed() && range.empty())
+    return ReportFailure("serverless set: specify an option, for example --max-acu 8");
+  return PatchCluster(call, {{"serverless", range}});
 }
 
 }  // namespace sixfold::control

@@ -2,12 +2,10 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfoldctl/command/apply_config.h"
+#include "cmd/sixfoldctl/command/change_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/progress.h"
 #include "core/base/json_text.h"
-#include "core/control/reconfigure/member_edits.h"
-#include "core/control/reconfigure/scaled_readers.h"
 
 namespace sixfold::control {
 namespace {
@@ -51,33 +49,11 @@ constexpr Option kOptions[] = {
      "Skip readers whose replica lag exceeds this many milliseconds"},
 };
 
-/// Returns a list option's value in YAML syntax. An empty result removes the key.
-std::string ListValue(const std::string& key, const std::vector<std::string>& names) {
+/// Returns the value of a list option. Null removes the key.
+Json ListValue(const std::string& key, const std::vector<std::string>& names) {
   const bool keyword = key == "allow" && names.size() == 1;
-  if (keyword && names[0] == "any") return "";
-  return keyword && names[0] == "none" ? "[]" : FormatJson(Json(names));
-}
-
-/// Returns the edit that adds an endpoint for the instance that `instance` adds.
-ConfigEdit InstanceEndpointEdit(const ConfigEdit& instance, const std::string& address) {
-  return {ConfigEdit::Action::kAdd,
-          instance.cluster,
-          "endpoints",
-          InstanceEndpointName(instance.name),
-          {{"type", "instance"},
-           {"instance", ToYamlScalar(instance.name)},
-           {"listen", ToYamlScalar(address)}}};
-}
-
-/// Returns NotFound if the entry to edit is neither in the configuration file nor managed by auto
-/// scaling, which the edit itself explains.
-Status CheckExists(const ClusterConfig& cluster, const ConfigEdit& edit) {
-  const bool is_instance = edit.list == "instances";
-  if (is_instance ? cluster.FindInstance(edit.name) != nullptr || IsScaledReader(cluster, edit.name)
-                  : cluster.FindEndpoint(edit.name) != nullptr)
-    return OkStatus();
-  return NotFound("{0} {1} does not exist; `sixfoldctl {0} list` shows those that do",
-                  is_instance ? "instance" : "endpoint", edit.name);
+  if (keyword && names[0] == "any") return nullptr;
+  return keyword && names[0] == "none" ? Json::array() : Json(names);
 }
 
 }  // namespace
@@ -89,12 +65,6 @@ Columns InstanceColumns() {
 }
 
 ChangeCommands::ChangeCommands(CLI::App& app) {
-  apply_ = app.add_subcommand("apply", "Apply the configuration file to the running cluster");
-  apply_->add_option("file", file_, "Replace sixfoldd's configuration file with this file first");
-  apply_->add_flag("--check", check_, "Show what would change without changing it");
-  apply_->add_flag("--force", force_, kForceHelp);
-  apply_->add_flag("--overwrite", overwrite_,
-                   "Proceed even if that undoes changes made on other hosts");
   AddListCommand(app, {"instance", "/v1/status", "/instances", "id", InstanceColumns()},
                  "instances");
   const Columns endpoint_columns = {
@@ -102,7 +72,7 @@ ChangeCommands::ChangeCommands(CLI::App& app) {
   AddListCommand(app, {"endpoint", "/v1/status", "/endpoints", "name", endpoint_columns},
                  "endpoints");
   reboot_ = app.add_subcommand("reboot", "Restart an instance; a writer fails over first");
-  reboot_->add_option("id", edit_.name, "Instance id");
+  reboot_->add_option("id", name_, "Instance id");
   reboot_->add_flag("--all", all_, "Restart all instances one at a time, the writer last");
   reboot_
       ->add_option("--drain-timeout", drain_timeout_s_,
@@ -118,22 +88,20 @@ void ChangeCommands::AddListCommand(CLI::App& app, const ResourceKind& kind,
   views_.emplace_back(*group, kind);
   group->require_subcommand(1);
   lists_.push_back(group);
-  const std::tuple<const char*, ConfigEdit::Action, const char*> actions[] = {
-      {"add", ConfigEdit::Action::kAdd, "Add an entry to the configuration file and apply it"},
-      {"change", ConfigEdit::Action::kChange, "Change the given options and keep the others"},
-      {"remove", ConfigEdit::Action::kRemove,
-       "Remove an entry from the configuration file and the cluster"}};
-  for (const auto& [verb, action, help] : actions) {
+  const std::tuple<const char*, std::string_view, const char*> actions[] = {
+      {"add", "POST", "Add one to the cluster"},
+      {"change", "PUT", "Change the given options and keep the others"},
+      {"remove", "DELETE", "Remove one from the cluster"}};
+  for (const auto& [verb, method, help] : actions) {
     CLI::App* const sub = group->add_subcommand(verb, help);
-    sub->callback([this, list, action = action] {
-      edit_.list = list;
-      edit_.action = action;
+    sub->callback([this, list, method = method] {
+      list_ = list;
+      method_ = method;
     });
-    sub->add_option("name", edit_.name, fmt::format("Name of the {}", command))->required();
-    if (list == "endpoints" && action != ConfigEdit::Action::kAdd)
-      sub->add_flag("--force", force_, kForceHelp);
-    if (list == "instances") AddEndpointOptions(*sub, action);
-    if (action == ConfigEdit::Action::kRemove) continue;
+    sub->add_option("name", name_, fmt::format("Name of the {}", command))->required();
+    if (list == "endpoints" && method != "POST") sub->add_flag("--force", force_, kForceHelp);
+    if (list == "instances") AddEndpointOptions(*sub, method);
+    if (method == "DELETE") continue;
     for (const Option& option : kOptions) {
       if (option.list != list) continue;
       if (option.kind == Option::kNames)
@@ -144,58 +112,57 @@ void ChangeCommands::AddListCommand(CLI::App& app, const ResourceKind& kind,
   }
 }
 
-void ChangeCommands::AddEndpointOptions(CLI::App& command, ConfigEdit::Action action) {
-  if (action == ConfigEdit::Action::kAdd)
+void ChangeCommands::AddEndpointOptions(CLI::App& command, std::string_view method) {
+  if (method == "POST")
     command.add_option("--listen", instance_address_,
                        "Also add an instance endpoint at this address");
-  if (action == ConfigEdit::Action::kRemove)
+  if (method == "DELETE")
     command.add_flag("--cascade", cascade_,
                      "Also remove its instance endpoints, and remove it from custom endpoints");
 }
 
 bool ChangeCommands::parsed() const {
-  return apply_->parsed() || reboot_->parsed() || lists_[0]->parsed() || lists_[1]->parsed();
+  return reboot_->parsed() || lists_[0]->parsed() || lists_[1]->parsed();
 }
 
 int ChangeCommands::Run(const Invocation& call) {
   for (ResourceCommands& view : views_)
     if (view.parsed()) return view.Run(call);
-  const ApplyOptions options{
-      .as_json = call.as_json, .check_only = check_, .force = force_, .overwrite = overwrite_};
-  if (apply_->parsed())
-    return file_.empty() ? ApplyConfig(call.cluster, call.config_path, options)
-                         : ApplyFile(call.cluster, call.config_path, file_, options);
-  return reboot_->parsed() ? Reboot(call.cluster, call.as_json)
-                           : Edit(call.cluster, call.config_path, call.as_json);
+  return reboot_->parsed() ? Reboot(call.cluster, call.as_json) : Edit(call);
 }
 
-int ChangeCommands::Edit(const ClusterConfig& cluster, const std::string& config_path,
-                         bool as_json) {
-  edit_.cluster = cluster.id;
-  if (edit_.action == ConfigEdit::Action::kRemove) {
-    if (const Status found = CheckExists(cluster, edit_); !found.ok()) return ReportFailure(found);
-  }
-  if (edit_.action == ConfigEdit::Action::kAdd && scalar_values_["az"].empty())
-    scalar_values_["az"] = AzOfHost(cluster, scalar_values_["host"]);
-  for (const auto& [key, text] : scalar_values_) {
-    const bool remove_key = key == "class" && text == "none";
-    if (!text.empty()) edit_.values.emplace_back(key, remove_key ? "" : ToYamlScalar(text));
-  }
+Json ChangeCommands::EntryValues() const {
+  Json values = Json::object();
+  for (const auto& [key, text] : scalar_values_)
+    if (!text.empty()) values[key] = key == "class" && text == "none" ? Json() : Json(text);
   for (const auto& [key, names] : list_values_)
-    if (!names.empty()) edit_.values.emplace_back(key, ListValue(key, names));
+    if (!names.empty()) values[key] = ListValue(key, names);
   // A custom endpoint has either `members` or `exclude`, so setting one removes the other.
-  if (edit_.action == ConfigEdit::Action::kChange &&
-      list_values_["members"].empty() != list_values_["exclude"].empty())
-    edit_.values.emplace_back(list_values_["members"].empty() ? "members" : "exclude", "");
-  ConfigEdits edits = cascade_ ? RemoveInstanceEdits(cluster, edit_.name) : ConfigEdits{edit_};
-  if (!instance_address_.empty()) edits.push_back(InstanceEndpointEdit(edit_, instance_address_));
-  return EditAndApply(cluster, config_path, edits, as_json, force_);
+  if (values.contains("members") != values.contains("exclude"))
+    values[values.contains("members") ? "exclude" : "members"] = nullptr;
+  if (!instance_address_.empty()) values["endpoint"] = instance_address_;
+  return values;
+}
+
+int ChangeCommands::Edit(const Invocation& call) const {
+  const bool is_instance = list_ == "instances";
+  Json body = EntryValues();
+  if (method_ == "POST") body[is_instance ? "id" : "name"] = name_;
+  if (force_) body["force"] = true;
+  if (cascade_) body["cascade"] = true;
+  const std::string path = "/v1/" + list_ + (method_ == "POST" ? "" : "/" + PercentEncode(name_));
+  const auto response = RequestJson(call.cluster, method_, path, body, kChangeTimeoutMs);
+  if (!response.ok()) return ReportFailure(response.status());
+  if (method_ == "DELETE" && response->at("changes").empty())
+    return ReportFailure(
+        fmt::format("{0} {1} does not exist; `sixfoldctl {0} list` shows those that do",
+                    is_instance ? "instance" : "endpoint", name_));
+  return ReportChanges(*response, call.as_json);
 }
 
 int ChangeCommands::Reboot(const ClusterConfig& cluster, bool as_json) {
-  if (all_ != edit_.name.empty())
-    return ReportFailure("reboot: specify either an instance id or --all");
-  std::vector<std::string> ids = {edit_.name};
+  if (all_ != name_.empty()) return ReportFailure("reboot: specify either an instance id or --all");
+  std::vector<std::string> ids = {name_};
   if (all_) {
     const auto status = SendApiRequest(cluster, "GET", "/v1/status", "", kStatusTimeoutMs);
     if (!status.ok()) return ReportFailure(MessageOf(status.status()));

@@ -79,6 +79,9 @@ std::string ModifiedClusterText(const Json& response, std::optional<bool> deleti
     lines.push_back("pending: " + line.get<std::string>());
   for (const Json& line : response.at("warnings"))
     lines.push_back("warning: " + line.get<std::string>());
+  for (const Json& host : response.value("hosts", Json::array()))
+    if (host.at("state") != "applied")
+      lines.push_back(fmt::format("pending on {}: {}", Cell(host, "name"), Cell(host, "detail")));
   return lines.empty() ? "no changes" : fmt::format("{}", fmt::join(lines, "\n"));
 }
 
@@ -136,7 +139,8 @@ ClusterCommands::ClusterCommands(CLI::App& app)
       modify_(cluster_->add_subcommand("modify", "Change the configuration of a cluster")),
       delete_(cluster_->add_subcommand("delete", "Delete a run-time cluster and its data")),
       restore_(app.add_subcommand("restore", "Create a new cluster from a backup")),
-      clone_(app.add_subcommand("clone", "Create a copy-on-write clone of the cluster")) {
+      clone_(app.add_subcommand("clone", "Create a copy-on-write clone of the cluster")),
+      takeover_(*cluster_) {
   cluster_->require_subcommand(1);
   for (CLI::App* const command : {create_, restore_, clone_})
     command->add_option("NEW_ID", id_, "ID of the new cluster")->required();
@@ -182,6 +186,7 @@ void ClusterCommands::AddRestoreOptions() {
 
 int ClusterCommands::Run(const Invocation& call) {
   const ClusterConfig& owner = call.owner;
+  if (takeover_.parsed()) return takeover_.Run(call);
   if (show_.parsed()) return show_.RunIn(owner, call.as_json);
   if (list_->parsed()) return PrintClusters(owner, call.as_json);
   if (create_->parsed() || restore_->parsed() || clone_->parsed())

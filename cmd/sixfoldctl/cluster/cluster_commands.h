@@ -6,6 +6,7 @@
 #include <string>
 
 #include "cmd/sixfoldctl/cluster/cluster_options.h"
+#include "cmd/sixfoldctl/cluster/takeover_commands.h"
 #include "cmd/sixfoldctl/command/resource_commands.h"
 
 namespace sixfold::control {
@@ -41,6 +42,7 @@ class ClusterCommands final : public Command {
   CLI::App* const delete_;
   CLI::App* const restore_;
   CLI::App* const clone_;
+  TakeoverCommands takeover_;
   std::string id_;
   std::optional<bool> deletion_protection_;
   ClusterOptions options_;

@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfoldctl/command/apply_config.h"
+#include "cmd/sixfoldctl/command/change_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/base/json_text.h"
 
@@ -39,9 +39,7 @@ MaintenanceCommands::MaintenanceCommands(CLI::App& app)
 
 int MaintenanceCommands::Run(const Invocation& call) {
   if (show_->parsed()) return ShowMaintenanceWindow(call.cluster, call.as_json);
-  ConfigEdit edit{.action = ConfigEdit::Action::kSetNames, .cluster = call.cluster.id};
-  edit.values.emplace_back("maintenance_window", set_->parsed() ? ToYamlScalar(window_) : "");
-  return EditAndApply(call.cluster, call.config_path, edit, call.as_json);
+  return PatchCluster(call, {{"maintenance_window", set_->parsed() ? Json(window_) : Json()}});
 }
 
 }  // namespace sixfold::control

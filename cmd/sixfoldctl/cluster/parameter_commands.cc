@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/cluster/parameter_presets.h"
-#include "cmd/sixfoldctl/command/apply_config.h"
+#include "cmd/sixfoldctl/command/change_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/resource_commands.h"
 
@@ -94,20 +94,15 @@ int ParameterCommands::Run(const Invocation& call) {
   const bool preset = parameters_->got_subcommand("preset");
   if (preset) arguments_ = ParameterPresets().at(name_);
   const bool sets = preset || set_->parsed() || set_tags_->parsed();
-  ConfigEdit edit{.action = ConfigEdit::Action::kSetNames,
-                  .cluster = call.cluster.id,
-                  .list = instance_.empty() ? "" : "instances",
-                  .name = instance_,
-                  .mapping = tags_->parsed() ? "tags" : "parameters"};
+  Json values = Json::object();
   for (const std::string& argument : arguments_) {
     const size_t equals = argument.find('=');
     if (sets != (equals != argument.npos))
       return ReportFailure(
           fmt::format("expected {}, found {}", sets ? "NAME=VALUE" : "a name", argument));
-    edit.values.emplace_back(argument.substr(0, equals),
-                             sets ? ToYamlScalar(argument.substr(equals + 1)) : "");
+    values[argument.substr(0, equals)] = sets ? Json(argument.substr(equals + 1)) : Json();
   }
-  return EditAndApply(call.cluster, call.config_path, edit, call.as_json);
+  return PatchCluster(call, {{tags_->parsed() ? "tags" : "parameters", values}}, instance_);
 }
 
 int ParameterCommands::List(const Invocation& call) const {

@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfoldctl/command/apply_config.h"
+#include "cmd/sixfoldctl/command/change_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/base/json_text.h"
 #include "core/control/reconfigure/config_change.h"
@@ -59,17 +59,12 @@ ScalingCommands::ScalingCommands(CLI::App& app)
 
 int ScalingCommands::Run(const Invocation& call) {
   if (show_->parsed()) return ShowScaling(call.cluster, call.as_json);
-  ConfigEdit edit{.action = ConfigEdit::Action::kSetNames, .cluster = call.cluster.id};
-  if (set_->parsed()) {
-    edit.mapping = "auto_scaling";
-    for (const auto& [key, text] : values_)
-      if (!text.empty()) edit.values.emplace_back(key, text == "none" ? "" : ToYamlScalar(text));
-    if (edit.values.empty())
-      return ReportFailure("scaling set: specify an option, for example --max 5");
-  } else {
-    edit.values.emplace_back("auto_scaling", "");
-  }
-  return EditAndApply(call.cluster, call.config_path, edit, call.as_json);
+  Json scaling;
+  for (const auto& [key, text] : values_)
+    if (!text.empty()) scaling[key] = text == "none" ? Json() : Json(text);
+  if (set_->parsed() && scaling.empty())
+    return ReportFailure("scaling set: specify an option, for example --max 5");
+  return PatchCluster(call, {{"auto_scaling", scaling}});
 }
 
 }  // namespace sixfold::control

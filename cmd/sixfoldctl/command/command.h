@@ -9,6 +9,7 @@ namespace sixfold::control {
 /// The global options of a command line: the selected cluster and the output format.
 struct Invocation : SelectedCluster {
   bool as_json = false;
+  bool named = false;  // The option --cluster was given.
 };
 
 class Command {

@@ -10,7 +10,7 @@ namespace sixfold::control {
 
 struct SelectedCluster {
   ClusterConfig cluster;
-  std::string config_path;  // The file that defines `cluster`.
+  std::string config_path;  // sixfoldd's configuration file.
   /// The cluster of the configuration file that manages `cluster`, which may be itself. Requests
   /// that create, stop, start or delete clusters go to its API.
   ClusterConfig owner;

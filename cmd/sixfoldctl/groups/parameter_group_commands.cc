@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfoldctl/command/apply_config.h"
+#include "cmd/sixfoldctl/command/change_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
 
@@ -111,13 +111,7 @@ int ParameterGroupCommands::Delete(const Invocation& call) const {
 }
 
 int ParameterGroupCommands::Assign(const Invocation& call) const {
-  const ConfigEdit edit{
-      .action = instance_.empty() ? ConfigEdit::Action::kSetNames : ConfigEdit::Action::kChange,
-      .cluster = call.cluster.id,
-      .list = instance_.empty() ? "" : "instances",
-      .name = instance_,
-      .values = {{"parameter_group", ToYamlScalar(name_)}}};
-  return EditAndApply(call.cluster, call.config_path, edit, call.as_json);
+  return PatchCluster(call, {{"parameter_group", name_}}, instance_);
 }
 
 }  // namespace sixfold::control

@@ -2,9 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfoldctl/command/apply_config.h"
+#include "cmd/sixfoldctl/command/change_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
-#include "core/base/disk/replace_file.h"
 
 namespace sixfold::control {
 namespace {
@@ -12,7 +11,7 @@ namespace {
 constexpr uint64_t kHostChangeTimeoutMs = 120'000;
 
 int PrintHosts(const Invocation& call) {
-  auto response = RequestJson(call.cluster, "GET", "/v1/hosts");
+  auto response = RequestJson(call.owner, "GET", "/v1/hosts");
   if (!response.ok()) return ReportFailure(response.status());
   if (call.as_json) return ReportSuccess(call.as_json, *response, "");
   if (response->at("hosts").empty())
@@ -22,9 +21,8 @@ int PrintHosts(const Invocation& call) {
     if (host.at("state") != "up") continue;
     host["free"] = SizeText(host.at("available_memory_bytes"));
     host["load"] = fmt::format("{:.1f}/{}", host.at("load").get<double>(), Cell(host, "cpus"));
-    for (const char* key : {"problem", "file_problem"})
-      if (host.at(key) != "")
-        problems += fmt::format("{}: {}\n", Cell(host, "name"), Cell(host, key));
+    if (host.at("problem") != "")
+      problems += fmt::format("{}: {}\n", Cell(host, "name"), Cell(host, "problem"));
   }
   PrintList(response->at("hosts"), {{"HOST", "name"},
                                     {"ADDRESS", "address"},
@@ -42,26 +40,10 @@ int PrintHosts(const Invocation& call) {
 }
 
 int RemoveHostFromCluster(const Invocation& call, const std::string& name) {
-  const auto response = RequestJson(call.cluster, "DELETE", "/v1/hosts/" + PercentEncode(name),
+  const auto response = RequestJson(call.owner, "DELETE", "/v1/hosts/" + PercentEncode(name),
                                     nullptr, kHostChangeTimeoutMs);
   if (!response.ok()) return ReportFailure(response.status());
-  return ReportChanges(*response, {.as_json = call.as_json});
-}
-
-/// Replaces this host's file with the latest revision, and keeps a copy of the previous contents.
-int PullConfiguration(const Invocation& call, const Json& latest) {
-  const auto lock = LockConfigFile(call.config_path, /*wait=*/true);
-  const auto before = LoadConfig(call.config_path, MissingPassword::kIgnore);
-  if (!before.ok()) return ReportFailure(before.status());
-  const std::string text = latest.at("yaml"), saved = before->path + ".previous";
-  const bool changed = text != before->text;
-  Status written = changed ? ReplaceFile(saved, before->text) : OkStatus();
-  if (written.ok()) written = ReplaceConfig(*before, text);
-  if (!written.ok()) return ReportFailure(written);
-  return ReportSuccess(
-      call.as_json, Json{{"ok", true}, {"revision", latest.at("revision")}, {"changed", changed}},
-      fmt::format("{} is at revision {}{}", before->path, Cell(latest, "revision"),
-                  changed ? "; its previous contents are in " + saved : ""));
+  return ReportChanges(*response, call.as_json);
 }
 
 }  // namespace
@@ -73,12 +55,8 @@ HostCommands::HostCommands(CLI::App& app)
       add_(host_->add_subcommand("add", "Add a host and print the token with which it joins")),
       join_(host_->add_subcommand("join",
                                   "Get this host's certificate and configuration with a token")),
-      remove_(host_->add_subcommand("remove", "Remove a host and its instances")),
-      config_(app.add_subcommand("config", "Show or pull the configuration that the hosts share")),
-      pull_(config_->add_subcommand("pull", "Replace this host's file with the latest revision")) {
+      remove_(host_->add_subcommand("remove", "Remove a host and its instances")) {
   host_->require_subcommand(1);
-  config_->require_subcommand(1);
-  config_->add_subcommand("show", "Print the latest revision");
   for (CLI::App* const command : {add_, remove_})
     command->add_option("name", entry_.name, "Name of the host")->required();
   add_->add_option("--address", entry_.address, "Reach the host at this IP address or DNS name")
@@ -104,9 +82,9 @@ int HostCommands::Add(const Invocation& call) const {
                   {"az", entry_.az},
                   {"port", entry_.port},
                   {"valid_s", valid_s_}};
-  const auto response = RequestJson(call.cluster, "POST", "/v1/hosts", body, kHostChangeTimeoutMs);
+  const auto response = RequestJson(call.owner, "POST", "/v1/hosts", body, kHostChangeTimeoutMs);
   if (!response.ok()) return ReportFailure(response.status());
-  const int status = ReportChanges(*response, {.as_json = call.as_json});
+  const int status = ReportChanges(*response, call.as_json);
   if (!call.as_json)
     fmt::print(
         "\nRun this on {} within {} seconds. The token works once; keep it secret.\n\n"
@@ -116,15 +94,11 @@ int HostCommands::Add(const Invocation& call) const {
 }
 
 int HostCommands::Run(const Invocation& call) {
-  if (show_.parsed()) return show_.Run(call);
+  if (show_.parsed()) return show_.RunIn(call.owner, call.as_json);
   if (list_->parsed()) return PrintHosts(call);
   if (add_->parsed()) return Add(call);
   if (join_->parsed()) return JoinCluster(call.config_path, join_options_, call.as_json);
-  if (remove_->parsed()) return RemoveHostFromCluster(call, entry_.name);
-  const auto latest = RequestJson(call.cluster, "GET", "/v1/configuration");
-  if (!latest.ok()) return ReportFailure(latest.status());
-  if (pull_->parsed()) return PullConfiguration(call, *latest);
-  return ReportSuccess(call.as_json, *latest, latest->at("yaml").get<std::string>());
+  return RemoveHostFromCluster(call, entry_.name);
 }
 
 }  // namespace sixfold::control

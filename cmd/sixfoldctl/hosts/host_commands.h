@@ -1,5 +1,4 @@
-// `sixfoldctl host`, which lists hosts and lets them join and leave, and `sixfoldctl config`, which
-// shows and fetches the configuration that they share.
+// `sixfoldctl host`, which lists hosts and lets them join and leave.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -13,7 +12,7 @@ namespace sixfold::control {
 class HostCommands final : public Command {
  public:
   explicit HostCommands(CLI::App& app);
-  bool parsed() const override { return host_->parsed() || config_->parsed(); }
+  bool parsed() const override { return host_->parsed(); }
   bool needs_config() const override { return !join_->parsed(); }
   int Run(const Invocation& call) override;
 
@@ -26,8 +25,6 @@ class HostCommands final : public Command {
   CLI::App* const add_;
   CLI::App* const join_;
   CLI::App* const remove_;
-  CLI::App* const config_;
-  CLI::App* const pull_;
   HostConfig entry_{.port = 0};
   uint64_t valid_s_ = 3'600;
   JoinOptions join_options_;

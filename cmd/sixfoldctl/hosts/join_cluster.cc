@@ -15,8 +15,8 @@
 #include "core/base/disk/replace_file.h"
 #include "core/control/enrollment/host_certificates.h"
 #include "core/control/enrollment/join_client.h"
-#include "core/control/reconfigure/config_file.h"
-#include "core/control/revisions/applied_revision.h"
+#include "core/control/spec/cluster_spec.h"
+#include "core/control/spec/host_file.h"
 
 namespace sixfold::control {
 namespace {
@@ -59,17 +59,15 @@ Status WriteJoinFile(const std::string& config_path, const std::string& path,
 /// Writes the files, the configuration last, and returns the cluster.
 StatusOr<ClusterConfig> InstallJoinFiles(const std::string& path, const JoinOptions& options,
                                          const HostKeyPair& key, const JoinReply& reply) {
-  ASSIGN_OR_RETURN(const Config config, ParseChangedConfig(reply.configuration, path));
+  ASSIGN_OR_RETURN(const Config config, ParseConfigText(reply.configuration, path));
   const ClusterConfig& cluster = config.clusters.front();
-  ConfigEdit etcd{
-      .action = ConfigEdit::Action::kSetNames, .cluster = cluster.id, .mapping = "etcd"};
+  SpecValue document = DocumentOf(config);
   if (!options.etcd_endpoints.empty())
-    etcd.values.emplace_back("endpoints", SerializeJson(options.etcd_endpoints));
-  ASSIGN_OR_RETURN(const std::string text, EditedConfig(config.text, etcd));
+    document["clusters"][0]["etcd"]["endpoints"] = options.etcd_endpoints;
   RETURN_IF_ERROR(WriteJoinFile(path, cluster.tls.key, key.private_key));
   RETURN_IF_ERROR(WriteJoinFile(path, cluster.tls.cert, reply.certificate));
   RETURN_IF_ERROR(WriteJoinFile(path, cluster.tls.ca, reply.ca));
-  RETURN_IF_ERROR(WriteJoinFile(path, path, text));
+  RETURN_IF_ERROR(WriteJoinFile(path, path, FormatYaml(document)));
   return cluster;
 }
 

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <fstream>
 #include <functional>
 #include <vector>
 
@@ -160,6 +161,17 @@ StatusOr<DataKey> LoadDataKey(const ClusterConfig& cluster) {
   return first_error;
 }
 
+std::optional<DataKey> DataKeyInKernel(const ClusterConfig& cluster) {
+  DataKey key;
+  const auto copies = ReadKeyCopies(cluster);
+  if (!copies.ok() || !(std::ifstream(DataKeyIdFile(cluster)) >> key.id) ||
+      fscrypt::IsLocked(cluster.RunDir()))
+    return std::nullopt;
+  if (!copies->empty()) key.stored = copies->front();
+  if (key.stored && key.stored->key_id != key.id) return std::nullopt;
+  return key;
+}
+
 StatusOr<DataKey> LoadOrCreateDataKey(const ClusterConfig& cluster,
                                       const StatusOr<std::string>& initial) {
   if (auto loaded = LoadDataKey(cluster); !absl::IsNotFound(loaded.status())) return loaded;
@@ -173,6 +185,8 @@ StatusOr<DataKey> LoadOrCreateDataKey(const ClusterConfig& cluster,
 }
 
 StatusOr<DataKey> WrapDataKey(const ClusterConfig& cluster, DataKey key) {
+  if (key.bytes.empty())
+    return Unavailable("the key service has not unwrapped the data key since sixfoldd started");
   ASSIGN_OR_RETURN(const auto master, OpenMasterKeyOf(cluster));
   ASSIGN_OR_RETURN(const WrappedKey wrapped, master->Wrap(key.bytes, kDataKeyPurpose));
   const StoredKey next{key.stored ? key.stored->generation + 1 : 1, key.id,

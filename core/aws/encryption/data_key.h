@@ -21,8 +21,8 @@
 namespace sixfold::encryption {
 
 struct DataKey {
-  std::string bytes;
-  std::string id;  // The kernel's ID of the key.
+  std::string bytes;  // It is empty if only the kernel has the key.
+  std::string id;     // The kernel's ID of the key.
   /// It is absent if a run-time cluster uses the key of its file-defined cluster.
   std::optional<StoredKey> stored;
 };
@@ -32,6 +32,9 @@ std::string GenerateDataKey();
 
 /// Unwraps the cluster's data key. Fails with NotFound if the cluster has never had one.
 StatusOr<DataKey> LoadDataKey(const ClusterConfig& cluster);
+/// Returns the data key without its bytes if the cluster is still unlocked. Calls no key service.
+std::optional<DataKey> DataKeyInKernel(const ClusterConfig& cluster);
+
 /// Loads the data key, or else stores `initial` as the key of a new cluster. An error in `initial`
 /// is returned only if a key has to be created.
 StatusOr<DataKey> LoadOrCreateDataKey(const ClusterConfig& cluster,

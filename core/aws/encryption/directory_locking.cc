@@ -60,7 +60,10 @@ Status UnlockFileSystem(const std::string& directory, const DataKey& key) {
   const std::string existing = NearestExisting(directory);
   if (fscrypt::HasKey(existing, key.id)) return OkStatus();
   // A file system may have been moved to dm-crypt together with its encrypted directories.
-  const Status added = fscrypt::AddKey(existing, key.bytes);
+  const Status added =
+      key.bytes.empty()
+          ? Unavailable("{} cannot be unlocked until the key service is available", existing)
+          : fscrypt::AddKey(existing, key.bytes);
   return fscrypt::IsOnDmCrypt(existing) && !fscrypt::IsLocked(existing) ? OkStatus() : added;
 }
 

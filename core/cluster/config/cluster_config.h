@@ -234,7 +234,7 @@ struct ClusterSettings {
   uint64_t confirm_handoff_ms = 1'000;   // The time for an instance to confirm a handoff.
   uint64_t max_custom_endpoints = 5;     // The default is Aurora's limit.
   // Control.
-  bool api_writes_config = true;  // If false, only manual edits change the configuration file.
+  bool api_writes_config = true;  // If false, only `sixfoldctl apply` changes the cluster.
   bool supervise = true;          // If false, only a writer that exits is replaced.
   /// If false, a replaced writer is not killed, and only the copies' rejection of its outdated
   /// epoch stops its writes (for tests).

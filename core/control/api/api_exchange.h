@@ -69,6 +69,7 @@ std::span<const RouteHandler> AnnotationRoutes();
 std::span<const RouteHandler> BacktrackRoutes();
 std::span<const RouteHandler> ReferenceRoutes();
 std::span<const RouteHandler> ClusterRoutes();
+std::span<const RouteHandler> ConfigurationRoutes();
 std::span<const RouteHandler> BackupRoutes();
 std::span<const RouteHandler> CredentialRoutes();
 std::span<const RouteHandler> DiskRoutes();

@@ -78,20 +78,13 @@ std::optional<uint64_t> DrainTimeoutSeconds(const Exchange& call) {
   return found->is_number_unsigned() ? found->get<uint64_t>() : UINT64_MAX;
 }
 
-/// Converts a JSON value to an entry of ConfigValues. JSON is valid YAML, and null removes the key.
-std::string ConfigValueOf(const OrderedJson& value) {
-  return value.is_null() ? "" : FormatJson(value);
-}
-
-/// Returns all members of the body, which must be scalars.
-StatusOr<ConfigValues> ScalarValues(const Exchange& call) {
-  ConfigValues values;
-  for (const auto& [key, value] : call.body.items()) {
+/// Applies `patch`, which contains the body. The members of the body must be scalars.
+void ModifyWithBody(const Exchange& call, const OrderedJson& patch) {
+  for (const auto& [key, value] : call.body.items())
     if (value.is_structured())
-      return InvalidArgument("{}: expected a string, a number, true, false or null", key);
-    values.emplace_back(key, ConfigValueOf(value));
-  }
-  return values;
+      return SendError(
+          call.reply, InvalidArgument("{}: expected a string, a number, true, false or null", key));
+  call.service.Modify(patch, ChangeReply(call));
 }
 
 // Status and monitoring.
@@ -280,19 +273,6 @@ void RebootInstance(Exchange& call) {
 
 // Configuration.
 
-void ApplyConfig(Exchange& call) {
-  std::optional<std::string> path;
-  if (call.body.contains("config")) path = call.body["config"].get<std::string>();
-  if (const Status same = call.service.CheckConfigPath(path); !same.ok())
-    return SendError(call.reply, same);
-  const EditPermissions permissions{.force = IsForced(call),
-                                    .overwrite = call.body.value("overwrite", false)};
-  if (!call.body.value("check", false))
-    return call.service.ApplyConfig(permissions, ChangeReply(call));
-  const std::string text = call.body.value("yaml", "");
-  call.service.DryRunConfig(text, permissions, ChangeReply(call));
-}
-
 /// Calls an operation on an instance or an endpoint, whose name is the body's member `name_key` in
 /// a POST request and a part of the path otherwise.
 template <typename Service>
@@ -306,7 +286,7 @@ void ChangeResource(Exchange& call, const char* name_key, Service& service,
     change.name = call.body[name_key].get<std::string>();
   }
   for (const auto& [key, value] : call.body.items())
-    if (key != name_key && key != "force") change.values.emplace_back(key, ConfigValueOf(value));
+    if (key != name_key && key != "force") change.values[key] = value;
   change.force = IsForced(call);
   (service.*operation)(change, ChangeReply(call));
 }
@@ -340,31 +320,19 @@ void ShowInstanceParameters(Exchange& call) {
   call.service.GetInstanceParameters(call.name, DocumentReply(call));
 }
 
-void ChangeParameters(Exchange& call) {
-  const auto values = ScalarValues(call);
-  if (!values.ok()) return SendError(call.reply, values.status());
-  call.service.ModifyClusterParameters(*values, ChangeReply(call));
-}
+void ChangeParameters(Exchange& call) { ModifyWithBody(call, {{"parameters", call.body}}); }
 
 void ChangeInstanceParameters(Exchange& call) {
-  const auto values = ScalarValues(call);
-  if (!values.ok()) return SendError(call.reply, values.status());
-  call.service.ModifyInstanceParameters(call.name, *values, ChangeReply(call));
+  ModifyWithBody(call, {{"instances", {{call.name, {{"parameters", call.body}}}}}});
 }
 
-void ChangeTags(Exchange& call) {
-  const auto values = ScalarValues(call);
-  if (!values.ok()) return SendError(call.reply, values.status());
-  call.service.ModifyTags(*values, ChangeReply(call));
-}
+void ChangeTags(Exchange& call) { ModifyWithBody(call, {{"tags", call.body}}); }
 
-void ChangeAutoScaling(Exchange& call) {
-  const auto values = ScalarValues(call);
-  if (!values.ok()) return SendError(call.reply, values.status());
-  call.service.ModifyAutoScaling(*values, ChangeReply(call));
-}
+void ChangeAutoScaling(Exchange& call) { ModifyWithBody(call, {{"auto_scaling", call.body}}); }
 
-void DisableAutoScaling(Exchange& call) { call.service.DisableAutoScaling(ChangeReply(call)); }
+void DisableAutoScaling(Exchange& call) {
+  call.service.Modify({{"auto_scaling", nullptr}}, ChangeReply(call));
+}
 
 void ShowServerless(Exchange& call) {
   call.service.DescribeCluster([reply = call.reply](const ClusterDescription& cluster) {
@@ -373,22 +341,24 @@ void ShowServerless(Exchange& call) {
 }
 
 void ChangeServerless(Exchange& call) {
-  const auto values = ScalarValues(call);
-  if (!values.ok()) return SendError(call.reply, values.status());
-  call.service.ModifyServerless(*values, ChangeReply(call));
+  if (call.body.empty())
+    return SendError(call.reply, 400, "expected min_acu, max_acu or pause_after_s");
+  ModifyWithBody(call, {{"serverless", call.body}});
 }
 
-void DisableServerless(Exchange& call) { call.service.DisableServerless(ChangeReply(call)); }
+void DisableServerless(Exchange& call) {
+  call.service.Modify({{"serverless", nullptr}}, ChangeReply(call));
+}
 
 void ChangeWindow(Exchange& call) {
   const OrderedJson& window = call.body["window"];
   if (!window.is_string())
     return SendError(call.reply, 400, R"(expected {"window": "sun:03:00-sun:04:00"})");
-  call.service.SetMaintenanceWindow(window.get<std::string>(), ChangeReply(call));
+  call.service.Modify({{"maintenance_window", window.get<std::string>()}}, ChangeReply(call));
 }
 
 void RemoveWindow(Exchange& call) {
-  call.service.SetMaintenanceWindow(std::nullopt, ChangeReply(call));
+  call.service.Modify({{"maintenance_window", nullptr}}, ChangeReply(call));
 }
 
 // Storage. An unknown AZ is reported before any error in the body.
@@ -437,7 +407,6 @@ constexpr RouteHandler kRoutes[] = {
     {{"POST", "/v1/sessions/*/kill"}, KillSession},
     {{"PUT", "/v1/master_password"}, ResetMasterPassword},
     {{"POST", "/v1/failover"}, FailOver},
-    {{"POST", "/v1/apply"}, ApplyConfig},
     {{"POST", "/v1/instances"}, AddInstance},
     {{"PUT", "/v1/instances/*"}, ChangeInstance},
     {{"DELETE", "/v1/instances/*"}, RemoveInstance},
@@ -472,6 +441,7 @@ std::vector<RouteHandler> AllRoutes() {
       BackupRoutes(),
       OperationRoutes(),
       ClusterRoutes(),
+      ConfigurationRoutes(),
       GlobalRoutes(),
       DiskRoutes(),
       HostRoutes(),

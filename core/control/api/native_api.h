@@ -16,6 +16,7 @@
 namespace sixfold::control {
 
 class AccessKeys;
+class Adoptions;
 class Backtracks;
 class BackupJobs;
 class ClusterLifecycle;
@@ -36,6 +37,7 @@ class PublisherProcess;
 class EventHistory;
 class ParameterGroups;
 class ResourceStore;
+class RuntimeClusters;
 class Secrets;
 class TableRestores;
 
@@ -58,6 +60,8 @@ struct ApiFeatures {
   BackupJobs* backup_jobs = nullptr;
   PauseController* pause = nullptr;
   PublisherProcess* publisher = nullptr;
+  RuntimeClusters* clusters = nullptr;
+  Adoptions* adoptions = nullptr;               // Null in a run-time cluster.
   HostService* hosts = nullptr;                 // Null on a single host and in a run-time cluster.
   ClusterLifecycle* lifecycle = nullptr;        // Null in a run-time cluster.
   TableRestores* table_restores = nullptr;      // Null in a run-time cluster.

@@ -108,6 +108,8 @@ constexpr Permission kPermissions[] = {
     {kAdmin, "DELETE", "/v1/clusters/*"},
     {kAdmin, "POST", "/v1/clusters/*/stop"},
     {kAdmin, "POST", "/v1/clusters/*/start"},
+    {kAdmin, "POST", "/v1/clusters/*/adopt"},
+    {kAdmin, "POST", "/v1/clusters/*/swap_endpoints"},
     {kAdmin, "POST", "/v1/clones"},
     {kAdmin, "POST", "/v1/restore"},
     {kAdmin, "POST", "/v1/restore_table"},

@@ -14,8 +14,8 @@ constexpr char kSecretKind[] = "secret";
 constexpr size_t kSecretIdCharacters = 6;
 constexpr int64_t kMinRecoveryDays = 7;
 constexpr int64_t kRecoveryDayUs = 86'400'000'000;
-/// Secrets may not fill the store, because it must have room to record the revocation of a key.
-constexpr size_t kMaxSecretsBytes = ResourceStore::kMaxBytes / 2;
+/// The rest of their entry in the store is for the names, and for recording deletions.
+constexpr size_t kMaxSecretsBytes = StoreEntry::kMaxBytes / 2;
 
 bool IsPurged(const Secret& secret, int64_t now_us) {
   return secret.purge_us != 0 && secret.purge_us <= now_us;

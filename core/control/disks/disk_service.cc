@@ -90,10 +90,7 @@ StatusOr<size_t> DiskService::CheckRequest(const std::string& az, const std::str
   const auto& status = dependencies_.storage.monitor().last(index);
   if (config_.IsLocal(*found) || (status && (status->FindDisk(path) != nullptr) == adding))
     return index;
-  return FailedPrecondition(
-      "AZ {} is on host {}. Run this command there; in a run-time cluster, then repeat it on the "
-      "other hosts",
-      az, found->host);
+  return FailedPrecondition("AZ {} is on host {}. Run this command there", az, found->host);
 }
 
 StatusOr<OperationRecord> DiskService::Add(const std::string& az, const std::string& path) {

@@ -1,12 +1,12 @@
 // DiskService adds and removes the data mounts of a running cluster, which are the mounts of an AZ
 // after its first two (docs/how-to/manage-disks.md). The AZ's storage daemon labels the mounts and
-// moves the protection groups. This class keeps the configuration file and the daemon in step.
+// moves the protection groups. This class keeps the spec and the daemon in step.
 //
 // Invariants
 // 1. A mount is in the applied configuration before it receives a group, and leaves it only after
 //    its last group. A storage daemon that restarts therefore finds all of its groups.
 // 2. Only the host of an AZ changes its disks. On the other hosts, a command only updates the
-//    configuration file to match.
+//    spec to match.
 //
 // All methods run on the event loop's thread.
 #pragma once

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/control/spec/storage_edits.h"
 
 namespace sixfold::control {
 namespace {
@@ -149,21 +150,14 @@ void DiskTask::Send(std::string_view action, bool* sent) {
 }
 
 void DiskTask::EditConfig(bool add) {
-  const ConfigEdit edit{
-      .action = add ? ConfigEdit::Action::kAddMount : ConfigEdit::Action::kRemoveMount,
-      .cluster = dependencies_.config.id,
-      .list = "azs",
-      .name = request_.az,
-      .values = {{"mounts", request_.path}}};
-  dependencies_.reconfigurer.Edit(
-      edit, /*force=*/false,
-      [this, add, alive = std::weak_ptr(alive_)](const StatusOr<ChangeSummary>& summary) {
-        if (alive.expired()) return;
-        if (!summary.ok() || listed() == add) return Continue(summary.status());
-        Continue(FailedPrecondition(
-            "the configuration file spells mount {} differently. Edit the file manually, then run "
-            "`sixfoldctl apply`",
-            request_.path));
+  const auto edit = [add, index = az_index_, path = request_.path](ClusterSpec& spec,
+                                                                   const ClusterConfig& cluster) {
+    SetMountListed(spec, cluster.azs[index], path, add);
+    return OkStatus();
+  };
+  dependencies_.editor.Edit(
+      edit, {}, [this, alive = std::weak_ptr(alive_)](const StatusOr<ChangeSummary>& summary) {
+        if (!alive.expired()) Continue(summary.status());
       });
 }
 
@@ -176,7 +170,7 @@ void DiskTask::Continue(const Status& status) {
 void DiskTask::Fail(const Status& status) {
   if (!failure_.ok()) {
     return context_.Finish(MakeStatus(failure_.code(),
-                                      "{}. The mount remains in the configuration file: {}",
+                                      "{}. The mount remains in the configuration: {}",
                                       MessageOf(failure_), MessageOf(status)));
   }
   if (request_.was_listed || labelled_ || !listed()) return context_.Finish(status);

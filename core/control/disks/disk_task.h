@@ -1,13 +1,13 @@
 // DiskTask carries out the operation of adding or removing one data mount.
 //
 // clang-format off
-//   add:     edit the configuration file -> label the mount -> wait for the rebalancing
-//   remove:  drain -> wait until no group is left -> edit the configuration file -> forget
+//   add:     edit the spec -> label the mount -> wait for the rebalancing
+//   remove:  drain -> wait until no group is left -> edit the spec -> forget
 // clang-format on
 //
 // Every step can be repeated, and the configuration and the mount's label record the progress, so
 // the task needs no checkpoint. Cancelling runs the opposite sequence, and a new mount that cannot
-// be labelled is taken out of the file again. While the storage daemon is unreachable, the task
+// be labelled is taken out of the spec again. While the storage daemon is unreachable, the task
 // waits. All methods run on the event loop's thread.
 #pragma once
 
@@ -17,6 +17,7 @@
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/operations/operations.h"
 #include "core/control/reconfigure/reconfigurer.h"
+#include "core/control/reconfigure/spec_editor.h"
 
 namespace sixfold::control {
 
@@ -41,6 +42,7 @@ class DiskTask final : public OperationTask {
     const ClusterConfig& config;
     StorageDaemons& storage;
     Reconfigurer& reconfigurer;
+    SpecEditor& editor;
   };
 
   DiskTask(const Dependencies& dependencies, const Operations& operations,
@@ -57,7 +59,7 @@ class DiskTask final : public OperationTask {
   void StepRemove();
   /// Sends a command. The next step follows, and `*sent`, unless it is null, records its success.
   void Send(std::string_view action, bool* sent);
-  /// Adds the mount to the configuration file or removes it. The next step follows.
+  /// Adds the mount to the spec or removes it. The next step follows.
   void EditConfig(bool add);
   /// Schedules the next step, unless `status` is an error that a retry will not cure.
   void Continue(const Status& status);

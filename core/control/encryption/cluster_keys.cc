@@ -1,31 +1,68 @@
 #include "core/control/encryption/cluster_keys.h"
 
+#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "core/aws/encryption/directory_locking.h"
 #include "core/base/disk/fscrypt.h"
+#include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/control/encryption/memory_exposure.h"
+#include "core/control/store/json_struct.h"
+
+namespace sixfold {
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(EncryptionConfig, key_file, kms_key, vault_key, vault_address,
+                                   vault_token_file, vault_mount)
+}  // namespace sixfold
 
 namespace sixfold::control {
 namespace {
 
-/// Returns the configuration that was last applied, if it is readable and names another master key.
-std::optional<ClusterConfig> WithAppliedMasterKey(ClusterConfig cluster) {
-  const auto file = LoadConfig(cluster.AppliedConfigFile(), MissingPassword::kIgnore);
-  const auto applied = file.ok() ? file->Cluster(cluster.id) : file.status();
-  if (!applied.ok() || !applied->encryption.enabled() || applied->encryption == cluster.encryption)
-    return std::nullopt;
-  cluster.encryption = applied->encryption;
-  cluster.aws = applied->aws;
-  return cluster;
+constexpr uint64_t kUnwrapRetryUs = 2'000'000;
+
+std::string MasterKeyRecordFile(const ClusterConfig& cluster) {
+  return cluster.data_dir + "/master-key.json";
+}
+
+/// Returns the key that `cluster` has loaded or, if that has failed, tries the master key that last
+/// opened it and then the key in the kernel.
+StatusOr<ClusterKeys::Entry> KeyOrFallback(ClusterConfig cluster,
+                                           const StatusOr<encryption::DataKey>& key) {
+  if (key.ok()) return ClusterKeys::Entry{cluster, *key};
+  bool service_is_down = absl::IsUnavailable(key.status());
+  const auto recorded =
+      ParseStruct<EncryptionConfig>(ReadTextFile(MasterKeyRecordFile(cluster)).value_or(""), "");
+  if (recorded.ok() && std::exchange(cluster.encryption, *recorded) != *recorded) {
+    const auto previous = encryption::LoadDataKey(cluster);
+    if (previous.ok()) return ClusterKeys::Entry{cluster, *previous};
+    service_is_down |= absl::IsUnavailable(previous.status());
+  }
+  const auto in_kernel = service_is_down ? encryption::DataKeyInKernel(cluster) : std::nullopt;
+  if (!in_kernel) return key.status();
+  log::Warning("cluster {}: continuing with the key in the kernel: {}", cluster.id,
+               MessageOf(key.status()));
+  return ClusterKeys::Entry{cluster, *in_kernel};
 }
 
 }  // namespace
 
+Status RecordMasterKey(const ClusterConfig& cluster) {
+  return UpdateTextFile(MasterKeyRecordFile(cluster), EncodeStruct(cluster.encryption));
+}
+
 ClusterKeys::~ClusterKeys() {
   worker_.reset();
   if (!lock_) return;
+  for (const auto& [id, entry] : entries_) {
+    if (entry.deleted || !entry.key.stored ||
+        !absl::IsUnavailable(encryption::ProbeMasterKey(entry.cluster, entry.key.stored).status()))
+      continue;
+    log::Warning(
+        "the key service of cluster {} is unavailable, so the directories stay unlocked for the "
+        "next start",
+        id);
+    return;
+  }
   for (const auto& [id, entry] : entries_) {
     if (const Status locked = encryption::LockDirectories(entry.cluster, entry.key.id);
         !locked.ok())
@@ -37,18 +74,18 @@ Status ClusterKeys::UnlockOwner(const ClusterConfig& owner) {
   if (!owner.encryption.enabled())
     return WithContext(encryption::CheckNotEncrypted(owner), "cluster " + owner.id);
   DisableCoreDumps();
-  ClusterConfig cluster = owner;
-  auto key = encryption::LoadOrCreateDataKey(cluster, encryption::GenerateDataKey());
-  // An edit that has not been applied must not keep sixfoldd from adopting a running cluster.
-  if (const auto applied = key.ok() ? std::nullopt : WithAppliedMasterKey(owner)) {
-    if (auto previous = encryption::LoadDataKey(*applied); previous.ok()) {
-      key = std::move(previous);
-      cluster = *applied;
-    }
-  }
-  RETURN_IF_ERROR(Install(cluster, key));
-  owner_key_ = encryption::DataKey{key->bytes, key->id};
+  const auto entry =
+      KeyOrFallback(owner, encryption::LoadOrCreateDataKey(owner, encryption::GenerateDataKey()));
+  RETURN_IF_ERROR(Install(owner.id, entry));
+  owner_key_ = encryption::DataKey{entry->key.bytes, entry->key.id};
   return OkStatus();
+}
+
+Status ClusterKeys::UnlockAllMounts(ClusterConfig owner) {
+  const Entry* const entry = Find(owner);
+  if (entry == nullptr) return OkStatus();
+  owner.encryption = entry->cluster.encryption;
+  return Install(owner.id, Entry{owner, entry->key});
 }
 
 StatusOr<bool> ClusterKeys::PollUnlock(const ClusterConfig& cluster, const std::string& volume,
@@ -61,15 +98,15 @@ StatusOr<bool> ClusterKeys::PollUnlock(const ClusterConfig& cluster, const std::
     RETURN_IF_ERROR(WithContext(encryption::CheckNotEncrypted(cluster), "cluster " + cluster.id));
     // A deleted cluster with this ID may have left its key, which a clone must not inherit.
     if (const auto stale = entries_.find(cluster.id); stale != entries_.end())
-      stale->second.key.bytes.clear();
+      stale->second.deleted = true;
     return true;
   }
   std::shared_ptr<Attempt>& attempt = attempts_[volume];
   if (attempt == nullptr) attempt = StartAttempt(cluster, cloned_from);
   if (!attempt->has_value()) return false;
-  const StatusOr<encryption::DataKey> key = std::move(**attempt);
+  const StatusOr<Entry> entry = std::move(**attempt);
   attempts_.erase(volume);
-  RETURN_IF_ERROR(Install(cluster, key));
+  RETURN_IF_ERROR(Install(cluster.id, entry));
   return true;
 }
 
@@ -85,7 +122,7 @@ std::shared_ptr<ClusterKeys::Attempt> ClusterKeys::StartAttempt(const ClusterCon
   DisableCoreDumps();
   StatusOr<std::string> initial = encryption::GenerateDataKey();
   if (const auto source = entries_.find(cloned_from);
-      source != entries_.end() && !source->second.key.bytes.empty()) {
+      source != entries_.end() && !source->second.deleted && !source->second.key.bytes.empty()) {
     initial = source->second.key.bytes;
   } else if (!cloned_from.empty()) {
     initial = FailedPrecondition(
@@ -100,19 +137,41 @@ std::shared_ptr<ClusterKeys::Attempt> ClusterKeys::StartAttempt(const ClusterCon
     RETURN_IF_ERROR(encryption::WrapDataKey(cluster, probe).status());
     return *shared;
   };
-  if (worker_ == nullptr) worker_ = std::make_unique<WorkerThread>(loop_);
   auto attempt = std::make_shared<Attempt>(), result = std::make_shared<Attempt>();
-  worker_->Run([load, result] { *result = load(); }, [attempt, result] { *attempt = *result; });
+  Worker().Run([cluster, load, result] { *result = KeyOrFallback(cluster, load()); },
+               [attempt, result] { *attempt = *result; });
   return attempt;
 }
 
-Status ClusterKeys::Install(const ClusterConfig& cluster,
-                            const StatusOr<encryption::DataKey>& key) {
-  const std::string context = "cluster " + cluster.id;
-  RETURN_IF_ERROR(WithContext(key.status(), context));
-  entries_[cluster.id] = {cluster, *key};
-  const auto report = encryption::UnlockDirectories(cluster, *key);
+BackgroundWorker& ClusterKeys::Worker() {
+  if (worker_ == nullptr) worker_ = std::make_unique<WorkerThread>(loop_);
+  return *worker_;
+}
+
+void ClusterKeys::UnwrapLater(const std::string& id) {
+  const auto key = std::make_shared<StatusOr<encryption::DataKey>>();
+  const auto finish = [this, id, key] {
+    if (!key->ok()) return UnwrapLater(id);
+    if (owner_key_ && owner_key_->id == (*key)->id) owner_key_->bytes = (*key)->bytes;
+    for (auto& [other, entry] : entries_)
+      if (entry.key.id == (*key)->id) entry.key.bytes = (*key)->bytes;
+  };
+  retries_[id] = loop_.After(kUnwrapRetryUs, [=, this] {
+    Worker().Run(
+        [key, cluster = entries_.at(id).cluster] { *key = encryption::LoadDataKey(cluster); },
+        finish);
+  });
+}
+
+Status ClusterKeys::Install(const std::string& id, const StatusOr<Entry>& entry) {
+  const std::string context = "cluster " + id;
+  RETURN_IF_ERROR(WithContext(entry.status(), context));
+  encryption::DataKey& key = (entries_[id] = *entry).key;
+  if (key.bytes.empty() && owner_key_ && owner_key_->id == key.id) key.bytes = owner_key_->bytes;
+  if (key.bytes.empty() && key.stored) UnwrapLater(id);
+  const auto report = encryption::UnlockDirectories(entry->cluster, key);
   RETURN_IF_ERROR(WithContext(report.status(), context));
+  RETURN_IF_ERROR(WithContext(RecordMasterKey(entry->cluster), context));
   // A disk that has failed takes out only its own copy, but a misconfigured one prevents the start.
   if (!absl::IsFailedPrecondition(report->disk_problem)) return OkStatus();
   return WithContext(report->disk_problem, context);
@@ -127,7 +186,7 @@ Status ClusterKeys::ProtectNewDirectories(const ClusterConfig& cluster) {
 
 Status ClusterKeys::CheckUnlocked(const ClusterConfig& cluster) {
   const auto found = entries_.find(cluster.id);
-  const bool has_key = found != entries_.end() && !found->second.key.bytes.empty();
+  const bool has_key = found != entries_.end() && !found->second.deleted;
   if (has_key == cluster.encryption.enabled()) return OkStatus();
   return FailedPrecondition("cluster {}: the section `encryption` cannot be added or removed",
                             cluster.id);

@@ -6,6 +6,8 @@
 //    run-time cluster stores a key of its own. A clone has the key of its source, because the two
 //    share files through hard links.
 // 3. Clusters can share a key, so keys leave the kernel only when sixfoldd stops cleanly.
+// 4. While the key service is unavailable, the keys stay in the kernel, and sixfoldd can start
+//    with them. It unwraps them again when the service returns.
 //
 // All methods run on the event loop's thread. Only UnlockOwner() waits for a key service.
 #pragma once
@@ -21,12 +23,17 @@
 
 namespace sixfold::control {
 
+/// Records in data_dir which master key wraps the data key. The spec cannot be read before the
+/// cluster is unlocked, and this host's configuration file may name an earlier key.
+Status RecordMasterKey(const ClusterConfig& cluster);
+
 class ClusterKeys {
  public:
   struct Entry {
     /// The cluster's directories, and the master key that wraps `key` now.
     ClusterConfig cluster;
     encryption::DataKey key;
+    bool deleted = false;  // A cluster without encryption has taken its ID.
   };
 
   explicit ClusterKeys(EventLoop& loop) : loop_(loop) {}
@@ -36,8 +43,11 @@ class ClusterKeys {
 
   /// Unlocks the owner's directories, or verifies that they are not encrypted.
   Status UnlockOwner(const ClusterConfig& owner);
-  /// Does the same for a run-time cluster. Returns false while the key service is being asked; the
-  /// call after a result asks it again. `cloned_from` is empty unless a clone is being created.
+  /// Unlocks the mounts that the owner's spec has in addition to those in its file.
+  Status UnlockAllMounts(ClusterConfig owner);
+  /// Does the same as UnlockOwner() for a run-time cluster. Returns false while the key service is
+  /// being asked; the call after a result asks it again. `cloned_from` is empty unless a clone is
+  /// being created.
   StatusOr<bool> PollUnlock(const ClusterConfig& cluster, const std::string& volume,
                             const std::string& cloned_from);
   /// Unlocks a run-time cluster that does not run, if necessary, and logs a failure. Returns true
@@ -57,16 +67,20 @@ class ClusterKeys {
   BackgroundWorker& ProbeWorker();
 
  private:
-  using Attempt = std::optional<StatusOr<encryption::DataKey>>;  // It is empty while it runs.
+  using Attempt = std::optional<StatusOr<Entry>>;  // It is empty while it runs.
 
   std::shared_ptr<Attempt> StartAttempt(const ClusterConfig& cluster,
                                         const std::string& cloned_from);
-  Status Install(const ClusterConfig& cluster, const StatusOr<encryption::DataKey>& key);
+  Status Install(const std::string& id, const StatusOr<Entry>& entry);
+  /// Asks the key service, until it answers, for a key that only the kernel has.
+  void UnwrapLater(const std::string& id);
+  BackgroundWorker& Worker();
 
   EventLoop& loop_;
   std::optional<encryption::DataKey> owner_key_;              // It has no stored form.
   std::map<std::string, Entry> entries_;                      // By cluster ID.
   std::map<std::string, std::shared_ptr<Attempt>> attempts_;  // By volume.
+  std::map<std::string, EventLoop::Watch> retries_;           // By cluster ID.
   bool lock_ = false;
   std::unique_ptr<WorkerThread> worker_;        // It is started on demand.
   std::unique_ptr<WorkerThread> probe_worker_;  // It is started on demand.

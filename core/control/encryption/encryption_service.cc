@@ -18,6 +18,7 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kDirectoryCheckUs = 2'000'000;
+constexpr uint64_t kAbandonedRotationUs = 16'000'000;  // A write to the store has ended by then.
 constexpr uint64_t kRewrapBackupTimeoutMs = 120'000;
 
 nlohmann::json MasterKeyJson(const EncryptionConfig& config) {
@@ -51,7 +52,9 @@ EncryptionService::EncryptionService(const Dependencies& dependencies)
   worker_ = std::make_unique<WorkerThread>(dependencies.loop);
   dependencies.reconfigurer.set_encryption_hooks(
       {std::bind_front(&EncryptionService::CheckNewDirectories, this),
-       std::bind_front(&EncryptionService::Rewrap, this)});
+       [this](const ClusterConfig& wanted, const StatusCallback& done) {
+         wanted.encryption == entry_->cluster.encryption ? done(OkStatus()) : Rewrap(wanted, done);
+       }});
   dependencies.reconfigurer.AddFileObserver(
       [this](const Config&, ChangeSummary* summary) { OnApplied(summary); });
   for (const std::string& area : UnencryptedSwapAreas()) {
@@ -66,6 +69,7 @@ EncryptionService::EncryptionService(const Dependencies& dependencies)
   timer_ = dependencies.loop.Every(kDirectoryCheckUs, [this] {
     if (checks_ == 0) CheckDirectories([](const Status&) {});
     if (!rotating_) monitor_->Poll(kDirectoryCheckUs);
+    UndoAbandonedRotation();
   });
   // The configuration in effect names a master key that does not wrap the data key yet.
   if (entry_->cluster.encryption != config_.encryption) Rewrap(config_, [](const Status&) {});
@@ -158,8 +162,11 @@ void EncryptionService::WrapAndStoreKey(const ClusterConfig& wanted, const Statu
 void EncryptionService::StoreKey(const ClusterConfig& wanted, const encryption::DataKey& key,
                                  const StatusCallback& done) {
   const bool owns_key = entry_->key.stored.has_value();
-  const auto store = [owns_key, key, path = WrappedKeyFile(config_.data_dir, config_)] {
-    return owns_key ? encryption::StoreKeyCopy(path, *key.stored) : OkStatus();
+  const auto store = [owns_key, key, wanted] {
+    if (owns_key)
+      RETURN_IF_ERROR(
+          encryption::StoreKeyCopy(WrappedKeyFile(wanted.data_dir, wanted), *key.stored));
+    return RecordMasterKey(wanted);
   };
   RunInBackground(store, [=, this](const Status& stored) {
     if (!stored.ok()) return done(stored);
@@ -204,6 +211,14 @@ void EncryptionService::OnApplied(ChangeSummary* summary) {
         "the previous master key still opens the backup. Apply the change on every host, and then "
         "run `sixfoldctl encryption rotate`");
   RetirePreviousKey();
+}
+
+void EncryptionService::UndoAbandonedRotation() {
+  const bool differs = !rotating_ && entry_->cluster.encryption != config_.encryption;
+  differing_us_ = differs ? differing_us_ + kDirectoryCheckUs : 0;
+  if (differing_us_ < kAbandonedRotationUs) return;
+  differing_us_ = 0;
+  Rewrap(config_, [](const Status&) {});
 }
 
 void EncryptionService::RetirePreviousKey() {

@@ -80,6 +80,8 @@ class EncryptionService {
   /// Runs step 4 if a change of the master key has been applied.
   void OnApplied(ChangeSummary* summary);
   void RetirePreviousKey();
+  /// Returns to the configured master key if the change to another one was not stored.
+  void UndoAbandonedRotation();
   void CheckDirectories(const StatusCallback& done);
   void Record(const StatusOr<encryption::UnlockReport>& report);
   void RecordFailure(const std::string& message);
@@ -95,7 +97,9 @@ class EncryptionService {
   std::string rotated_to_;  // The ID of the master key of the last rotation.
   std::string incomplete_;  // The reason why the last rotation did not finish, if it did not.
   bool rotating_ = false;
-  bool retiring_ = false;                 // Step 4 of an applied change is running.
+  uint64_t differing_us_ =
+      0;                   // For this long, another key than the configured one has been in use.
+  bool retiring_ = false;  // Step 4 of an applied change is running.
   std::function<void()> after_retiring_;  // Starts the rotation that waits for that step.
   size_t checks_ = 0;  // The number of checks of the directories that have not ended.
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

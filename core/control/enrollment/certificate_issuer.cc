@@ -1,14 +1,13 @@
 #include "core/control/enrollment/certificate_issuer.h"
 
 #include <algorithm>
-#include <fstream>
-#include <sstream>
 
 #include "core/aws/signature/signature_v4.h"
+#include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/control/enrollment/host_certificates.h"
 #include "core/control/events/event_history.h"
-#include "core/control/revisions/cluster_section.h"
+#include "core/control/spec/spec_change.h"
 
 namespace sixfold::control {
 namespace {
@@ -19,9 +18,9 @@ constexpr int64_t kCertificateBackdatingS = 3'600;
 }  // namespace
 
 void CertificateIssuer::Poll() {
-  const bool wanted = std::ranges::any_of(store_.record().invitations,
+  const bool wanted = std::ranges::any_of(ReadHostRecords(specs_.store()),
                                           [this](const auto& entry) {
-                                            return entry.second.expires_s > NowSeconds();
+                                            return entry.second.token_expires_s > NowSeconds();
                                           }) &&
                       HasCaKey(config_.tls);
   if (!wanted && server_ != nullptr && !server_->has_clients()) server_.reset();
@@ -32,46 +31,48 @@ void CertificateIssuer::Poll() {
   if (server.ok()) server_ = *std::move(server);
 }
 
-Status CertificateIssuer::CheckInvitation(const RevisionRecord& record,
+Status CertificateIssuer::CheckInvitation(const HostRecord& record,
                                           const JoinRequest& request) const {
-  const auto found = record.invitations.find(request.host);
   // The comparison of digests reveals nothing useful about the secret through its timing.
-  if (found != record.invitations.end() && found->second.expires_s > NowSeconds() &&
-      found->second.secret_sha256 == signature::Sha256Hex(request.secret))
+  if (record.token_expires_s > NowSeconds() &&
+      record.token_sha256 == signature::Sha256Hex(request.secret))
     return OkStatus();
   return FailedPrecondition(
       "the token has expired, was used or was replaced; get another with `sixfoldctl host add`");
 }
 
-StatusOr<JoinReply> CertificateIssuer::MakeReply(const RevisionRecord& record,
+StatusOr<JoinReply> CertificateIssuer::MakeReply(const HostRecord& record,
                                                  const JoinRequest& request) const {
   const HostConfig* const host = config_.FindHost(request.host);
   if (host == nullptr)
     return Unavailable("host {} has not applied the addition of {} yet; try again",
                        config_.this_host, request.host);
-  int64_t valid_from_s = NowSeconds() - kCertificateBackdatingS;
-  if (const auto removed = record.removed_s.find(host->name); removed != record.removed_s.end())
-    valid_from_s = std::max(valid_from_s, removed->second);
+  const int64_t valid_from_s = std::max(NowSeconds() - kCertificateBackdatingS, record.removed_s);
   ASSIGN_OR_RETURN(std::string certificate,
                    IssueHostCertificate(config_.tls, *host, request.public_key, valid_from_s));
-  std::ostringstream ca;
-  ca << std::ifstream(config_.tls.ca).rdbuf();
-  return JoinReply{std::move(ca).str(), std::move(certificate),
-                   WithRevision(record.section, config_.id, record.revision)};
+  ASSIGN_OR_RETURN(std::string ca, ReadTextFile(config_.tls.ca));
+  ASSIGN_OR_RETURN(const SpecCatalog::Cluster cluster, specs_.Find(config_.id));
+  SpecValue file =
+      specs_.file().Export(config_.id, {.spec = WithoutScaledReaders(cluster->stored.spec)});
+  file.erase("rds_api");  // Its address, certificate and keys belong to this host.
+  return JoinReply{std::move(ca), std::move(certificate), FormatYaml(file)};
 }
 
 void CertificateIssuer::Redeem(const JoinRequest& request, const ResultCallback<JoinReply>& reply) {
   const auto result = std::make_shared<JoinReply>();
-  const auto use_invitation = [this, request, result](RevisionRecord& record) {
+  const auto use_invitation = [this, request, result](StoreTransaction& transaction) {
+    HostRecord record = ReadHostRecords(specs_.store())[request.host];
     RETURN_IF_ERROR(CheckInvitation(record, request));
     ASSIGN_OR_RETURN(*result, MakeReply(record, request));
-    record.invitations.erase(request.host);
+    record.token_expires_s = 0;
+    PutHostRecord(transaction, request.host, record);
     return OkStatus();
   };
   // A stranger must not be able to fill the queue of requests to etcd.
-  if (const Status valid = CheckInvitation(store_.record(), request); !valid.ok())
+  if (const Status valid = CheckInvitation(ReadHostRecords(specs_.store())[request.host], request);
+      !valid.ok())
     return reply(valid);
-  store_.Update(use_invitation, "", [this, request, result, reply](const Status& used) {
+  specs_.store().Update(use_invitation, [this, request, result, reply](const Status& used) {
     if (!used.ok()) return reply(used);
     log::Info("issued a certificate to host {}", request.host);
     events_.RecordCluster(config_.id, EventCategory::kConfigurationChange,

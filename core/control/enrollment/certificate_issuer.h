@@ -13,7 +13,8 @@
 
 #include "core/base/clock.h"
 #include "core/control/enrollment/join_server.h"
-#include "core/control/revisions/revision_store.h"
+#include "core/control/spec/host_record.h"
+#include "core/control/spec/spec_catalog.h"
 
 namespace sixfold::control {
 
@@ -23,22 +24,22 @@ class CertificateIssuer {
  public:
   /// The arguments must outlive the object.
   CertificateIssuer(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                    RevisionStore& store, EventHistory& events)
-      : loop_(loop), clock_(clock), config_(config), store_(store), events_(events) {}
+                    const SpecCatalog& specs, EventHistory& events)
+      : loop_(loop), clock_(clock), config_(config), specs_(specs), events_(events) {}
 
   /// Opens or closes the port.
   void Poll();
 
  private:
   void Redeem(const JoinRequest& request, const ResultCallback<JoinReply>& reply);
-  Status CheckInvitation(const RevisionRecord& record, const JoinRequest& request) const;
-  StatusOr<JoinReply> MakeReply(const RevisionRecord& record, const JoinRequest& request) const;
+  Status CheckInvitation(const HostRecord& record, const JoinRequest& request) const;
+  StatusOr<JoinReply> MakeReply(const HostRecord& record, const JoinRequest& request) const;
   int64_t NowSeconds() const { return clock_.WallMicros() / 1'000'000; }
 
   EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
-  RevisionStore& store_;
+  const SpecCatalog& specs_;
   EventHistory& events_;
   std::unique_ptr<JoinServer> server_;
   Status problem_;  // It has been logged.

@@ -6,10 +6,11 @@
 #include "core/aws/signature/signature_v4.h"
 #include "core/base/bytes.h"
 #include "core/control/enrollment/host_certificates.h"
-#include "core/control/enrollment/host_edits.h"
 #include "core/control/enrollment/join_protocol.h"
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/monitor/metrics_text.h"
+#include "core/control/spec/host_edits.h"
+#include "core/control/spec/host_record.h"
 
 namespace sixfold::control {
 namespace {
@@ -42,7 +43,9 @@ HostEntry HostService::Describe(const HostConfig& host) const {
   } else if (const HostReport* const report = parts_.peers.report(host.name)) {
     entry.report = *report;
   } else {
-    entry.state = parts_.store.record().invitations.contains(host.name) ? "joining" : "unreachable";
+    entry.state = ReadHostRecords(parts_.specs.store())[host.name].token_expires_s != 0
+                      ? "joining"
+                      : "unreachable";
   }
   for (const StorageNodeConfig& node : config.StorageNodes()) {
     if (node.host != host.name) continue;
@@ -61,27 +64,8 @@ std::vector<HostEntry> HostService::List() const {
 }
 
 uint64_t HostService::latest_revision() const {
-  return std::max(parts_.follower.latest().revision, parts_.store.sealed().revision);
-}
-
-void HostService::GetConfiguration(const ResultCallback<LatestFile>& done) {
-  parts_.store.Refresh(
-      [this, done](const Status& read) { done(read.ok() ? MakeLatestFile() : read); });
-}
-
-StatusOr<LatestFile> HostService::MakeLatestFile() const {
-  RETURN_IF_ERROR(parts_.store.CheckReadable());
-  const RevisionRecord& latest = parts_.follower.latest();
-  if (latest.revision == 0)
-    return FailedPrecondition(
-        "the cluster has no shared configuration yet; the first `sixfoldctl apply` creates it");
-  const std::string& id = parts_.config.id;
-  const HostFile& host_file = parts_.follower.file();
-  ASSIGN_OR_RETURN(const Config file, LoadConfig(host_file.path(), MissingPassword::kIgnore));
-  ASSIGN_OR_RETURN(const ClusterSection present, ReadSection(file.text, id));
-  ASSIGN_OR_RETURN(const std::string text, WithSection(file.text, id, latest.section));
-  return LatestFile{latest.revision, WithRevision(text, id, latest.revision),
-                    !host_file.IsUnedited(present)};
+  const auto cluster = parts_.specs.Find(parts_.config.id);
+  return cluster.ok() ? (*cluster)->generation : 0;
 }
 
 std::string HostService::Metrics() const {
@@ -125,17 +109,23 @@ void HostService::Add(const HostConfig& host, uint64_t valid_s,
           "pass --etcd https://ADDRESS:PORT to `sixfoldctl host join`");
     const AddedHost added{*std::move(change), token.Encode(),
                           parts_.clock.WallMicros() / 1'000'000 + static_cast<int64_t>(valid_s)};
-    const auto edit = [=](RevisionRecord& record) {
-      record.invitations[host.name] = {signature::Sha256Hex(token.secret), added.expires_s};
+    const auto edit = [=, this](StoreTransaction& transaction) {
+      HostRecord record = ReadHostRecords(parts_.specs.store())[host.name];
+      record.token_sha256 = signature::Sha256Hex(token.secret);
+      record.token_expires_s = added.expires_s;
+      PutHostRecord(transaction, host.name, record);
       return OkStatus();
     };
-    parts_.store.Update(edit, "", [=](const Status& stored) {
+    parts_.specs.store().Update(edit, [=](const Status& stored) {
       if (stored.ok()) return done(added);
       done(WithContext(stored, "the host was added without a token; repeat the command"));
     });
   };
-  parts_.reconfigurer.Edit([host](const auto& cluster) { return AddHostEdits(cluster, host); }, {},
-                           invite);
+  parts_.editor.Edit(
+      [host](ClusterSpec& spec, const ClusterConfig& cluster) {
+        return AddHostTo(spec, cluster, host);
+      },
+      {}, invite);
 }
 
 StatusOr<std::string> HostService::SuccessorOfWriterOn(const std::string& host) const {
@@ -155,15 +145,16 @@ StatusOr<std::string> HostService::SuccessorOfWriterOn(const std::string& host) 
 }
 
 void HostService::Remove(const std::string& name, const ChangeCallback& done) {
-  const auto plan = [name](const ClusterConfig& cluster) { return RemoveHostEdits(cluster, name); };
-  if (const Status allowed = plan(parts_.config).status(); !allowed.ok()) return done(allowed);
+  const auto plan = [name](ClusterSpec& spec, const ClusterConfig& cluster) {
+    return RemoveHostFrom(spec, cluster, name);
+  };
+  ClusterSpec unused;
+  if (const Status allowed = plan(unused, parts_.config); !allowed.ok()) return done(allowed);
   if (name == parts_.config.this_host)
     return done(FailedPrecondition("host {} cannot remove itself; run this on another host", name));
   const StatusOr<std::string> successor = SuccessorOfWriterOn(name);
   if (!successor.ok()) return done(successor.status());
-  const auto edit = [=, this] {
-    parts_.reconfigurer.Edit(plan, {.may_remove_writer = true}, done);
-  };
+  const auto edit = [=, this] { parts_.editor.Edit(plan, {.may_remove_writer = true}, done); };
   if (successor->empty()) return edit();
   parts_.failover.Failover(*successor, kHostRemovalDrainMs, [=](const auto& result) {
     result.ok() ? edit() : done(WithContext(result.status(), "the host was not removed"));

@@ -1,4 +1,4 @@
-// HostService lists the hosts of a cluster, and lets hosts join and leave. It reports errors as
+// HostService lists the hosts of a deployment, and lets hosts join and leave. It reports errors as
 // ClusterService does. All methods run on the event loop's thread.
 #pragma once
 
@@ -6,7 +6,17 @@
 #include <string>
 #include <vector>
 
-#include "core/control/revisions/revision_follower.h"
+#include "core/base/clock.h"
+#include "core/base/status.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/control/hosts/host_report.h"
+#include "core/control/hosts/peer_hosts.h"
+#include "core/control/reconfigure/reconfigurer.h"
+#include "core/control/reconfigure/spec_editor.h"
+#include "core/control/reconfigure/spec_follower.h"
+#include "core/control/spec/spec_catalog.h"
+#include "core/control/supervisor/callbacks.h"
+#include "core/control/supervisor/instance_list.h"
 
 namespace sixfold::control {
 
@@ -28,13 +38,6 @@ struct AddedHost {
   int64_t expires_s = 0;  // Unix time.
 };
 
-/// Holds the contents that this host's file should have at the latest revision.
-struct LatestFile {
-  uint64_t revision = 0;
-  std::string text;
-  bool replaces_edits = false;  // The present file has edits that have not been applied.
-};
-
 class HostService {
  public:
   struct Dependencies {
@@ -43,9 +46,9 @@ class HostService {
     const InstanceList& instances;
     const PeerHosts& peers;
     FailoverCoordinator& failover;
-    Reconfigurer& reconfigurer;
-    RevisionStore& store;
-    const RevisionFollower& follower;
+    SpecEditor& editor;
+    const SpecCatalog& specs;
+    const SpecFollower& follower;
   };
 
   /// The dependencies must outlive the object.
@@ -53,8 +56,6 @@ class HostService {
 
   std::vector<HostEntry> List() const;
   uint64_t latest_revision() const;
-  /// Reads the latest revision from etcd. Fails with FailedPrecondition if there is none.
-  void GetConfiguration(const ResultCallback<LatestFile>& done);
   /// Returns the metrics of the hosts in the Prometheus text format.
   std::string Metrics() const;
 
@@ -69,7 +70,6 @@ class HostService {
 
  private:
   HostEntry Describe(const HostConfig& host) const;
-  StatusOr<LatestFile> MakeLatestFile() const;
   /// Returns a reachable host that has the CA's key, preferably this one.
   StatusOr<HostConfig> ChooseIssuer() const;
   /// Returns the instance that should replace a writer on the host, or an empty string if the

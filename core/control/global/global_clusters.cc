@@ -177,7 +177,7 @@ void GlobalClusters::PollEndpoint(const GlobalRecord& record) {
     return entry.second.live() && entry.second.region == region();
   });
   if (!has_member) return;
-  if (const auto assigned = clusters_.NewEndpointAddress(clusters_.owner(), 0); assigned.ok())
+  if (const auto assigned = clusters_.NewPoolAddress(); assigned.ok())
     catalog_.SetEndpoint(record.uuid, *assigned, LogGlobalChange);
 }
 

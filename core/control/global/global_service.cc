@@ -44,10 +44,10 @@ StatusOr<GlobalMember> GlobalService::NewMember(const std::string& cluster) cons
     return FailedPrecondition(
         "on several hosts, a member of a global cluster needs the section `region` in the "
         "configuration file, because the hosts connect through its address");
-  ASSIGN_OR_RETURN(const auto described, global_.clusters().DescribeConfig(cluster));
+  ASSIGN_OR_RETURN(const auto described, global_.clusters().specs().Find(cluster));
   return GlobalMember{.cluster = cluster,
                       .volume = volume,
-                      .encrypted = described->cluster.config.encryption.enabled(),
+                      .encrypted = described->config.encryption.enabled(),
                       .region = global_.region()};
 }
 
@@ -88,9 +88,8 @@ void GlobalService::Create(const GlobalClusterChanges& settings, const std::stri
   if (!member.ok()) return done(member.status());
   RuntimeClusters& clusters = global_.clusters();
   // On several hosts there is no pool of addresses, so the endpoint exists only if it is specified.
-  const auto address = settings.listen
-                           ? global_.routes().OpenEndpoint(*settings.listen)
-                           : clusters.NewEndpointAddress(clusters.owner(), 0).value_or("");
+  const auto address = settings.listen ? global_.routes().OpenEndpoint(*settings.listen)
+                                       : clusters.NewPoolAddress().value_or("");
   if (!address.ok()) return done(address.status());
   SystemRandom random;
   const GlobalRecord record{Uuid::Generate(random).ToString(), clusters.clock().WallMicros()};

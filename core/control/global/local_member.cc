@@ -3,6 +3,8 @@
 #include <absl/strings/match.h>
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "core/control/events/event_history.h"
 #include "core/control/global/divergence_snapshot.h"
 #include "core/control/global/member_step.h"
@@ -34,9 +36,10 @@ bool ConfiguresBinaryLog(ManagedCluster& cluster) {
   const ClusterConfig& config = cluster.config();
   TextMap parameters = config.parameters;
   if (!config.parameter_group.empty())
-    parameters.merge(FindParameterGroup(cluster.resources(), {.name = config.parameter_group})
-                         .value_or(ParameterGroup())
-                         .parameters);
+    parameters.merge(
+        FindParameterGroup(cluster.deployment().resources, {.name = config.parameter_group})
+            .value_or(ParameterGroup())
+            .parameters);
   const auto format = parameters.find("binlog_format");
   return format != parameters.end() && !absl::EqualsIgnoreCase(format->second, "OFF");
 }
@@ -52,7 +55,8 @@ std::string DivergenceEventText(const DivergentCommits& saved) {
 
 /// Returns a callback that records an event once a change of the catalog has been stored.
 StatusCallback ThenRecordEvent(ManagedCluster& cluster, const std::string& message) {
-  return [&events = cluster.events(), id = cluster.config().id, message](const Status& status) {
+  return [&events = cluster.deployment().events, id = cluster.config().id,
+          message](const Status& status) {
     if (!status.ok()) return LogGlobalChange(status);
     events.RecordCluster(id, EventCategory::kFailover, message, EventScope::kThisHost);
   };
@@ -220,9 +224,10 @@ Status LocalMember::Leave(const GlobalRecord& record, ManagedCluster& cluster) {
   replicator.set_health({});
   cluster.election().SetWriterPolicy(WriterPolicy::kElect);
   if (IsDisplacedFounder(record, key_))
-    cluster.events().RecordCluster(cluster.config().id, EventCategory::kFailure,
-                                   "DB cluster removed from its global cluster, which was given "
-                                   "another primary at the same time. It keeps its data.");
+    cluster.deployment().events.RecordCluster(
+        cluster.config().id, EventCategory::kFailure,
+        "DB cluster removed from its global cluster, which was given "
+        "another primary at the same time. It keeps its data.");
   pause_hold_.reset();
   left_ = true;
   AdvanceStage(record, MemberStage::kRemoved);

@@ -8,7 +8,7 @@
 #include "core/cluster/topology/unix_socket.h"
 #include "core/control/global/local_member.h"
 #include "core/control/global/member_step.h"
-#include "core/control/reconfigure/member_edits.h"
+#include "core/control/spec/member_edits.h"
 #include "core/control/supervisor/supervisor.h"
 
 namespace sixfold::control {

@@ -24,9 +24,9 @@ GroupUsers FindGroupUsers(const RuntimeClusters& clusters) {
     users.problem = Unavailable("the records of the run-time clusters have not been read yet");
   for (const auto& [id, record] : clusters.catalog().records()) {
     if (record.state == ClusterState::kDeleting) continue;
-    const auto config = clusters.DescribeConfig(id);
+    const auto config = clusters.specs().Find(id);
     if (config.ok())
-      AddGroupUsers((*config)->cluster.config, users);
+      AddGroupUsers((*config)->config, users);
     else
       users.problem = Unavailable("cluster {}: {}", id, MessageOf(config.status()));
   }

@@ -85,7 +85,6 @@ void EtcdTopologyStore::SetLeader(bool is_leader, std::string_view why) {
   holds_leader_key_ = is_leader;
   if (!is_leader) {
     pending_record_.reset();
-    pending_readers_.reset();
   }
   log::Info("cluster {}: this host {}{}{}", config_.id,
             is_leader ? "is now the leader" : "is no longer the leader",
@@ -125,12 +124,6 @@ void EtcdTopologyStore::UseStoredRecord(topology::Topology record) {
   on_record_(record_);
 }
 
-void EtcdTopologyStore::PutReaders(const std::string& readers) {
-  if (!is_leader()) return;
-  pending_readers_ = readers;
-  SendNextRequest();
-}
-
 void EtcdTopologyStore::Resign() {
   if (resigned_) return;
   SetLeader(false, "sixfoldd is shutting down");
@@ -155,7 +148,6 @@ void EtcdTopologyStore::SendNextRequest() {
   if (eligible && lease_.empty()) return GrantLease();
   if (eligible && now_ms - renewed_ms_ >= third_ms) return KeepAlive();
   if (pending_record_ && is_leader()) return StoreRecord();
-  if (pending_readers_ && is_leader()) return StoreReaders();
   if (read_due_) return ReadKeys();
   if (!known_) return;
   if (eligible && leader_.empty()) return ClaimLeadership();
@@ -221,7 +213,7 @@ void EtcdTopologyStore::ReadKeys() {
 }
 
 void EtcdTopologyStore::OnRead(const std::string& json, uint64_t) {
-  std::string leader, record, revision = "0", volume, readers;
+  std::string leader, record, revision = "0", volume;
   bool created = false;
   const Json answer = ParseJsonText(json);
   for (const Json& entry : answer.value("kvs", Json::array())) {
@@ -229,14 +221,12 @@ void EtcdTopologyStore::OnRead(const std::string& json, uint64_t) {
     const std::string value = DecodeBase64(TextOf(entry, "value", "")).value_or("");
     if (key == Key("leader")) leader = value;
     if (key == Key("volume")) volume = value;
-    if (key == Key("readers")) readers = value;
     if (key == Key("created")) created = true;
     if (key != Key("topology")) continue;
     record = value;
     revision = TextOf(entry, "mod_revision", "0");
   }
   volume_id_ = volume;
-  readers_ = readers;
   created_ = created;
   leader_ = leader.substr(0, leader.find(' '));
   if (revision != record_revision_) {
@@ -273,13 +263,6 @@ void EtcdTopologyStore::StoreRecord() {
        PutWhere(Json::array({Holds(Key("leader"), LeaderValue()), as_read}), Key("topology"),
                 topology::EncodeTopology(*storing_)),
        &EtcdTopologyStore::OnRecordStored);
-}
-
-void EtcdTopologyStore::StoreReaders() {
-  const std::string readers = *std::exchange(pending_readers_, std::nullopt);
-  Post("/v3/kv/txn",
-       PutWhere(Json::array({Holds(Key("leader"), LeaderValue())}), Key("readers"), readers),
-       &EtcdTopologyStore::OnWritten);
 }
 
 void EtcdTopologyStore::OnRecordStored(const std::string& json, uint64_t) {

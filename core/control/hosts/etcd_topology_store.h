@@ -5,7 +5,6 @@
 //   /sixfold/<cluster>/topology  the current topology record
 //   /sixfold/<cluster>/volume    the volume's id, chosen before any copy is formatted
 //   /sixfold/<cluster>/created   "1" once all three AZs have created their initial copies
-//   /sixfold/<cluster>/readers   the readers created by auto scaling (scaled_readers.h)
 //
 // Every sixfoldd reads the keys at least once a second. Only the hosts of the three AZs can lead,
 // and each of them renews a lease. Such a host that finds no
@@ -17,7 +16,7 @@
 // the host stops acting as the leader.
 //
 // A record is stored by a transaction with two conditions: the leader key still names this lease,
-// and the record has not changed since it was read. Storing the readers needs only the first.
+// and the record has not changed since it was read.
 //
 // The store sends one request at a time and runs on the event loop's thread. While etcd is
 // unreachable, the last values remain in effect, and there is no leader once the lease expires.
@@ -58,11 +57,6 @@ class EtcdTopologyStore final : public TopologyStore {
   void ProposeVolume(const std::string& id) { proposed_volume_ = id; }
   /// Records in etcd, asynchronously, that the volume has been created.
   void RecordCreated() { record_created_ = true; }
-  /// Returns the encoded list of auto scaling readers, or an empty string if there are none.
-  const std::string& readers() const { return readers_; }
-  /// Stores the list of readers asynchronously. Does nothing if this host is not the leader.
-  /// readers() shows the result.
-  void PutReaders(const std::string& readers);
   /// Reads the keys as soon as possible. Call it when another host announces a new record.
   void ReadSoon() {
     read_due_ = true;
@@ -91,7 +85,6 @@ class EtcdTopologyStore final : public TopologyStore {
   void ReadKeys();
   void ClaimLeadership();
   void StoreRecord();
-  void StoreReaders();
   void CreateKey(const std::string& name, const std::string& value, const std::string& lease);
   void Revoke();
   void LoseLease(std::string_view why);
@@ -130,8 +123,6 @@ class EtcdTopologyStore final : public TopologyStore {
   std::string proposed_volume_;
   /// True once RecordCreated() has been called.
   bool record_created_ = false;
-  std::string readers_;
-  std::optional<std::string> pending_readers_;
 };
 
 }  // namespace sixfold::control

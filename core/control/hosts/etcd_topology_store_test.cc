@@ -178,18 +178,6 @@ TEST_F(EtcdTopologyStoreTest, OnlyTheLeaderStoresRecords) {
   EXPECT_EQ(b_.in_force.revision, 7u);
 }
 
-TEST_F(EtcdTopologyStoreTest, AllHostsSeeTheLeadersReaders) {
-  EtcdTopologyStore& a = Start(a_);
-  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
-  EtcdTopologyStore& b = Start(b_);
-  ASSERT_TRUE(Until([&] { return b.known(); }));
-  b.PutReaders("b's");
-  a.PutReaders("a's");
-  EXPECT_TRUE(Until([&] { return a.readers() == "a's" && b.readers() == "a's"; }));
-  a.PutReaders("");
-  EXPECT_TRUE(Until([&] { return a.readers().empty() && b.readers().empty(); }));
-}
-
 TEST_F(EtcdTopologyStoreTest, LeadershipExpiresWithoutEtcd) {
   EtcdTopologyStore& a = Start(a_);
   ASSERT_TRUE(Until([&] { return a.is_leader(); }));

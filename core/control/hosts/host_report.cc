@@ -109,7 +109,6 @@ std::string EncodeHostReport(const HostReport& report) {
                               {"load", report.resources.load},
                               {"revision", report.revision.applied},
                               {"revision_problem", report.revision.problem},
-                              {"file_problem", report.revision.file_problem},
                               {"has_ca_key", report.has_ca_key},
                               {"backup", report.backup}});
 }
@@ -147,8 +146,7 @@ StatusOr<HostReport> ParseHostReport(std::string_view text) {
     report.resources = {json.value("memory_bytes", uint64_t{0}),
                         json.value("available_memory_bytes", uint64_t{0}),
                         json.value("cpus", uint64_t{0}), json.value("load", 0.0)};
-    report.revision = {json.value("revision", uint64_t{0}), json.value("revision_problem", ""),
-                       json.value("file_problem", "")};
+    report.revision = {json.value("revision", uint64_t{0}), json.value("revision_problem", "")};
     report.has_ca_key = json.value("has_ca_key", false);
     report.backup = json.value("backup", "");
     report.upgrade = {json.value("claims_upgrade_turn", false), json.value("feature_level", 1u),

@@ -44,11 +44,10 @@ struct UpgradeReport {
 };
 
 /// Describes how far a host has followed the cluster's configuration
-/// (revisions/revision_follower.h).
+/// (reconfigure/spec_follower.h).
 struct RevisionReport {
-  uint64_t applied = 0;      // The revision that is in effect; 0 before the first one.
-  std::string problem;       // Explains why a newer revision is not in effect.
-  std::string file_problem;  // Explains why the host's file differs from the revision.
+  uint64_t applied = 0;  // The revision that is in effect; 0 before the first one.
+  std::string problem;   // Explains why a newer revision is not in effect.
 };
 
 /// Describes all processes of one host.

@@ -23,7 +23,14 @@ void PeerHosts::Poll(bool is_leader) {
   if (watch_ != nullptr) watch_->Poll(is_leader);
 }
 
+std::vector<std::string> PeerHosts::Names() const {
+  std::vector<std::string> names = config_.HostNames();
+  std::erase(names, config_.this_host);
+  return names;
+}
+
 void PeerHosts::SyncHosts() {
+  if (links_ == nullptr) return;
   watch_->SyncHosts();
   links_->SyncHosts();
 }

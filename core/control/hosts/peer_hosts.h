@@ -36,6 +36,8 @@ class PeerHosts {
   void Poll(bool is_leader);
   /// Follows a change of the configured hosts.
   void SyncHosts();
+  /// Returns the names of the other hosts.
+  std::vector<std::string> Names() const;
   /// Returns the most recent report of another host, or null if that host is unreachable.
   const HostReport* report(const std::string& host) const { return watch_->report(host); }
 

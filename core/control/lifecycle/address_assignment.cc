@@ -8,13 +8,12 @@
 #include "core/base/random.h"
 #include "core/cluster/config/address_pool.h"
 #include "core/cluster/topology/listeners.h"
-#include "core/control/reconfigure/member_edits.h"
+#include "core/control/spec/member_edits.h"
+#include "core/control/spec/port_assignment.h"
 
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kPortsPerCluster = 100;
-constexpr uint64_t kEndpointPortOffset = 50;
 constexpr uint64_t kMaxFallbackPorts = 20;
 constexpr uint64_t kMaxProbesPerPort = 512;
 
@@ -64,31 +63,22 @@ std::string AddressInRange(const std::string& host, uint16_t port) {
   return ListenAddress{host.empty() ? "127.0.0.1" : host, port}.ToString();
 }
 
-bool IsPortRangeFree(uint64_t first, const ClusterRecords& records) {
-  for (const auto& [id, record] : records)
-    if (record.first_port < first + kPortsPerCluster &&
-        first < record.first_port + kPortsPerCluster)
-      return false;
+bool IsPortRangeFree(uint64_t first, const std::set<uint16_t>& used_ports) {
   for (uint64_t port = first; port < first + kPortsPerCluster; ++port)
-    if (!CanListenOn("0.0.0.0", port)) return false;
+    if (used_ports.contains(static_cast<uint16_t>(port)) || !CanListenOn("0.0.0.0", port))
+      return false;
   return true;
-}
-
-bool IsPortOfNode(const ClusterConfig& cluster, uint16_t port) {
-  return std::ranges::any_of(cluster.StorageNodes(), [port](const StorageNodeConfig& node) {
-    return node.port == port || node.read_port == port;
-  });
 }
 
 StatusOr<AssignedAddresses> AssignPortRange(const RuntimeClustersConfig& config,
                                             const std::vector<std::string>& hosts,
-                                            const ClusterRecords& records) {
+                                            const std::set<uint16_t>& used_ports) {
   if (hosts.size() > kPortsPerCluster - kEndpointPortOffset)
     return ResourceExhausted("a run-time cluster on several hosts can have at most {} endpoints",
                              kPortsPerCluster - kEndpointPortOffset);
   for (uint64_t first = config.first_internal_port; first + kPortsPerCluster <= UINT16_MAX;
        first += kPortsPerCluster) {
-    if (!IsPortRangeFree(first, records)) continue;
+    if (!IsPortRangeFree(first, used_ports)) continue;
     AssignedAddresses assigned{.first_port = static_cast<uint16_t>(first)};
     auto port = static_cast<uint16_t>(first + kEndpointPortOffset);
     for (const std::string& host : hosts)
@@ -131,44 +121,40 @@ bool AddressClaims::Acquire(const std::string& address) {
 
 StatusOr<AssignedAddresses> AssignAddresses(const RuntimeClustersConfig& pool,
                                             const AddressRequest& request,
-                                            const ClusterRecords& records, AddressClaims& claims) {
+                                            const std::set<uint16_t>& used_ports,
+                                            AddressClaims& claims) {
   if (!request.multi_host) return AssignFromPool(pool, request, claims);
   if (request.port != 0)
     return InvalidArgument(
         "port: on several hosts, the endpoints of a run-time cluster take their "
         "ports from its range; omit the port");
-  return AssignPortRange(pool, request.hosts, records);
+  return AssignPortRange(pool, request.hosts, used_ports);
 }
 
-StatusOr<std::string> NextAddressInRange(const ClusterConfig& cluster, uint16_t first_port) {
+StatusOr<std::string> NextAddressInRange(const ClusterConfig& cluster, uint16_t first_port,
+                                         const std::set<uint16_t>& used_ports) {
   const EndpointConfig* const writer = WriterEndpointOf(cluster);
   for (uint64_t offset = kEndpointPortOffset; offset < kPortsPerCluster; ++offset) {
     const auto port = static_cast<uint16_t>(first_port + offset);
-    const auto uses_it = [port](const EndpointConfig& other) { return other.listen.port == port; };
-    if (std::ranges::none_of(cluster.endpoints, uses_it) && !IsPortOfNode(cluster, port))
+    if (!used_ports.contains(port))
       return AddressInRange(writer != nullptr ? writer->listen.host : "", port);
   }
   return ResourceExhausted("cluster {} has no port left for another endpoint; delete one first",
                            cluster.id);
 }
 
-uint16_t HostPortInRange(uint16_t first_port, size_t host_index) {
-  return static_cast<uint16_t>(first_port + (host_index == 0 ? 0 : 4 + (host_index - 1) % 7));
-}
-
-uint16_t NodePortInRange(uint16_t first_port, size_t node_index) {
-  return static_cast<uint16_t>(first_port + kPortsPerCluster - 2 * (node_index + 1));
-}
-
-Status CheckNodePorts(const ClusterConfig& cluster) {
-  for (const EndpointConfig& endpoint : cluster.endpoints) {
-    if (!cluster.is_multi_host() || !IsPortOfNode(cluster, endpoint.listen.port)) continue;
-    return ResourceExhausted(
-        "the ports of cluster {} do not suffice for its endpoints and its storage nodes; request "
-        "fewer endpoints, or use --first-nodes-only",
-        cluster.id);
+std::set<uint16_t> UsedPorts(const SpecCatalog& specs) {
+  std::set<uint16_t> ports;
+  for (const std::string& id : specs.Ids()) {
+    const auto cluster = specs.Find(id);
+    if (!cluster.ok()) continue;
+    const ClusterConfig& config = (*cluster)->config;
+    for (const HostConfig& host : config.hosts) ports.insert(host.port);
+    for (const StorageNodeConfig& node : config.StorageNodes())
+      ports.insert({node.port, node.read_port});
+    for (const EndpointConfig& endpoint : config.endpoints) ports.insert(endpoint.listen.port);
   }
-  return OkStatus();
+  return ports;
 }
 
 }  // namespace sixfold::control

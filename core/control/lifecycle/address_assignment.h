@@ -3,14 +3,7 @@
 // On a single host, each endpoint takes one address from `runtime_clusters.address_pool`, and all
 // endpoints of a cluster use the same port. On several hosts a run-time cluster takes a range of
 // 100 ports, and each endpoint listens on the same host address as the source's endpoint, so that
-// it is reachable in the same way. The offsets in the range are those of the default ports from
-// 7400:
-//
-// clang-format off
-//   0, 4-10  sixfoldd      1-3  storage daemons      11-49  instances      50-99  endpoints
-// clang-format on
-//
-// The additional storage nodes of a host take two ports each, from the end of the range downward.
+// it is reachable in the same way. spec/port_assignment.h shows the use of the range.
 //
 // An address of the pool is assigned only if it can be claimed (AddressClaims).
 #pragma once
@@ -23,11 +16,9 @@
 
 #include "core/base/unique_fd.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/lifecycle/cluster_record.h"
+#include "core/control/spec/spec_catalog.h"
 
 namespace sixfold::control {
-
-inline constexpr uint16_t kInstancePortOffset = 11;
 
 /// Reserves addresses against all other sixfoldd processes on this machine, also while nothing
 /// listens on them because their cluster is stopped or has not started yet. A claim is an abstract
@@ -62,16 +53,13 @@ struct AssignedAddresses {
 /// address, which avoids the addresses of a sixfoldd that is not running with high probability.
 StatusOr<AssignedAddresses> AssignAddresses(const RuntimeClustersConfig& pool,
                                             const AddressRequest& request,
-                                            const ClusterRecords& records, AddressClaims& claims);
-/// Returns the address for a further endpoint of a run-time cluster on several hosts.
-StatusOr<std::string> NextAddressInRange(const ClusterConfig& cluster, uint16_t first_port);
+                                            const std::set<uint16_t>& used_ports,
+                                            AddressClaims& claims);
+/// Returns the address for a further endpoint of a cluster on several hosts.
+StatusOr<std::string> NextAddressInRange(const ClusterConfig& cluster, uint16_t first_port,
+                                         const std::set<uint16_t>& used_ports);
 
-/// Returns the port on which the sixfoldd of a host listens for the cluster's other hosts.
-uint16_t HostPortInRange(uint16_t first_port, size_t host_index);
-/// Returns the first of the two ports of a host's additional storage node with this index.
-uint16_t NodePortInRange(uint16_t first_port, size_t node_index);
-/// Returns ResourceExhausted if the storage nodes of a run-time cluster on several hosts have taken
-/// ports of its endpoints.
-Status CheckNodePorts(const ClusterConfig& cluster);
+/// Returns the ports of the hosts, storage nodes and endpoints of all clusters.
+std::set<uint16_t> UsedPorts(const SpecCatalog& specs);
 
 }  // namespace sixfold::control

@@ -1,75 +1,111 @@
 #include "core/control/lifecycle/cluster_catalog.h"
 
 #include "core/base/check.h"
+#include "core/base/log.h"
+#include "core/control/spec/host_record.h"
+#include "core/control/spec/stored_spec.h"
+#include "core/control/store/json_struct.h"
 
 namespace sixfold::control {
+namespace {
 
-ClusterCatalog::ClusterCatalog(EventLoop& loop, const ClusterConfig& owner, ControlState& state)
-    : document_(StoredDocument::Open(loop, owner, state,
-                                     {"clusters", "the records of the run-time clusters",
-                                      [this](const std::string& text) { return Load(text); }})) {}
+constexpr char kHostProgressPrefix[] = "lifecycle/hosts/";
+
+}  // namespace
+
+ClusterCatalog::ClusterCatalog(StoreReplica& store, std::function<void()> on_change)
+    : store_(store) {
+  Load();
+  store_.Watch("lifecycle/", [this, on_change = std::move(on_change)] {
+    Load();
+    on_change();
+  });
+}
+
+void ClusterCatalog::Load() {
+  for (const auto& [host, text] : store_.List(kHostProgressPrefix))
+    if (auto progress = ParseStruct<ProgressByVolume>(text, host); progress.ok())
+      progress_[host] = *std::move(progress);
+  for (const auto& [name, host] : ReadHostRecords(store_))
+    if (host.departed) progress_.erase(name);
+  const auto stored = store_.List(kClusterRecordPrefix);
+  std::erase_if(records_, [&stored](const auto& entry) { return !stored.contains(entry.first); });
+  for (const auto& [id, text] : stored) {
+    auto record = ParseClusterRecord(id, text);
+    if (record.ok()) {
+      AddProgress(records_[id] = *std::move(record));
+    } else {
+      log::Error("{}; the cluster is left as it is", MessageOf(record.status()));
+    }
+  }
+}
+
+void ClusterCatalog::AddProgress(ClusterRecord& record) const {
+  for (const auto& [host, by_volume] : progress_) {
+    const auto found = by_volume.find(record.volume);
+    if (found == by_volume.end()) continue;
+    const HostProgress& progress = found->second;
+    if (progress.prepared) record.prepared_hosts.insert(host);
+    if (progress.step == StepOf(record)) record.reports[host] = progress.problem;
+    if (!progress.origin_warning.empty()) record.origin_warning = progress.origin_warning;
+  }
+}
 
 const ClusterRecord* ClusterCatalog::Find(const std::string& id, const std::string& volume) const {
   const auto found = records_.find(id);
   return found != records_.end() && found->second.volume == volume ? &found->second : nullptr;
 }
 
-void ClusterCatalog::Update(Change change, StatusCallback done) {
-  document_->Update(
-      [this, change = std::move(change)]() -> StatusOr<std::optional<StoredDocument::Write>> {
-        ClusterRecords changed = records_;
-        RETURN_IF_ERROR(change(changed));
-        return changed == records_ ? std::nullopt : std::optional(WriteOf(changed));
-      },
-      std::move(done));
-}
-
-void ClusterCatalog::Refresh(StatusCallback done) {
-  Update([](ClusterRecords&) { return OkStatus(); }, std::move(done));
-}
-
-void ClusterCatalog::SetRecords(ClusterRecords records) {
-  known_ = true;
-  records_ = std::move(records);
-  if (on_change_) on_change_();
-}
-
-Status ClusterCatalog::Load(const std::string& text) {
-  ASSIGN_OR_RETURN(ClusterRecords records, ParseClusterRecords(text));
-  SetRecords(std::move(records));
-  return OkStatus();
-}
-
-StoredDocument::Write ClusterCatalog::WriteOf(const ClusterRecords& changed) {
-  StoredDocument::Write write{EncodeClusterRecords(changed),
-                              [this, changed] { SetRecords(changed); }};
-  for (const auto& [id, record] : changed)
-    if (!records_.contains(id)) write.claimed_clusters[id] = record.volume;
-  for (const auto& [id, record] : records_)
-    if (!changed.contains(id)) write.released_clusters.push_back(id);
-  return write;
-}
-
-void CatalogUpdater::Update(ClusterCatalog::Change change, StatusCallback done) {
-  CHECK(!busy());
-  *busy_ = true;
-  catalog_.Update(std::move(change),
-                  [weak = std::weak_ptr(busy_), done = std::move(done)](const Status& status) {
-                    const auto busy = weak.lock();
-                    if (busy == nullptr) return;
-                    *busy = false;
-                    if (done) done(status);
-                  });
-}
-
-ClusterCatalog::Change ChangeRecord(const std::string& id, const std::string& volume,
-                                    std::function<Status(ClusterRecord& record)> modify) {
-  return [id, volume, modify = std::move(modify)](ClusterRecords& records) {
-    const auto found = records.find(id);
-    if (found == records.end() || found->second.volume != volume)
-      return NotFound("cluster {} has been deleted", id);
-    return modify(found->second);
+StoreReplica::Change ClusterCatalog::ChangeRecord(
+    const std::string& id, const std::string& volume,
+    std::function<Status(ClusterRecord& record)> modify) const {
+  return [=, this](StoreTransaction& transaction) {
+    if (Find(id, volume) == nullptr) return NotFound("cluster {} has been deleted", id);
+    ClusterRecord record = records_.at(id);
+    RETURN_IF_ERROR(modify(record));
+    PutRecord(transaction, record);
+    return OkStatus();
   };
+}
+
+StoreReplica::Change ClusterCatalog::ChangeProgress(
+    const std::string& host, const std::string& volume,
+    std::function<void(HostProgress& progress)> modify) const {
+  return [=, this](StoreTransaction& transaction) {
+    ProgressByVolume all = progress_.contains(host) ? progress_.at(host) : ProgressByVolume(), kept;
+    modify(all[volume]);
+    for (const auto& [id, record] : records_) kept.insert(all.extract(record.volume));
+    PutProgress(transaction, host, kept);
+    return OkStatus();
+  };
+}
+
+StoreReplica::Change ClusterCatalog::Erase(const std::string& id, const std::string& volume) const {
+  return [=, this](StoreTransaction& transaction) {
+    if (Find(id, volume) == nullptr) return OkStatus();
+    transaction.Delete(kClusterRecordPrefix + id);
+    transaction.Delete(kSpecPrefix + id);
+    transaction.ReleaseCluster(id);
+    return OkStatus();
+  };
+}
+
+void ClusterCatalog::PutRecord(StoreTransaction& transaction, const ClusterRecord& record) {
+  transaction.Put(kClusterRecordPrefix + record.id, EncodeClusterRecord(record));
+}
+
+void ClusterCatalog::PutProgress(StoreTransaction& transaction, const std::string& host,
+                                 const ProgressByVolume& progress) {
+  transaction.Put(kHostProgressPrefix + host, EncodeStruct(progress));
+}
+
+void StoreUpdater::Update(StoreReplica::Change change, StatusCallback done) {
+  CHECK(!std::exchange(busy_, true));
+  store_.Update(std::move(change),
+                lifetime_.Guard([this, done = std::move(done)](const Status& status) {
+                  busy_ = false;
+                  if (done) done(status);
+                }));
 }
 
 }  // namespace sixfold::control

@@ -1,71 +1,74 @@
-// ClusterCatalog stores the records of the run-time clusters of one file-defined cluster. They form
-// one StoredDocument, "clusters", so that IDs, addresses and ports are assigned atomically.
+// ClusterCatalog presents the records of the run-time clusters, which the store holds in these
+// keys:
 //
-// Invariants
-// 1. A change is applied to the newest records, and is durable when its callback receives OK.
-// 2. After Unavailable, the change may or may not have been stored. Changes must be idempotent.
-// 3. Callbacks never run from within Update().
+//   lifecycle/clusters/<id>    a ClusterRecord
+//   lifecycle/hosts/<name>     the HostProgress of that host, by volume
 //
 // All methods run on the event loop's thread.
 #pragma once
 
 #include <functional>
-#include <memory>
+#include <map>
+#include <string>
 
 #include "core/control/lifecycle/cluster_record.h"
-#include "core/control/resources/stored_document.h"
+#include "core/control/store/store_entry.h"
+#include "core/control/store/store_replica.h"
+#include "core/control/supervisor/callbacks.h"
+#include "core/control/supervisor/lifetime.h"
 
 namespace sixfold::control {
 
+inline constexpr char kClusterRecordPrefix[] = "lifecycle/clusters/";
+
 class ClusterCatalog {
  public:
-  /// Modifies the records, or returns an error to leave them unchanged. It may run several times.
-  using Change = std::function<Status(ClusterRecords& records)>;
+  using ProgressByVolume = std::map<std::string, HostProgress>;
 
-  /// `loop` and `state` must outlive the object. `owner` is the file-defined cluster.
-  ClusterCatalog(EventLoop& loop, const ClusterConfig& owner, ControlState& state);
+  /// `store` must outlive the object. `on_change` runs whenever records() has changed.
+  ClusterCatalog(StoreReplica& store, std::function<void()> on_change);
 
-  /// Returns true once the records have been read.
-  bool known() const { return known_; }
-  /// Returns the records as they were last read or written.
+  /// Returns true once the store has been read. Until then, records() is from this host's copy.
+  bool known() const { return store_.known(); }
   const ClusterRecords& records() const { return records_; }
   /// Returns the record with this ID if it has this volume, and otherwise null.
   const ClusterRecord* Find(const std::string& id, const std::string& volume) const;
-  /// Sets the function that runs whenever records() has changed.
-  void OnChange(std::function<void()> callback) { on_change_ = std::move(callback); }
 
-  /// Queues a change. The queue is bounded by the number of API clients, operations and clusters.
-  void Update(Change change, StatusCallback done);
-  /// Runs `done` when records() contains every change that any host has completed so far.
-  void Refresh(StatusCallback done);
+  /// Returns a change that modifies one record. It fails with NotFound if the record is gone.
+  StoreReplica::Change ChangeRecord(const std::string& id, const std::string& volume,
+                                    std::function<Status(ClusterRecord& record)> modify) const;
+  /// Returns a change that modifies the progress of a host for one volume.
+  StoreReplica::Change ChangeProgress(const std::string& host, const std::string& volume,
+                                      std::function<void(HostProgress& progress)> modify) const;
+  /// Returns a change that replaces a cluster's record and spec with tombstones.
+  StoreReplica::Change Erase(const std::string& id, const std::string& volume) const;
+
+  static void PutRecord(StoreTransaction& transaction, const ClusterRecord& record);
+  static void PutProgress(StoreTransaction& transaction, const std::string& host,
+                          const ProgressByVolume& progress);
 
  private:
-  Status Load(const std::string& text);
-  StoredDocument::Write WriteOf(const ClusterRecords& changed);
-  void SetRecords(ClusterRecords records);
+  void Load();
+  void AddProgress(ClusterRecord& record) const;
 
-  bool known_ = false;
+  StoreReplica& store_;
   ClusterRecords records_;
-  std::function<void()> on_change_;
-  const std::unique_ptr<StoredDocument> document_;
+  std::map<std::string, ProgressByVolume> progress_;  // By host.
 };
 
 /// Sends one change at a time for an owner that may be destroyed before the change completes.
-class CatalogUpdater {
+class StoreUpdater {
  public:
-  explicit CatalogUpdater(ClusterCatalog& catalog) : catalog_(catalog) {}
+  explicit StoreUpdater(StoreReplica& store) : store_(store) {}
 
-  bool busy() const { return *busy_; }
+  bool busy() const { return busy_; }
   /// Queues a change. `change` must not refer to the owner. `done` may, and may be empty.
-  void Update(ClusterCatalog::Change change, StatusCallback done);
+  void Update(StoreReplica::Change change, StatusCallback done);
 
  private:
-  ClusterCatalog& catalog_;
-  const std::shared_ptr<bool> busy_ = std::make_shared<bool>(false);
+  StoreReplica& store_;
+  bool busy_ = false;
+  Lifetime lifetime_;
 };
-
-/// Returns a change that modifies one record. It fails with NotFound if the record is gone.
-ClusterCatalog::Change ChangeRecord(const std::string& id, const std::string& volume,
-                                    std::function<Status(ClusterRecord& record)> modify);
 
 }  // namespace sixfold::control

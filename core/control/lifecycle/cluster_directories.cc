@@ -15,6 +15,7 @@
 #include "core/cluster/config/data_key_files.h"
 #include "core/cluster/config/runtime_mounts.h"
 #include "core/cluster/topology/instance_status.h"
+#include "core/control/spec/mount_specs.h"
 #include "core/control/state/control_state.h"
 #include "core/control/state/preflight.h"
 
@@ -71,9 +72,9 @@ Status CheckCopiesAreOwn(const ClusterConfig& cluster) {
       const std::string owner = FindOtherOwner(copy->path(), cluster.data_dir);
       if (owner.empty()) continue;
       return FailedPrecondition(
-          "{} belongs to the cluster in {}, so it is not removed. Correct the mounts in "
-          "{}/sixfold.yaml",
-          copy->path().string(), owner, cluster.data_dir);
+          "{} belongs to the cluster in {}, so it is not removed. Correct the mounts in the output "
+          "of `sixfoldctl --cluster {} config export`, and apply that",
+          copy->path().string(), owner, cluster.id);
     }
   }
   return OkStatus();
@@ -101,8 +102,8 @@ StatusOr<Config> ReadRuntimeConfig(const ClusterConfig& owner, const std::string
   if (config->clusters.size() != 1 || cluster.id != id ||
       !std::filesystem::equivalent(cluster.data_dir, RuntimeDataDir(owner, id), error))
     return FailedPrecondition(
-        "{} must define only cluster {}, with data_dir {}. If the directory was copied or moved, "
-        "correct data_dir, the mounts and the backup location in that file",
+        "{0} does not describe cluster {1} in {2}. If the directory was copied or moved, correct "
+        "the mounts and the backup location in that file, and run `sixfoldctl apply {0} --force`",
         path, id, RuntimeDataDir(owner, id));
   return config;
 }
@@ -121,8 +122,9 @@ Status CheckDirectoriesAreUnused(const ClusterConfig& cluster) {
     ASSIGN_OR_RETURN(const bool exists, PathExists(directory));
     if (exists)
       return AlreadyExists(
-          "cannot create cluster {}: {} already exists. Choose another ID, or move that directory "
-          "away",
+          "cannot create cluster {0}: {1} already exists. If it holds the data of a lost cluster, "
+          "start that with `sixfoldctl cluster adopt {0}`. Otherwise choose another ID, or move "
+          "the directory away",
           cluster.id, directory.string());
   }
   return OkStatus();
@@ -179,6 +181,7 @@ Status RemoveCopyDirectories(const ClusterConfig& cluster) {
   for (const std::filesystem::path& directory : NodeDirectoriesOf(cluster)) {
     first_error.Update(RemoveDurably(directory));
     const std::string mount = directory.parent_path();
+    if (first_error.ok()) first_error = RemoveDurably(MountSpecFile(mount, cluster.id));
     // The wrapped key goes last, so that no encrypted directory remains without it.
     if (first_error.ok()) first_error = RemoveDurably(WrappedKeyFile(mount, cluster));
     if (mount.ends_with(RuntimeClusterSuffix(cluster.id))) ::rmdir(mount.c_str());
@@ -195,7 +198,8 @@ Status CheckBackupOutlivesCluster(const ClusterConfig& cluster) {
     if (!location.starts_with(ResolvedDirectory(directory))) continue;
     return FailedPrecondition(
         "a final snapshot would be deleted with cluster {0}, because its backup location is in "
-        "{1}. Set backup.url to another location and run `sixfoldctl --cluster {0} apply`",
+        "{1}. Set backup.url to another location in the output of `sixfoldctl --cluster {0} config "
+        "export`, and apply that",
         cluster.id, directory.string());
   }
   return OkStatus();

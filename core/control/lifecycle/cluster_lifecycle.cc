@@ -3,12 +3,14 @@
 #include <absl/strings/ascii.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "core/base/disk/file_system.h"
 #include "core/base/json_text.h"
 #include "core/base/random.h"
 #include "core/base/uuid.h"
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/control/lifecycle/cloned_volume.h"
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/lifecycle/cluster_modification.h"
@@ -18,8 +20,8 @@
 #include "core/control/lifecycle/restored_volume.h"
 #include "core/control/lifecycle/switch_cluster_task.h"
 #include "core/control/pause/pause_controller.h"
-#include "core/control/reconfigure/cluster_patch.h"
 #include "core/control/resources/parameter_group.h"
+#include "core/control/spec/cluster_patch.h"
 #include "core/control/state/master_password_file.h"
 #include "core/control/view/cluster_view.h"
 
@@ -30,17 +32,6 @@ constexpr char kStopClusterKind[] = "stop_cluster";
 constexpr char kStartClusterKind[] = "start_cluster";
 constexpr size_t kMaxIdentifierBytes = 63;
 constexpr uint64_t kValidationJobTimeoutMs = 100'000;
-
-Status CheckIdentifier(std::string_view what, const std::string& text) {
-  const auto allowed = [](char c) { return absl::ascii_isalnum(c) || c == '-' || c == '_'; };
-  if (text.size() <= kMaxIdentifierBytes && absl::ascii_isalpha(text[0]) &&
-      std::ranges::all_of(text, allowed))
-    return OkStatus();
-  return InvalidArgument(
-      "invalid {} \"{}\": expected a letter followed by letters, digits, hyphens or underscores, "
-      "with at most {} characters",
-      what, text, kMaxIdentifierBytes);
-}
 
 /// `key` is the master key of the new cluster, which may be the only one that opens the backup.
 std::string PlanRestoreRequest(const RestorePoint& point, bool live, const EncryptionConfig& key) {
@@ -90,14 +81,15 @@ StatusOr<ClusterOverrides> OverridesOf(const NewClusterRequest& request, bool ha
           "this key, and change the password afterwards if you need to",
           key);
   patch.erase("master_password");
-  return ClusterOverrides{request.inherit_all, has_data, FormatJson(patch)};
+  return ClusterOverrides{request.inherit_all, has_data, patch};
 }
 
-/// Returns true if a request sets a backtrack window, which excludes additional storage nodes.
-bool RequestsBacktrackWindow(const NewClusterRequest& request) {
+FeatureSet RequestedFeatures(const NewClusterRequest& request) {
   const auto patch = TryParseJsonText(request.config);
   const nlohmann::json::json_pointer window("/settings/backtrack_window_s");
-  return patch.contains(window) && patch[window].is_number() && patch[window] != 0;
+  if (patch.contains(window) && patch[window].is_number() && patch[window] != 0)
+    return {Feature::kBacktrackWindow};
+  return {};
 }
 
 /// Returns the parameters of a new cluster that a request sets.
@@ -115,12 +107,19 @@ std::vector<ParameterChange> RequestedParameters(const NewClusterRequest& reques
 
 }  // namespace
 
-ClusterLifecycle::ClusterLifecycle(RuntimeClusters& clusters, Operations& operations,
-                                   std::vector<ClusterConfig> file_clusters)
-    : clusters_(clusters),
-      operations_(operations),
-      file_clusters_(std::move(file_clusters)),
-      short_jobs_(clusters.loop()) {
+Status CheckIdentifier(std::string_view what, const std::string& text) {
+  const auto allowed = [](char c) { return absl::ascii_isalnum(c) || c == '-' || c == '_'; };
+  if (text.size() <= kMaxIdentifierBytes && absl::ascii_isalpha(text[0]) &&
+      std::ranges::all_of(text, allowed))
+    return OkStatus();
+  return InvalidArgument(
+      "invalid {} \"{}\": expected a letter followed by letters, digits, hyphens or underscores, "
+      "with at most {} characters",
+      what, text, kMaxIdentifierBytes);
+}
+
+ClusterLifecycle::ClusterLifecycle(RuntimeClusters& clusters, Operations& operations)
+    : clusters_(clusters), operations_(operations), short_jobs_(clusters.loop()) {
   AddOrigin({kEmptyOrigin, "create_cluster"});
   AddOrigin(RestoredVolumeOrigin(clusters.loop(), clusters.program_dir()));
   AddOrigin(ClonedVolumeOrigin(clusters));
@@ -143,7 +142,7 @@ void ClusterLifecycle::AddOrigin(VolumeOrigin origin) {
 }
 
 void ClusterLifecycle::List(const ResultCallback<std::string>& done) {
-  clusters_.catalog().Refresh([this, done](const Status& refreshed) {
+  clusters_.store().Refresh([this, done](const Status& refreshed) {
     if (!refreshed.ok()) return done(refreshed);
     std::vector<std::string> summaries{SummarizeOwner(clusters_)};
     for (const auto& [id, record] : clusters_.catalog().records())
@@ -153,7 +152,7 @@ void ClusterLifecycle::List(const ResultCallback<std::string>& done) {
 }
 
 void ClusterLifecycle::Describe(const std::string& id, const ResultCallback<std::string>& done) {
-  clusters_.catalog().Refresh(
+  clusters_.store().Refresh(
       [=, this](const Status& refreshed) { done(refreshed.ok() ? Summary(id) : refreshed); });
 }
 
@@ -166,7 +165,7 @@ StatusOr<std::string> ClusterLifecycle::Summary(const std::string& id) const {
 
 void ClusterLifecycle::Create(const NewClusterRequest& request, const std::string& origin,
                               const std::string& origin_parameters, const Started& done) {
-  clusters_.catalog().Refresh([=, this](const Status& refreshed) {
+  clusters_.store().Refresh([=, this](const Status& refreshed) {
     if (!refreshed.ok()) return done(refreshed);
     CheckAndCreate(request, origin, origin_parameters, done);
   });
@@ -182,8 +181,8 @@ void ClusterLifecycle::CheckAndCreate(const NewClusterRequest& request, const st
     const auto operation = StartCreation(request, origin, origin_parameters);
     if (!operation.ok()) return done(operation);
     // The task queues the new record in the loop's next round, so the second refresh follows it.
-    clusters_.catalog().Refresh([=, this](const Status&) {
-      clusters_.catalog().Refresh([=](const Status&) { done(operation); });
+    clusters_.store().Refresh([=, this](const Status&) {
+      clusters_.store().Refresh([=](const Status&) { done(operation); });
     });
   });
 }
@@ -192,7 +191,7 @@ void ClusterLifecycle::Restore(NewClusterRequest request, const RestorePoint& po
                                const Started& done) {
   if (point.snapshot.has_value() + point.time_us.has_value() + point.latest != 1)
     return done(InvalidArgument("specify exactly one of a snapshot, a time and the latest time"));
-  clusters_.catalog().Refresh([=, this](const Status& refreshed) mutable {
+  clusters_.store().Refresh([=, this](const Status& refreshed) mutable {
     if (!refreshed.ok()) return done(refreshed);
     if (point.url.empty() && clusters_.FindRunning(point.backup_source) != nullptr)
       request.source = point.backup_source;
@@ -213,7 +212,9 @@ void ClusterLifecycle::Restore(NewClusterRequest request, const RestorePoint& po
 
 /// CheckNewCluster() reports a source that cannot be loaded.
 NodeShares ClusterLifecycle::ChooseNodesForRestore(const NewClusterRequest& request) const {
-  if (request.first_nodes_only || RequestsBacktrackWindow(request)) return {};
+  if (request.first_nodes_only ||
+      !CheckCompatible(RequestedFeatures(request), Feature::kAdditionalNodes).ok())
+    return {};
   if (const ManagedCluster* const source = clusters_.FindRunning(SourceOf(request)))
     return ChooseNodeShares(source->config(), source->view().DescribeNodes());
   const auto stopped = clusters_.LoadCluster(SourceOf(request));
@@ -257,19 +258,13 @@ StatusOr<ClusterConfig> ClusterLifecycle::CheckNewCluster(const NewClusterReques
   RETURN_IF_ERROR(CheckIdentifier("cluster ID", request.id));
   ASSIGN_OR_RETURN(const ClusterOverrides overrides,
                    OverridesOf(request, clusters_.origin(origin).has_data()));
-  const ClusterRecords& records = clusters_.catalog().records();
-  const ClusterConfig& owner = clusters_.owner();
-  ClusterRecord record{
+  const ClusterRecord record{
       .id = request.id, .source = SourceOf(request), .node_shares = request.node_shares};
-  if (record.source != owner.id && !records.contains(record.source))
-    return NotFound("cluster {} does not exist; see `sixfoldctl cluster list`", record.source);
   ASSIGN_OR_RETURN(const DefinedCluster source, clusters_.LoadCluster(record.source));
-  const Status placed = PlaceNewCluster(owner.runtime_clusters, source, overrides, records,
-                                        clusters_.RefreshAddressClaims(), record);
+  const auto placed = PlaceNewCluster(clusters_, record, overrides);
   clusters_.RefreshAddressClaims();  // The task assigns the addresses again.
-  RETURN_IF_ERROR(placed);
+  ASSIGN_OR_RETURN(const DefinedCluster generated, placed);
   RETURN_IF_ERROR(CheckIdIsFree(request.id));
-  ASSIGN_OR_RETURN(const DefinedCluster generated, GenerateClusterConfig(record, source, owner));
   RETURN_IF_ERROR(
       CheckParameterGroupsExist(clusters_.resources(), generated.config, source.config));
   RETURN_IF_ERROR(CheckDirectoriesAreUnused(generated.config));
@@ -278,8 +273,9 @@ StatusOr<ClusterConfig> ClusterLifecycle::CheckNewCluster(const NewClusterReques
 }
 
 Status ClusterLifecycle::CheckIdIsFree(const std::string& id) const {
-  for (const ClusterConfig& other : file_clusters_)
-    if (other.id == id || PathExists(RuntimeConfigFile(other, id)).value_or(false))
+  for (const ClusterConfig& other : clusters_.context().file_clusters)
+    if (other.id == id || (other.id != clusters_.owner().id &&
+                           PathExists(RuntimeConfigFile(other, id)).value_or(false)))
       return AlreadyExists("cluster {} already exists; choose another ID", id);
   for (const OperationRecord& operation : operations_.List())
     if (operation.cluster == id && !operation.finished())
@@ -369,13 +365,6 @@ void ClusterLifecycle::Modify(const ModifyClusterRequest& request,
                               const ResultCallback<ModifiedCluster>& done) {
   const auto edited = [=, this](StatusOr<ChangeSummary> changes) {
     if (!changes.ok()) return done(changes.status());
-    const ClusterConfig& owner = clusters_.owner();
-    if (owner.is_multi_host() && request.id != owner.id &&
-        !(changes->applied.empty() && changes->pending.empty())) {
-      changes->warnings.push_back(fmt::format(
-          "only the configuration on {} has changed; repeat this on each of the other hosts",
-          owner.this_host));
-    }
     SetDeletionProtection(request, [=, this](const Status& stored) {
       const auto cluster = stored.ok() ? Summary(request.id) : stored;
       if (!cluster.ok()) return done(cluster.status());
@@ -412,17 +401,18 @@ void ClusterLifecycle::SetDeletionProtection(const ModifyClusterRequest& request
   };
   WithRecord(request.id, [=, this](const StatusOr<ClusterRecord>& record) {
     if (!record.ok()) return done(record.status());
-    clusters_.catalog().Update(ChangeRecord(record->id, record->volume, modify), done);
+    clusters_.store().Update(clusters_.catalog().ChangeRecord(record->id, record->volume, modify),
+                             done);
   });
 }
 
 void ClusterLifecycle::WithRecord(const std::string& id, ResultCallback<ClusterRecord> next) {
-  if (std::ranges::count(file_clusters_, id, &ClusterConfig::id) != 0)
+  if (std::ranges::count(clusters_.context().file_clusters, id, &ClusterConfig::id) != 0)
     return next(
         FailedPrecondition("cannot stop, start, modify or delete cluster {}, because it is defined "
                            "in the configuration file",
                            id));
-  clusters_.catalog().Refresh([this, id, next = std::move(next)](const Status& refreshed) {
+  clusters_.store().Refresh([this, id, next = std::move(next)](const Status& refreshed) {
     if (!refreshed.ok()) return next(refreshed);
     const ClusterRecords& records = clusters_.catalog().records();
     if (!records.contains(id))

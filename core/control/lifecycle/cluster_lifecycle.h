@@ -24,7 +24,7 @@ struct NewClusterRequest {
   /// Default: `deletion_protection` of the file-defined cluster.
   std::optional<bool> deletion_protection;
   bool inherit_all = true;       // See ClusterOverrides.
-  std::string config = "{}";     // The overrides, as a patch (reconfigure/cluster_patch.h).
+  std::string config = "{}";     // The overrides, as a patch (spec/cluster_patch.h).
   std::string clone_group = {};  // Set by StartClone().
   /// If true, a restored cluster does not inherit the additional storage nodes of its source.
   bool first_nodes_only = false;
@@ -34,7 +34,7 @@ struct NewClusterRequest {
 struct ModifyClusterRequest {
   std::string id;
   std::optional<bool> deletion_protection;
-  std::string config = "{}";  // A patch (reconfigure/cluster_patch.h).
+  std::string config = "{}";  // A patch (spec/cluster_patch.h).
 };
 
 struct ModifiedCluster {
@@ -57,13 +57,15 @@ struct DeleteClusterRequest {
   bool skip_final_snapshot = false;
 };
 
+/// Returns InvalidArgument unless `text` can name a cluster or a snapshot. `what` says which.
+Status CheckIdentifier(std::string_view what, const std::string& text);
+
 class ClusterLifecycle {
  public:
   using Started = ResultCallback<OperationRecord>;
 
-  /// The references must outlive the object. `file_clusters` are all clusters of sixfoldd's file.
-  ClusterLifecycle(RuntimeClusters& clusters, Operations& operations,
-                   std::vector<ClusterConfig> file_clusters);
+  /// The references must outlive the object.
+  ClusterLifecycle(RuntimeClusters& clusters, Operations& operations);
 
   /// Makes an origin available to Create(). Call it before the event loop runs.
   void AddOrigin(VolumeOrigin origin);
@@ -71,6 +73,9 @@ class ClusterLifecycle {
   void set_check_deletion(std::function<Status(const std::string& id)> check) {
     check_deletion_ = std::move(check);
   }
+  /// Returns AlreadyExists if another deployment or an operation uses a cluster ID.
+  Status CheckIdIsFree(const std::string& id) const;
+
   RuntimeClusters& clusters() { return clusters_; }
 
   /// Returns a JSON array that describes the file-defined cluster and its run-time clusters.
@@ -104,7 +109,6 @@ class ClusterLifecycle {
   /// Checks a new cluster, including its parameters, and starts its creation.
   void CheckAndCreate(const NewClusterRequest& request, const std::string& origin,
                       const std::string& origin_parameters, const Started& done);
-  Status CheckIdIsFree(const std::string& id) const;
   StatusOr<OperationRecord> StartCreation(const NewClusterRequest& request,
                                           const std::string& origin,
                                           const std::string& origin_parameters);
@@ -122,7 +126,6 @@ class ClusterLifecycle {
 
   RuntimeClusters& clusters_;
   Operations& operations_;
-  const std::vector<ClusterConfig> file_clusters_;
   ShortJobs short_jobs_;
   std::function<Status(const std::string& id)> check_deletion_ = [](const auto&) {
     return OkStatus();

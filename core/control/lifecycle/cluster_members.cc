@@ -1,33 +1,16 @@
 #include "core/control/lifecycle/cluster_members.h"
 
-#include <nlohmann/json.hpp>
-
 #include "core/base/json_text.h"
-#include "core/control/reconfigure/member_edits.h"
-#include "core/control/reconfigure/scaled_readers.h"
+#include "core/control/spec/member_edits.h"
+#include "core/control/spec/spec_change.h"
 
 namespace sixfold::control {
 namespace {
 
 constexpr size_t kMaxEndpointNameBytes = 63;
 // The identifiers of the RDS API contain no underscores, so they cannot collide with these names.
-constexpr char kDefaultEndpoints[] =
-    R"([{"name": "cluster_writer", "type": "cluster"},
-        {"name": "cluster_reader", "type": "reader"}])";
-
-YAML::Node PatchAsYaml(const ClusterPatch& value) {
-  if (!value.is_structured())
-    return YAML::Node(value.is_string() ? value.get<std::string>() : FormatJson(value));
-  YAML::Node node(value.is_array() ? YAML::NodeType::Sequence : YAML::NodeType::Map);
-  node.SetStyle(YAML::EmitterStyle::Flow);
-  for (const auto& [key, member] : value.items()) {
-    if (value.is_array())
-      node.push_back(PatchAsYaml(member));
-    else if (!member.is_null())
-      node[key] = PatchAsYaml(member);
-  }
-  return node;
-}
+constexpr char kDefaultEndpoints[] = R"([{"name": "cluster_writer", "type": "cluster"},
+                                         {"name": "cluster_reader", "type": "reader"}])";
 
 std::string InheritedEndpointName(const std::string& name, const ClusterConfig& source,
                                   const std::string& id) {
@@ -36,147 +19,108 @@ std::string InheritedEndpointName(const std::string& name, const ClusterConfig& 
   return renamed.size() > kMaxEndpointNameBytes || source.FindEndpoint(renamed) ? name : renamed;
 }
 
-ClusterPatch AllowListPatch(const std::vector<NetworkRange>& ranges) {
-  ClusterPatch list = ClusterPatch::array();
-  for (const NetworkRange& range : ranges) list.push_back(range.ToString());
-  return list;
-}
-
 Status CheckListOfMappings(std::string_view key, const ClusterPatch& list) {
   const auto is_mapping = [](const ClusterPatch& entry) { return entry.is_object(); };
   if (list.is_array() && std::all_of(list.begin(), list.end(), is_mapping)) return OkStatus();
   return InvalidArgument("{}: expected a list of mappings", key);
 }
 
-}  // namespace
+/// Returns the first endpoint of type `cluster`, or null.
+SpecValue WriterEntryOf(const SpecValue& endpoints) {
+  for (const SpecValue& endpoint : endpoints)
+    if (MemberOf(endpoint, "type") == "cluster") return endpoint;
+  return nullptr;
+}
 
-void MergeYamlKey(YAML::Node mapping, const std::string& key, const ClusterPatch& value) {
-  if (value.is_object() && std::as_const(mapping)[key] && mapping[key].IsMap()) {
-    for (const auto& [name, member] : value.items()) MergeYamlKey(mapping[key], name, member);
-    if (mapping[key].size() == 0) mapping[key].SetStyle(YAML::EmitterStyle::Flow);
-    return;
+/// Appends the host address of each endpoint to `hosts`.
+SpecValue InheritedEndpoints(const std::string& id, const DefinedCluster& source,
+                             bool same_instances, std::vector<std::string>& hosts) {
+  SpecValue endpoints = SpecValue::array();
+  for (SpecValue entry : source.stored.spec["endpoints"]) {
+    const EndpointConfig& endpoint = *source.config.FindEndpoint(NameOfEntry(entry));
+    if (!same_instances && (endpoint.type == EndpointType::kCustom || !endpoint.instance.empty()))
+      continue;
+    if (!same_instances) entry.erase("weights");
+    entry["name"] = InheritedEndpointName(endpoint.name, source.config, id);
+    endpoints.push_back(std::move(entry));
+    hosts.push_back(endpoint.listen.host);
   }
-  // The key is removed first, because its value may be an alias that other keys share.
-  mapping.remove(key);
-  if (!value.is_null()) mapping[key] = PatchAsYaml(value);
+  return endpoints;
 }
 
-void AppendYamlEntry(YAML::Node list, YAML::Node entry) {
-  entry.SetStyle(YAML::EmitterStyle::Flow);
-  list.push_back(entry);
-}
-
-bool ClusterMembers::IsMemberKey(const std::string& key) {
-  return key == "instances" || key == "endpoints" || key == "port" || key == "allow";
-}
-
-StatusOr<ClusterMembers> ClusterMembers::Of(const std::string& id, const YAML::Node& node,
-                                            const ClusterConfig& source,
-                                            const ClusterOverrides& overrides) {
-  const ClusterPatch patch = ParseJsonText<ClusterPatch>(overrides.config);
-  const bool same_instances = overrides.inherit_all && !patch.contains("instances");
-  ClusterMembers members(source);
-  members.request_ = {.multi_host = source.is_multi_host(),
-                      .port = patch.value("port", uint16_t{0})};
-  if (overrides.inherit_all && !patch.contains("endpoints"))
-    members.InheritEndpoints(id, node, same_instances);
-  else
-    RETURN_IF_ERROR(members.AddEndpoints(
-        patch.value("endpoints", ParseJsonText<ClusterPatch>(kDefaultEndpoints))));
-  if (same_instances) members.InheritInstances(node);
-  RETURN_IF_ERROR(members.AddInstances(patch.value("instances", ClusterPatch::array())));
-  if (members.instances_.empty() && !overrides.has_data)
-    members.instances_.push_back(
-        PatchAsYaml({{"id", kBootstrapInstance}, {"az", source.azs.front().name}}));
-  if (patch.contains("allow"))
-    for (const YAML::Node& entry : members.endpoints_) MergeYamlKey(entry, "allow", patch["allow"]);
-  return members;
-}
-
-void ClusterMembers::InheritInstances(const YAML::Node& node) {
-  for (const YAML::Node& instance : node["instances"])
-    if (!IsScaledReader(source_, instance["id"].Scalar()))
-      instances_.push_back(YAML::Clone(instance));
-}
-
-void ClusterMembers::InheritEndpoints(const std::string& id, const YAML::Node& node,
-                                      bool same_instances) {
-  for (const YAML::Node& inherited : node["endpoints"]) {
-    const EndpointConfig& endpoint = *source_.FindEndpoint(inherited["name"].Scalar());
-    const bool selects = endpoint.type == EndpointType::kCustom || !endpoint.instance.empty();
-    if (selects && !same_instances) continue;
-    YAML::Node entry;
-    entry["name"] = InheritedEndpointName(endpoint.name, source_, id);
-    for (const auto& member : inherited) {
-      const std::string& key = member.first.Scalar();
-      if (key != "name" && key != "listen" && (same_instances || key != "weights"))
-        entry[key] = YAML::Clone(member.second);
-    }
-    AddEndpoint(entry, endpoint.listen.unix_path.empty() ? endpoint.listen.host : "127.0.0.1");
+StatusOr<SpecValue> RequestedEndpoints(SpecValue endpoints, const DefinedCluster& source) {
+  RETURN_IF_ERROR(CheckListOfMappings("endpoints", endpoints));
+  const EndpointConfig* const writer = WriterEndpointOf(source.config);
+  for (SpecValue& endpoint : endpoints) {
+    if (endpoint.contains("listen"))
+      return InvalidArgument("endpoints: omit listen; a new cluster's addresses are assigned");
+    // A copy of the data must not be reachable from more machines than its source is.
+    if (!endpoint.contains("allow") && writer != nullptr)
+      endpoint["allow"] =
+          MemberOf(MemberOf(source.stored.spec["endpoints"], writer->name), "allow");
   }
+  if (WriterEntryOf(endpoints).is_null())
+    return InvalidArgument("endpoints: expected one of type cluster");
+  return endpoints;
 }
 
-Status ClusterMembers::AddInstances(const ClusterPatch& list) {
-  RETURN_IF_ERROR(CheckListOfMappings("instances", list));
-  for (ClusterPatch instance : list) {
-    const ClusterPatch id = instance["id"], with_endpoint = instance["endpoint"];
+Status CompleteInstances(SpecValue& instances, const ClusterConfig& source, SpecValue& endpoints) {
+  RETURN_IF_ERROR(CheckListOfMappings("instances", instances));
+  for (size_t i = 0; i < instances.size(); ++i) {
+    SpecValue& instance = instances[i];
+    const SpecValue id = instance["id"],
+                    with_endpoint = std::exchange(instance["endpoint"], nullptr);
     if (!id.is_string() || id == kBootstrapInstance)
       return InvalidArgument("instances: each needs an id, and {} is reserved", kBootstrapInstance);
     if (!with_endpoint.is_null() && !with_endpoint.is_boolean())
       return InvalidArgument("instances: endpoint: expected true or false");
-    instance.erase("endpoint");
-    if (instance["az"].is_null())
-      instance["az"] = source_.azs[instances_.size() % source_.azs.size()].name;
-    instances_.push_back(PatchAsYaml(instance));
-    if (with_endpoint != true) continue;
-    YAML::Node entry =
-        PatchAsYaml({{"name", InstanceEndpointName(id)}, {"type", "instance"}, {"instance", id}});
-    const auto writer = std::ranges::find_if(endpoints_, [](const YAML::Node& endpoint) {
-      return endpoint["type"].as<std::string>("") == "cluster";
-    });
-    if (writer != endpoints_.end() && std::as_const(*writer)["allow"])
-      entry["allow"] = YAML::Clone((*writer)["allow"]);
-    AddEndpoint(entry);
+    if (instance["az"].is_null()) instance["az"] = source.azs[i % source.azs.size()].name;
+    if (source.is_multi_host()) instance.erase("port");
+    if (with_endpoint == true)
+      endpoints.push_back({{"name", InstanceEndpointName(id)},
+                           {"type", "instance"},
+                           {"instance", id},
+                           {"allow", WriterEntryOf(endpoints)["allow"]}});
   }
   return OkStatus();
 }
 
-Status ClusterMembers::AddEndpoints(const ClusterPatch& list) {
-  RETURN_IF_ERROR(CheckListOfMappings("endpoints", list));
-  bool has_writer = false;
-  const EndpointConfig* const source_writer = WriterEndpointOf(source_);
-  for (ClusterPatch endpoint : list) {
-    // A copy of the data must not be reachable from more machines than its source is.
-    if (!endpoint.contains("allow") && source_writer != nullptr && source_writer->allow)
-      endpoint["allow"] = AllowListPatch(*source_writer->allow);
-    if (endpoint.contains("listen"))
-      return InvalidArgument("endpoints: omit listen; a new cluster's addresses are assigned");
-    has_writer |= endpoint.contains("type") && endpoint["type"] == "cluster";
-    AddEndpoint(PatchAsYaml(endpoint));
-  }
-  return has_writer ? OkStatus() : InvalidArgument("endpoints: expected one of type cluster");
+}  // namespace
+
+bool IsMemberKey(const std::string& key) {
+  return key == "instances" || key == "endpoints" || key == "port" || key == "allow";
 }
 
-void ClusterMembers::AddEndpoint(const YAML::Node& entry, const std::string& host) {
-  const EndpointConfig* const writer = WriterEndpointOf(source_);
-  endpoints_.push_back(entry);
-  request_.hosts.push_back(host.empty() && writer != nullptr ? writer->listen.host : host);
-}
+Status DefineMembers(ClusterSpec& spec, const std::string& id, const DefinedCluster& source,
+                     const ClusterOverrides& overrides, const AssignEndpoints& assign) {
+  const ClusterPatch& patch = overrides.patch;
+  const bool same_instances = overrides.inherit_all && !patch.contains("instances");
+  AddressRequest request{.multi_host = source.config.is_multi_host(),
+                         .port = patch.value("port", uint16_t{0})};
+  SpecValue endpoints;
+  if (overrides.inherit_all && !patch.contains("endpoints")) {
+    endpoints = InheritedEndpoints(id, source, same_instances, request.hosts);
+  } else {
+    ASSIGN_OR_RETURN(
+        endpoints,
+        RequestedEndpoints(patch.value("endpoints", ParseJsonText(kDefaultEndpoints)), source));
+  }
+  SpecValue instances = same_instances ? WithoutScaledReaders(source.stored.spec)["instances"]
+                                       : patch.value("instances", SpecValue::array());
+  RETURN_IF_ERROR(CompleteInstances(instances, source.config, endpoints));
+  if (instances.empty() && !overrides.has_data)
+    instances.push_back({{"id", kBootstrapInstance}, {"az", source.config.azs.front().name}});
 
-void ClusterMembers::WriteTo(YAML::Node definition, const AssignedAddresses& addresses) {
-  YAML::Node instances(YAML::NodeType::Sequence), endpoints(YAML::NodeType::Sequence);
-  if (instances_.empty()) instances.SetStyle(YAML::EmitterStyle::Flow);
-  for (const YAML::Node& entry : instances_) {
-    if (addresses.first_port != 0)
-      MergeYamlKey(entry, "port", addresses.first_port + kInstancePortOffset + instances.size());
-    AppendYamlEntry(instances, entry);
+  const EndpointConfig* const writer = WriterEndpointOf(source.config);
+  request.hosts.resize(endpoints.size(), writer != nullptr ? writer->listen.host : "");
+  ASSIGN_OR_RETURN(const AssignedAddresses addresses, assign(request));
+  for (size_t i = 0; i < endpoints.size(); ++i) {
+    endpoints[i]["listen"] = addresses.endpoints.at(i);
+    if (patch.contains("allow")) endpoints[i]["allow"] = patch["allow"];
   }
-  for (const YAML::Node& entry : endpoints_) {
-    MergeYamlKey(entry, "listen", addresses.endpoints.at(endpoints.size()));
-    AppendYamlEntry(endpoints, entry);
-  }
-  definition["instances"] = instances;
-  definition["endpoints"] = endpoints;
+  spec.Patch({{"instances", instances}, {"endpoints", endpoints}});
+  if (addresses.first_port != 0) spec.Set("first_port", addresses.first_port);
+  return OkStatus();
 }
 
 }  // namespace sixfold::control

@@ -5,15 +5,16 @@
 
 namespace sixfold::control {
 
-StatusOr<bool> ClusterProcesses::PollRunning(const RuntimeStart& start) {
+StatusOr<bool> ClusterProcesses::PollRunning(const DefinedCluster& cluster,
+                                             const RuntimeStart& start) {
   if (phase_ == Phase::kRunning && accepts_clients_ == start.accept_clients) return true;
   // Adopted processes may have clients, so they are adopted only if clients are welcome.
   if (phase_ != Phase::kUnknown || !start.accept_clients) {
     ASSIGN_OR_RETURN(const bool stopped, PollStopped());
     if (!stopped) return false;
   }
-  ASSIGN_OR_RETURN(const Config file, LoadRuntimeConfig(owner_, id_, MissingPassword::kRefuse));
-  ASSIGN_OR_RETURN(cluster_, start_(file, file.clusters.front(), start));
+  RETURN_IF_ERROR(LoadRuntimeConfig(owner_, id_, MissingPassword::kRefuse).status());
+  ASSIGN_OR_RETURN(cluster_, start_(cluster, start));
   accepts_clients_ = start.accept_clients;
   phase_ = Phase::kRunning;
   return true;

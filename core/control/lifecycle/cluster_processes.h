@@ -7,6 +7,7 @@
 #include <string>
 
 #include "core/control/lifecycle/managed_cluster.h"
+#include "core/control/spec/stored_spec.h"
 
 namespace sixfold::control {
 
@@ -18,7 +19,7 @@ class ClusterProcesses {
 
   /// Starts or adopts the processes, and restarts them if `start.accept_clients` has changed.
   /// Returns true once they run, and an error if they cannot be started.
-  StatusOr<bool> PollRunning(const RuntimeStart& start);
+  StatusOr<bool> PollRunning(const DefinedCluster& cluster, const RuntimeStart& start);
   /// Stops the processes, including those of an earlier sixfoldd. Returns true once none is left.
   StatusOr<bool> PollStopped();
   /// Kills the processes of an open cluster, to speed up PollStopped().

@@ -1,6 +1,7 @@
 #include "core/control/lifecycle/cluster_reconciler.h"
 
 #include "core/base/disk/file_system.h"
+#include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/control/encryption/cluster_keys.h"
 #include "core/control/lifecycle/cluster_directories.h"
@@ -18,7 +19,7 @@ ClusterReconciler::ClusterReconciler(const Dependencies& dependencies, const Clu
     : dependencies_(dependencies),
       volume_(record.volume),
       processes_(dependencies.owner, record.id, dependencies.start),
-      updater_(dependencies.catalog),
+      updater_(dependencies.specs.store()),
       state_(record.state) {}
 
 void ClusterReconciler::Poll(const ClusterRecord& record) {
@@ -32,7 +33,11 @@ void ClusterReconciler::Poll(const ClusterRecord& record) {
   settled_ = false;
   if (updater_.busy()) return;
   const uint64_t now_ms = dependencies_.clock.MonotonicMillis();
-  // A command removes the report of a failure to request another attempt.
+  if (!dependencies_.catalog.known() &&
+      (record.state != ClusterState::kAvailable ||
+       !record.prepared_hosts.contains(dependencies_.owner.this_host)))
+    return;
+  // A new command outdates the report of a failure, and so requests another attempt.
   if (now_ms < retry_ms_ && record.reports.contains(dependencies_.owner.this_host)) return;
   const StatusOr<bool> reached = Advance(record);
   if (reached.ok()) {
@@ -60,7 +65,10 @@ StatusOr<bool> ClusterReconciler::Advance(const ClusterRecord& record) {
   if (record.state == ClusterState::kDeleting) return Remove(record);
   if (record.state == ClusterState::kStopped) {
     ASSIGN_OR_RETURN(const bool stopped, processes_.PollStopped());
-    return stopped && TryUnlock(record);
+    if (!stopped) return false;
+    ASSIGN_OR_RETURN(const SpecCatalog::Cluster cluster, EnsureConfigFile(record));
+    mounts_.Poll(*cluster, dependencies_.clock.MonotonicMillis());
+    return TryUnlock(record);
   }
   const auto origin = dependencies_.origins.find(record.origin);
   if (origin == dependencies_.origins.end())
@@ -68,7 +76,7 @@ StatusOr<bool> ClusterReconciler::Advance(const ClusterRecord& record) {
   if (record.prepared_hosts.contains(host))
     return record.state == ClusterState::kCreating ? true : Run(record, origin->second);
   ASSIGN_OR_RETURN(const bool prepared, Prepare(record, origin->second));
-  if (prepared) MarkPrepared(record);
+  if (prepared) MarkPrepared();
   return false;
 }
 
@@ -78,7 +86,10 @@ StatusOr<bool> ClusterReconciler::Prepare(const ClusterRecord& record, const Vol
     return true;
   }
   if (step_ != nullptr) return false;
-  ASSIGN_OR_RETURN(const ClusterConfig cluster, EnsureConfigFile(record));
+  ASSIGN_OR_RETURN(const SpecCatalog::Cluster defined, EnsureConfigFile(record));
+  const ClusterConfig& cluster = defined->config;
+  ASSIGN_OR_RETURN(const bool has_copies, HasCopies(record));
+  if (has_copies) return true;
   const bool has_step = origin.scope == VolumeOrigin::Scope::kEachHost;
   const bool missed_creation = record.state != ClusterState::kCreating;
   if (!std::exchange(directories_started_, false)) {
@@ -128,17 +139,17 @@ StatusOr<bool> ClusterReconciler::AwaitDirectories() {
 }
 
 StatusOr<bool> ClusterReconciler::Run(const ClusterRecord& record, const VolumeOrigin& origin) {
-  // The file is missing if this host has lost its data_dir.
+  ASSIGN_OR_RETURN(const SpecCatalog::Cluster cluster, EnsureConfigFile(record));
   if (!processes_.is_open()) {
-    ASSIGN_OR_RETURN(const ClusterConfig cluster, EnsureConfigFile(record));
-    ASSIGN_OR_RETURN(const bool unlocked, dependencies_.keys.PollUnlock(cluster, volume_, ""));
+    ASSIGN_OR_RETURN(const bool unlocked,
+                     dependencies_.keys.PollUnlock(cluster->config, volume_, ""));
     if (!unlocked) return false;
   }
   const RuntimeStart start{.volume = record.volume,
                            .format_copies = origin.scope == VolumeOrigin::Scope::kNone &&
                                             record.state == ClusterState::kStarting,
                            .accept_clients = record.state != ClusterState::kClosed};
-  return processes_.PollRunning(start);
+  return processes_.PollRunning(*cluster, start);
 }
 
 StatusOr<bool> ClusterReconciler::Remove(const ClusterRecord& record) {
@@ -161,56 +172,66 @@ bool ClusterReconciler::TryUnlock(const ClusterRecord& record) {
   return unlock_ended_;
 }
 
-StatusOr<ClusterConfig> ClusterReconciler::EnsureConfigFile(const ClusterRecord& record) const {
+StatusOr<SpecCatalog::Cluster> ClusterReconciler::EnsureConfigFile(const ClusterRecord& record) {
   const ClusterConfig& owner = dependencies_.owner;
-  const std::string data_dir = RuntimeDataDir(owner, record.id);
+  const auto cluster = dependencies_.specs.Find(record.id);
+  if (absl::IsNotFound(cluster.status()) || (cluster.ok() && (*cluster)->stored.volume != volume_))
+    return NotFound("the store has no spec for volume {}; start the other hosts", volume_);
+  if (!cluster.ok() || *cluster == written_) return cluster;
   if (HoldsOtherVolume(owner, record.id, volume_))
-    return AlreadyExists("{} belongs to an earlier cluster with this ID; move it away", data_dir);
-  const auto file = LoadRuntimeConfig(owner, record.id);
-  if (file.ok()) return file->clusters.front();
-  if (!absl::IsNotFound(file.status())) return file.status();
-  ASSIGN_OR_RETURN(const DefinedCluster source, dependencies_.find_source(record));
-  ASSIGN_OR_RETURN(const DefinedCluster generated, GenerateClusterConfig(record, source, owner));
-  ASSIGN_OR_RETURN(const bool has_begun, PathExists(data_dir));
-  if (!has_begun && !record.prepared_hosts.contains(owner.this_host)) {
-    RETURN_IF_ERROR(CheckDirectoriesAreUnused(generated.config));
-    RETURN_IF_ERROR(CheckDisksAreMounted(source.config, generated.config));
-  }
-  RETURN_IF_ERROR(CreateRuntimeDataDir(owner, generated.config, volume_, generated.text));
-  // Only this host knows the requested password, and another one may initialize the volume.
-  if (const auto password = MasterPasswordFile::OfNewVolume(owner, volume_).Read();
-      password && owner.is_multi_host())
-    RETURN_IF_ERROR(MasterPasswordFile::PendingIn(generated.config).Write(*password));
-  return generated.config;
+    return AlreadyExists("{} belongs to an earlier cluster with this ID; move it away",
+                         RuntimeDataDir(owner, record.id));
+  const Status present = LoadRuntimeConfig(owner, record.id).status();
+  if (absl::IsFailedPrecondition(present)) return present;
+  RETURN_IF_ERROR(absl::IsNotFound(present)
+                      ? CreateDataDir(record, **cluster)
+                      : UpdateTextFile(RuntimeConfigFile(owner, record.id), (*cluster)->text));
+  return written_ = *cluster;
 }
 
-void ClusterReconciler::MarkPrepared(const ClusterRecord& record) {
-  const auto mark = [host = dependencies_.owner.this_host,
-                     warning = step_warning_](ClusterRecord& current) {
-    current.prepared_hosts.insert(host);
-    if (!warning.empty()) current.origin_warning = warning;
-    return OkStatus();
+Status ClusterReconciler::CreateDataDir(const ClusterRecord& record,
+                                        const DefinedCluster& cluster) const {
+  const ClusterConfig& owner = dependencies_.owner;
+  ASSIGN_OR_RETURN(const bool has_begun, PathExists(cluster.config.data_dir));
+  ASSIGN_OR_RETURN(const bool has_copies, HasCopies(record));
+  if (!has_begun && !has_copies) {
+    RETURN_IF_ERROR(CheckDirectoriesAreUnused(cluster.config));
+    // The source may have been deleted while this host was down.
+    const auto source = dependencies_.specs.Find(record.source);
+    RETURN_IF_ERROR(CheckDisksAreMounted(source.ok() ? (*source)->config : owner, cluster.config));
+  }
+  return CreateRuntimeDataDir(owner, cluster.config, volume_, cluster.text);
+}
+
+/// The file `format` shows that processes have run here, even if the store has forgotten that.
+StatusOr<bool> ClusterReconciler::HasCopies(const ClusterRecord& record) const {
+  if (record.origin == kAdoptedOrigin ||
+      record.prepared_hosts.contains(dependencies_.owner.this_host))
+    return true;
+  return PathExists(RuntimeDataDir(dependencies_.owner, record.id) + "/format");
+}
+
+void ClusterReconciler::MarkPrepared() {
+  const auto mark = [warning = step_warning_](HostProgress& progress) {
+    progress.prepared = true;
+    progress.origin_warning = warning;
   };
-  updater_.Update(ChangeRecord(record.id, volume_, mark), nullptr);
+  updater_.Update(
+      dependencies_.catalog.ChangeProgress(dependencies_.owner.this_host, volume_, mark), nullptr);
 }
 
 void ClusterReconciler::Report(const ClusterRecord& record, const std::string& problem) {
-  const std::string& host = dependencies_.owner.this_host;
-  const auto reported = record.reports.find(host);
-  if (reported != record.reports.end() && reported->second == problem) return;
-  const auto report = [id = record.id, volume = volume_, state = record.state, host, problem,
-                       hosts = std::max<size_t>(dependencies_.owner.hosts.size(), 1)](
-                          ClusterRecords& records) {
-    const auto found = records.find(id);
-    if (found == records.end() || found->second.volume != volume || found->second.state != state)
-      return OkStatus();
-    found->second.reports[host] = problem;
-    size_t reached = 0;
-    for (const auto& [name, text] : found->second.reports) reached += text.empty();
-    if (state == ClusterState::kDeleting && reached >= hosts) records.erase(found);
-    return OkStatus();
-  };
-  updater_.Update(report, nullptr);
+  const ClusterConfig& owner = dependencies_.owner;
+  if (!record.reports.contains(owner.this_host) || record.reports.at(owner.this_host) != problem) {
+    const auto report = [step = StepOf(record), problem](HostProgress& progress) {
+      progress.step = step;
+      progress.problem = problem;
+    };
+    updater_.Update(dependencies_.catalog.ChangeProgress(owner.this_host, volume_, report),
+                    nullptr);
+  } else if (record.IsRemovedFrom(owner)) {
+    updater_.Update(dependencies_.catalog.Erase(record.id, volume_), nullptr);
+  }
 }
 
 }  // namespace sixfold::control

@@ -1,5 +1,5 @@
 // ClusterReconciler brings this host's part of one run-time cluster into the state of its record,
-// and reports the outcome in the record. It keeps nothing durable of its own, so after a crash it
+// and reports the outcome. It keeps nothing durable of its own, so after a crash it
 // repeats whatever it has not reported.
 //
 // Invariants
@@ -9,6 +9,8 @@
 //    missing.
 // 3. A failure affects only this cluster. It is reported, and retried every few seconds unless the
 //    cluster is being created.
+// 4. Until the store has been read, the record may be outdated. It can then only start a cluster
+//    that was available.
 //
 // All methods run on the event loop's thread. The directories on the mounts are created and
 // removed on other threads, so that a hung disk does not delay a failover.
@@ -40,8 +42,7 @@ class ClusterReconciler {
     const std::map<std::string, VolumeOrigin>& origins;
     std::string program_dir;
     StartCluster start;
-    /// Returns the configuration from which this host takes a new cluster's paths and secrets.
-    std::function<StatusOr<DefinedCluster>(const ClusterRecord& record)> find_source;
+    const SpecCatalog& specs;
   };
 
   /// `dependencies` must outlive the object.
@@ -75,15 +76,20 @@ class ClusterReconciler {
   /// need. Returns true once the attempt has ended, even if it has failed.
   bool TryUnlock(const ClusterRecord& record);
 
-  /// Reads the configuration file, and generates it first if it does not exist.
-  StatusOr<ClusterConfig> EnsureConfigFile(const ClusterRecord& record) const;
-  void MarkPrepared(const ClusterRecord& record);
+  /// Returns the cluster's spec, after writing it to the configuration file in its data_dir.
+  StatusOr<SpecCatalog::Cluster> EnsureConfigFile(const ClusterRecord& record);
+  Status CreateDataDir(const ClusterRecord& record, const DefinedCluster& cluster) const;
+  /// Returns true if this host's copies exist already, and so must not be created.
+  StatusOr<bool> HasCopies(const ClusterRecord& record) const;
+  void MarkPrepared();
   void Report(const ClusterRecord& record, const std::string& problem);
 
   const Dependencies& dependencies_;
   const std::string volume_;
   ClusterProcesses processes_;
-  CatalogUpdater updater_;
+  StoreUpdater updater_;
+  MountKeeper mounts_{dependencies_.owner};  // A running cluster has its own.
+  SpecCatalog::Cluster written_;             // The spec that the configuration file has.
   BlockingCall directories_;  // Nothing else is done while it is active, even in another state.
   uint64_t directories_deadline_ms_ = 0;
   ClusterState state_;  // The state that the members below belong to.

@@ -1,6 +1,6 @@
 // ClusterRecord describes one run-time cluster: a cluster that was created, restored or cloned by a
 // command instead of being defined in the configuration file. An operation sets the record's state.
-// Each host brings its own processes and files into that state, and then reports it in the record.
+// Each host brings its own processes and files into that state, and then reports it.
 //
 // clang-format off
 //   creating --> starting --> available <--> stopped
@@ -10,11 +10,13 @@
 //   deleting <--------------------------'             from any state, if no snapshot is taken
 // clang-format on
 //
-// The record is removed when every host has reported `deleting`. It holds no passwords or keys.
+// The record is removed when every host has reported `deleting`. The definition of the cluster is
+// in its spec (spec/stored_spec.h).
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <set>
 #include <string>
 #include <string_view>
@@ -46,13 +48,12 @@ struct ClusterRecord {
   std::string clone_group;  // For a clone, the volume of its first ancestor that is not a clone.
   NodeShares node_shares;   // The storage nodes that a restored cluster has inherited.
 
-  std::string definition;              // The part of the configuration that all hosts share.
-  std::vector<std::string> addresses;  // The "host:port" of each endpoint at its creation.
-  uint16_t first_port = 0;             // The start of its range of ports; 0 on a single host.
-
   ClusterState state = ClusterState::kCreating;
   std::string operation;  // The operation that set the state.
   bool has_run = false;   // True if processes may have run, and so may have written a backup.
+
+  // The remaining members are collected from the HostProgress of each host.
+
   /// The hosts that have reached `state`, each with an empty string, or have failed to, each with
   /// the reason. A single host has an empty name.
   std::map<std::string, std::string> reports;
@@ -60,16 +61,34 @@ struct ClusterRecord {
   std::set<std::string> prepared_hosts;
   std::string origin_warning;  // The warning of a host's volume step, if there was one.
 
-  /// Changes the state and forgets the reports about the previous one.
+  /// Changes the state. The hosts must then report again.
   void Enter(ClusterState next, const std::string& by_operation);
+  /// Returns true if every host of `owner` has removed the cluster, so that only the record is
+  /// left.
+  bool IsRemovedFrom(const ClusterConfig& owner) const;
+
   bool operator==(const ClusterRecord&) const = default;
 };
 
 /// Maps cluster IDs to records.
 using ClusterRecords = std::map<std::string, ClusterRecord>;
 
-std::string EncodeClusterRecords(const ClusterRecords& records);
-/// Parses the result of EncodeClusterRecords(). Returns DataLoss if it is malformed.
-StatusOr<ClusterRecords> ParseClusterRecords(std::string_view text);
+/// Holds what one host has done for one cluster. Each host has its own key in the store, so that an
+/// outdated host never raises the generation of a record.
+struct HostProgress {
+  bool prepared = false;
+  std::string origin_warning;
+  /// The step that the host has completed, or that has failed if `problem` is set.
+  std::string step;
+  std::string problem;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HostProgress, prepared, origin_warning, step, problem)
+
+/// Identifies the state of a record together with the operation that has requested it.
+std::string StepOf(const ClusterRecord& record);
+
+std::string EncodeClusterRecord(const ClusterRecord& record);
+/// Parses the result of EncodeClusterRecord(). Returns DataLoss if it is malformed.
+StatusOr<ClusterRecord> ParseClusterRecord(const std::string& id, std::string_view text);
 
 }  // namespace sixfold::control

@@ -3,16 +3,18 @@
 #include <absl/strings/ascii.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
 #include "core/cluster/topology/instance_status.h"
 #include "core/control/backtrack/backtracks.h"
 #include "core/control/lifecycle/cluster_directories.h"
+#include "core/control/lifecycle/config_summary.h"
 #include "core/control/lifecycle/runtime_clusters.h"
 #include "core/control/monitor/metrics_text.h"
-#include "core/control/reconfigure/member_edits.h"
-#include "core/control/reconfigure/scaled_readers.h"
+#include "core/control/spec/member_edits.h"
+#include "core/control/spec/scaled_readers.h"
 #include "core/control/state/master_password_file.h"
 #include "core/control/supervisor/creation_times.h"
 #include "core/control/view/cluster_view.h"
@@ -24,7 +26,7 @@ using SummaryJson = nlohmann::ordered_json;
 
 /// Holds what is known about one cluster on this host.
 struct ClusterFacts {
-  ConfigCache::Entry described;               // Null if its configuration cannot be read.
+  SpecCatalog::Cluster described;             // Null if its configuration cannot be read.
   std::optional<ClusterDescription> running;  // Set if it is running on this host.
   ClusterState state = ClusterState::kAvailable;
   CreationTimes times;
@@ -34,21 +36,31 @@ struct ClusterFacts {
 
 ClusterFacts CollectFacts(const RuntimeClusters& clusters, const std::string& id,
                           ClusterState state) {
-  ClusterFacts facts{.described = clusters.DescribeConfig(id).value_or(nullptr), .state = state};
+  ClusterFacts facts{.described = clusters.specs().Find(id).value_or(nullptr), .state = state};
   if (ManagedCluster* const running = clusters.FindRunning(id)) {
     facts.running = running->view().Describe();
     facts.backtracking = !running->backtracks().CheckNoneInProgress().ok();
   }
   if (facts.described == nullptr) return facts;
-  const ClusterConfig& config = facts.described->cluster.config;
+  const ClusterConfig& config = facts.described->config;
   facts.times = CreationTimes::Load(config);
   facts.password_pending = MasterPasswordFile::PendingIn(config).Read().has_value();
   return facts;
 }
 
-/// Returns the address on which an endpoint listens, with port 0 replaced by the actual port.
+/// Returns the name or the address by which other machines reach this host.
+std::string AddressOfThisHost(const ClusterConfig& config) {
+  if (config.is_multi_host()) return config.FindHost(config.this_host)->address;
+  char name[256] = {};
+  ::gethostname(name, sizeof(name) - 1);
+  return name;
+}
+
+/// Returns the address at which a client reaches an endpoint: without wildcards and port 0.
 ListenAddress ActualAddress(const ClusterFacts& facts, const EndpointConfig& endpoint) {
   ListenAddress address = endpoint.listen;
+  if (address.host == "0.0.0.0" || address.host == "::")
+    address.host = AddressOfThisHost(facts.described->config);
   if (!facts.running || address.port != 0 || !address.unix_path.empty()) return address;
   for (const EndpointDescription& each : facts.running->endpoints)
     if (each.config.name == endpoint.name)
@@ -91,7 +103,7 @@ std::string_view InstanceStatusName(const ClusterFacts& facts, const InstanceDes
 
 SummaryJson InstanceSummary(const ClusterFacts& facts, const InstanceConfig& instance,
                             int64_t now_us) {
-  const ClusterConfig& config = facts.described->cluster.config;
+  const ClusterConfig& config = facts.described->config;
   const InstanceDescription* live = nullptr;
   if (facts.running)
     for (const InstanceDescription& each : facts.running->instances)
@@ -121,9 +133,9 @@ SummaryJson InstanceSummary(const ClusterFacts& facts, const InstanceConfig& ins
 
 /// Adds the members that come from the configuration.
 void AddConfigSummary(const ClusterFacts& facts, int64_t now_us, SummaryJson& json) {
-  static const DescribedConfig kUnreadable({});
-  const DescribedConfig& described = facts.described != nullptr ? *facts.described : kUnreadable;
-  const ClusterConfig& config = described.cluster.config;
+  static const DefinedCluster kUnreadable;
+  const DefinedCluster& described = facts.described != nullptr ? *facts.described : kUnreadable;
+  const ClusterConfig& config = described.config;
   const EndpointConfig* const writer = WriterEndpointOf(config);
   json["port"] = writer != nullptr ? ActualAddress(facts, *writer).port : 0;
   json["endpoints"] = SummaryJson::array();
@@ -133,7 +145,7 @@ void AddConfigSummary(const ClusterFacts& facts, int64_t now_us, SummaryJson& js
   for (const InstanceConfig& instance : config.instances)
     if (instance.id != kBootstrapInstance)
       json["instances"].push_back(InstanceSummary(facts, instance, now_us));
-  json["config"] = ParseJsonText<SummaryJson>(described.json);
+  json["config"] = ClusterConfigJson(described);
 }
 
 /// Adds the members that are known only while the cluster is running.
@@ -164,6 +176,8 @@ std::string ClusterProblem(const RuntimeClusters& clusters, const ClusterRecord&
   if (!reported.empty() || record.state != ClusterState::kAvailable) return reported;
   const ManagedCluster* const running = clusters.FindRunning(record.id);
   if (running == nullptr) return "it has not started on this host yet";
+  if (const std::string problem = running->follower().report().problem; !problem.empty())
+    return "its stored configuration is not in effect: " + problem;
   if (running->config().instances.empty()) return "";
   const Health health = running->view().CheckHealth();
   if (health.secondary) return health.degraded() ? health.reasons.front().text : "";
@@ -217,7 +231,6 @@ std::string SummarizeOwner(const RuntimeClusters& clusters) {
 std::string SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecord& record) {
   SummaryJson json = Summarize(clusters, record, CollectFacts(clusters, record.id, record.state));
   json["state_reached"] = record.reports.contains(clusters.owner().this_host);
-  json["config_file"] = RuntimeConfigFile(clusters.owner(), record.id);
   for (const std::string& host : clusters.owner().HostNames())
     if (!record.reports.contains(host)) json["pending_hosts"].push_back(host);
   return FormatJsonLossy(json);

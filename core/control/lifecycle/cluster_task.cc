@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
@@ -23,7 +24,7 @@ ClusterTask::ClusterTask(RuntimeClusters& clusters, OperationContext& context)
       context_(context),
       volume_(Parameter("volume")),
       created_ms_(clusters.clock().MonotonicMillis()),
-      updater_(clusters.catalog()) {
+      updater_(clusters.store()) {
   const auto saved = TryParseJsonText(context.record().checkpoint);
   if (!saved.is_object()) return;
   for (const auto& [key, value] : saved.items())
@@ -41,7 +42,7 @@ void ClusterTask::Poll() {
   Advance(clusters_.catalog().Find(id(), volume_));
 }
 
-void ClusterTask::Update(ClusterCatalog::Change change, StatusCallback refused) {
+void ClusterTask::Update(StoreReplica::Change change, StatusCallback refused) {
   updater_.Update(std::move(change), [this, refused = std::move(refused)](const Status& status) {
     if (absl::IsUnavailable(status)) return ShowPhase(std::string(MessageOf(status)));
     if (!status.ok() && refused) refused(status);
@@ -55,10 +56,9 @@ void ClusterTask::Enter(ClusterState state, std::function<Status(const ClusterRe
     if (record.state == state && record.operation == operation) return OkStatus();
     RETURN_IF_ERROR(allowed(record));
     record.Enter(state, operation);
-    std::erase_if(record.reports, [](const auto& report) { return !report.second.empty(); });
     return OkStatus();
   };
-  Update(ChangeRecord(id(), volume_, enter), std::move(refused));
+  Update(clusters_.catalog().ChangeRecord(id(), volume_, enter), std::move(refused));
 }
 
 std::set<std::string> ClusterTask::SkippedHosts() const {
@@ -72,7 +72,8 @@ bool ClusterTask::HostsHaveReported(const ClusterRecord& record, const std::stri
   std::erase_if(pending, [&](const std::string& host) {
     return record.reports.contains(host) || skipped.contains(host);
   });
-  if (pending.empty()) return true;
+  if (pending.empty())
+    return !record.IsRemovedFrom(clusters_.owner());  // It is about to be erased.
   ShowPhase(pending[0].empty() ? phase : fmt::format("{} on {}", phase, fmt::join(pending, ", ")));
   return false;
 }

@@ -32,7 +32,7 @@ class ClusterTask : public OperationTask {
 
   /// Changes the catalog. If that is refused, `refused` receives the reason. If the catalog is
   /// unavailable, Advance() finds the same record and repeats the change.
-  void Update(ClusterCatalog::Change change, StatusCallback refused);
+  void Update(StoreReplica::Change change, StatusCallback refused);
   /// Changes the state of the record if `allowed` accepts the newest version of it.
   void Enter(ClusterState state, std::function<Status(const ClusterRecord&)> allowed,
              StatusCallback refused);
@@ -72,7 +72,7 @@ class ClusterTask : public OperationTask {
   std::set<std::string> SkippedHosts() const;
 
   const uint64_t created_ms_;
-  CatalogUpdater updater_;
+  StoreUpdater updater_;
   Values checkpoint_;
   EventLoop::Watch timer_;
 };

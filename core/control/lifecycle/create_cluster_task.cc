@@ -30,12 +30,12 @@ Status CheckBeingCreated(const ClusterRecord& record) {
 }
 
 /// Returns the requested overrides together with those that the volume's origin supplies.
-std::string PatchOfOperation(const OperationRecord& operation) {
-  const auto parameters = ParseJsonText<nlohmann::ordered_json>(operation.parameters);
-  const auto none = nlohmann::ordered_json::object();
+ClusterPatch PatchOfOperation(const OperationRecord& operation) {
+  const auto parameters = ParseJsonText(operation.parameters);
+  const auto none = ClusterPatch::object();
   auto patch = parameters.value("config", none);
   patch.update(parameters.value("origin_parameters", none).value("config", none));
-  return FormatJson(patch);
+  return patch;
 }
 
 NodeShares NodeSharesOfOperation(const OperationRecord& operation) {
@@ -44,9 +44,9 @@ NodeShares NodeSharesOfOperation(const OperationRecord& operation) {
 
 }  // namespace
 
-Status PlaceNewCluster(const RuntimeClustersConfig& pool, const DefinedCluster& source,
-                       const ClusterOverrides& overrides, const ClusterRecords& records,
-                       AddressClaims& claims, ClusterRecord& record) {
+StatusOr<DefinedCluster> PlaceNewCluster(RuntimeClusters& clusters, const ClusterRecord& record,
+                                         const ClusterOverrides& overrides) {
+  const ClusterRecords& records = clusters.catalog().records();
   if (const auto other = records.find(record.id); other != records.end())
     return AlreadyExists("cluster {} already exists (its state is {}); choose another ID",
                          record.id, ToString(other->second.state));
@@ -54,14 +54,12 @@ Status PlaceNewCluster(const RuntimeClustersConfig& pool, const DefinedCluster& 
     return ResourceExhausted("there are already {} run-time clusters; delete one first",
                              records.size());
   const auto assign = [&](const AddressRequest& request) {
-    return AssignAddresses(pool, request, records, claims);
+    return AssignAddresses(clusters.owner().runtime_clusters, request, UsedPorts(clusters.specs()),
+                           clusters.RefreshAddressClaims());
   };
-  ASSIGN_OR_RETURN(const ClusterDefinition definition,
-                   DefineCluster(record.id, source, overrides, assign));
-  record.definition = definition.text;
-  record.addresses = definition.addresses.endpoints;
-  record.first_port = definition.addresses.first_port;
-  return OkStatus();
+  ASSIGN_OR_RETURN(const SpecCatalog::Cluster source, clusters.specs().Find(record.source));
+  ASSIGN_OR_RETURN(StoredSpec spec, DefineCluster(record, *source, overrides, assign));
+  return clusters.specs().file().Define(record.id, std::move(spec));
 }
 
 Status CreateClusterTask::CheckCancellable() const {
@@ -100,17 +98,16 @@ void CreateClusterTask::AddRecord() {
                              .operation = operation_id()};
   ClusterOverrides overrides{.inherit_all = Parameter("inherit_all") != "false",
                              .has_data = clusters_.origin(record.origin).has_data()};
-  overrides.config = PatchOfOperation(context_.record());
-  const auto source = clusters_.LoadCluster(record.source);
-  if (!source.ok()) return RecordFailure(source.status());
-  const auto add = [record, overrides, source = *source,
-                    &clusters = clusters_](ClusterRecords& records) {
-    const auto found = records.find(record.id);
-    if (found != records.end() && found->second.volume == record.volume) return OkStatus();
-    ClusterRecord placed = record;
-    RETURN_IF_ERROR(PlaceNewCluster(clusters.owner().runtime_clusters, source, overrides, records,
-                                    clusters.RefreshAddressClaims(), placed));
-    records[record.id] = std::move(placed);
+  overrides.patch = PatchOfOperation(context_.record());
+  const auto password = MasterPasswordFile::OfNewVolume(clusters_.owner(), volume_).Read();
+  const auto add = [record, overrides, password,
+                    &clusters = clusters_](StoreTransaction& transaction) {
+    if (clusters.catalog().Find(record.id, record.volume) != nullptr) return OkStatus();
+    ASSIGN_OR_RETURN(DefinedCluster cluster, PlaceNewCluster(clusters, record, overrides));
+    if (password) cluster.stored.master_password = *password;
+    PutSpec(transaction, record.id, cluster.stored);
+    ClusterCatalog::PutRecord(transaction, record);
+    transaction.ClaimCluster(record.id, record.volume);
     return OkStatus();
   };
   Update(add, [this](const Status& refusal) { RecordFailure(refusal); });
@@ -173,8 +170,7 @@ void CreateClusterTask::AwaitStart(const ClusterRecord& record) {
 
 bool CreateClusterTask::IsInitialized() const {
   const ClusterConfig& cluster = clusters_.FindRunning(id())->config();
-  return cluster.FindInstance(kBootstrapInstance) == nullptr &&
-         (cluster.instances.empty() || !MasterPasswordFile::PendingIn(cluster).Read());
+  return cluster.FindInstance(kBootstrapInstance) == nullptr;
 }
 
 void CreateClusterTask::RemovePasswordFile() const {

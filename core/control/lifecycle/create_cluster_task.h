@@ -13,11 +13,10 @@
 
 namespace sixfold::control {
 
-/// Completes the record of a new cluster with its addresses and definition. Returns AlreadyExists
-/// or ResourceExhausted if `records` leaves no room for it.
-Status PlaceNewCluster(const RuntimeClustersConfig& pool, const DefinedCluster& source,
-                       const ClusterOverrides& overrides, const ClusterRecords& records,
-                       AddressClaims& claims, ClusterRecord& record);
+/// Returns a new cluster with its addresses, which are claimed for the moment. Returns
+/// AlreadyExists or ResourceExhausted if the other clusters leave no room for it.
+StatusOr<DefinedCluster> PlaceNewCluster(RuntimeClusters& clusters, const ClusterRecord& record,
+                                         const ClusterOverrides& overrides);
 
 class CreateClusterTask final : public ClusterTask {
  public:

@@ -24,21 +24,26 @@ clusters:
     settings: {api_writes_config: false, workers: 3}
 )";
 
-StatusOr<DefinedCluster> ParseSource(const std::string& extra = "") {
-  ASSIGN_OR_RETURN(const Config config, ParseConfig(kSourceFile + extra, "file", "/"));
-  return DefinedCluster{config.text, config.clusters[0]};
+StatusOr<Config> ParseSource(const std::string& extra = "") {
+  return ParseConfig(kSourceFile + extra, "file", "/");
 }
 
-TEST(ClusterDefinition, DescendantsAreSiblingsOnDiskAndRecordsHoldNoSecrets) {
-  const DefinedCluster owner = ParseSource().value();
+TEST(ClusterDefinition, DescendantsAreSiblingsOnDisk) {
+  const HostFile file(*ParseSource(), ParseSource()->clusters[0]);
+  const DefinedCluster owner = file.Define("demo", {.spec = file.spec()}).value();
   DefinedCluster source = owner;
-  ClusterRecords records;
   AddressClaims claims;
+  std::set<std::string> addresses;
   for (const char* id : {"child", "grandchild"}) {
-    ClusterRecord record{.id = id, .volume = "4036be80-3773-49db-b7fb-9e1eeb1421a3"};
-    ASSERT_EQ(PlaceNewCluster({}, source, {}, records, claims, record), OkStatus());
-    source = GenerateClusterConfig(record, source, owner.config).value();
-    records[id] = record;
+    const ClusterRecord record{
+        .id = id, .volume = "4036be80-3773-49db-b7fb-9e1eeb1421a3", .source = source.config.id};
+    const auto assign = [&](const AddressRequest& request) {
+      return AssignAddresses({}, request, {}, claims);
+    };
+    source = file.Define(id, DefineCluster(record, source, {}, assign).value()).value();
+    for (const EndpointConfig& endpoint : source.config.endpoints)
+      addresses.insert(endpoint.listen.ToString());
+    EXPECT_TRUE(ParseClusterRecord(id, EncodeClusterRecord(record)).value() == record);
   }
   const ClusterConfig& last = source.config;
   EXPECT_EQ(last.data_dir, "/srv/data/clusters/grandchild");
@@ -49,10 +54,7 @@ TEST(ClusterDefinition, DescendantsAreSiblingsOnDiskAndRecordsHoldNoSecrets) {
   EXPECT_EQ(last.settings.workers, 3u);
   EXPECT_TRUE(last.settings.api_writes_config);
   EXPECT_EQ(last.endpoints[0].name, "grandchild");
-  EXPECT_THAT(records["child"].addresses,
-              testing::Not(testing::Contains(last.endpoints[0].listen.ToString())));
-  EXPECT_THAT(EncodeClusterRecords(records), testing::Not(testing::HasSubstr("hidden")));
-  EXPECT_TRUE(ParseClusterRecords(EncodeClusterRecords(records)).value() == records);
+  EXPECT_EQ(addresses.size(), 4u);
 }
 
 TEST(AddressAssignment, FallsBackToAnotherPort) {
@@ -92,11 +94,12 @@ TEST(AddressAssignment, PoolIsValidatedWithTheFile) {
 }
 
 TEST(RestoredVolume, TooLittleSpaceIsRefused) {
-  EXPECT_TRUE(absl::IsResourceExhausted(CheckSpaceForCopies(ParseSource()->config, 1ull << 55)));
+  EXPECT_TRUE(
+      absl::IsResourceExhausted(CheckSpaceForCopies(ParseSource()->clusters[0], 1ull << 55)));
 }
 
 TEST(RestoredVolume, DataMountsNeedNoSpaceForLogs) {
-  ClusterConfig cluster = ParseSource()->config;
+  ClusterConfig cluster = ParseSource()->clusters[0];
   // /proc counts as a file system without a limit.
   for (AzConfig& az : cluster.azs) az.mounts = {"/proc/first", "/proc/second", "/srv/data-mount"};
   EXPECT_EQ(CheckSpaceForCopies(cluster, 0, 1ull << 55), OkStatus());

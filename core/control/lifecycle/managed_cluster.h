@@ -7,11 +7,20 @@
 
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/listeners.h"
+#include "core/control/hosts/peer_hosts.h"
 #include "core/control/reconfigure/reconfigurer.h"
+#include "core/control/reconfigure/spec_editor.h"
+#include "core/control/reconfigure/spec_follower.h"
+#include "core/control/spec/spec_catalog.h"
+#include "core/control/spec/stored_spec.h"
 
 namespace sixfold::control {
 
 class Backtracks;
+class ControlGroups;
+class EndpointSockets;
+class HostUpgrade;
 class BackupService;
 class ClusterKeys;
 class ClusterView;
@@ -22,6 +31,26 @@ class EventHistory;
 class ResourceStore;
 class StorageDaemons;
 class Supervisor;
+
+/// Holds what all deployments of a sixfoldd share.
+struct DaemonContext {
+  EventLoop& loop;
+  const Clock& clock;
+  std::string program_dir;  // The directory that contains Sixfold's executables.
+  const ControlGroups& groups;
+  HostUpgrade& host_upgrade;
+  /// The sockets that sixfoldd held before it replaced itself, or null. Each cluster takes its own.
+  topology::Listeners* inherited_sockets;
+  std::vector<ClusterConfig> file_clusters;  // The first cluster of each deployment.
+};
+
+/// Holds what all clusters of a deployment share on this host. It outlives them.
+struct DeploymentContext : DaemonContext {
+  ClusterKeys& keys;
+  EventHistory& events;
+  SpecCatalog& specs;
+  ResourceStore& resources;
+};
 
 class ManagedCluster {
  public:
@@ -36,20 +65,17 @@ class ManagedCluster {
   virtual StorageDaemons& storage() = 0;
   virtual Election& election() = 0;
   virtual BackupService& backup_service() = 0;
-  /// Edits the configuration file and applies the result, or does neither.
-  virtual void Edit(const EditPlan& plan, const ChangeCallback& done) = 0;
+  virtual SpecEditor& editor() = 0;
+  virtual const SpecFollower& follower() const = 0;
+  virtual EndpointSockets& sockets() = 0;
+  virtual PeerHosts& peers() = 0;
   /// Has one of the cluster's instances validate parameters.
   virtual void CheckParameters(const std::vector<ParameterChange>& changes,
                                const InstanceParameters::Checked& done) = 0;
   /// Sets the master password. `done` receives false if it has to wait for a writer.
   virtual void SetMasterPassword(const std::string& password, const ResultCallback<bool>& done) = 0;
   virtual PauseController& pause() = 0;
-  /// A run-time cluster shares these three with its file-defined cluster.
-  virtual ClusterKeys& keys() = 0;
-  virtual EventHistory& events() = 0;
-  virtual ResourceStore& resources() = 0;
-  /// Applies the configuration file, and logs the error if that fails.
-  virtual void ReloadConfig() = 0;
+  virtual const DeploymentContext& deployment() const = 0;
   /// Sends the current values of its parameter groups to this host's instances, then runs `done`.
   virtual void DeliverParameters(std::function<void()> done) = 0;
   /// Stops the cluster on this host. `done` runs when all its processes have exited.
@@ -63,8 +89,8 @@ struct RuntimeStart {
   bool accept_clients = true;  // If false, the proxy is not started.
 };
 
-/// Starts the run-time cluster `cluster`, which `file` defines.
+/// Starts a run-time cluster.
 using StartCluster = std::function<StatusOr<std::unique_ptr<ManagedCluster>>(
-    const Config& file, const ClusterConfig& cluster, const RuntimeStart& start)>;
+    const DefinedCluster& cluster, const RuntimeStart& start)>;
 
 }  // namespace sixfold::control

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "core/control/lifecycle/cluster_directories.h"
+#include "core/control/spec/port_assignment.h"
+#include "core/control/supervisor/endpoint_sockets.h"
 #include "core/control/view/cluster_view.h"
 
 namespace sixfold::control {
@@ -15,29 +17,19 @@ constexpr size_t kMaxRemovalWarnings = 100;
 
 }  // namespace
 
-RuntimeClusters::RuntimeClusters(EventLoop& loop, const Clock& clock, ManagedCluster& owner,
-                                 ControlState& state, std::string program_dir, StartCluster start)
-    : owner_(owner),
-      catalog_(std::make_unique<ClusterCatalog>(loop, owner.config(), state)),
-      dependencies_{loop,
-                    clock,
-                    owner.config(),
-                    *catalog_,
-                    owner.keys(),
-                    origins_,
-                    std::move(program_dir),
-                    std::move(start),
-                    [this](const ClusterRecord& record) {
-                      // The source may have been deleted while this host was down.
-                      const auto source = LoadCluster(record.source);
-                      return source.ok() ? source : LoadCluster(owner_.config().id);
-                    }} {
-  catalog_->OnChange([this] {
+RuntimeClusters::RuntimeClusters(const DeploymentContext& context, ManagedCluster& owner,
+                                 StartCluster start)
+    : context_(context),
+      owner_(owner),
+      catalog_(std::make_unique<ClusterCatalog>(store(), [this] { SchedulePoll(0); })),
+      dependencies_{context.loop, context.clock,       owner.config(),   *catalog_,    context.keys,
+                    origins_,     context.program_dir, std::move(start), context.specs} {
+  const auto follow_specs = [this] {
     RefreshAddressClaims();
     SchedulePoll(0);
-  });
-  RefreshAddressClaims();
-  SchedulePoll(0);
+  };
+  store().Watch(kSpecPrefix, follow_specs);
+  follow_specs();
 }
 
 void RuntimeClusters::SchedulePoll(uint64_t delay_us) {
@@ -69,14 +61,8 @@ void RuntimeClusters::RetireReconcilers() {
   std::erase_if(reconcilers_, [this](const auto& entry) {
     const auto& [id, reconciler] = entry;
     if (!stopping_ && catalog_->Find(id, reconciler->volume()) != nullptr) return false;
-    configs_.Forget(id);
     return reconciler->PollShutdown();
   });
-}
-
-void RuntimeClusters::ReloadConfig() {
-  for (const auto& [id, reconciler] : reconcilers_)
-    if (ManagedCluster* const cluster = reconciler->processes().running()) cluster->ReloadConfig();
 }
 
 void RuntimeClusters::Stop(std::function<void()> done) {
@@ -102,40 +88,18 @@ std::string RuntimeClusters::ConfigFileOf(const std::string& id) const {
 }
 
 StatusOr<DefinedCluster> RuntimeClusters::LoadCluster(const std::string& id) const {
-  ASSIGN_OR_RETURN(const Config file, FindRunning(id) != nullptr
-                                          ? LoadConfig(ConfigFileOf(id), MissingPassword::kIgnore)
-                                          : LoadRuntimeConfig(owner(), id));
-  ASSIGN_OR_RETURN(ClusterConfig cluster, file.Cluster(id));
-  RETURN_IF_ERROR(cluster.SelectHost(owner().this_host));
-  return DefinedCluster{file.text, std::move(cluster)};
-}
-
-StatusOr<ConfigCache::Entry> RuntimeClusters::DescribeConfig(const std::string& id) const {
-  return configs_.Get(id, ConfigFileOf(id), [&]() -> StatusOr<DefinedCluster> {
-    auto loaded = LoadCluster(id);
-    const auto record = catalog_->records().find(id);
-    if (!absl::IsNotFound(loaded.status()) || record == catalog_->records().end()) return loaded;
-    ASSIGN_OR_RETURN(const DefinedCluster source, dependencies_.find_source(record->second));
-    return GenerateClusterConfig(record->second, source, owner());
-  });
+  ASSIGN_OR_RETURN(StoredSpec stored, specs().Read(id));
+  return specs().file().Define(id, std::move(stored));
 }
 
 AddressClaims& RuntimeClusters::RefreshAddressClaims() {
+  if (owner().is_multi_host()) return claims_;  // The specs have ranges of ports instead.
   std::set<std::string> addresses;
-  const auto add = [&addresses](const ClusterConfig& cluster) {
-    for (const EndpointConfig& endpoint : cluster.endpoints)
+  for (const std::string& id : specs().Ids()) {
+    const auto cluster = specs().Find(id);
+    if (!cluster.ok()) continue;
+    for (const EndpointConfig& endpoint : (*cluster)->config.endpoints)
       if (endpoint.listen.port != 0) addresses.insert(endpoint.listen.ToString());
-  };
-  if (owner().is_multi_host()) return claims_;  // The records assign ranges of ports instead.
-  add(owner());
-  for (const auto& [id, record] : catalog_->records()) {
-    if (const ManagedCluster* const running = FindRunning(id)) {
-      add(running->config());
-    } else if (record.state == ClusterState::kCreating) {
-      addresses.insert(record.addresses.begin(), record.addresses.end());
-    } else if (const auto described = DescribeConfig(id); described.ok()) {
-      add((*described)->cluster.config);
-    }
   }
   claims_.Retain(addresses);
   return claims_;
@@ -144,16 +108,33 @@ AddressClaims& RuntimeClusters::RefreshAddressClaims() {
 StatusOr<std::string> RuntimeClusters::NewEndpointAddress(const ClusterConfig& cluster,
                                                           uint16_t port) {
   if (cluster.is_multi_host()) {
-    const auto record = catalog_->records().find(cluster.id);
-    if (record != catalog_->records().end())
-      return NextAddressInRange(cluster, record->second.first_port);
-    return InvalidArgument("an endpoint of cluster {} needs an address; specify listen",
-                           cluster.id);
+    ASSIGN_OR_RETURN(const StoredSpec stored, specs().Read(cluster.id));
+    return NextAddressInRange(cluster, FirstPortOf(stored.spec), UsedPorts(specs()));
   }
+  return NewPoolAddress(port);
+}
+
+StatusOr<std::string> RuntimeClusters::NewPoolAddress(uint16_t port) {
+  if (owner().is_multi_host())
+    return InvalidArgument("the endpoint needs an address; specify listen");
   ASSIGN_OR_RETURN(const AssignedAddresses assigned,
                    AssignAddresses(owner().runtime_clusters, {.hosts = {""}, .port = port},
-                                   catalog_->records(), RefreshAddressClaims()));
+                                   /*used_ports=*/{}, RefreshAddressClaims()));
   return assigned.endpoints.front();
+}
+
+void RuntimeClusters::ShareMovingSockets() const {
+  std::vector<std::pair<ManagedCluster*, SpecCatalog::Cluster>> changing;
+  for (const std::string& id : specs().Ids()) {
+    ManagedCluster* const running = FindRunning(id);
+    const auto wanted = specs().Find(id);
+    if (running != nullptr && wanted.ok() &&
+        (*wanted)->config.endpoints != running->config().endpoints)
+      changing.emplace_back(running, *wanted);
+  }
+  for (const auto& [cluster, wanted] : changing)
+    for (const auto& other : changing)
+      if (other.first != cluster) cluster->sockets().Borrow(other.first->sockets(), wanted->config);
 }
 
 void RuntimeClusters::CheckParameters(const std::vector<ParameterChange>& changes,

@@ -10,18 +10,14 @@
 #include <string>
 
 #include "core/control/lifecycle/cluster_reconciler.h"
-#include "core/control/lifecycle/config_cache.h"
 
 namespace sixfold::control {
 
-class ControlState;
-
 class RuntimeClusters {
  public:
-  /// The reference arguments must outlive the object. `state` is the owner's control state. No
+  /// The reference arguments must outlive the object. No
   /// cluster starts before the event loop's next round, so origins can be added until then.
-  RuntimeClusters(EventLoop& loop, const Clock& clock, ManagedCluster& owner, ControlState& state,
-                  std::string program_dir, StartCluster start);
+  RuntimeClusters(const DeploymentContext& context, ManagedCluster& owner, StartCluster start);
 
   void AddOrigin(VolumeOrigin origin) { origins_[origin.name] = std::move(origin); }
   /// Sets the function that describes the membership of a volume in a global cluster, as JSON.
@@ -31,8 +27,6 @@ class RuntimeClusters {
   std::string DescribeMembership(const std::string& volume) const {
     return describe_membership_(volume);
   }
-  /// Applies the configuration file of each running cluster.
-  void ReloadConfig();
   /// Stops all clusters on this host without changing their records, then runs `done`.
   void Stop(std::function<void()> done);
   /// Kills the processes that are still running, to speed up Stop().
@@ -43,16 +37,18 @@ class RuntimeClusters {
   ManagedCluster* FindRunning(const std::string& id) const;
   /// Returns the file with a cluster's current configuration: the applied one if it is running.
   std::string ConfigFileOf(const std::string& id) const;
-  /// Reads that file. Returns NotFound if this host has none.
+  /// Works like SpecCatalog::Find(), but reads the file with the master password again.
   StatusOr<DefinedCluster> LoadCluster(const std::string& id) const;
-  /// Works like LoadCluster(), but is cheap if the file has not changed. For a cluster whose file
-  /// does not exist at the moment, it returns the configuration that its record defines.
-  StatusOr<ConfigCache::Entry> DescribeConfig(const std::string& id) const;
   /// Claims exactly the addresses that the clusters have now, and returns the claims. A further
-  /// claim lasts until the next call, so its address must be in a record or a file by then.
+  /// claim lasts until the next call, so its address must be in a spec by then.
   AddressClaims& RefreshAddressClaims();
   /// Returns an address for a new endpoint of a cluster whose endpoints use `port`.
   StatusOr<std::string> NewEndpointAddress(const ClusterConfig& cluster, uint16_t port);
+  /// Returns an address from the pool. Fails on several hosts, which have none.
+  StatusOr<std::string> NewPoolAddress(uint16_t port = 0);
+  /// Lets each cluster share the listening sockets that its new spec takes over from another one.
+  void ShareMovingSockets() const;
+
   /// Has an instance of any cluster validate parameters, for a cluster that has none running.
   void CheckParameters(const std::vector<ParameterChange>& changes,
                        const InstanceParameters::Checked& done) const;
@@ -71,8 +67,11 @@ class RuntimeClusters {
   const std::string& program_dir() const { return dependencies_.program_dir; }
   const ClusterConfig& owner() const { return owner_.config(); }
   ClusterCatalog& catalog() const { return *catalog_; }
-  EventHistory& events() const { return owner_.events(); }
-  ResourceStore& resources() const { return owner_.resources(); }
+  EventHistory& events() const { return context_.events; }
+  ResourceStore& resources() const { return context_.resources; }
+  SpecCatalog& specs() const { return context_.specs; }
+  StoreReplica& store() const { return context_.specs.store(); }
+  const DeploymentContext& context() const { return context_; }
   const VolumeOrigin& origin(const std::string& name) const { return origins_.at(name); }
 
  private:
@@ -81,6 +80,7 @@ class RuntimeClusters {
   /// Shuts down and removes the reconcilers whose records are gone, or all of them after Stop().
   void RetireReconcilers();
 
+  const DeploymentContext& context_;
   ManagedCluster& owner_;
   const std::unique_ptr<ClusterCatalog> catalog_;
   std::map<std::string, VolumeOrigin> origins_;  // By name.
@@ -88,7 +88,6 @@ class RuntimeClusters {
   const int64_t started_us_ = dependencies_.clock.WallMicros();
   std::map<std::string, std::unique_ptr<ClusterReconciler>> reconcilers_;  // By cluster ID.
   std::map<std::string, std::string> removal_warnings_;                    // By volume.
-  mutable ConfigCache configs_;
   AddressClaims claims_;
   std::function<std::string(const std::string&)> describe_membership_ = [](const auto&) {
     return "null";

@@ -20,6 +20,9 @@
 
 namespace sixfold::control {
 
+/// The origin of a cluster whose copies existed before its record (adoptions.h). It has no step.
+inline constexpr char kAdoptedOrigin[] = "adopted";
+
 /// Owns a step in progress. Destroying it abandons the step without running its callback.
 class VolumeStep {
  public:

@@ -52,9 +52,8 @@ NodeService::NodeService(Dependencies dependencies)
       config_(parts_.config),
       monitor_(config_, parts_.storage, parts_.supervisor),
       roster_(parts_.clock, config_, parts_.storage, parts_.peers) {
-  const NodeTask::Dependencies task{parts_.loop,    parts_.clock,      config_,
-                                    parts_.storage, parts_.supervisor, parts_.reconfigurer,
-                                    monitor_,       roster_,           parts_.has_separate_files};
+  const NodeTask::Dependencies task{parts_.loop,       parts_.clock,  config_,  parts_.storage,
+                                    parts_.supervisor, parts_.editor, monitor_, roster_};
   parts_.operations.Register(kAddNodeKind, [task](OperationContext& context) {
     return std::make_unique<AddNodeTask>(task, context);
   });
@@ -87,13 +86,6 @@ Status NodeService::CheckIsNotBeingRemoved(const std::string& name) const {
 
 StatusOr<OperationRecord> NodeService::Add(const StorageNodeConfig& node) {
   RETURN_IF_ERROR(CheckNodeRequest(config_, node));
-  if (parts_.has_separate_files) {
-    return FailedPrecondition(
-        "cluster {0} is a run-time cluster, so each host has its own configuration file. Add the "
-        "node to each file, with a free `port` and `read_port`, and run `sixfoldctl --cluster {0} "
-        "apply` on each host",
-        config_.id);
-  }
   RETURN_IF_ERROR(CheckIsNotBeingRemoved(node.name));
   for (const OperationRecord& other : parts_.operations.Unfinished(kAddNodeKind))
     if (ParseNodeParameters(other.parameters).name == node.name)

@@ -13,6 +13,7 @@
 #include <string>
 
 #include "core/control/nodes/node_task.h"
+#include "core/control/reconfigure/spec_editor.h"
 
 namespace sixfold::control {
 
@@ -26,11 +27,10 @@ class NodeService {
     PeerHosts& peers;
     Supervisor& supervisor;
     Reconfigurer& reconfigurer;
+    SpecEditor& editor;
     Operations& operations;
     /// Returns an error while the cluster cannot take a new node, for example during an upgrade.
     std::function<Status()> check_can_grow;
-    /// True for a run-time cluster on several hosts, which do not share its configuration.
-    bool has_separate_files = false;
   };
 
   /// Registers the operations, and the check of changed nodes. The dependencies must outlive the

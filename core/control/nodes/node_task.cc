@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
-#include "core/control/reconfigure/node_edits.h"
+#include "core/control/spec/storage_edits.h"
 
 namespace sixfold::control {
 namespace {
@@ -49,9 +49,10 @@ void NodeTask::Wait(const std::string& phase, uint64_t done, uint64_t total) {
 }
 
 void NodeTask::EditConfig(bool add, const StatusCallback& done) {
-  parts_.reconfigurer.Edit(
-      [add, node = node_](const ClusterConfig& cluster) {
-        return add ? AddNodeEdits(cluster, node) : RemoveNodeEdits(cluster, node);
+  parts_.editor.Edit(
+      [add, node = node_](ClusterSpec& spec, const ClusterConfig&) {
+        SetNodeListed(spec, node, add);
+        return OkStatus();
       },
       {},
       [done, alive = std::weak_ptr(alive_)](const StatusOr<ChangeSummary>& summary) {
@@ -173,16 +174,10 @@ void RemoveNodeTask::Step() {
 
 /// Another host may refuse the change until it has seen that the node is empty.
 void RemoveNodeTask::RemoveFromConfig() {
-  // The operation keeps the node empty only while this host's file still lists it.
-  if (parts_.has_separate_files) {
-    return Wait(fmt::format(
-        "the node is empty; remove it from the file of cluster {0} and run `sixfoldctl --cluster "
-        "{0} apply` on each host, and on this host last",
-        parts_.config.id));
-  }
   if (!parts_.config.settings.api_writes_config)
     return Wait(
-        "the node is empty; remove it from the configuration file and run `sixfoldctl apply`");
+        "the node is empty; remove it from the configuration file and run `sixfoldctl apply "
+        "--force`");
   editing_ = true;
   EditConfig(/*add=*/false, [this](const Status& status) {
     editing_ = false;

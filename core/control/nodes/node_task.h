@@ -17,6 +17,7 @@
 #include "core/control/nodes/node_roster.h"
 #include "core/control/operations/operations.h"
 #include "core/control/reconfigure/reconfigurer.h"
+#include "core/control/reconfigure/spec_editor.h"
 
 namespace sixfold::control {
 
@@ -33,10 +34,9 @@ class NodeTask : public OperationTask {
     const ClusterConfig& config;
     StorageDaemons& storage;
     Supervisor& supervisor;
-    Reconfigurer& reconfigurer;
+    SpecEditor& editor;
     NodeMonitor& monitor;
     NodeRoster& roster;
-    bool has_separate_files;  // See NodeService::Dependencies.
   };
 
   NodeTask(const Dependencies& dependencies, OperationContext& context)

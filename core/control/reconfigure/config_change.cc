@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <span>
 
-#include "core/control/reconfigure/node_edits.h"
-
 namespace sixfold::control {
 namespace {
 
@@ -18,14 +16,31 @@ std::vector<AzConfig> WithoutMountsAndNodes(std::vector<AzConfig> azs) {
   return azs;
 }
 
-Status CompareMounts(const AzConfig& running, const AzConfig& wanted, ConfigChange* change) {
-  RETURN_IF_ERROR(CheckMountsWithLogsRemain(running, wanted));
+void CompareMounts(const AzConfig& running, const AzConfig& wanted, ConfigChange* change) {
   for (const std::string& mount : running.mounts)
     if (std::ranges::count(wanted.mounts, mount) == 0)
       change->applied.push_back(fmt::format("mount {} removed from {}", mount, wanted.name));
   for (const std::string& mount : wanted.mounts)
     if (std::ranges::count(running.mounts, mount) == 0)
       change->applied.push_back(fmt::format("mount {} added to {}", mount, wanted.name));
+}
+
+Status CompareNodes(const ClusterConfig& running, const ClusterConfig& wanted,
+                    ConfigChange* change) {
+  for (const StorageNodeConfig& node : running.StorageNodes()) {
+    const auto kept = wanted.FindStorageNode(node.name);
+    if (!kept) {
+      change->applied.push_back(fmt::format("storage node {} removed from {}", node.name, node.az));
+    } else if (node.name != node.az && *kept != node) {
+      return FailedPrecondition(
+          "storage node {0}: its AZ, host, mounts and ports cannot be changed while the cluster is "
+          "running. Add another node, then run `sixfoldctl node remove {0}`",
+          node.name);
+    }
+  }
+  for (const StorageNodeConfig& node : wanted.StorageNodes())
+    if (!running.FindStorageNode(node.name))
+      change->applied.push_back(fmt::format("storage node {} added to {}", node.name, node.az));
   return OkStatus();
 }
 
@@ -320,8 +335,11 @@ Status CheckMountsWithLogsRemain(const AzConfig& running, const AzConfig& wanted
 StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const ClusterConfig& wanted) {
   RETURN_IF_ERROR(CheckImmutableKeys(running, wanted));
   ConfigChange change;
-  for (size_t i = 0; i < running.azs.size(); ++i)
-    RETURN_IF_ERROR(CompareMounts(running.azs[i], wanted.azs[i], &change));
+  for (size_t i = 0; i < running.azs.size(); ++i) {
+    if (running.IsLocal(running.azs[i]))
+      RETURN_IF_ERROR(CheckMountsWithLogsRemain(running.azs[i], wanted.azs[i]));
+    CompareMounts(running.azs[i], wanted.azs[i], &change);
+  }
   RETURN_IF_ERROR(CompareHosts(running, wanted, &change));
   RETURN_IF_ERROR(CompareNodes(running, wanted, &change));
   RETURN_IF_ERROR(CompareEncryption(running, wanted, &change));

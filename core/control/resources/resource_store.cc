@@ -7,26 +7,49 @@
 namespace sixfold::control {
 namespace {
 
-/// Operators may write annotations. They must not be able to fill the store, because it needs room
-/// to record the revocation of a key.
-constexpr size_t kMaxAnnotationBytes = ResourceStore::kMaxBytes / 4;
+constexpr char kResourcePrefix[] = "resources/";
+/// Operators may write annotations, so those get less room.
+constexpr size_t kMaxAnnotationBytes = StoreEntry::kMaxBytes / 4;
 
-/// Returns the number of bytes that the annotations of all kinds take in the stored document.
-size_t StoredAnnotationBytes(const nlohmann::ordered_json& document) {
-  size_t bytes = 0;
-  for (auto kind = document.begin(); kind != document.end(); ++kind)
-    if (kind.key().starts_with("annotation/"))
-      bytes +=
-          FormatJson(nlohmann::ordered_json(kind.key())).size() + FormatJson(kind.value()).size();
-  return bytes;
+std::string KeyOfKind(const std::string& kind) {
+  return kResourcePrefix + kind.substr(0, kind.find('/'));
+}
+
+Status PutResources(const StoreReplica& store, const std::string& kind, const Resources& records,
+                    StoreTransaction& transaction) try {
+  const StoreEntry* const entry = store.Find(KeyOfKind(kind));
+  auto family = ParseJsonText<nlohmann::ordered_json>(entry != nullptr ? entry->value : "{}");
+  family.erase(kind);
+  for (const auto& [name, record] : records)
+    family[kind][name] = ParseJsonText<nlohmann::ordered_json>(record);
+  std::string text = FormatJson(family);
+  if (kind.starts_with("annotation/") && text.size() > kMaxAnnotationBytes)
+    return FailedPrecondition(
+        "all annotations together, such as subnet groups, may take at most {} bytes; delete some "
+        "of them first",
+        kMaxAnnotationBytes);
+  transaction.Put(KeyOfKind(kind), std::move(text));
+  return OkStatus();
+} catch (const nlohmann::json::exception& error) {
+  return InvalidArgument("the record is not valid JSON: {}", error.what());
 }
 
 }  // namespace
 
-ResourceStore::ResourceStore(EventLoop& loop, const ClusterConfig& owner, ControlState& state)
-    : document_(StoredDocument::Open(loop, owner, state,
-                                     {"resources", "the parameter groups, keys and secrets",
-                                      [this](const std::string& text) { return Load(text); }})) {}
+ResourceStore::ResourceStore(StoreReplica& store) : store_(store) {
+  store_.Watch(kResourcePrefix, [this] { Load(); });
+  Load();
+}
+
+Status ResourceStore::Import(const std::string& document, StoreTransaction& transaction) {
+  const auto json = TryParseJsonText<nlohmann::ordered_json>(document);
+  if (!json.is_object())
+    return Corrupt("the stored parameter groups, keys and secrets are corrupt");
+  std::map<std::string, nlohmann::ordered_json> families;
+  for (const auto& [kind, records] : json.items()) families[KeyOfKind(kind)][kind] = records;
+  for (const auto& [key, family] : families) transaction.Put(key, FormatJson(family));
+  return OkStatus();
+}
 
 const Resources& ResourceStore::List(const std::string& kind) const {
   const auto found = kinds_.find(kind);
@@ -39,9 +62,7 @@ const std::string* ResourceStore::Find(const std::string& kind, const std::strin
   return found == records.end() ? nullptr : &found->second;
 }
 
-void ResourceStore::Refresh(StatusCallback done) {
-  document_->Update([] { return std::optional<StoredDocument::Write>(); }, std::move(done));
-}
+void ResourceStore::Refresh(StatusCallback done) { store_.Refresh(std::move(done)); }
 
 void ResourceStore::Create(const std::string& kind, const std::string& name,
                            const std::string& json, StatusCallback done) {
@@ -71,14 +92,13 @@ void ResourceStore::Delete(const std::string& kind, const std::string& name, Sta
 void ResourceStore::Update(const std::string& kind,
                            std::function<Status(Resources& records)> change, StatusCallback done) {
   const auto writes = std::make_shared<bool>(false);
-  document_->Update(
-      [this, kind, writes,
-       change = std::move(change)]() -> StatusOr<std::optional<StoredDocument::Write>> {
-        Kinds changed = kinds_;
-        RETURN_IF_ERROR(change(changed[kind]));
-        if (changed[kind].empty()) changed.erase(kind);
-        *writes |= changed != kinds_;
-        return WriteOf(std::move(changed));
+  store_.Update(
+      [this, kind, writes, change = std::move(change)](StoreTransaction& transaction) {
+        Resources records = List(kind);
+        RETURN_IF_ERROR(change(records));
+        if (records == List(kind)) return OkStatus();
+        *writes = true;
+        return PutResources(store_, kind, records, transaction);
       },
       [this, writes, done = std::move(done)](const Status& status) {
         if (done == nullptr) return;
@@ -87,46 +107,17 @@ void ResourceStore::Update(const std::string& kind,
       });
 }
 
-StatusOr<std::optional<StoredDocument::Write>> ResourceStore::WriteOf(Kinds changed) {
-  if (changed == kinds_) return std::optional<StoredDocument::Write>();
-  std::string text;
-  try {
-    auto json = nlohmann::ordered_json::object();
-    for (const auto& [kind, records] : changed)
-      for (const auto& [name, record] : records)
-        json[kind][name] = ParseJsonText<nlohmann::ordered_json>(record);
-    text = FormatJson(json);
-    if (StoredAnnotationBytes(json) > kMaxAnnotationBytes)
-      return FailedPrecondition(
-          "all annotations together, such as subnet groups, may take at most {} bytes; delete some "
-          "of them first",
-          kMaxAnnotationBytes);
-  } catch (const nlohmann::json::exception& error) {
-    return InvalidArgument("the record is not valid JSON: {}", error.what());
+/// This host's copy of the store is not used, because it may contain a revoked key or the former
+/// role of a cluster.
+void ResourceStore::Load() {
+  if (!store_.known()) return;
+  kinds_.clear();
+  for (const auto& [family, text] : store_.List(kResourcePrefix)) {
+    const auto json = TryParseJsonText<nlohmann::ordered_json>(text);
+    for (const auto& [kind, records] : json.items())
+      for (const auto& [name, record] : records.items()) kinds_[kind][name] = FormatJson(record);
   }
-  if (text.size() > kMaxBytes)
-    return FailedPrecondition(
-        "the records that belong to no cluster, such as parameter groups and secrets, would exceed "
-        "{} bytes; delete some of them first",
-        kMaxBytes);
-  return std::optional(StoredDocument::Write{
-      std::move(text), [this, changed = std::move(changed)] { SetKinds(changed); }});
-}
-
-Status ResourceStore::Load(const std::string& text) {
-  const auto json = TryParseJsonText<nlohmann::ordered_json>(text);
-  if (!json.is_object()) return Corrupt("the stored document is not a JSON object");
-  Kinds kinds;
-  for (const auto& [kind, records] : json.items())
-    for (const auto& [name, record] : records.items()) kinds[kind][name] = FormatJson(record);
-  SetKinds(std::move(kinds));
-  return OkStatus();
-}
-
-void ResourceStore::SetKinds(Kinds kinds) {
-  known_ = true;
   ++version_;
-  kinds_ = std::move(kinds);
   for (const auto& callback : on_change_) callback();
 }
 

@@ -1,9 +1,9 @@
-// ResourceStore keeps the named records that belong to no cluster, such as parameter groups. A
-// file-defined cluster has one store, which its run-time clusters and all its hosts share.
+// ResourceStore keeps the named records that belong to no cluster, such as parameter groups. All
+// clusters and hosts of a deployment share them.
 //
-// The records form one StoredDocument, "resources": {"<kind>": {"<name>": <record>}}. The store is
-// meant for a few hundred small records. It does not encrypt them. A change is durable when its
-// callback receives OK. After Unavailable, it may or may not have been stored.
+// The key resources/<family> of the store holds {"<kind>": {"<name>": <record>}} for the kinds that
+// are equal up to the first slash. It is meant for a few hundred small records. A change is durable
+// when its callback receives OK. After Unavailable, it may or may not have been stored.
 //
 // Each host reads its own copy of the records. A change therefore asks the other hosts to refresh
 // theirs before it completes. A host that does not answer finds the change at its next poll of
@@ -19,7 +19,9 @@
 #include <string>
 #include <vector>
 
-#include "core/control/resources/stored_document.h"
+#include "core/control/store/store_entry.h"
+#include "core/control/store/store_replica.h"
+#include "core/control/supervisor/callbacks.h"
 
 namespace sixfold::control {
 
@@ -28,19 +30,19 @@ using Resources = std::map<std::string, std::string>;
 
 class ResourceStore {
  public:
-  /// The limit for all records together. etcd refuses much larger values.
-  static constexpr size_t kMaxBytes = 1 << 20;
-
   /// The command that makes another host call Refresh().
   static constexpr char kPeerCommand[] = "read_resources";
   /// Sends kPeerCommand to the other hosts, and runs `done` when it has waited for them.
   using Announce = std::function<void(const std::function<void()>& done)>;
 
-  /// `loop` and `state` must outlive the object. `owner` is the file-defined cluster.
-  ResourceStore(EventLoop& loop, const ClusterConfig& owner, ControlState& state);
+  /// `store` must outlive the object.
+  explicit ResourceStore(StoreReplica& store);
+
+  /// Stores all records of a document of the form above.
+  static Status Import(const std::string& document, StoreTransaction& transaction);
 
   /// Returns true once the records have been read. Until then the store appears to be empty.
-  bool known() const { return known_; }
+  bool known() const { return store_.known(); }
   /// Returns a number that grows whenever the records are read or changed.
   uint64_t version() const { return version_; }
   /// Returns the records of one kind as they were last read or written. The results of List() and
@@ -65,24 +67,21 @@ class ResourceStore {
   void Delete(const std::string& kind, const std::string& name, StatusCallback done);
   /// Changes the newest records of one kind atomically. `change` may run several times, and returns
   /// an error to leave them as they are. Fails with InvalidArgument if a name is not valid UTF-8 or
-  /// a record is not JSON, and with FailedPrecondition if the store would outgrow kMaxBytes.
+  /// a record is not JSON, and with FailedPrecondition if they would become too large.
   void Update(const std::string& kind, std::function<Status(Resources& records)> change,
               StatusCallback done);
 
  private:
   using Kinds = std::map<std::string, Resources>;
 
-  Status Load(const std::string& text);
-  StatusOr<std::optional<StoredDocument::Write>> WriteOf(Kinds changed);
-  void SetKinds(Kinds kinds);
+  void Load();
 
-  bool known_ = false;
+  StoreReplica& store_;
   uint64_t version_ = 0;
   Kinds kinds_;
   const Resources none_;
   std::vector<std::function<void()>> on_change_;
   Announce announce_;  // It may be null.
-  const std::unique_ptr<StoredDocument> document_;
 };
 
 }  // namespace sixfold::control

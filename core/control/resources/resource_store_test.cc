@@ -4,13 +4,22 @@
 
 #include "core/base/disk/temporary_directory.h"
 #include "core/control/state/control_state.h"
+#include "core/control/store/host_store.h"
 
 namespace sixfold::control {
 namespace {
 
 class ResourceStoreTest : public testing::Test {
  protected:
-  void Reopen() { store_.emplace(loop_, ClusterConfig(), *state_); }
+  StatusOr<std::unique_ptr<HostStore>> Open() {
+    return HostStore::Open(loop_, clock_, {.data_dir = directory_.path()}, *state_);
+  }
+  void Reopen() {
+    host_ = Open().value();
+    store_.emplace(host_->replica());
+    host_->replica().Start(
+        0, [](StoreTransaction&) { return OkStatus(); }, [] {});
+  }
   void SetUp() override { Reopen(); }
   /// Calls a method of the store for the kind "key", and returns the code of its outcome.
   template <typename Method, typename... Arguments>
@@ -23,8 +32,10 @@ class ResourceStoreTest : public testing::Test {
   }
 
   const TemporaryDirectory directory_{"resources"};
-  const std::unique_ptr<ControlState> state_ = ControlState::Open(directory_ / "state").value();
+  const std::unique_ptr<ControlState> state_ = ControlState::Open(directory_ / "control").value();
   EventLoop loop_;
+  SystemClock clock_;
+  std::unique_ptr<HostStore> host_;
   std::optional<ResourceStore> store_;
 };
 
@@ -42,18 +53,20 @@ TEST_F(ResourceStoreTest, RecordsSurviveARestart) {
 }
 
 TEST_F(ResourceStoreTest, RefusesMalformedAndOversizedRecords) {
-  const std::string huge = '"' + std::string(ResourceStore::kMaxBytes, 'x') + '"';
+  const std::string huge = '"' + std::string(StoreEntry::kMaxBytes, 'x') + '"';
   EXPECT_EQ(Run(&ResourceStore::Put, "a", "{"), StatusCode::kInvalidArgument);
   EXPECT_EQ(Run(&ResourceStore::Put, "\xff", "1"), StatusCode::kInvalidArgument);
   EXPECT_EQ(Run(&ResourceStore::Put, "a", huge), StatusCode::kFailedPrecondition);
   EXPECT_TRUE(store_->List("key").empty());
 }
 
-TEST_F(ResourceStoreTest, DoesNotOverwriteACorruptDocument) {
-  ASSERT_TRUE(state_->Put("resources", "corrupt").ok());
-  Reopen();
-  EXPECT_FALSE(store_->known());
-  EXPECT_EQ(Run(&ResourceStore::Put, "a", "1"), StatusCode::kDataLoss);
+TEST_F(ResourceStoreTest, IsEncryptedAndIsNotOpenedIfCorrupt) {
+  ASSERT_EQ(Run(&ResourceStore::Put, "a", R"("hidden")"), StatusCode::kOk);
+  std::string stored = state_->Get("store/values/resources/key")->value();
+  EXPECT_EQ(stored.find("hidden"), std::string::npos);
+  stored[0] = '7';  // The generation.
+  ASSERT_TRUE(state_->Put("store/values/resources/key", stored).ok());
+  EXPECT_EQ(Open().status().code(), StatusCode::kFailedPrecondition);
 }
 
 }  // namespace

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/cluster/config/instance_resources.h"
-#include "core/control/reconfigure/scaled_readers.h"
+#include "core/control/spec/scaled_readers.h"
 #include "core/control/supervisor/instance.h"
 
 namespace sixfold::control {

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "core/cluster/config/instance_resources.h"
-#include "core/control/reconfigure/member_edits.h"
 #include "core/control/scaling/reader_placement.h"
+#include "core/control/spec/member_edits.h"
 
 namespace sixfold::control {
 namespace {

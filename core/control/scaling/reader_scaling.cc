@@ -3,7 +3,7 @@
 #include "core/base/log.h"
 #include "core/control/failover/election.h"
 #include "core/control/reconfigure/config_change.h"
-#include "core/control/reconfigure/scaled_readers.h"
+#include "core/control/spec/scaled_readers.h"
 
 namespace sixfold::control {
 namespace {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/control/monitor/load_history.h"
+#include "core/control/spec/cluster_spec.h"
 
 namespace sixfold::control {
 
@@ -17,15 +18,11 @@ namespace sixfold::control {
 /// The service passes it on without interpreting it.
 using JsonDocument = std::string;
 
-/// Keys of the configuration file with their new values in YAML syntax, such as `az-b` or
-/// `[db-2, db-3]`. An empty value removes the key. The configuration parser validates both.
-using ConfigValues = std::vector<std::pair<std::string, std::string>>;
-
 /// Creates, modifies or deletes one instance or endpoint.
 struct ResourceChange {
-  std::string name;  // The id of an instance or the name of an endpoint.
-  ConfigValues values = {};
-  bool force = false;  // Allows the removal of the last cluster endpoint.
+  std::string name;                        // The id of an instance or the name of an endpoint.
+  SpecValue values = SpecValue::object();  // The keys to replace. Null removes a key.
+  bool force = false;                      // Allows the removal of the last cluster endpoint.
 };
 
 struct FailoverRequest {

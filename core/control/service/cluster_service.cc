@@ -5,10 +5,12 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "core/base/check.h"
 #include "core/base/json_text.h"
 #include "core/control/events/event_history.h"
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/monitor/monitoring.h"
+#include "core/control/spec/member_edits.h"
 #include "core/control/supervisor/supervisor.h"
 #include "core/control/view/cluster_view.h"
 
@@ -33,9 +35,6 @@ int64_t ClampedOrDefault(std::optional<int64_t> requested, int64_t default_value
   return requested ? std::clamp<int64_t>(*requested, 1, max) : default_value;
 }
 
-/// Returns `text` as a double-quoted YAML scalar, whose syntax includes that of JSON strings.
-std::string QuoteForYaml(const std::string& text) { return FormatJsonLossy(nlohmann::json(text)); }
-
 }  // namespace
 
 ClusterService::ClusterService(const Dependencies& dependencies)
@@ -44,7 +43,7 @@ ClusterService::ClusterService(const Dependencies& dependencies)
       supervisor_(dependencies.supervisor),
       storage_(dependencies.storage),
       failover_(dependencies.failover),
-      reconfigurer_(dependencies.reconfigurer),
+      editor_(dependencies.editor),
       monitoring_(dependencies.monitoring),
       view_(dependencies.view),
       events_(dependencies.events),
@@ -161,92 +160,47 @@ void ClusterService::ResetMasterPassword(const std::string& password,
   });
 }
 
-Status ClusterService::CheckConfigPath(const std::optional<std::string>& expected) const {
-  const std::string path = expected.value_or(reconfigurer_.config_path());
-  std::error_code error;
-  if (std::filesystem::equivalent(path, reconfigurer_.config_path(), error)) return OkStatus();
-  return FailedPrecondition("sixfoldd was started with {}, not {}", reconfigurer_.config_path(),
-                            path);
-}
-
-void ClusterService::ApplyConfig(EditPermissions permissions, const ChangeCallback& done) {
-  reconfigurer_.Apply(permissions, done);
-}
-
-void ClusterService::DryRunConfig(const std::string& text, EditPermissions permissions,
+void ClusterService::ModifyMember(const std::string& list, const ResourceChange& change,
                                   const ChangeCallback& done) {
-  std::error_code error;
-  const std::string directory = std::filesystem::current_path(error).string();
-  const std::string& path = reconfigurer_.config_path();
-  reconfigurer_.DryRun(text.empty() ? LoadConfig(path, MissingPassword::kIgnore)
-                                    : ParseConfig(text, path, directory, MissingPassword::kIgnore),
-                       permissions, done);
-}
-
-void ClusterService::EditResource(ConfigEdit::Action action, const std::string& list,
-                                  const ResourceChange& change, const ChangeCallback& done) {
-  reconfigurer_.Edit({action, config_.id, list, change.name, change.values}, change.force, done);
+  const auto edit = [list, change](ClusterSpec& spec, const ClusterConfig& cluster) {
+    for (const auto& [key, value] : change.values.items())
+      if (value.is_object()) spec.PatchEntry(list, change.name, {{key, nullptr}});
+    return PatchMember(spec, cluster, list, change.name, change.values);
+  };
+  editor_.Edit(edit, {.force = change.force}, done);
 }
 
 void ClusterService::ModifyInstance(const ResourceChange& change, const ChangeCallback& done) {
-  EditResource(ConfigEdit::Action::kChange, "instances", change, done);
+  ModifyMember("instances", change, done);
 }
 
 void ClusterService::DeleteInstance(const ResourceChange& change, const ChangeCallback& done) {
-  EditResource(ConfigEdit::Action::kRemove, "instances", change, done);
+  const auto edit = [change](ClusterSpec& spec, const ClusterConfig& cluster) {
+    return RemoveInstanceFrom(spec, cluster, change.name, /*cascade=*/false);
+  };
+  editor_.Edit(edit, {.force = change.force}, done);
 }
 
 void ClusterService::ModifyEndpoint(const ResourceChange& change, const ChangeCallback& done) {
-  EditResource(ConfigEdit::Action::kChange, "endpoints", change, done);
+  ModifyMember("endpoints", change, done);
 }
 
 void ClusterService::DeleteEndpoint(const ResourceChange& change, const ChangeCallback& done) {
-  EditResource(ConfigEdit::Action::kRemove, "endpoints", change, done);
+  const auto edit = [change](ClusterSpec& spec, const ClusterConfig& cluster) {
+    if (cluster.endpoints.size() == 1 && cluster.endpoints[0].name == change.name)
+      return FailedPrecondition("cannot remove {}: it is the last entry in endpoints", change.name);
+    spec.PatchEntry("endpoints", change.name, nullptr);
+    return OkStatus();
+  };
+  editor_.Edit(edit, {.force = change.force}, done);
 }
 
-void ClusterService::SetClusterKeys(const std::string& mapping, const ConfigValues& values,
-                                    const ChangeCallback& done) {
-  reconfigurer_.Edit({ConfigEdit::Action::kSetNames, config_.id, "", "", values, mapping},
-                     /*force=*/false, done);
-}
-
-void ClusterService::ModifyTags(const ConfigValues& tags, const ChangeCallback& done) {
-  SetClusterKeys("tags", tags, done);
-}
-
-void ClusterService::ModifyAutoScaling(const ConfigValues& values, const ChangeCallback& done) {
-  SetClusterKeys("auto_scaling", values, done);
-}
-
-void ClusterService::DisableAutoScaling(const ChangeCallback& done) {
-  SetClusterKeys("", {ConfigValues::value_type("auto_scaling", "")}, done);
-}
-
-void ClusterService::ModifyServerless(const ConfigValues& values, const ChangeCallback& done) {
-  if (values.empty()) return done(InvalidArgument("expected min_acu, max_acu or pause_after_s"));
-  SetClusterKeys("serverless", values, done);
-}
-
-void ClusterService::DisableServerless(const ChangeCallback& done) {
-  SetClusterKeys("", {ConfigValues::value_type("serverless", "")}, done);
-}
-
-void ClusterService::SetMaintenanceWindow(const std::optional<std::string>& window,
-                                          const ChangeCallback& done) {
-  SetClusterKeys("", {{"maintenance_window", window ? QuoteForYaml(*window) : ""}}, done);
-}
-
-void ClusterService::ModifyClusterParameters(const ConfigValues& parameters,
-                                             const ChangeCallback& done) {
-  SetClusterKeys("parameters", parameters, done);
-}
-
-void ClusterService::ModifyInstanceParameters(const std::string& instance,
-                                              const ConfigValues& parameters,
-                                              const ChangeCallback& done) {
-  reconfigurer_.Edit(
-      {ConfigEdit::Action::kSetNames, config_.id, "instances", instance, parameters, "parameters"},
-      /*force=*/false, done);
+void ClusterService::Modify(const ClusterPatch& patch, const ChangeCallback& done) {
+  CHECK(!patch.contains("port"));
+  const auto edit = [patch](ClusterSpec& spec, const ClusterConfig& cluster) {
+    return ApplyClusterPatch(spec, cluster, patch, /*check_address=*/nullptr);
+  };
+  editor_.Edit(edit, {}, done);
 }
 
 void ClusterService::GetInstanceParameters(const std::string& instance,

@@ -21,8 +21,10 @@
 #include "core/base/log.h"
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/reconfigure/reconfigurer.h"
+#include "core/control/reconfigure/spec_editor.h"
 #include "core/control/service/admin_requests.h"
 #include "core/control/service/cluster_requests.h"
+#include "core/control/spec/cluster_patch.h"
 #include "core/control/state/log_files.h"
 #include "core/control/view/cluster_description.h"
 #include "core/control/view/metrics_exporter.h"
@@ -40,7 +42,7 @@ class ClusterService {
     const Supervisor& supervisor;
     StorageDaemons& storage;
     FailoverCoordinator& failover;
-    Reconfigurer& reconfigurer;
+    SpecEditor& editor;
     const Monitoring& monitoring;
     const ClusterView& view;
     OpenCalls& calls;
@@ -94,36 +96,17 @@ class ClusterService {
 
   // The configuration file as a whole.
 
-  /// Returns FailedPrecondition if sixfoldd's configuration file does not exist or is not the file
-  /// that the caller expects.
-  Status CheckConfigPath(const std::optional<std::string>& expected) const;
-  /// Applies the configuration file, on all hosts if there are several.
-  void ApplyConfig(EditPermissions permissions, const ChangeCallback& done);
-  /// Reports what ApplyConfig() would do if the file contained `text`, without changing anything.
-  /// An empty `text` means the file's current contents.
-  void DryRunConfig(const std::string& text, EditPermissions permissions,
-                    const ChangeCallback& done);
-
-  // Single changes. Each one edits the configuration file and applies the result, or does neither.
+  // Each of these changes the spec and applies the result.
   // Deleting a resource that does not exist succeeds without a change. Membership adds resources.
 
   void ModifyInstance(const ResourceChange& change, const ChangeCallback& done);
   void DeleteInstance(const ResourceChange& change, const ChangeCallback& done);
   void ModifyEndpoint(const ResourceChange& change, const ChangeCallback& done);
   void DeleteEndpoint(const ResourceChange& change, const ChangeCallback& done);
-  void ModifyTags(const ConfigValues& tags, const ChangeCallback& done);
-  void ModifyAutoScaling(const ConfigValues& values, const ChangeCallback& done);
-  void DisableAutoScaling(const ChangeCallback& done);
-  /// Sets keys of the section `serverless`. The instances apply the new range without a restart.
-  void ModifyServerless(const ConfigValues& values, const ChangeCallback& done);
-  void DisableServerless(const ChangeCallback& done);
-  /// Sets the weekly maintenance window, such as "sun:03:00-sun:04:00", or removes it if `window`
-  /// has no value.
-  void SetMaintenanceWindow(const std::optional<std::string>& window, const ChangeCallback& done);
-  void ModifyClusterParameters(const ConfigValues& parameters, const ChangeCallback& done);
-  void ModifyInstanceParameters(const std::string& instance, const ConfigValues& parameters,
-                                const ChangeCallback& done);
+  /// Applies a patch (spec/cluster_patch.h) that does not move endpoints.
+  void Modify(const ClusterPatch& patch, const ChangeCallback& done);
 
+  const std::string& id() const { return config_.id; }
   /// Returns the system variables that the configuration sets for all instances.
   const TextMap& GetClusterParameters() const { return config_.parameters; }
   /// Requests the parameters of an instance from that instance.
@@ -144,11 +127,8 @@ class ClusterService {
                           const ResultCallback<JsonDocument>& done);
 
  private:
-  void EditResource(ConfigEdit::Action action, const std::string& list,
-                    const ResourceChange& change, const ChangeCallback& done);
-  /// Sets keys in a mapping of the cluster, or in the cluster itself if `mapping` is empty.
-  void SetClusterKeys(const std::string& mapping, const ConfigValues& values,
-                      const ChangeCallback& done);
+  void ModifyMember(const std::string& list, const ResourceChange& change,
+                    const ChangeCallback& done);
   std::string InstanceOrWriter(const std::string& id) const;
 
   const Clock& clock_;
@@ -156,7 +136,7 @@ class ClusterService {
   const Supervisor& supervisor_;
   StorageDaemons& storage_;
   FailoverCoordinator& failover_;
-  Reconfigurer& reconfigurer_;
+  SpecEditor& editor_;
   const Monitoring& monitoring_;
   const ClusterView& view_;
   EventHistory& events_;

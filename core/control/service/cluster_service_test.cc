@@ -16,6 +16,7 @@
 #include "core/control/monitor/monitoring.h"
 #include "core/control/operations/operations.h"
 #include "core/control/scaling/reader_scaling.h"
+#include "core/control/store/host_store.h"
 #include "core/control/supervisor/control_groups.h"
 #include "core/control/supervisor/endpoint_sockets.h"
 #include "core/control/supervisor/supervisor.h"
@@ -65,10 +66,13 @@ class ClusterServiceTest : public testing::Test {
       loop_,  clock_, config_, topology_.store(), storage_.health(), supervisor_.instances(),
       *peers_};
   EventHistory events_{loop_, clock_, directory_ / "events"};
-  ResourceStore resources_{loop_, config_, *state_};
+  std::unique_ptr<HostStore> store_ = HostStore::Open(loop_, clock_, config_, *state_).value();
+  ResourceStore resources_{store_->replica()};
+  SpecCatalog specs_{store_->replica(), *state_, {{.text = "clusters: [{id: demo}]"}, config_}};
   Reconfigurer reconfigurer_{
-      {clock_, config_, *state_, sockets_, supervisor_, failover_, nullptr, resources_, events_},
-      directory_ / "cluster.yaml"};
+      {clock_, config_, *state_, sockets_, supervisor_, failover_, resources_, events_}};
+  SpecFollower follower_{{config_, specs_, reconfigurer_, *peers_, events_}, ""};
+  SpecEditor editor_{{loop_, clock_, config_, specs_, follower_, reconfigurer_, *peers_}};
   ReaderScaling scaling_{clock_, config_, supervisor_.instances(), failover_.election(), calls_, {},
                          {},     {}};
   BackupMonitor backup_{
@@ -80,7 +84,7 @@ class ClusterServiceTest : public testing::Test {
   ClusterView view_{{config_, supervisor_, groups_, sockets_, storage_, volume_, *peers_,
                      topology_.store(), failover_.election(), backtracks_,
                      reconfigurer_.maintenance(), scaling_, backup_, "", "", rds_api_url_}};
-  ClusterService service_{{loop_, clock_, config_, supervisor_, storage_, failover_, reconfigurer_,
+  ClusterService service_{{loop_, clock_, config_, supervisor_, storage_, failover_, editor_,
                            *monitoring_, view_, calls_, events_}};
 };
 
@@ -104,15 +108,6 @@ TEST_F(ClusterServiceTest, RejectsUnknownAzs) {
   EXPECT_EQ(status_.code(), StatusCode::kNotFound);
   service_.DeclareCopiesLost({"az-x", {1, 2, 3}}, KeepStatus());
   EXPECT_EQ(status_.code(), StatusCode::kNotFound);
-}
-
-TEST_F(ClusterServiceTest, AcceptsOnlyItsOwnConfigurationFile) {
-  std::ofstream(directory_ / "cluster.yaml") << "\n";
-  std::ofstream(directory_ / "other.yaml") << "\n";
-  EXPECT_TRUE(service_.CheckConfigPath(std::nullopt).ok());
-  EXPECT_TRUE(service_.CheckConfigPath(directory_ / "./cluster.yaml").ok());
-  EXPECT_EQ(service_.CheckConfigPath(directory_ / "other.yaml").code(),
-            StatusCode::kFailedPrecondition);
 }
 
 TEST_F(ClusterServiceTest, ClampsLoadRequests) {

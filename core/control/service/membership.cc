@@ -3,7 +3,7 @@
 #include "core/base/log.h"
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/lifecycle/cluster_definition.h"
-#include "core/control/reconfigure/scaled_readers.h"
+#include "core/control/spec/scaled_readers.h"
 
 namespace sixfold::control {
 namespace {
@@ -18,19 +18,17 @@ constexpr uint64_t kBootstrapRemovalRetryMs = 3'000;
 void Membership::AddInstance(const ResourceChange& change, const ChangeCallback& done) {
   if (change.name == kBootstrapInstance)
     return done(InvalidArgument("the instance ID {} is reserved; choose another", change.name));
-  const auto plan = [this, change](const ClusterConfig& cluster) {
-    return AddInstanceEdits(cluster, change.name, change.values, parts_.new_address);
+  const auto edit = [this, change](ClusterSpec& spec, const ClusterConfig& cluster) {
+    return AddInstanceTo(spec, cluster, change.name, change.values, parts_.new_address);
   };
-  parts_.reconfigurer.Edit(plan, {.force = change.force}, done);
+  parts_.editor.Edit(edit, {.force = change.force}, done);
 }
 
 void Membership::AddEndpoint(const ResourceChange& change, const ChangeCallback& done) {
-  const auto plan = [this, change](const ClusterConfig& cluster) -> StatusOr<ConfigEdits> {
-    ASSIGN_OR_RETURN(ConfigEdit edit,
-                     AddEndpointEdit(cluster, change.name, change.values, parts_.new_address));
-    return ConfigEdits{std::move(edit)};
+  const auto edit = [this, change](ClusterSpec& spec, const ClusterConfig& cluster) {
+    return AddEndpointTo(spec, cluster, change.name, change.values, parts_.new_address);
   };
-  parts_.reconfigurer.Edit(plan, {.force = change.force}, done);
+  parts_.editor.Edit(edit, {.force = change.force}, done);
 }
 
 void Membership::RemoveInstance(const std::string& id, const ChangeCallback& done) {
@@ -40,7 +38,8 @@ void Membership::RemoveInstance(const std::string& id, const ChangeCallback& don
 
 void Membership::Poll() {
   const Election& election = parts_.failover.election();
-  if (!removals_.empty() || parts_.config.FindInstance(kBootstrapInstance) == nullptr ||
+  if (!removals_.empty() || !parts_.failover.is_leader() ||
+      parts_.config.FindInstance(kBootstrapInstance) == nullptr ||
       (election.topology().epoch.value() == 0 && !election.read_only()) ||
       parts_.clock.MonotonicMillis() < next_bootstrap_removal_ms_)
     return;
@@ -76,8 +75,8 @@ bool Membership::ShouldFailOver(const std::string& id) const {
 }
 
 void Membership::EditForRemoval(Removal& removal) {
-  const auto plan = [id = removal.id](const ClusterConfig& cluster) {
-    return RemoveInstanceEdits(cluster, id);
+  const auto edit = [id = removal.id](ClusterSpec& spec, const ClusterConfig& cluster) {
+    return RemoveInstanceFrom(spec, cluster, id, /*cascade=*/true);
   };
   const auto edited = [this, &removal](const StatusOr<ChangeSummary>& summary) {
     if (summary.ok()) removal.result = *summary;
@@ -87,7 +86,7 @@ void Membership::EditForRemoval(Removal& removal) {
     if (summary.ok() || retry) return AdvanceRemovalLater();
     FinishRemoval(summary);
   };
-  parts_.reconfigurer.Edit(plan, {.may_remove_writer = true}, edited);
+  parts_.editor.Edit(edit, {.may_remove_writer = true}, edited);
 }
 
 void Membership::FinishRemoval(const StatusOr<ChangeSummary>& result) {

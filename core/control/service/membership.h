@@ -1,5 +1,5 @@
 // Membership adds instances and endpoints to a running cluster with the defaults of
-// reconfigure/member_edits.h, and removes any instance, including the writer and the last one.
+// spec/member_edits.h, and removes any instance, including the writer and the last one.
 //
 // Removals run one at a time. Each waits for an election in progress to end, fails over if its
 // instance is the writer and a reader is ready, edits the configuration, and waits for the process
@@ -9,9 +9,10 @@
 #include <deque>
 #include <string>
 
-#include "core/control/reconfigure/member_edits.h"
 #include "core/control/reconfigure/reconfigurer.h"
+#include "core/control/reconfigure/spec_editor.h"
 #include "core/control/service/cluster_requests.h"
+#include "core/control/spec/member_edits.h"
 
 namespace sixfold::control {
 
@@ -23,7 +24,7 @@ class Membership {
     const ClusterConfig& config;
     const InstanceList& instances;
     FailoverCoordinator& failover;
-    Reconfigurer& reconfigurer;
+    SpecEditor& editor;
     NewAddress new_address;
   };
 

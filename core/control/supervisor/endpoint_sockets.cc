@@ -102,7 +102,8 @@ StatusOr<topology::Listeners> EndpointSockets::OpenNew(const ClusterConfig& want
     for (const EndpointConfig& endpoint : config_.endpoints)
       if (endpoint.listen == address && (address.port != 0 || !address.unix_path.empty()))
         return listeners_.at(endpoint.name).get();
-    return -1;
+    const auto borrowed = borrowed_.find(address.ToString());
+    return borrowed != borrowed_.end() ? borrowed->second.get() : -1;
   };
   topology::Listeners opened;
   for (const EndpointConfig& endpoint : wanted.endpoints) {
@@ -117,7 +118,17 @@ StatusOr<topology::Listeners> EndpointSockets::OpenNew(const ClusterConfig& want
   return opened;
 }
 
+void EndpointSockets::Borrow(const EndpointSockets& other, const ClusterConfig& wanted) {
+  for (const EndpointConfig& held : other.config_.endpoints) {
+    const std::string address = other.Address(held);
+    for (const EndpointConfig& endpoint : wanted.endpoints)
+      if (endpoint.listen.ToString() == address)
+        borrowed_[address].Reset(::fcntl(other.listeners_.at(held.name).get(), F_DUPFD_CLOEXEC, 3));
+  }
+}
+
 void EndpointSockets::Commit(const ClusterConfig& wanted, topology::Listeners& opened) {
+  borrowed_.clear();
   watches_.clear();
   for (auto& [name, socket] : opened) listeners_[name] = std::move(socket);
   std::erase_if(listeners_, [&](const auto& entry) {

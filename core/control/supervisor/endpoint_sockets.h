@@ -35,6 +35,8 @@ class EndpointSockets {
   /// Opens the additional sockets that the endpoints of `wanted` need. An endpoint that takes over
   /// the address of another also takes over its socket, so that no client is refused.
   StatusOr<topology::Listeners> OpenNew(const ClusterConfig& wanted) const;
+  /// Shares those sockets of another cluster whose addresses `wanted` has, for the next change.
+  void Borrow(const EndpointSockets& other, const ClusterConfig& wanted);
   /// Adopts the sockets that OpenNew() returned, and closes those of endpoints not in `wanted`.
   void Commit(const ClusterConfig& wanted, topology::Listeners& opened);
 
@@ -65,6 +67,7 @@ class EndpointSockets {
   const ClusterConfig& config_;
   ControlState& state_;
   topology::Listeners listeners_;
+  std::map<std::string, UniqueFd> borrowed_;  // By address.
   /// Passes the sockets to the proxy after a change.
   std::unique_ptr<topology::ListenerServer> server_;
 

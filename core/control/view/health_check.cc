@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/control/reconfigure/scaled_readers.h"
+#include "core/control/spec/scaled_readers.h"
 
 namespace sixfold::control {
 namespace {

@@ -5,6 +5,7 @@ import socket
 import pymysql
 
 from lib.cluster import eventually
+from lib.configuration import exported
 from lib.test_case import IntegrationTest, check, slow
 from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
 
@@ -85,12 +86,12 @@ class AllowLists(IntegrationTest):
         self.assertEqual(cluster.pids(), pids)
 
     def check_invalid_ranges(self, cluster):
-        before = cluster.config_path.read_text()
+        before = exported(cluster)
         for ranges in (["10.1.2.3/8"], ["example.com"], ["10.0.0.0/33"], "10.0.0.0/8"):
             status, body = cluster.api("PUT", "/v1/endpoints/relay", {"allow": ranges})
             self.assertEqual(status, 400, ranges)
             self.assertIn("CIDR", body["error"])
-        self.assertEqual(cluster.config_path.read_text(), before)
+        self.assertEqual(exported(cluster), before)
 
 
 @slow

@@ -13,6 +13,7 @@ import yaml
 
 from lib.backups import one_instance
 from lib.cluster import ROOT, eventually
+from lib.configuration import exported
 from lib.http_client import http_request
 from lib.test_case import IntegrationTest, check
 
@@ -35,7 +36,7 @@ class ApiAuthorization(IntegrationTest):
         checked = 0
         with self.cluster(fakes=True, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
             address, token_by_role = cluster.status()["console"], tokens(cluster)
-            before = cluster.config_path.read_text()
+            before = exported(cluster)
             for path, operations in described.items():
                 for method, operation in operations.items():
                     if "x-role" not in operation:  # This entry holds the parameters that the path's operations share.
@@ -49,7 +50,7 @@ class ApiAuthorization(IntegrationTest):
                         query = parameter if "=" in parameter else f"{parameter}=x"
                         self.assertEqual(http_request(address, f"{concrete_path}?{query}", lower, method.upper())[0], 403, f"{path}?{query}")
             self.assertGreater(checked, 25)
-            self.assertEqual(cluster.config_path.read_text(), before)
+            self.assertEqual(exported(cluster), before)
 
     def test_only_declared_commands_reach_a_storage_daemon(self):
         with self.cluster(change=lambda c: (one_instance(c), c.update(console="127.0.0.1:0"))) as cluster:

@@ -70,7 +70,7 @@ class CommandLine(IntegrationTest):
         self.assertEqual(cluster.query("SELECT @@aurora_server_id", "db-5_instance", timeout_s=60), (("db-5",),))
         self.assertIn("these endpoints name it: db-5_instance", self.error("instance", "remove", "db-5"))
         cluster.ctl("instance", "remove", "db-5", "--cascade")
-        self.assertNotIn("db-5", cluster.config_path.read_text())
+        self.assertNotIn("db-5", cluster.ctl("config", "export").stdout)
 
     def test_status_shows_internals_only_on_request(self):
         brief, verbose = self.shared.ctl("status").stdout, self.shared.ctl("status", "--verbose").stdout

@@ -83,10 +83,16 @@ class CopiedDataDirectory(IntegrationTest):
             self.assertIn("was copied or moved", copy.ctl("--cluster", name, "status", check=False).stderr)
 
             file = copy.directory / f"var/clusters/{name}/sixfold.yaml"
-            file.write_text(file.read_text().replace(f"{original.directory}/var", f"{copy.directory}/var"))
+
+            def correct(path):
+                corrected = copy.directory / "corrected.yaml"
+                corrected.write_text(file.read_text().replace(f"{original.directory}/{path}", f"{copy.directory}/{path}"))
+                copy.ctl("apply", str(corrected), "--force")
+
+            correct("var")
             eventually(lambda: copy.ctl("cluster", "delete", name, "--skip-final-snapshot", "--no-wait"), what="the start of the deletion")
             eventually(lambda: "belongs to the cluster in" in copy.ctl("cluster", "list").stdout, 60, "the refusal")
-            file.write_text(file.read_text().replace(str(original.directory), str(copy.directory)))
+            correct("az-")
             eventually(lambda: not file.exists(), 60, "the deletion of the copy's own cluster")
             copy.stop()
             self.assertEqual(len(list(original.directory.glob(f"az-*/*/clusters/{name}/*/copy-*"))), 6)

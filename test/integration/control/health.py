@@ -9,6 +9,7 @@ import signal
 import pymysql
 
 from lib.cluster import eventually
+from lib.configuration import exported
 from lib.test_case import IntegrationTest, check
 from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
 
@@ -148,11 +149,11 @@ class OneHost(IntegrationTest):
     def test_the_last_cluster_endpoint(self):
         with self.cluster(fakes=True) as cluster:
             cluster.ctl("endpoint", "remove", "relay")
-            text = cluster.config_path.read_text()
+            before = exported(cluster)
             for command in ("endpoint remove main", "endpoint change main --type reader"):
                 self.assertIn("last cluster endpoint", cluster.ctl(*command.split(), check=False).stderr)
             self.assertEqual(cluster.api("DELETE", "/v1/endpoints/main")[0], 409)
-            self.assertEqual(cluster.config_path.read_text(), text)
+            self.assertEqual(exported(cluster), before)
             self.assertEqual(cluster.targets("main"), [cluster.writer()])
 
             for remove in (lambda: cluster.ctl("endpoint", "remove", "main", "--force"),
@@ -160,8 +161,8 @@ class OneHost(IntegrationTest):
                            lambda: cluster.api("DELETE", "/v1/endpoints/main?force=true")):
                 remove()
                 self.assertTrue(has_reason(cluster, "there is no cluster endpoint"))
-                cluster.config_path.write_text(text)
-                cluster.ctl("apply")
+                cluster.ctl("apply", "--overwrite")
+                cluster.ctl("endpoint", "remove", "relay")
                 cluster.ctl("wait", "--healthy")
 
             cluster.rewrite(lambda c: c.update(endpoints=[e for e in c["endpoints"] if e["type"] != "cluster"]))

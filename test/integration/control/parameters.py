@@ -11,6 +11,7 @@ import pymysql
 import yaml
 
 from lib.cluster import eventually
+from lib.configuration import exported
 from lib.test_case import IntegrationTest, check
 
 
@@ -46,7 +47,7 @@ class Parameters(IntegrationTest):
             self.assertEqual(self.global_values(cluster, "long_query_time"), [0.5, 4, 0.5])
             self.assertEqual(self.global_values(cluster, "net_write_timeout"), [61, 61, 61])
             self.assertEqual(self.global_values(cluster, "net_read_timeout"), [30, 30, 31])  # SET GLOBAL is preserved.
-            self.assertIn("long_query_time: 0.5", cluster.config_path.read_text())
+            self.assertIn("long_query_time: 0.5", cluster.ctl("config", "export").stdout)
             # A static parameter stays pending until its instance restarts, even across a restart of sixfoldd.
             self.assertEqual(self.global_values(cluster, "back_log"), [70, 70, 70])
             self.assertEqual(self.pending(cluster), [["back_log"]] * 3)
@@ -82,7 +83,7 @@ class Parameters(IntegrationTest):
 
     def test_invalid_parameters_change_nothing(self):
         with self.cluster(change=parameters(all={"long_query_time": 3})) as cluster:
-            text = cluster.config_path.read_text()
+            before = exported(cluster)
             for assignment, expected in (
                     ("long_qurey_time=1", "long_qurey_time: there is no system variable of that name"),
                     ("long_query_time=soon", 'long_query_time: expected a number from 0 to 31536000, found "soon"'),
@@ -100,7 +101,7 @@ class Parameters(IntegrationTest):
             self.assertEqual(cluster.api("GET", "/v1/instances/db-9/parameters")[0], 404)
             self.assertEqual(cluster.api("POST", "/v1/instances",
                                          {"id": "db-4", "az": "az-a", "parameters": {"wait_timeout": 0}})[0], 400)
-            self.assertEqual(cluster.config_path.read_text(), text)
+            self.assertEqual(exported(cluster), before)
             self.assertEqual(self.global_values(cluster, "wait_timeout"), [28800] * 3)
             # An invalid manual edit is rejected too, and the applied configuration stays in effect.
             cluster.rewrite(lambda c: c["parameters"].update(wait_timeout=-1))

@@ -8,9 +8,8 @@ import subprocess
 import time
 import unittest
 
-import yaml
-
 from lib.cluster import alive, eventually
+from lib.configuration import exported
 from lib.fake_client import FakeClient
 from lib.test_case import IntegrationTest, check, sanitize
 
@@ -28,7 +27,7 @@ class Reconfiguration(IntegrationTest):
             output = cluster.ctl("instance", "add", "db-4", "--az", "az-b", "--tier", "5").stdout
             self.assertIn("instance db-4 added in az-b, tier 5", output)
             eventually(lambda: "db-4" in cluster.targets("main-ro"), 10, "the new reader")
-            self.assertIn("db-4", cluster.config_path.read_text())
+            self.assertEqual(exported(cluster)["instances"][-1], {"id": "db-4", "az": "az-b", "tier": 5})
             pid = cluster.pids()["db-4"]
             self.assertIn("no changes",
                           cluster.ctl("instance", "add", "db-4", "--az", "az-b", "--tier", "5").stdout)
@@ -42,7 +41,7 @@ class Reconfiguration(IntegrationTest):
     def test_rejected_changes_have_no_effect(self):
         with self.cluster(fakes=True, settings={"max_custom_endpoints": 1}) as cluster:
             cluster.ctl("endpoint", "remove", "db-1")
-            text = cluster.config_path.read_text()
+            before = exported(cluster)
             for arguments, expected in (
                     (("instance", "remove", "db-1"), "it is the writer"),
                     (("instance", "remove", "db-3"), "these endpoints name it: "),
@@ -54,12 +53,12 @@ class Reconfiguration(IntegrationTest):
                 done = cluster.ctl(*arguments, check=False)
                 self.assertEqual(done.returncode, 1, arguments)
                 self.assertIn(expected, done.stderr)
-                self.assertEqual(cluster.config_path.read_text(), text)
+                self.assertEqual(exported(cluster), before)
             with socket.create_server(("127.0.0.1", 0)) as taken:
                 address = "127.0.0.1:%d" % taken.getsockname()[1]
                 done = cluster.ctl("endpoint", "change", "main", "--listen", address, check=False)
                 self.assertIn(f"{address} is in use", done.stderr)
-            self.assertEqual(cluster.config_path.read_text(), text)
+            self.assertEqual(exported(cluster), before)
             self.assertEqual(FakeClient(cluster.port("main")).instance, "db-1")
 
     def test_endpoint_changes_preserve_connections(self):
@@ -96,24 +95,22 @@ class Reconfiguration(IntegrationTest):
             cluster.rewrite(lambda c: c["azs"][0].update(mounts=[str(cluster.directory / "other")]))
             self.assertIn("azs cannot be changed while the cluster is running", cluster.ctl("apply", check=False).stderr)
 
-    def test_applying_another_file_replaces_the_configuration_file(self):
+    def test_another_file_is_applied(self):
         with self.cluster(fakes=True) as cluster:
             text, other = cluster.config_path.read_text(), cluster.directory / "other.yaml"
             other.write_text("# ours\n" + text.replace("tier: 1", "tier: 7"))
             self.assertIn("would apply: instance db-2: tier 7", cluster.ctl("apply", str(other), "--check").stdout)
-            self.assertEqual(cluster.config_path.read_text(), text)
+            self.assertEqual(cluster.instance("db-2")["tier"], 1)
             self.assertIn("instance db-2: tier 7", cluster.ctl("apply", str(other)).stdout)
-            self.assertEqual((cluster.instance("db-2")["tier"], cluster.config_path.read_text()), (7, other.read_text()))
+            self.assertEqual((cluster.instance("db-2")["tier"], cluster.config_path.read_text()), (7, text))
             other.write_text(text.replace("db-1", "db-9"))
             refused = cluster.ctl("apply", str(other), check=False)
             self.assertIn("it is the writer", refused.stderr)
             other.write_text("clusters: [")
             self.assertIn("other.yaml:1: ", cluster.ctl("apply", str(other), check=False).stderr)
-            self.assertIn("# ours", cluster.config_path.read_text())
+            self.assertIn("would undo its changes of: instances.db-2.tier", cluster.ctl("apply", check=False).stderr)
 
     def test_concurrent_changes_are_all_applied(self):
-        """Changes tags concurrently through the API and through sixfoldctl, which edits the configuration file itself.
-        """
         with self.cluster(fakes=True) as cluster, concurrent.futures.ThreadPoolExecutor(4) as pool:
             by_api = [pool.submit(cluster.api, "PUT", "/v1/tags", {f"api-{n}": "1"}) for n in range(40)]
             for n in range(10):
@@ -121,7 +118,7 @@ class Reconfiguration(IntegrationTest):
             self.assertEqual({done.result()[0] for done in by_api}, {200})
             expected = {f"api-{n}" for n in range(40)} | {f"ctl-{n}" for n in range(10)}
             self.assertEqual(set(cluster.status()["tags"]), expected)
-            self.assertEqual(set(yaml.safe_load(cluster.config_path.read_text())["clusters"][0]["tags"]), expected)
+            self.assertEqual(set(exported(cluster)["tags"]), expected)
 
     def test_restarted_processes_ignore_unapplied_edits(self):
         with self.cluster(fakes=True) as cluster:
@@ -133,13 +130,15 @@ class Reconfiguration(IntegrationTest):
             self.assertEqual(FakeClient(port).instance, "db-2")
             cluster.config_path.write_text(valid_text)
 
-    def test_a_new_sixfoldd_applies_edits_made_while_it_was_down(self):
+    def test_a_new_sixfoldd_only_warns_of_edits_made_while_it_was_down(self):
         with self.cluster(fakes=True) as cluster:
             session, pids = FakeClient(cluster.port("main")), cluster.pids()
             cluster.kill_daemon()
             cluster.rewrite(lambda c: (c["endpoints"].append(endpoint("more")),
                                        c["instances"].append({"id": "db-4", "az": "az-a"})))
             cluster.start()
+            self.assertIn("in: endpoints.more, instances.db-4. This has no effect", (cluster.directory / "sixfoldd-2.log").read_text())
+            self.assertIn("instance db-4 added", cluster.ctl("apply").stdout)
             eventually(lambda: "db-4" in cluster.targets("more"), 10, "the new reader at the new endpoint")
             self.assertEqual(FakeClient(cluster.port("more")).instance[:3], "db-")
             self.assertEqual(session.identify(), "db-1 writer")

@@ -3,6 +3,7 @@ import json
 import unittest
 
 from lib.cluster import alive, eventually
+from lib.configuration import exported
 from lib.fake_client import FakeClient
 from lib.maintenance import current_maintenance_window, find_in_daemon_logs
 from lib.test_case import IntegrationTest, check, sanitize
@@ -33,7 +34,7 @@ def one_reader(**more):
 class AutoScaling(IntegrationTest):
     def test_readers_are_added_and_removed_with_the_connection_count(self):
         with self.cluster(fakes=True, change=scaling()) as cluster:
-            port, text = cluster.port("main-ro"), cluster.config_path.read_text()
+            port, before = cluster.port("main-ro"), exported(cluster)
             sessions = [FakeClient(port) for _ in range(5)]
             eventually(lambda: "scaled-1" in cluster.targets("main-ro"), 20, "the new reader")
             added = cluster.instance("scaled-1")
@@ -42,12 +43,12 @@ class AutoScaling(IntegrationTest):
             self.assertIn("reader (auto scaling)", cluster.ctl("status").stdout)
             eventually(lambda: sessions.append(FakeClient(port)) or sessions[-1].instance == "scaled-1", 10, "a connection to the new reader")
 
-            # The new reader is not in the configuration file, and applying the file does not remove it.
-            self.assertEqual(cluster.config_path.read_text(), text)
+            # The new reader is not exported, and applying the file does not remove it.
+            self.assertEqual(exported(cluster), before)
             cluster.ctl("endpoint", "add", "more", "--type", "reader", "--listen", "127.0.0.1:0")
             self.assertIn("no changes", cluster.ctl("apply").stdout)
             self.assertIn("managed by auto scaling", cluster.ctl("instance", "remove", "scaled-1", check=False).stderr)
-            self.assertNotIn("scaled", cluster.config_path.read_text())
+            self.assertNotIn("scaled", cluster.ctl("config", "export").stdout)
 
             # A new sixfoldd adopts the reader.
             cluster.kill_daemon()
@@ -79,7 +80,7 @@ class AutoScaling(IntegrationTest):
             self.assertEqual(cluster.api("PUT", "/v1/auto_scaling", {"target": 60})[0], 200)
             self.assertEqual(cluster.status()["auto_scaling"]["target"], 60)
             self.assertEqual(cluster.api("DELETE", "/v1/auto_scaling")[0], 200)
-            self.assertNotIn("auto_scaling", cluster.config_path.read_text())
+            self.assertNotIn("auto_scaling", exported(cluster))
 
 
 class AutoScalingUnderLoad(IntegrationTest):
@@ -157,9 +158,9 @@ class ParameterMaintenance(IntegrationTest):
 
 @check
 class ManuallyManagedConfiguration(IntegrationTest):
-    def test_sixfoldctl_and_the_api_do_not_edit_the_file(self):
+    def test_sixfoldctl_and_the_api_do_not_change_the_cluster(self):
         with self.cluster(fakes=True, settings={"api_writes_config": False}) as cluster:
-            text = cluster.config_path.read_text()
+            before = exported(cluster)
             for arguments in (("instance", "add", "db-4", "--az", "az-b"), ("endpoint", "remove", "relay"),
                               ("parameter", "set", "wait_timeout=60"), ("maintenance", "set", "sun:03:00-sun:04:00")):
                 done = cluster.ctl(*arguments, check=False)
@@ -170,7 +171,7 @@ class ManuallyManagedConfiguration(IntegrationTest):
                 status, response = cluster.api(method, f"/v1/{path}", body)
                 self.assertEqual(status, 409)
                 self.assertIn("sixfoldctl apply", response["error"])
-            self.assertEqual(cluster.config_path.read_text(), text)
+            self.assertEqual(exported(cluster), before)
             cluster.rewrite(lambda c: c["instances"].append({"id": "db-4", "az": "az-b"}))
             self.assertIn("instance db-4 added", cluster.ctl("apply").stdout)
 

@@ -2,6 +2,7 @@
 import contextlib
 import re
 import shlex
+import shutil
 import subprocess
 
 import yaml
@@ -10,6 +11,7 @@ from lib.backups import wait_until_backed_up
 from lib.cluster import ROOT, eventually
 from lib.encrypted_cluster import ClusterOnDisk
 from lib.encrypted_disk import EncryptedDisk, write_key_file
+from lib.runtime_clusters import address_of, query_at
 from lib.test_case import IntegrationTest, slow
 from lib.workload import prepare_load
 
@@ -86,6 +88,18 @@ class KeyRotation(IntegrationTest):
             cluster.query("CREATE DATABASE d")
             wait_until_backed_up(cluster)
 
+    def test_an_encrypted_cluster_is_adopted(self):
+        with ClusterOnDisk(self.build, self.disk) as cluster:
+            shop = cluster.id + "-shop"
+            cluster.query("CREATE DATABASE kept")
+            cluster.ctl("clone", shop, timeout_s=180)
+            eventually(lambda: len(list(self.disk.path.glob(f"az-*/*/clusters/{shop}/*/*.spec"))) >= 4, what="the specs on the mounts")
+            cluster.stop()
+            shutil.rmtree(self.disk.path / "var")
+            cluster.start()
+            cluster.ctl("cluster", "adopt", shop)
+            query_at(address_of(cluster, shop), "CREATE TABLE kept.t (k INT)")
+
     @slow
     def test_kms_and_vault(self):
         from lib.services.moto import Moto
@@ -116,7 +130,15 @@ class KeyRotation(IntegrationTest):
             cluster.allow_error("the master key was not rotated")
             self.assertIn("vault:main", cluster.ctl("encryption", "rotate", check=False).stderr)
             cluster.query("INSERT INTO kept.t VALUES (1)")
+            cluster.allow_error("vault:main")
+            for end in (cluster.kill_daemon, cluster.stop):  # The kernel keeps the key during the outage.
+                end()
+                cluster.start()
+                cluster.kill(cluster.writer())
+                eventually(lambda: cluster.query("INSERT INTO kept.t VALUES (2)") == (), 60, "a new writer")
+            self.assertIn("has not unwrapped the data key", cluster.ctl("encryption", "rotate", check=False).stderr)
             cluster.stop()
+            self.disk.remount()
             refusal = cluster.refusal()
             self.assertIn("cannot unwrap a data key with the master key vault:main", refusal)
             self.assertNotIn(vault.token, refusal)

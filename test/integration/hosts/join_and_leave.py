@@ -113,7 +113,6 @@ class JoinAndLeave(IntegrationTest):
             a = cluster.hosts["host-a"]
             new = cluster.join(cluster.new_host("compute-1"), a)
             eventually(lambda: all(host.hosts()[new.name]["state"] == "up" for host in cluster.hosts.values()), 30, "reports of the new host")
-            a.ctl("config", "pull")
             cluster.rewrite(lambda config: config.update(auto_scaling={"min": 3, "max": 3, "metric": "connections", "target": 100}))
             a.ctl("apply")
             eventually(lambda: a.hosts()[new.name]["instances"] == ["scaled-1"], 60, "a reader on the new host")

@@ -3,16 +3,11 @@ import base64
 import json
 import subprocess
 
-import yaml
-
 from lib.cluster import eventually
+from lib.configuration import apply_edited_export, exported
 from lib.many_hosts_cluster import ManyHosts
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import three_hosts_skip_reason
-
-
-def cluster_in_file(host):
-    return yaml.safe_load(host.config_path.read_text())["clusters"][0]
 
 
 def tags_of(host):
@@ -49,9 +44,11 @@ class SharedConfiguration(IntegrationTest):
             output = b.ctl("instance", "remove", "db-2", "--cascade").stdout
             self.assertRegex(output, r"host-a: revision \d+ applied")
             self.assertRegex(output, r"host-c: revision \d+ pending")
+            unchecked = apply_edited_export(b, lambda config: config["azs"][2]["mounts"].reverse(), "--force", check=False)
+            self.assertIn("host-c must check the change of its mounts", unchecked.stderr)
             c.start()
             eventually(lambda: [entry["id"] for entry in c.status()["instances"]] == ["db-1", "db-3"], 60, "host-c to catch up")
-            self.assertEqual(cluster_in_file(c), cluster_in_file(a))
+            self.assertEqual(exported(c), exported(a))
             cluster.wait()
 
     def check_apply_reaches_all_hosts(self, cluster):
@@ -60,34 +57,28 @@ class SharedConfiguration(IntegrationTest):
         result = json.loads(cluster.hosts["host-b"].ctl("apply", "--json").stdout)
         self.assertEqual([(host["state"], host["detail"]) for host in result["hosts"]], [("applied", "")] * 3)
         self.assertEqual([cluster.query("SELECT @@net_read_timeout", port=port)[0][0] for port in (3311, 3312, 3313)], [77] * 3)
-        self.assertEqual([cluster_in_file(host)["aws"] for host in cluster.hosts.values()], [aws] * 3)
+        self.assertEqual([exported(host)["aws"] for host in cluster.hosts.values()], [aws] * 3)
         stored = contents_of_etcd(cluster.hosts["host-a"])
-        sealed = json.loads(next(line for line in stored.split(b"\n") if b"ciphertext" in line))
-        self.assertNotIn(b"a-very-secret-key", stored + base64.b64decode(sealed["ciphertext"]))
+        self.assertRegex(stored, rb"\d+ [0-9a-f]{16}\n")
+        self.assertNotIn(b"a-very-secret-key", stored)
 
     def check_stale_file_is_refused(self, cluster, original):
         a, _, c = cluster.hosts.values()
-        first_revision = c.config_path.read_text()
-        cluster.rewrite(lambda config: config.update(tags={"team": "red"}), a)
-        self.assertIn("aws", a.ctl("config", "show").stdout)
-        a.ctl("apply")
-        for stale, undone in ((original, "aws"), (first_revision, "tags")):
-            c.config_path.write_text(stale)
-            self.assertRegex(c.ctl("apply", check=False).stderr, f"could undo newer changes of: .*{undone}")
-            self.assertEqual(tags_of(c), {"team": "red"})
-        c.ctl("config", "pull")
-        self.assertIn("no changes", c.ctl("apply").stdout)
-        c.config_path.write_text(first_revision)
-        c.ctl("apply", "--overwrite")
+        self.assertEqual(c.config_path.read_text(), original)
+        cluster.rewrite(lambda config: config.update(tags={"team": "red"}), c)
+        self.assertRegex(c.ctl("apply", check=False).stderr, "would undo its changes of: aws, parameters.net_read_timeout")
         self.assertEqual(tags_of(a), {})
+        self.assertRegex(c.ctl("config", "diff").stdout, r"aws +\(hidden\) +\(not set\)")
+        c.config_path.write_text(c.ctl("config", "export").stdout)
+        self.assertIn("no changes", c.ctl("apply").stdout)
 
     def check_one_host_can_refuse(self, cluster):
         """Only host-a can listen on its own address."""
         a = cluster.hosts["host-a"]
-        before = a.config_path.read_text()
+        before = exported(a)
         done = a.ctl("endpoint", "add", "local", "--type", "reader", "--listen", f"{a.address}:3400", check=False)
         self.assertIn("host host-b refuses the change", done.stderr)
-        self.assertEqual(a.config_path.read_text(), before)
+        self.assertEqual(exported(a), before)
         self.assertNotIn("local", [endpoint["name"] for endpoint in a.status()["endpoints"]])
 
     def check_concurrent_edits_are_both_kept(self, cluster):
@@ -97,34 +88,16 @@ class SharedConfiguration(IntegrationTest):
         self.assertEqual([request.wait(90) for request in requests], [0] * 3)
         for host in cluster.hosts.values():
             self.assertEqual(tags_of(host), {name: "yes" for name in cluster.hosts})
-            self.assertEqual(cluster_in_file(host)["tags"], tags_of(host))
+            self.assertEqual(exported(host)["tags"], tags_of(host))
 
     def test_files_that_differ_at_first(self):
         cluster = ManyHosts(self.build, compute_hosts=0)
         a, b, c = cluster.hosts.values()
         cluster.rewrite(lambda config: config.update(metrics=f"{b.address}:9100"), b)
-        cluster.rewrite(lambda config: config.update(maintenance_window="sun:03:00-sun:04:00"), c)
+        cluster.rewrite(lambda config: config["azs"][2].update(mounts=["./var/one", "./var/two"]), c)
+        for host in (a, b, c):
+            cluster.rewrite(lambda config: config.update(tags={"from": host.name}), host)
         with cluster:
-            cluster.rewrite(lambda config: config.update(tags={"team": "red"}), a)
-            self.assertRegex(a.ctl("apply", check=False).stderr, "host host-c refuses .* differs in: maintenance_window")
-            self.assertEqual(tags_of(a), {})
-            a.ctl("apply", "--overwrite")
-            self.assertEqual([tags_of(host) for host in (a, b, c)], [{"team": "red"}] * 3)
-            self.assertNotIn("maintenance_window", cluster_in_file(c))
-            self.assertEqual(cluster_in_file(b)["metrics"], f"{b.address}:9100")
-
-    @slow
-    def test_a_file_that_sixfoldd_may_not_write(self):
-        with ManyHosts(self.build, compute_hosts=0, settings={"api_writes_config": False}) as cluster:
-            a, b, _ = cluster.hosts.values()
-            before = b.config_path.read_text()
-            cluster.rewrite(lambda config: config.update(tags={"team": "red"}), a)
-            self.assertRegex(a.ctl("apply").stdout, "host-b: revision 1 applied: .* is out of date")
-            self.assertEqual((tags_of(b), b.config_path.read_text()), ({"team": "red"}, before))
-            b.kill()
-            b.start()
-            cluster.wait()
-            self.assertEqual(tags_of(b), {"team": "red"})
-            self.assertIn("config pull", b.ctl("apply", check=False).stderr)
-            b.ctl("config", "pull")
-            self.assertEqual(cluster_in_file(b)["tags"], {"team": "red"})
+            eventually(lambda: tags_of(a) == tags_of(b) == tags_of(c), what="one configuration")
+            eventually(lambda: exported(a)["azs"][2]["mounts"] == ["./var/one", "./var/two"], what="the mounts of host-c")
+            self.assertEqual([exported(host).get("metrics") for host in (a, b)], [None, f"{b.address}:9100"])

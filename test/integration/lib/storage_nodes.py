@@ -2,8 +2,6 @@
 import json
 import pathlib
 
-import yaml
-
 from lib.cluster import eventually
 
 ROWS = 6000
@@ -47,13 +45,6 @@ def add_node(cluster, name, az, *options, mounts=None, cluster_id=None):
     arguments = [word for mount in mounts or new_mounts(cluster.directory, name) for word in ("--mount", mount)]
     selection = ("--cluster", cluster_id) if cluster_id else ()
     return json.loads(cluster.ctl(*selection, "node", "add", name, "--az", az, *arguments, "--json", *options, timeout_s=240).stdout)
-
-
-def edit_file(cluster, change):
-    """Edits the configuration file as it is now, including the changes that commands have made."""
-    config = yaml.safe_load(cluster.config_path.read_text())
-    change(config["clusters"][0])
-    cluster.config_path.write_text(yaml.safe_dump(config))
 
 
 def base_bytes(cluster, name):

@@ -117,7 +117,7 @@ class Operations(WritersTest):
         cluster.ctl("instance", "change", "db-3", "--writer", "true")
         await_writers("db-1", "db-2", "db-3")
         cluster.rewrite(lambda config: (with_writers(0)(config), config.pop("engine_mode")))
-        cluster.ctl("apply")
+        cluster.ctl("apply", "--overwrite")
         await_writers(coordinator_of(cluster))
         self.assertEqual(value(sessions[coordinator_of(cluster)], "SELECT n FROM t WHERE id = 1"), 7)
 

@@ -186,6 +186,7 @@ class Backtrack(IntegrationTest):
 
             cluster.stop()
             cluster.rewrite(lambda config: config["settings"].update(backtrack_window_s=0))
+            cluster.ctl("apply", "--at-next-start")
             cluster.start()
             eventually(lambda: "earliest_time" not in backtrack_status(cluster), what="the end of the window")
             self.assertIn("backtrack window: disabled", cluster.ctl("status").stdout)

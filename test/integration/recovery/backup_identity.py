@@ -6,6 +6,7 @@ import datetime
 import shutil
 
 from lib.backups import FREQUENT_UPLOADS, backup_status, now_us, one_instance, timestamp, wait_for_backup, wait_until_backed_up
+from lib.configuration import apply_edited_export
 from lib.runtime_clusters import address_of, query_at
 from lib.test_case import IntegrationTest, slow
 
@@ -213,9 +214,7 @@ class BackupIdentity(IntegrationTest):
             self.assertIn(damaged.name, self.refusal(cluster, "cluster", "delete", new, "--final-snapshot", "last"))
 
             data_dir = cluster.directory / "var/clusters" / new
-            config = data_dir / "sixfold.yaml"
-            config.write_text(config.read_text().replace(str(cluster.directory / "bucket"), str(data_dir / "backup")))
-            cluster.ctl("--cluster", new, "apply")
+            apply_edited_export(cluster, lambda config: config["backup"].update(url=str(data_dir / "backup")), cluster_id=new)
             self.assertIn("would be deleted", self.refusal(cluster, "cluster", "delete", new, "--final-snapshot", "last"))
             cluster.ctl("--cluster", new, "snapshot", "create", "inside")
             self.assertIn("snapshot inside", self.refusal(cluster, "cluster", "delete", new, "--skip-final-snapshot"))

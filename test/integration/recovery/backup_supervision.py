@@ -33,7 +33,7 @@ class BackupSupervision(IntegrationTest):
         with self.cluster(fakes=True) as cluster:
             def apply(**sections):
                 cluster.rewrite(lambda config: config.update(sections))
-                return cluster.ctl("apply").stdout
+                return cluster.ctl("apply", "--force").stdout
 
             pid = wait_until_backed_up(cluster)["pid"]
             self.assertIn("backup location s3://bucket/a, retention_days 7", apply(backup={"url": "s3://bucket/a", "retention_days": 7}))

@@ -43,7 +43,8 @@ class RestoreOnThreeHosts(IntegrationTest):
             c.ctl("restore", restored, "--snapshot", "last", timeout_s=180)
             for host in (a, b, c):
                 self.assertEqual(self.query(cluster, host, restored, "SELECT id FROM d.t"), ((1,),))
-                self.assertIn(f"only the configuration on {host.name}", host.ctl("cluster", "modify", restored, "--side-effects").stdout)
+            a.ctl("cluster", "modify", restored, "--side-effects")
+            self.assertEqual([listed(host)[restored]["config"]["side_effects"] for host in (a, b, c)], [True] * 3)
             a.ctl("cluster", "stop", restored)
             self.assertEqual((listed(b)[restored]["state"], processes_of(restored)), ("stopped", set()))
 

@@ -12,6 +12,7 @@ import pymysql
 import yaml
 
 from lib.cluster import ROOT, Cluster, eventually
+from lib.configuration import apply_edited_export, exported
 from lib.runtime_clusters import address_of, query_at
 from lib.services.scripted_service import ScriptedService
 from lib.test_case import IntegrationTest, slow
@@ -171,8 +172,8 @@ class AwsServices(IntegrationTest):
         shown += self.assert_fails(self.admin, "SELECT lambda_sync('hook', '{}')", LAMBDA_ERROR, "HTTP 403")
         self.service.handler = lambda request: (200, f"{self.service.secret_key} {request.headers['authorization']}", {"X-Amz-Function-Error": "Unhandled"})
         shown += self.assert_fails(self.admin, CALL, LAMBDA_ERROR, "failed")
-        self.server.ctl("tag", "set", "team=shop")  # This rewrites the file.
-        rewritten = yaml.safe_load(self.server.config_path.read_text())["clusters"][0]
+        self.server.ctl("tag", "set", "team=shop")
+        rewritten = exported(self.server)
         self.assertEqual((rewritten["aws"]["function_urls"]["hook"], rewritten["event_subscriptions"][0]["url"]), (url, url))
         for path in ("/metrics", "/v1/clusters", f"/v1/clusters/{self.server.id}"):
             code, text = self.server.api_text("GET", path)
@@ -207,11 +208,8 @@ class AwsServicesAcrossClusters(IntegrationTest):
 
     @slow
     def test_run_time_clusters_inherit_aws_and_protect_all_backup_locations(self):
-        def move_backup(cluster_id, path):
-            document = yaml.safe_load(path.read_text())
-            document["clusters"][0]["backup"] = {"url": f"s3://backups/{cluster_id}/continuous"}
-            path.write_text(yaml.safe_dump(document))
-            cluster.ctl("--cluster", cluster_id, "apply")
+        def move_backup(cluster_id):
+            apply_edited_export(cluster, lambda config: config.update(backup={"url": f"s3://backups/{cluster_id}/continuous"}), cluster_id=cluster_id)
 
         with ScriptedService(lambda request: echo(request) if "functions" in request.path else (403, "")) as service, \
                 self.cluster(change=service.configure) as cluster:
@@ -220,8 +218,8 @@ class AwsServicesAcrossClusters(IntegrationTest):
             for clone in clones:
                 cluster.ctl("clone", clone, timeout_s=180)
             for clone in clones:
-                move_backup(clone, cluster.directory / f"var/clusters/{clone}/sixfold.yaml")
-            move_backup(cluster.id, cluster.config_path)
+                move_backup(clone)
+            move_backup(cluster.id)
             for address in (("127.0.0.1", cluster.port()), address_of(cluster, clones[0])):
                 self.assertEqual(query_at(address, CALL), (("{}",),))
                 for owner in (cluster.id, *clones):

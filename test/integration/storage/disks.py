@@ -4,9 +4,8 @@ import pathlib
 import shutil
 import unittest
 
-import yaml
-
 from lib.cluster import eventually
+from lib.configuration import exported
 from lib.copies import all_copies_equal
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
@@ -38,7 +37,7 @@ def new_disk(cluster, name):
 
 
 def mounts_in_file(cluster):
-    return yaml.safe_load(cluster.config_path.read_text())["clusters"][0]["azs"][0]["mounts"]
+    return exported(cluster)["azs"][0]["mounts"]
 
 
 def states(cluster):

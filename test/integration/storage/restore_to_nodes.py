@@ -7,8 +7,6 @@ import signal
 import tempfile
 import unittest
 
-import yaml
-
 from lib.backups import small_disk
 from lib.cluster import eventually
 from lib.many_hosts_cluster import ManyHosts
@@ -136,30 +134,14 @@ class RestoreToNodes(IntegrationTest):
 @slow
 @unittest.skipIf(three_hosts_skip_reason(), three_hosts_skip_reason())
 class RestoreToSeveralHosts(IntegrationTest):
-    def apply_on_each_host(self, hosts, cluster_id, change):
-        for host in hosts:
-            path = next(host.directory.glob(f"**/clusters/{cluster_id}/sixfold.yaml"))
-            config = yaml.safe_load(path.read_text())
-            change(config["clusters"][0]["azs"][0])
-            path.write_text(yaml.safe_dump(config))
-            host.ctl("--cluster", cluster_id, "apply")
-
     def replace_node(self, cluster, cluster_id):
         """Replaces the additional node of az-a with another one on the same host, as the guide describes."""
         host = cluster.hosts["host-b"]
-        hosts = [*cluster.others(host), host]
         mounts = new_mounts(cluster.hosts["host-a2"].directory, "new")
-        add = ("--cluster", cluster_id, "node", "add", "new", "--az", "az-a", "--on", "host-a2", "--mount", mounts[0])
-        self.assertIn("on each host", host.ctl(*add, check=False).stderr)
-        node = {"name": "new", "host": "host-a2", "mounts": mounts, "port": 18000, "read_port": 18001}
-        self.apply_on_each_host(hosts, cluster_id, lambda az: az["nodes"].append(node))
+        host.ctl("--cluster", cluster_id, "node", "add", "new", "--az", "az-a", "--on", "host-a2", "--mount", mounts[0], timeout_s=240)
         eventually(lambda: nodes_of(host, cluster_id)["new"]["state"] == "active", 120, "the new node")
 
-        operation = ctl_json(host, "--cluster", cluster_id, "node", "remove", "az-a2", "--no-wait")["id"]
-        eventually(lambda: "on each host" in host.ctl("--cluster", cluster_id, "operation", "show", operation).stdout, 120, "an empty node")
-        eventually(lambda: all(nodes_of(each, cluster_id)["az-a2"]["state"] == "drained" for each in hosts), 60, "all hosts to see that")
-        self.apply_on_each_host(hosts, cluster_id, lambda az: az["nodes"].pop(0))
-        host.ctl("--cluster", cluster_id, "operation", "wait", operation, timeout_s=120)
+        host.ctl("--cluster", cluster_id, "node", "remove", "az-a2", timeout_s=240)
         self.assertNotIn("az-a2", nodes_of(host, cluster_id))
         self.assertGreater(nodes_of(host, cluster_id)["new"]["ranges"], 0)
         host.ctl("--cluster", cluster_id, "wait", "--healthy", "--timeout", "120", timeout_s=150)

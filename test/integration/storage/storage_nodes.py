@@ -7,11 +7,12 @@ import time
 import unittest
 
 from lib.cluster import eventually
+from lib.configuration import apply_edited_export
 from lib.copies import all_copies_equal
 from lib.many_hosts_cluster import ManyHosts
 from lib.regions import Regions
 from lib.runtime_clusters import address_of, ctl_json, query_at
-from lib.storage_nodes import CONTENTS, SETTINGS, add_node, await_state, base_bytes, contents, edit_file, fill, new_mounts, nodes
+from lib.storage_nodes import CONTENTS, SETTINGS, add_node, await_state, base_bytes, contents, fill, new_mounts, nodes
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import three_hosts_skip_reason
 from lib.workload import WriteLoad
@@ -72,12 +73,9 @@ class AddAndRemove(NodeTest):
             self.assertIn("first node of its AZ", self.refusal(cluster, "node", "remove", "az-a"))
             self.assertIn("already has", self.refusal(cluster, "node", "add", "a2", "--az", "az-b", "--mount", "/"))
             self.assertIn("not a directory", self.refusal(cluster, "node", "add", "b2", "--az", "az-b", "--mount", "/no/such/disk"))
-            applied = cluster.config_path.read_text()
             for change, message in ((lambda config: config["azs"][0].pop("nodes"), "too few copies"),
                                     (lambda config: config["settings"].update(backtrack_window_s=60), "backtrack window")):
-                edit_file(cluster, change)
-                self.assertIn(message, self.refusal(cluster, "apply"))
-                cluster.config_path.write_text(applied)
+                self.assertIn(message, apply_edited_export(cluster, change, check=False).stderr)
 
             cluster.ctl("node", "remove", "a2", timeout_s=240)
             self.assertEqual(list(nodes(cluster)), ["az-a", "az-b", "az-c"])
@@ -134,7 +132,7 @@ class AddAndRemove(NodeTest):
             # If the move overtakes the splits, the files shrink too little for the comparison below.
             eventually(lambda: nodes(cluster)["az-a"]["groups"] >= 6, 120, "the splits")
             mounts = new_mounts(cluster.directory, "a2", 3)
-            edit_file(cluster, lambda config: config["azs"][0].update(nodes=[{"name": "a2", "mounts": mounts}]))
+            cluster.rewrite(lambda config: config["azs"][0].update(nodes=[{"name": "a2", "mounts": mounts}]))
             self.assertIn("storage node a2 added to az-a", cluster.ctl("apply").stdout)
             eventually(lambda: nodes(cluster)["a2"]["ranges"] > 0 and not nodes(cluster)["a2"]["rebalancing"], 120, "the rebalancing")
             eventually(lambda: base_bytes(cluster, "az-a") < 0.9 * base_bytes(cluster, "az-b"), 120, "free space on the first node")
@@ -228,7 +226,7 @@ class Backups(NodeTest):
             spread_all_azs(cluster)
             cluster.query(UPDATE, timeout_s=120)
             # A new location has no log from the creation of the volume, so it needs an export.
-            edit_file(cluster, lambda config: config.update(backup={"url": f"file://{cluster.directory}/other"}))
+            cluster.rewrite(lambda config: config.update(backup={"url": f"file://{cluster.directory}/other"}))
             cluster.ctl("apply")
             eventually(lambda: "finished an export" in (cluster.directory / "var/log/backup.log").read_text().rsplit("/other", 1)[-1], 120, "an export")
             cluster.query(UPDATE, timeout_s=120)

@@ -5,7 +5,9 @@
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 #include "core/control/api/api_exchange.h"
+#include "core/control/lifecycle/adoptions.h"
 #include "core/control/lifecycle/cloned_volume.h"
+#include "core/control/lifecycle/endpoint_swap.h"
 #include "core/control/table_restore/table_restores.h"
 
 namespace sixfold::control {
@@ -82,6 +84,17 @@ void CloneCluster(Exchange& call) {
     StartClone(*lifecycle, NewClusterOf(call), OperationReply(call));
 }
 
+void AdoptCluster(Exchange& call) {
+  const AdoptRequest request{call.name, call.body.value("confirm", false),
+                             call.body.value("without_quorum", false)};
+  if (LifecycleOrError(call) != nullptr)
+    call.features.adoptions->Adopt(request, OperationReply(call));
+}
+
+void SwapClusterEndpoints(Exchange& call) {
+  SwapEndpoints(*call.features.clusters, call.name, call.body.value("with", ""), ChangeReply(call));
+}
+
 void StopRuntimeCluster(Exchange& call) {
   if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
     lifecycle->Stop(call.name, OperationReply(call));
@@ -100,11 +113,10 @@ void ModifyCluster(Exchange& call) {
   const NewClusterRequest values = NewClusterOf(call);
   const auto send = [reply = call.reply](const StatusOr<ModifiedCluster>& result) {
     if (!result.ok()) return SendError(reply, result.status());
-    reply(200, Serialize({{"ok", true},
-                          {"cluster", ParseJsonText<OrderedJson>(result->cluster)},
-                          {"changes", result->changes.applied},
-                          {"pending", result->changes.pending},
-                          {"warnings", result->changes.warnings}}));
+    OrderedJson json = ChangeSummaryJson(result->changes);
+    json["warnings"] = result->changes.warnings;
+    json["cluster"] = ParseJsonText<OrderedJson>(result->cluster);
+    reply(200, Serialize(json));
   };
   if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
     lifecycle->Modify({call.name, values.deletion_protection, values.config}, send);
@@ -127,6 +139,8 @@ constexpr RouteHandler kClusterRoutes[] = {
     {{"DELETE", "/v1/clusters/*"}, DeleteCluster},
     {{"POST", "/v1/clusters/*/stop"}, StopRuntimeCluster},
     {{"POST", "/v1/clusters/*/start"}, StartRuntimeCluster},
+    {{"POST", "/v1/clusters/*/adopt"}, AdoptCluster},
+    {{"POST", "/v1/clusters/*/swap_endpoints"}, SwapClusterEndpoints},
     {{"POST", "/v1/restore"}, RestoreCluster},
     {{"POST", "/v1/restore_table"}, RestoreTable},
     {{"POST", "/v1/clones"}, CloneCluster},

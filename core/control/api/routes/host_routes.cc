@@ -1,4 +1,4 @@
-// The routes that list, add and remove hosts, and that return their shared configuration.
+// The routes that list, add and remove hosts.
 
 #include "core/control/api/api_exchange.h"
 #include "core/control/enrollment/host_service.h"
@@ -30,7 +30,6 @@ OrderedJson HostEntryJson(const HostEntry& host) {
   const HostReport& report = host.report;
   json.update({{"revision", report.revision.applied},
                {"problem", report.revision.problem},
-               {"file_problem", report.revision.file_problem},
                {"has_ca_key", report.has_ca_key},
                {"memory_bytes", report.resources.memory_bytes},
                {"available_memory_bytes", report.resources.available_memory_bytes},
@@ -69,23 +68,10 @@ void RemoveHost(Exchange& call) {
   if (HostService* const hosts = HostServiceOf(call)) hosts->Remove(call.name, ChangeReply(call));
 }
 
-void ShowSharedConfiguration(Exchange& call) {
-  HostService* const hosts = HostServiceOf(call);
-  if (hosts == nullptr) return;
-  hosts->GetConfiguration([reply = call.reply](const StatusOr<LatestFile>& file) {
-    if (!file.ok()) return SendError(reply, file.status());
-    reply(200, Serialize({{"ok", true},
-                          {"revision", file->revision},
-                          {"yaml", file->text},
-                          {"replaces_edits", file->replaces_edits}}));
-  });
-}
-
 constexpr RouteHandler kHostRoutes[] = {
     {{"GET", "/v1/hosts"}, ListHosts},
     {{"POST", "/v1/hosts"}, AddHost},
     {{"DELETE", "/v1/hosts/*"}, RemoveHost},
-    {{"GET", "/v1/configuration"}, ShowSharedConfiguration},
 };
 
 }  // namespace

@@ -37,7 +37,7 @@ function hostRow(host) {
   return [nowrapCell(host.leader ? `${host.name} (leader)` : host.name), host.address, host.az, badge(host.state, kTones[host.state]),
     host.storage_nodes.join(", "), host.instances.join(", "), numberCell(up ? bytes(host.available_memory_bytes) : ""),
     numberCell(up ? `${host.load.toFixed(1)} of ${host.cpus}` : ""), numberCell(host.revision ?? ""),
-    element("span", { class: "bad-text" }, host.problem || host.file_problem || ""),
+    element("span", { class: "bad-text" }, host.problem || ""),
     actionsCell(actionButton("Remove…", "admin", () => removeHost(host.name), { key: host.name, obstacle }))];
 }
 
