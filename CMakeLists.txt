@@ -259,12 +259,12 @@ sixfold_module(core/engine/exec UNITS ddl/table dml functions functions/spatial 
   DEPS core_plan core_protocol OpenSSL::Crypto ZLIB::ZLIB)
 sixfold_module(core/server UNITS export replication replication/replica session system_tables system_tables/performance_schema
   DEPS storage_access storage_global core_exec core_protocol core_release core_topology core_cloud core_replication)
-sixfold_module(core/control UNITS disks hosts lifecycle monitor service supervisor
+sixfold_module(core/control UNITS cluster cluster_control fleet/import host monitoring
   DEPS core_release core_topology core_protocol core_encryption nlohmann_json::nlohmann_json
   PkgConfig::LMDB)
-set(directory ${CMAKE_SOURCE_DIR}/core/control/console)
+set(directory ${CMAKE_SOURCE_DIR}/core/control/api/console)
 set(target ${CMAKE_BINARY_DIR}/console_files.cc)
-include(core/control/console/embed.cmake)
+include(core/control/api/console/embed.cmake)
 target_sources(core_control PRIVATE ${target})
 # The control plane mostly waits for users and other processes, so it needs little optimization.
 target_compile_options(core_control PRIVATE $<$<CONFIG:Release>:-O1>)

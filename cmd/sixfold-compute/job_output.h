@@ -1,4 +1,4 @@
-// Prints the lines that sixfoldd reads from a job (core/control/operations/job.h).
+// Prints the lines that sixfoldd reads from a job (core/control/store/operations/job.h).
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // Answers sixfoldd's questions about system variables without starting an instance, so that a
 // parameter group can be validated even if no instance runs. Each function prints one line in the
-// format of a job (core/control/operations/job.h) and returns the exit status.
+// format of a job (core/control/store/operations/job.h) and returns the exit status.
 #pragma once
 
 #include <string>

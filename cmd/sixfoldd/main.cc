@@ -20,16 +20,16 @@
 #include "core/base/os/crash_handler.h"
 #include "core/base/os/stop_signals.h"
 #include "core/cluster/release/feature_level.h"
+#include "core/control/cluster/health/health.h"
+#include "core/control/cluster/view/cluster_view.h"
+#include "core/control/cluster/view/endpoint_table.h"
 #include "core/control/daemon_restart.h"
 #include "core/control/deployment.h"
-#include "core/control/health/health.h"
+#include "core/control/host/supervisor/control_groups.h"
+#include "core/control/host/supervisor/endpoint_sockets.h"
+#include "core/control/host/upgrade/cluster_upgrade.h"
+#include "core/control/host/upgrade/host_upgrade.h"
 #include "core/control/service_manager.h"
-#include "core/control/supervisor/control_groups.h"
-#include "core/control/supervisor/endpoint_sockets.h"
-#include "core/control/upgrade/cluster_upgrade.h"
-#include "core/control/upgrade/host_upgrade.h"
-#include "core/control/view/cluster_view.h"
-#include "core/control/view/endpoint_table.h"
 
 namespace sixfold::control {
 namespace {
@@ -255,7 +255,8 @@ Status CheckConfig(const std::string& config_path, const std::string& host) {
   return OkStatus();
 }
 
-/// Prints the outcome of CheckConfig() in the format of a job (core/control/operations/job.h).
+/// Prints the outcome of CheckConfig() in the format of a job
+/// (core/control/store/operations/job.h).
 int RunCheck(const std::string& config_path, const std::string& host) {
   using Json = nlohmann::json;
   const Status status = CheckConfig(config_path, host);

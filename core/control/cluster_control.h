@@ -21,12 +21,12 @@
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/topology/listeners.h"
-#include "core/control/lifecycle/managed_cluster.h"
-#include "core/control/pause/pause_record.h"
+#include "core/control/cluster/pause/pause_record.h"
+#include "core/control/fleet/lifecycle/managed_cluster.h"
+#include "core/control/host/supervisor/creation_times.h"
+#include "core/control/host/supervisor/open_calls.h"
+#include "core/control/host/supervisor/supervisor.h"
 #include "core/control/poll_timer.h"
-#include "core/control/supervisor/creation_times.h"
-#include "core/control/supervisor/open_calls.h"
-#include "core/control/supervisor/supervisor.h"
 
 namespace sixfold::control {
 

@@ -13,13 +13,13 @@
 #include "core/cluster/release/feature_level.h"
 #include "core/cluster/topology/instance_status.h"
 #include "core/control/api/api_server.h"
-#include "core/control/failover/failover_target.h"
-#include "core/control/state/control_state.h"
-#include "core/control/state/log_files.h"
-#include "core/control/state/preflight.h"
-#include "core/control/supervisor/process.h"
-#include "core/control/supervisor/storage_status.h"
-#include "core/control/supervisor/supervised.h"
+#include "core/control/cluster/failover/failover_target.h"
+#include "core/control/host/supervisor/process.h"
+#include "core/control/host/supervisor/storage_status.h"
+#include "core/control/host/supervisor/supervised.h"
+#include "core/control/store/state/control_state.h"
+#include "core/control/store/state/log_files.h"
+#include "core/control/store/state/preflight.h"
 
 namespace sixfold::control {
 namespace {

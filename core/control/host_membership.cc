@@ -5,8 +5,8 @@
 #include <csignal>
 
 #include "core/base/log.h"
-#include "core/control/failover/failover_coordinator.h"
-#include "core/control/service/peer_request_handler.h"
+#include "core/control/cluster/failover/failover_coordinator.h"
+#include "core/control/cluster/service/peer_request_handler.h"
 
 namespace sixfold::control {
 namespace {

@@ -1,14 +1,14 @@
 // HostMembership creates and connects the parts through which hosts join and leave a deployment
-// (enrollment/). When it learns that this host has been removed, it shuts sixfoldd down. All
+// (host/enrollment/). When it learns that this host has been removed, it shuts sixfoldd down. All
 // methods run on the event loop's thread.
 #pragma once
 
 #include "core/base/runtime/event_loop.h"
 #include "core/control/cluster_control.h"
-#include "core/control/enrollment/certificate_issuer.h"
-#include "core/control/enrollment/host_service.h"
-#include "core/control/enrollment/key_exchange.h"
-#include "core/control/lifecycle/managed_cluster.h"
+#include "core/control/fleet/lifecycle/managed_cluster.h"
+#include "core/control/host/enrollment/certificate_issuer.h"
+#include "core/control/host/enrollment/host_service.h"
+#include "core/control/host/enrollment/key_exchange.h"
 #include "core/control/store/host_store.h"
 
 namespace sixfold::control {

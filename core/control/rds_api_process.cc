@@ -2,7 +2,7 @@
 
 #include "core/base/log.h"
 #include "core/cluster/topology/listeners.h"
-#include "core/control/reconfigure/reconfigurer.h"
+#include "core/control/cluster/reconfigure/reconfigurer.h"
 #include "core/protocol/server_tls_context.h"
 
 namespace sixfold::control {

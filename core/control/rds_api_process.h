@@ -12,7 +12,7 @@
 #include <string>
 
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/supervisor/process_table.h"
+#include "core/control/host/supervisor/process_table.h"
 
 namespace sixfold::control {
 

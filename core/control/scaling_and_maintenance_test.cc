@@ -2,10 +2,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "core/control/reconfigure/maintenance.h"
-#include "core/control/reconfigure/maintenance_turn.h"
-#include "core/control/scaling/scaling_policy.h"
-#include "core/control/spec/scaled_readers.h"
+#include "core/control/cluster/reconfigure/maintenance.h"
+#include "core/control/cluster/reconfigure/maintenance_turn.h"
+#include "core/control/cluster/scaling/scaling_policy.h"
+#include "core/control/store/spec/scaled_readers.h"
 
 namespace sixfold::control {
 namespace {

@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "core/base/mutex.h"
-#include "core/control/publishing/publishing_status.h"
+#include "core/control/monitoring/publishing/publishing_status.h"
 #include "core/publisher/channel.h"
 
 namespace sixfold::publisher {

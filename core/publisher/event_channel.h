@@ -16,7 +16,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/control/events/event.h"
+#include "core/control/monitoring/events/event.h"
 #include "core/publisher/channel.h"
 
 namespace sixfold::publisher {

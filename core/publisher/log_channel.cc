@@ -4,8 +4,8 @@
 
 #include "core/base/check.h"
 #include "core/base/utc_time.h"
-#include "core/control/access/admin_audit_log.h"
-#include "core/control/state/log_files.h"
+#include "core/control/host/access/admin_audit_log.h"
+#include "core/control/store/state/log_files.h"
 
 namespace sixfold::publisher {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "core/aws/signature/signature_v4.h"
 #include "core/base/utc_time.h"
-#include "core/control/metering/metric.h"
+#include "core/control/monitoring/metering/metric.h"
 
 namespace sixfold::publisher {
 namespace {

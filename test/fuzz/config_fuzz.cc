@@ -1,8 +1,8 @@
 // Fuzzes the parser of the configuration file, and the way of a spec back to a configuration. The
 // input is one byte that selects an edit, followed by the text of the file.
-#include "core/control/spec/host_file.h"
-#include "core/control/spec/port_assignment.h"
-#include "core/control/spec/spec_merge.h"
+#include "core/control/store/spec/host_file.h"
+#include "core/control/store/spec/port_assignment.h"
+#include "core/control/store/spec/spec_merge.h"
 #include "test/fuzz/input.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

@@ -49,9 +49,11 @@ LAYERS = {
     "core/engine/exec": "functions operators parallel pushdown dml ddl maintenance",
     "core/server": "limits capacity variables monitor logs backtrack remote admin services session auth dispatch replication/source programs "
                    "mysql handoff replication/forwarding replication/multi_writer system_tables replication/replica statements export",
-    "core/control": "state events supervisor operations access health hosts store resources spec failover reconfigure disks scaling capacity monitor "
-                    "enrollment nodes publishing credentials encryption backtrack backup pause upgrade view lifecycle "
-                    "import table_restore gateway global metering groups service console api .",
+    "core/control": "store/state monitoring/events host/supervisor store/operations host/access cluster/health host/peers store store/resources "
+                    "store/spec cluster/failover cluster/reconfigure host/disks cluster/scaling cluster/capacity monitoring/load host/enrollment "
+                    "host/nodes monitoring/publishing fleet/credentials cluster/encryption cluster/backtrack cluster/backup cluster/pause "
+                    "host/upgrade cluster/view fleet/lifecycle fleet/takeover fleet/import fleet/table_restore fleet/gateway fleet/global monitoring/metering "
+                    "fleet/groups cluster/service api/console api .",
     "core/rds": "protocol backend action groups secrets snapshots global clusters maintenance events metrics data_api sts server .",
     "storage/recent": "env trie .",
     "storage/copy": "format checkpoint group split manifest . history transfer clone",
@@ -73,7 +75,7 @@ BANNED_IN_QUORUM = ("core/base/clock.h", "core/base/disk/", "core/base/net/", "c
 BANNED_IN_HEADERS = re.compile(r"<(iostream|sstream|regex|future|filesystem|thread|chrono|lmdb\.h|yaml-cpp/.*|event2/.*|"
                                r"nlohmann/json\.hpp)>")
 # Only the source files of the same module include these headers, so they may expose a library.
-PRIVATE_HEADERS = ("core/control/lifecycle/cluster_members.h",
+PRIVATE_HEADERS = ("core/control/fleet/lifecycle/cluster_members.h",
                    "core/cluster/config/yaml_reader.h", "core/cluster/config/layout_parser.h",
                    "core/cluster/config/cluster_settings_parse.h", "core/control/api/api_exchange.h",
                    "core/rds/protocol/json.h")

@@ -10,7 +10,7 @@
 #include "cmd/sixfoldctl/command/table.h"
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
-#include "core/control/health/health.h"
+#include "core/control/cluster/health/health.h"
 
 namespace sixfold::control {
 namespace {

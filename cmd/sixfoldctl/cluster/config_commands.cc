@@ -8,10 +8,10 @@
 #include "cmd/sixfoldctl/command/table.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/json_text.h"
-#include "core/control/import/file_import.h"
-#include "core/control/spec/cluster_spec.h"
-#include "core/control/spec/host_file.h"
-#include "core/control/spec/spec_change.h"
+#include "core/control/fleet/import/file_import.h"
+#include "core/control/store/spec/cluster_spec.h"
+#include "core/control/store/spec/host_file.h"
+#include "core/control/store/spec/spec_change.h"
 
 namespace sixfold::control {
 namespace {

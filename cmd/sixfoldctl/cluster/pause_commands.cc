@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/outcome.h"
-#include "core/control/backup/backup_status.h"
+#include "core/control/cluster/backup/backup_status.h"
 
 namespace sixfold::control {
 namespace {

@@ -5,7 +5,7 @@
 #include "cmd/sixfoldctl/command/change_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/base/json_text.h"
-#include "core/control/reconfigure/config_change.h"
+#include "core/control/cluster/reconfigure/config_change.h"
 
 namespace sixfold::control {
 namespace {

@@ -15,8 +15,8 @@ std::string FormatChanges(const Json& response, bool check_only);
 /// apply the change.
 int ReportChanges(const Json& response, bool as_json, bool check_only = false);
 
-/// Applies a patch (core/control/spec/cluster_patch.h) to the selected cluster, which need not be
-/// running, or to one of its instances. Returns the exit status.
+/// Applies a patch (core/control/store/spec/cluster_patch.h) to the selected cluster, which need
+/// not be running, or to one of its instances. Returns the exit status.
 int PatchCluster(const Invocation& call, const Json& patch, const std::string& instance = "");
 
 }  // namespace sixfold::control

@@ -7,7 +7,7 @@
 
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/api/api_server.h"
-#include "core/control/operations/operation_record.h"
+#include "core/control/store/operations/operation_record.h"
 
 namespace CLI {
 class App;

@@ -1,7 +1,7 @@
 #include "cmd/sixfoldctl/command/selected_cluster.h"
 
 #include "core/base/disk/file_system.h"
-#include "core/control/lifecycle/cluster_directories.h"
+#include "core/control/fleet/lifecycle/cluster_directories.h"
 
 namespace sixfold::control {
 namespace {

@@ -13,10 +13,10 @@
 #include "core/base/disk/file_system.h"
 #include "core/base/disk/private_files.h"
 #include "core/base/disk/replace_file.h"
-#include "core/control/enrollment/host_certificates.h"
-#include "core/control/enrollment/join_client.h"
-#include "core/control/spec/cluster_spec.h"
-#include "core/control/spec/host_file.h"
+#include "core/control/host/enrollment/host_certificates.h"
+#include "core/control/host/enrollment/join_client.h"
+#include "core/control/store/spec/cluster_spec.h"
+#include "core/control/store/spec/host_file.h"
 
 namespace sixfold::control {
 namespace {

@@ -12,7 +12,7 @@
 #include "cmd/sixfoldctl/command/table.h"
 #include "cmd/sixfoldctl/monitoring/log_follower.h"
 #include "core/base/disk/fscrypt.h"
-#include "core/control/state/log_files.h"
+#include "core/control/store/state/log_files.h"
 
 namespace sixfold::control {
 namespace {

@@ -9,7 +9,7 @@
 #include "cmd/sixfoldctl/recovery/backup_report.h"
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
-#include "core/control/backup/backup_service.h"
+#include "core/control/cluster/backup/backup_service.h"
 
 namespace sixfold::control {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cmd/sixfoldctl/command/command.h"
-#include "core/control/backup/export_task.h"
+#include "core/control/cluster/backup/export_task.h"
 
 namespace sixfold::control {
 

@@ -5,7 +5,7 @@
 #include "cmd/sixfoldctl/command/table.h"
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
-#include "core/control/backup/backup_status.h"
+#include "core/control/cluster/backup/backup_status.h"
 
 namespace sixfold::control {
 namespace {

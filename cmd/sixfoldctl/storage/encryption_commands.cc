@@ -12,8 +12,8 @@
 #include "core/aws/encryption/cluster_layout.h"
 #include "core/aws/encryption/directory_locking.h"
 #include "core/aws/encryption/key_file.h"
-#include "core/control/backup/backup_status.h"
-#include "core/control/lifecycle/cluster_directories.h"
+#include "core/control/cluster/backup/backup_status.h"
+#include "core/control/fleet/lifecycle/cluster_directories.h"
 
 namespace sixfold::control {
 namespace {

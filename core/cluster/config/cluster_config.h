@@ -113,7 +113,7 @@ enum class ScalingMetric { kCpu, kConnections };
 std::string_view ToString(ScalingMetric metric);
 
 /// Describes how readers are added and removed as the load changes. See
-/// core/control/scaling/scaling_policy.h.
+/// core/control/cluster/scaling/scaling_policy.h.
 struct AutoScalingConfig {
   uint64_t min = 1;  // The minimum number of readers, including those listed in `instances`.
   /// The maximum number of readers, including those listed in `instances`.

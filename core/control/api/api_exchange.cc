@@ -1,7 +1,7 @@
 #include "core/control/api/api_exchange.h"
 
 #include "core/base/json_text.h"
-#include "core/control/reconfigure/reconfigurer.h"
+#include "core/control/cluster/reconfigure/reconfigurer.h"
 
 namespace sixfold::control {
 

@@ -14,8 +14,8 @@
 #include <string_view>
 
 #include "core/control/api/native_api.h"
-#include "core/control/operations/operation_record.h"
-#include "core/control/supervisor/callbacks.h"
+#include "core/control/host/supervisor/callbacks.h"
+#include "core/control/store/operations/operation_record.h"
 
 namespace sixfold::control {
 

@@ -10,7 +10,7 @@
 #include <sstream>
 
 #include "core/base/bytes.h"
-#include "core/control/state/control_state.h"
+#include "core/control/store/state/control_state.h"
 
 namespace sixfold::control {
 namespace {

@@ -4,9 +4,9 @@
 
 #include "core/base/json_text.h"
 #include "core/cluster/topology/listeners.h"
-#include "core/control/access/admin_audit_log.h"
 #include "core/control/api/api_exchange.h"
-#include "core/control/console/console_files.h"
+#include "core/control/api/console/console_files.h"
+#include "core/control/host/access/admin_audit_log.h"
 #include "core/protocol/key_pair.h"
 
 namespace sixfold::control {

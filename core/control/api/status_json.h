@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "core/control/view/cluster_description.h"
+#include "core/control/cluster/view/cluster_description.h"
 
 namespace sixfold::control {
 

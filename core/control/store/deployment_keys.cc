@@ -5,7 +5,7 @@
 
 #include "core/aws/encryption/aead.h"
 #include "core/aws/signature/signature_v4.h"
-#include "core/control/hosts/etcd_client.h"
+#include "core/control/host/peers/etcd_client.h"
 
 namespace sixfold::control {
 namespace {

@@ -11,9 +11,9 @@
 
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/hosts/etcd_client.h"
+#include "core/control/host/peers/etcd_client.h"
+#include "core/control/host/supervisor/callbacks.h"
 #include "core/control/store/store.h"
-#include "core/control/supervisor/callbacks.h"
 
 namespace sixfold::control {
 

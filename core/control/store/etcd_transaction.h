@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "core/control/hosts/etcd_client.h"
-#include "core/control/supervisor/callbacks.h"
+#include "core/control/host/peers/etcd_client.h"
+#include "core/control/host/supervisor/callbacks.h"
 
 namespace sixfold::control {
 

@@ -9,9 +9,9 @@
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/state/control_state.h"
 #include "core/control/store/deployment_keys.h"
 #include "core/control/store/lmdb_store.h"
+#include "core/control/store/state/control_state.h"
 #include "core/control/store/store.h"
 #include "core/control/store/store_replica.h"
 

@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "core/control/state/control_state.h"
+#include "core/control/host/supervisor/callbacks.h"
+#include "core/control/store/state/control_state.h"
 #include "core/control/store/store.h"
-#include "core/control/supervisor/callbacks.h"
 
 namespace sixfold::control {
 

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "core/control/supervisor/callbacks.h"
+#include "core/control/host/supervisor/callbacks.h"
 
 namespace sixfold::control {
 

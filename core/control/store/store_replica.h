@@ -26,10 +26,10 @@
 #include "core/base/random.h"
 #include "core/base/runtime/task_loop.h"
 #include "core/base/status.h"
+#include "core/control/host/supervisor/callbacks.h"
 #include "core/control/store/deployment_keys.h"
 #include "core/control/store/store.h"
 #include "core/control/store/store_entry.h"
-#include "core/control/supervisor/callbacks.h"
 
 namespace sixfold::control {
 

@@ -7,7 +7,7 @@
 
 #include "core/base/json_text.h"
 #include "core/control/api/api_server.h"
-#include "core/control/lifecycle/cluster_directories.h"
+#include "core/control/fleet/lifecycle/cluster_directories.h"
 
 namespace sixfold::rds {
 namespace {

@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "core/control/metering/metric_history.h"
+#include "core/control/monitoring/metering/metric_history.h"
 #include "core/rds/action/action.h"
 #include "core/rds/metrics/cloudwatch_catalog.h"
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "core/control/monitor/recent_load.h"
+#include "core/control/monitoring/load/recent_load.h"
 #include "core/rds/metrics/load_reader.h"
 
 namespace sixfold::rds {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/control/monitor/recent_load.h"
+#include "core/control/monitoring/load/recent_load.h"
 #include "core/rds/action/cluster_lookup.h"
 
 namespace sixfold::rds {

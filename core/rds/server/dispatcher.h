@@ -10,7 +10,7 @@
 
 #include <string>
 
-#include "core/control/access/admin_audit_log.h"
+#include "core/control/host/access/admin_audit_log.h"
 #include "core/rds/server/request_signature.h"
 #include "core/rds/server/wire_protocol.h"
 

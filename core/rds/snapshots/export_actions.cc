@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "core/control/backup/export_task.h"
+#include "core/control/cluster/backup/export_task.h"
 #include "core/rds/action/identifier.h"
 #include "core/rds/protocol/pagination.h"
 #include "core/rds/snapshots/snapshot_lookup.h"

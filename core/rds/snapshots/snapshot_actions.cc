@@ -5,7 +5,7 @@
 
 #include <thread>
 
-#include "core/control/lifecycle/cluster_summary.h"
+#include "core/control/fleet/lifecycle/cluster_summary.h"
 #include "core/rds/action/cluster_lookup.h"
 #include "core/rds/action/engine.h"
 #include "core/rds/action/identifier.h"

@@ -4,8 +4,7 @@ import socket
 
 import pymysql
 
-from lib.cluster import eventually
-from lib.configuration import exported
+from lib.cluster import eventually, exported
 from lib.test_case import IntegrationTest, check, slow
 from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
 

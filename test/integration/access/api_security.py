@@ -12,8 +12,7 @@ import pymysql
 import yaml
 
 from lib.backups import one_instance
-from lib.cluster import ROOT, eventually
-from lib.configuration import exported
+from lib.cluster import ROOT, eventually, exported
 from lib.http_client import http_request
 from lib.test_case import IntegrationTest, check
 

@@ -10,8 +10,7 @@ import unittest
 import pymysql
 import yaml
 
-from lib.cluster import eventually
-from lib.configuration import exported
+from lib.cluster import eventually, exported
 from lib.test_case import IntegrationTest, check
 
 

@@ -8,8 +8,7 @@ import subprocess
 import time
 import unittest
 
-from lib.cluster import alive, eventually
-from lib.configuration import exported
+from lib.cluster import alive, eventually, exported
 from lib.fake_client import FakeClient
 from lib.test_case import IntegrationTest, check, sanitize
 

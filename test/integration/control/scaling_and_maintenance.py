@@ -2,8 +2,7 @@
 import json
 import unittest
 
-from lib.cluster import alive, eventually
-from lib.configuration import exported
+from lib.cluster import alive, eventually, exported
 from lib.fake_client import FakeClient
 from lib.maintenance import current_maintenance_window, find_in_daemon_logs
 from lib.test_case import IntegrationTest, check, sanitize

@@ -1,8 +1,7 @@
 """Tests that a cluster that a command has created on several hosts is managed and recovered like the first one."""
 import shutil
 
-from lib.cluster import eventually
-from lib.configuration import exported
+from lib.cluster import eventually, exported
 from lib.many_hosts_cluster import ManyHosts
 from lib.runtime_clusters import address_of, ctl_json, listed, query_at
 from lib.test_case import IntegrationTest, slow

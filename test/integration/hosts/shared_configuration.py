@@ -3,8 +3,7 @@ import base64
 import json
 import subprocess
 
-from lib.cluster import eventually
-from lib.configuration import apply_edited_export, exported
+from lib.cluster import apply_edited_export, eventually, exported
 from lib.many_hosts_cluster import ManyHosts
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import three_hosts_skip_reason

@@ -6,7 +6,7 @@ import datetime
 import shutil
 
 from lib.backups import FREQUENT_UPLOADS, backup_status, now_us, one_instance, timestamp, wait_for_backup, wait_until_backed_up
-from lib.configuration import apply_edited_export
+from lib.cluster import apply_edited_export
 from lib.runtime_clusters import address_of, query_at
 from lib.test_case import IntegrationTest, slow
 

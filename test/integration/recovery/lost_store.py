@@ -5,8 +5,7 @@ import socket
 import subprocess
 
 from lib.backups import one_instance
-from lib.cluster import eventually
-from lib.configuration import apply_edited_export, exported
+from lib.cluster import apply_edited_export, eventually, exported
 from lib.runtime_clusters import address_of, listed, query_at
 from lib.test_case import IntegrationTest
 

@@ -11,8 +11,7 @@ import botocore.credentials
 import pymysql
 import yaml
 
-from lib.cluster import ROOT, Cluster, eventually
-from lib.configuration import apply_edited_export, exported
+from lib.cluster import Cluster, ROOT, apply_edited_export, eventually, exported
 from lib.runtime_clusters import address_of, query_at
 from lib.services.scripted_service import ScriptedService
 from lib.test_case import IntegrationTest, slow

@@ -4,8 +4,7 @@ import pathlib
 import shutil
 import unittest
 
-from lib.cluster import eventually
-from lib.configuration import exported
+from lib.cluster import eventually, exported
 from lib.copies import all_copies_equal
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason

@@ -6,8 +6,7 @@ import signal
 import time
 import unittest
 
-from lib.cluster import eventually
-from lib.configuration import apply_edited_export
+from lib.cluster import apply_edited_export, eventually
 from lib.copies import all_copies_equal
 from lib.many_hosts_cluster import ManyHosts
 from lib.regions import Regions

@@ -7,13 +7,13 @@
 #include <set>
 
 #include "core/base/status.h"
+#include "core/control/host/supervisor/call.h"
+#include "core/control/host/supervisor/callbacks.h"
+#include "core/control/host/supervisor/lifetime.h"
 #include "core/control/store/deployment_keys.h"
 #include "core/control/store/store.h"
 #include "core/control/store/store_entry.h"
 #include "core/control/store/store_replica.h"
-#include "core/control/supervisor/call.h"
-#include "core/control/supervisor/callbacks.h"
-#include "core/control/supervisor/lifetime.h"
 #include "test/sim/sim_world.h"
 
 namespace sixfold::control {

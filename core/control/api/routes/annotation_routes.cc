@@ -2,7 +2,7 @@
 // configuration of their own, such as the tags of a snapshot. sixfoldd does not interpret them.
 #include "core/base/json_text.h"
 #include "core/control/api/api_exchange.h"
-#include "core/control/resources/resource_store.h"
+#include "core/control/store/resources/resource_store.h"
 
 namespace sixfold::control {
 namespace {

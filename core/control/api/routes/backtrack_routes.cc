@@ -1,8 +1,8 @@
 // The routes that show and start backtracks.
 #include "core/base/utc_time.h"
 #include "core/control/api/api_exchange.h"
-#include "core/control/backtrack/backtracks.h"
-#include "core/control/pause/pause_controller.h"
+#include "core/control/cluster/backtrack/backtracks.h"
+#include "core/control/cluster/pause/pause_controller.h"
 
 namespace sixfold::control {
 namespace {

@@ -1,9 +1,9 @@
 // The routes for the continuous backup and for snapshots.
 #include "core/base/json_text.h"
 #include "core/control/api/api_exchange.h"
-#include "core/control/backup/backup_service.h"
-#include "core/control/lifecycle/cluster_lifecycle.h"
-#include "core/control/service/unfinished_snapshots.h"
+#include "core/control/cluster/backup/backup_service.h"
+#include "core/control/cluster/service/unfinished_snapshots.h"
+#include "core/control/fleet/lifecycle/cluster_lifecycle.h"
 
 namespace sixfold::control {
 namespace {

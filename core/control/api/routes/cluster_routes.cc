@@ -5,10 +5,10 @@
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 #include "core/control/api/api_exchange.h"
-#include "core/control/lifecycle/adoptions.h"
-#include "core/control/lifecycle/cloned_volume.h"
-#include "core/control/lifecycle/endpoint_swap.h"
-#include "core/control/table_restore/table_restores.h"
+#include "core/control/fleet/lifecycle/cloned_volume.h"
+#include "core/control/fleet/table_restore/table_restores.h"
+#include "core/control/fleet/takeover/adoptions.h"
+#include "core/control/fleet/takeover/endpoint_swap.h"
 
 namespace sixfold::control {
 namespace {

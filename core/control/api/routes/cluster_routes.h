@@ -1,7 +1,7 @@
 // Declares what the routes that create run-time clusters share.
 #pragma once
 
-#include "core/control/lifecycle/cluster_lifecycle.h"
+#include "core/control/fleet/lifecycle/cluster_lifecycle.h"
 
 namespace sixfold::control {
 

@@ -1,8 +1,8 @@
 // The routes that apply a configuration file and export a spec. The parameter "cluster" selects
 // another cluster of the deployment, which need not be running.
 #include "core/control/api/api_exchange.h"
-#include "core/control/lifecycle/cluster_modification.h"
-#include "core/control/service/cluster_service.h"
+#include "core/control/cluster/service/cluster_service.h"
+#include "core/control/fleet/lifecycle/cluster_modification.h"
 
 namespace sixfold::control {
 namespace {

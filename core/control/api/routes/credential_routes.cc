@@ -3,8 +3,8 @@
 #include "core/base/random.h"
 #include "core/base/uuid.h"
 #include "core/control/api/api_exchange.h"
-#include "core/control/credentials/access_keys.h"
-#include "core/control/credentials/secrets.h"
+#include "core/control/fleet/credentials/access_keys.h"
+#include "core/control/fleet/credentials/secrets.h"
 
 namespace sixfold::control {
 namespace {

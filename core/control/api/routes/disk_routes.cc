@@ -1,7 +1,7 @@
 // The routes that list, add and remove disks and storage nodes.
 #include "core/control/api/api_exchange.h"
-#include "core/control/disks/disk_service.h"
-#include "core/control/nodes/node_service.h"
+#include "core/control/host/disks/disk_service.h"
+#include "core/control/host/nodes/node_service.h"
 
 namespace sixfold::control {
 namespace {

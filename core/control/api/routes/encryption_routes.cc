@@ -1,7 +1,7 @@
 // The routes that show the encryption of a cluster and rotate its master key.
 #include "core/base/json_text.h"
 #include "core/control/api/api_exchange.h"
-#include "core/control/encryption/encryption_service.h"
+#include "core/control/cluster/encryption/encryption_service.h"
 
 namespace sixfold::control {
 namespace {

@@ -2,7 +2,7 @@
 #include <absl/strings/numbers.h>
 
 #include "core/control/api/api_exchange.h"
-#include "core/control/events/event_history.h"
+#include "core/control/monitoring/events/event_history.h"
 
 namespace sixfold::control {
 namespace {

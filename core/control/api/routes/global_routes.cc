@@ -1,7 +1,7 @@
 // The routes that show and change global clusters.
 #include "core/control/api/api_exchange.h"
 #include "core/control/api/routes/cluster_routes.h"
-#include "core/control/global/global_service.h"
+#include "core/control/fleet/global/global_service.h"
 
 namespace sixfold::control {
 namespace {

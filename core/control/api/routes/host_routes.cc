@@ -1,7 +1,7 @@
 // The routes that list, add and remove hosts.
 
 #include "core/control/api/api_exchange.h"
-#include "core/control/enrollment/host_service.h"
+#include "core/control/host/enrollment/host_service.h"
 
 namespace sixfold::control {
 namespace {

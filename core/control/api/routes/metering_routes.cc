@@ -6,7 +6,7 @@
 
 #include "core/control/api/api_exchange.h"
 #include "core/control/api/routes/cluster_routes.h"
-#include "core/control/metering/metering.h"
+#include "core/control/monitoring/metering/metering.h"
 
 namespace sixfold::control {
 namespace {

@@ -1,6 +1,6 @@
 // The routes that show and cancel long operations.
 #include "core/control/api/api_exchange.h"
-#include "core/control/operations/operations.h"
+#include "core/control/store/operations/operations.h"
 
 namespace sixfold::control {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "core/base/json_text.h"
 #include "core/control/api/api_exchange.h"
-#include "core/control/groups/parameter_groups.h"
+#include "core/control/fleet/groups/parameter_groups.h"
 
 namespace sixfold::control {
 namespace {

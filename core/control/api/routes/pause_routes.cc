@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "core/control/api/api_exchange.h"
-#include "core/control/pause/pause_controller.h"
+#include "core/control/cluster/pause/pause_controller.h"
 
 namespace sixfold::control {
 namespace {

@@ -1,6 +1,6 @@
 // The route that reports the progress of publishing.
 #include "core/control/api/api_exchange.h"
-#include "core/control/publishing/publisher_process.h"
+#include "core/control/monitoring/publishing/publisher_process.h"
 
 namespace sixfold::control {
 namespace {

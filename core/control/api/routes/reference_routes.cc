@@ -1,7 +1,7 @@
 // The routes that a client reads to fill in its forms and to verify its connections.
 #include "core/cluster/config/size_class.h"
 #include "core/control/api/api_exchange.h"
-#include "core/control/service/cluster_service.h"
+#include "core/control/cluster/service/cluster_service.h"
 
 namespace sixfold::control {
 namespace {

@@ -1,7 +1,7 @@
 // The routes that show and start the upgrade of this host's processes.
 #include "core/control/api/api_exchange.h"
-#include "core/control/upgrade/cluster_upgrade.h"
-#include "core/control/upgrade/host_upgrade.h"
+#include "core/control/host/upgrade/cluster_upgrade.h"
+#include "core/control/host/upgrade/host_upgrade.h"
 
 namespace sixfold::control {
 namespace {

@@ -1,0 +1,99 @@
+#include "core/control/cluster/backtrack/backtrack_status.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+#include "core/base/utc_time.h"
+#include "core/control/monitoring/load/metrics_text.h"
+
+namespace sixfold::control {
+namespace {
+
+BacktrackEntry ParseBacktrackEntry(const nlohmann::json& json) {
+  return {.id = json.at("id").get<std::string>(),
+          .target_us = json.at("target_us").get<int64_t>(),
+          .started_us = json.at("started_us").get<int64_t>(),
+          .finished_us = json.at("finished_us").get<int64_t>(),
+          .keys = json.at("keys").get<uint64_t>(),
+          .cancelled = json.at("canceled").get<bool>()};
+}
+
+nlohmann::ordered_json RenderBacktrackEntry(const BacktrackEntry& entry) {
+  const bool finished = entry.finished_us != 0;
+  const char* const state = finished ? (entry.cancelled ? "cancelled" : "succeeded")
+                                     : (entry.cancelled ? "cancelling" : "running");
+  nlohmann::ordered_json json{{"id", entry.id},
+                              {"state", state},
+                              {"to", FormatUtcTime(entry.target_us)},
+                              {"undo_time", FormatUtcTime(entry.started_us)},
+                              {"keys", entry.keys}};
+  if (finished) json["finished_time"] = FormatUtcTime(entry.finished_us);
+  return json;
+}
+
+}  // namespace
+
+const BacktrackEntry* BacktrackStatus::FindFinished(std::string_view id) const {
+  const auto found = std::ranges::find(history, id, &BacktrackEntry::id);
+  return found == history.end() ? nullptr : &*found;
+}
+
+StatusOr<BacktrackStatus> ParseBacktrackStatus(std::string_view reply) {
+  try {
+    const auto json = ParseJsonText(reply);
+    BacktrackStatus status{.serving = json.at("serving").get<bool>(),
+                           .error = json.value("error", "")};
+    if (const auto& window = json.at("window"); !window.is_null()) {
+      status.window = {window.at("earliest_us").get<int64_t>(), window.at("bytes").get<uint64_t>(),
+                       window.at("shortened").get<bool>()};
+    }
+    if (json.contains("window_s")) status.window_s = json.at("window_s").get<uint64_t>();
+    if (json.contains("clock_us")) status.clock_us = json.at("clock_us").get<int64_t>();
+    if (!json.at("running").is_null()) status.running = ParseBacktrackEntry(json.at("running"));
+    for (const auto& entry : json.at("history"))
+      status.history.push_back(ParseBacktrackEntry(entry));
+    return status;
+  } catch (const nlohmann::json::exception& error) {
+    return Internal("malformed description of the backtracks: {}", error.what());
+  }
+}
+
+std::string BacktrackEntryJson(const BacktrackEntry& entry) {
+  return FormatJson(RenderBacktrackEntry(entry));
+}
+
+std::string BacktrackStatusJson(const BacktrackStatus& status, uint64_t window_s,
+                                bool with_history) {
+  nlohmann::ordered_json json{{"window_s", status.window_s.value_or(window_s)}};
+  if (status.window) {
+    json["earliest_time"] = FormatUtcTime(status.window->earliest_us);
+    json["bytes"] = status.window->bytes;
+    json["shortened"] = status.window->shortened;
+  }
+  if (status.running) json["running"] = RenderBacktrackEntry(*status.running);
+  if (!status.error.empty()) json["error"] = status.error;
+  if (with_history) {
+    auto& history = json["history"] = nlohmann::ordered_json::array();
+    for (const BacktrackEntry& entry : status.history)
+      history.push_back(RenderBacktrackEntry(entry));
+  }
+  return FormatJson(json);
+}
+
+void AddBacktrackMetrics(const BacktrackStatus& status, MetricsText* text) {
+  text->Begin("sixfold_backtrack_in_progress", "1 while a backtrack is in progress, otherwise 0.");
+  text->Add({}, status.running ? 1 : 0);
+  if (!status.window) return;
+  text->Begin("sixfold_backtrack_earliest_time_seconds",
+              "Earliest time in the backtrack window, as Unix time.");
+  text->Add({}, static_cast<double>(status.window->earliest_us) / 1e6);
+  text->Begin("sixfold_backtrack_window_bytes",
+              "Size of the row versions in the backtrack window, in one copy.");
+  text->Add({}, static_cast<double>(status.window->bytes));
+  text->Begin("sixfold_backtrack_window_shortened",
+              "1 if the backtrack window was shortened for lack of space, otherwise 0.");
+  text->Add({}, status.window->shortened ? 1 : 0);
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,142 @@
+#include "core/control/cluster/backtrack/backtracks.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+#include "core/base/log.h"
+#include "core/base/utc_time.h"
+#include "core/control/cluster/backtrack/backtrack_task.h"
+#include "core/control/cluster/failover/election.h"
+#include "core/control/host/peers/clock_skew.h"
+#include "core/control/host/supervisor/instance_list.h"
+#include "core/control/store/operations/operations.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr char kBacktrackKind[] = "backtrack";
+constexpr uint64_t kBacktrackRequestTimeoutMs = 10'000;
+constexpr uint64_t kBacktrackPollMs = 2'000;
+constexpr uint64_t kBacktrackPollRetryMs = 200;
+constexpr uint64_t kBacktrackStatusAgeMaxMs = 15'000;
+
+StatusOr<std::string> DecodeBacktrackReply(const std::string& instance_id,
+                                           StatusOr<std::string> reply) {
+  if (!reply.ok())
+    return Unavailable("instance {} is unreachable: {}", instance_id, MessageOf(reply.status()));
+  auto json = TryParseJsonText(*reply);
+  if (!json.is_object()) return Internal("instance {} sent a malformed reply", instance_id);
+  if (json["ok"] == true) return reply;
+  const bool has_code = json["code"].is_number_unsigned() && json["code"] != 0;
+  return MakeStatus(
+      has_code ? static_cast<StatusCode>(json["code"].get<int>()) : StatusCode::kInternal, "{}",
+      json["error"].is_string() ? json["error"].get<std::string>() : *reply);
+}
+
+/// Refuses a target that the user and the writer would take for different moments. The writer read
+/// its clock while this host's went from `sent_us` to `received_us`.
+Status CheckClocksAgree(const BacktrackStatus& status, int64_t target_us, int64_t sent_us,
+                        int64_t received_us) {
+  const bool is_undo =
+      std::ranges::count(status.history, target_us, &BacktrackEntry::started_us) > 0;
+  const int64_t writer_us = status.clock_us.value_or(sent_us);
+  if (is_undo || std::max(sent_us - writer_us, writer_us - received_us) <= kToleratedClockSkewUs)
+    return OkStatus();
+  return FailedPrecondition(
+      "cannot backtrack to {}: that time is ambiguous, because the writer's clock shows {} and "
+      "this "
+      "host's shows {}. Synchronize the clocks first",
+      FormatUtcTime(target_us), FormatUtcTime(writer_us), FormatUtcTime(received_us));
+}
+
+}  // namespace
+
+Call SendBacktrackRequest(EventLoop& loop, const InstanceList& instances,
+                          const std::string& instance_id, const std::string& request,
+                          Call::Done done) {
+  if (Instance* const instance = instances.Find(instance_id)) {
+    return instance->SendRequest(
+        request, kBacktrackRequestTimeoutMs,
+        [instance_id, done = std::move(done)](StatusOr<std::string> reply) {
+          done(DecodeBacktrackReply(instance_id, std::move(reply)));
+        });
+  }
+  const auto state = std::make_shared<Call::State>();
+  state->done = std::move(done);
+  state->limit = loop.After(0, [weak = std::weak_ptr(state)] {
+    if (const auto self = weak.lock())
+      self->Finish(Unavailable("the cluster currently has no writer; see `sixfoldctl status`"));
+  });
+  return Call(state);
+}
+
+Backtracks::Backtracks(const Dependencies& dependencies) : parts_(dependencies) {
+  parts_.operations.Register(kBacktrackKind, [this](OperationContext& context) {
+    return std::make_unique<BacktrackTask>(
+        context, parts_.loop, parts_.clock, parts_.instances, parts_.election,
+        [this](const BacktrackStatus& status) { Remember(status); });
+  });
+}
+
+void Backtracks::Remember(const BacktrackStatus& status) {
+  latest_ = status;
+  latest_ms_ = parts_.clock.MonotonicMillis();
+  const bool changes_soon = status.running.has_value() || !status.window.has_value();
+  next_poll_ms_ = latest_ms_ + (changes_soon ? kBacktrackPollRetryMs : kBacktrackPollMs);
+}
+
+void Backtracks::Poll(uint64_t now_ms) {
+  if (now_ms > latest_ms_ + kBacktrackStatusAgeMaxMs) latest_.reset();
+  if (window_s() == 0 || polling_ || now_ms < next_poll_ms_ || !parts_.election.steady()) return;
+  polling_ = true;
+  next_poll_ms_ = now_ms + kBacktrackPollRetryMs;
+  Describe(std::nullopt, [this](const StatusOr<BacktrackStatus>&) { polling_ = false; });
+}
+
+Status Backtracks::CheckNoneInProgress() const {
+  if (const auto running = parts_.operations.Unfinished(kBacktrackKind); !running.empty()) {
+    return FailedPrecondition(
+        "a backtrack is in progress; wait for it with `sixfoldctl operation wait {}`",
+        running.front().id);
+  }
+  const Instance* const writer = parts_.instances.Find(parts_.election.topology().writer);
+  if (writer == nullptr || !writer->backtracking()) return OkStatus();
+  return FailedPrecondition("a backtrack is in progress; `sixfoldctl status` shows its progress");
+}
+
+void Backtracks::Describe(std::optional<int64_t> target_us, ResultCallback<BacktrackStatus> done) {
+  if (parts_.election.read_only())
+    return done(FailedPrecondition("a secondary of a global cluster cannot be backtracked"));
+  nlohmann::json request{{"cmd", "backtracks"}};
+  if (target_us) request["target_us"] = *target_us;
+  calls_.Keep(
+      [&](Call::Done answered) {
+        return SendBacktrackRequest(parts_.loop, parts_.instances,
+                                    parts_.election.topology().writer, FormatJson(request),
+                                    std::move(answered));
+      },
+      [this, target_us, sent_us = parts_.clock.WallMicros(),
+       done = std::move(done)](const StatusOr<std::string>& reply) {
+        const auto status = reply.ok() ? ParseBacktrackStatus(*reply) : reply.status();
+        if (status.ok()) Remember(*status);
+        if (!status.ok() || !target_us) return done(status);
+        const Status clocks =
+            CheckClocksAgree(*status, *target_us, sent_us, parts_.clock.WallMicros());
+        clocks.ok() ? done(status) : done(clocks);
+      });
+}
+
+void Backtracks::Start(int64_t target_us, ResultCallback<OperationRecord> done) {
+  Describe(target_us, [this, target_us, done = std::move(done)](const auto& status) {
+    if (!status.ok()) return done(status.status());
+    if (!parts_.operations.Unfinished(kBacktrackKind).empty()) return done(CheckNoneInProgress());
+    const std::string to = FormatUtcTime(target_us);
+    log::Warning("backtracking cluster {} to {} at an administrator's request", parts_.config.id,
+                 to);
+    done(parts_.operations.Start(kBacktrackKind, parts_.config.id,
+                                 FormatJson(nlohmann::json{{"to", to}})));
+  });
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,190 @@
+#include "core/control/cluster/backup/backup_monitor.h"
+
+#include <algorithm>
+#include <fstream>
+#include <iterator>
+
+#include "core/base/log.h"
+#include "core/control/cluster/backup/backup_settings.h"
+#include "core/control/host/peers/peer_hosts.h"
+#include "core/control/host/peers/topology_store.h"
+#include "core/control/host/supervisor/process_table.h"
+#include "core/control/monitoring/events/event_history.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr std::string_view kVerificationKey = "backup/verification";
+constexpr std::string_view kBackupSettingsKey = "backup/settings";
+constexpr uint64_t kBackupRefreshMs = 100;
+constexpr uint64_t kBackupSilenceLimitMs = 15'000;
+
+}  // namespace
+
+BackupMonitor::BackupMonitor(const Dependencies& dependencies)
+    : clock_(dependencies.clock),
+      config_(dependencies.config),
+      state_(dependencies.state),
+      process_(dependencies.processes.Add(
+          ProcessKind::kBackup, "",
+          {.complete_spec = [this](const Supervised&, ProcessSpec*) { RecordSettings(); }})),
+      store_(dependencies.store),
+      peers_(dependencies.peers),
+      events_(dependencies.events),
+      started_with_(state_.Get(kBackupSettingsKey).value_or(std::nullopt).value_or("")) {
+  process_.AdoptIfRunning();
+  if (const auto stored = state_.Get(kVerificationKey); stored.ok() && stored->has_value()) {
+    if (auto parsed = ParseVerification(**stored); parsed.ok()) verification_ = *std::move(parsed);
+  }
+  Refresh(clock_.MonotonicMillis());
+}
+
+void BackupMonitor::RecordSettings() {
+  const std::string checksum = BackupSettingsChecksum(config_);
+  // If this write fails, the next sixfoldd merely replaces the process instead of keeping it.
+  if (std::exchange(started_with_, checksum) != checksum)
+    (void)state_.Put(kBackupSettingsKey, checksum);
+}
+
+bool BackupMonitor::runs_here() const { return process_.wanted(); }
+
+bool BackupMonitor::ShouldRunHere() const {
+  if (!config_.backup.enabled()) return false;
+  const std::string leader = store_.leader();
+  return store_.is_leader() || (runs_here() && (leader.empty() || leader == config_.this_host));
+}
+
+void BackupMonitor::Poll(bool volume_ready, uint64_t now_ms) {
+  process_.SetWanted((volume_ready || runs_here()) && ShouldRunHere());
+  if (runs_here() && started_with_ != BackupSettingsChecksum(config_)) process_.Replace();
+  const bool process_changed = runs_here() && process_.pid() != status_.pid;
+  if (now_ms < next_refresh_ms_ && !process_changed) return;
+  next_refresh_ms_ = now_ms + kBackupRefreshMs;
+  Refresh(now_ms);
+  LogChangedWarnings();
+}
+
+Status BackupMonitor::CheckCoversTime(int64_t time_us) {
+  if (!config_.backup.enabled()) return OkStatus();
+  ReadLocalStatus(clock_.MonotonicMillis());
+  if (status_.intervals.empty() || status_.confirmed_us < time_us)
+    return Unavailable("the backup does not have the last commits yet");
+  return OkStatus();
+}
+
+void BackupMonitor::SetPaused(bool paused) {
+  if (paused && status_.enabled()) ReadLocalStatus(clock_.MonotonicMillis());
+  unchanged_until_us_ = paused ? INT64_MAX : clock_.WallMicros();
+}
+
+void BackupMonitor::Refresh(uint64_t now_ms) {
+  if (status_.url != config_.backup.url) {
+    status_ = {.url = config_.backup.url};
+    heard_ms_ = now_ms;
+  }
+  if (!status_.enabled()) return;
+  if (runs_here()) ReadLocalStatus(now_ms);
+  ReadPeerReports(now_ms);
+}
+
+void BackupMonitor::ReadLocalStatus(uint64_t now_ms) {
+  if (process_.pid() != status_.pid || status_.host != config_.this_host) {
+    local_since_us_ = clock_.WallMicros();
+    heard_ms_ = now_ms;
+  }
+  local_since_us_ = std::min(local_since_us_, clock_.WallMicros());  // The clock may go back.
+  std::ifstream file(config_.BackupStatusFile());
+  auto read = ParseBackupStatus(std::string(std::istreambuf_iterator<char>(file), {}));
+  // An earlier process on this host may have left a file that is older than another host's report.
+  if (read.ok() && read->url == status_.url && read->updated_us != status_.updated_us &&
+      read->updated_us >= std::min(local_since_us_, status_.updated_us)) {
+    if (read->updated_us > local_since_us_) local_since_us_ = 0;  // The process has reported.
+    // A process that has not been able to read the location knows less than its predecessor did.
+    if (read->uploaded_lsn == 0 && read->intervals.empty()) read->intervals = status_.intervals;
+    if (read->foreign) read->intervals.clear();  // The owner may let them expire.
+    status_ = *std::move(read);
+    heard_ms_ = now_ms;
+  }
+  status_.host = config_.this_host;
+  status_.pid = process_.pid();
+  status_.restarts = process_.restarts();
+  if (status_.pid == 0 || local_since_us_ != 0) status_.error = process_.failure();
+  if (status_.pid != 0 && now_ms - heard_ms_ > kBackupSilenceLimitMs)
+    status_.error = fmt::format("{} has not reported its status for {} s; see {}", process_.name(),
+                                (now_ms - heard_ms_) / 1000, config_.LogFile("backup", ""));
+}
+
+void BackupMonitor::ReadPeerReports(uint64_t now_ms) {
+  if (!config_.is_multi_host()) return;
+  std::optional<BackupStatus> found;
+  for (const HostConfig& host : config_.hosts) {
+    const HostReport* report = host.name == config_.this_host ? nullptr : peers_.report(host.name);
+    if (report == nullptr) continue;
+    auto status = ParseBackupStatus(report->backup);
+    if (!status.ok()) continue;
+    if (status->verification) RecordVerification(*status->verification);
+    if (status->url == status_.url && (!found || report->is_leader)) found = *std::move(status);
+  }
+  if (runs_here()) return;
+  if (found) {
+    status_ = *std::move(found);
+    heard_ms_ = now_ms;
+    return;
+  }
+  status_.pid = 0;
+  if (now_ms - heard_ms_ > kBackupSilenceLimitMs)
+    status_.error = fmt::format(
+        "no reachable host is backing up to {}; check that there is a leader and that all hosts "
+        "have the same backup section",
+        status_.url);
+}
+
+BackupStatus BackupMonitor::Describe() const {
+  if (!config_.backup.enabled()) return {};
+  BackupStatus status =
+      status_.url == config_.backup.url ? status_ : BackupStatus{config_.backup.url};
+  status.retention_days = config_.backup.retention_days;
+  status.verify_interval_s = config_.backup.verify_interval_s;
+  if (!status.intervals.empty() && status.repeats_us == 0)
+    status.intervals.back().to_us =
+        std::max(status.latest_restorable_us(), std::min(unchanged_until_us_, clock_.WallMicros()));
+  status.MeasureLag(clock_.WallMicros());
+  const auto interval_us = static_cast<int64_t>(config_.settings.backup_interval_ms) * 1000;
+  status.lagging = status.lag_us > kMaxBackupLagUs + interval_us;
+  status.verification =
+      verification_ && verification_->url == status.url ? verification_ : std::nullopt;
+  return status;
+}
+
+std::string BackupMonitor::EncodeReport() const {
+  BackupStatus report = runs_here() ? status_ : BackupStatus();
+  report.verification = verification_;
+  return EncodeBackupStatus(report);
+}
+
+void BackupMonitor::RecordVerification(const BackupVerification& verification) {
+  if (verification_ && verification_->finished_us >= verification.finished_us) return;
+  verification_ = verification;
+  if (const Status stored = state_.Put(kVerificationKey, EncodeVerification(verification));
+      !stored.ok())
+    log::Warning("cannot store the result of the backup's verification: {}", MessageOf(stored));
+}
+
+void BackupMonitor::LogChangedWarnings() {
+  const BackupStatus status = Describe();
+  std::set<std::string> kinds;
+  for (const auto& [kind, text] : status.Warnings()) {
+    kinds.insert(kind);
+    if (logged_warnings_.contains(kind)) continue;
+    log::Warning("{}", text);
+    events_.RecordCluster(config_.id, EventCategory::kBackup, text);
+  }
+  if (status.state() == "ok" &&
+      (logged_warnings_.contains("error") || logged_warnings_.contains("lag"))) {
+    log::Info("the backup is up to date again");
+    events_.RecordCluster(config_.id, EventCategory::kBackup, "The backup is up to date again.");
+  }
+  logged_warnings_ = std::move(kinds);
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,142 @@
+#include "core/control/cluster/backup/export_task.h"
+
+#include <absl/strings/ascii.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+#include "core/base/log.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr size_t kMaxExportRequestBytes = 64 << 10;  // It becomes one argument of a program.
+constexpr size_t kMaxNullTextBytes = 16;
+constexpr int64_t kMaxExportFileMib = 1024;
+
+bool IsExportUrl(const std::string& url) {
+  return url.starts_with("s3://") && url.find('@') == url.npos &&
+         std::ranges::none_of(url, absl::ascii_iscntrl);
+}
+
+/// Returns true if the text needs no quotes and cannot be mistaken for a number.
+bool IsNullText(const std::string& text) {
+  const auto allowed = [](char c) { return absl::ascii_isalpha(c) || c == '\\'; };
+  return text.size() <= kMaxNullTextBytes && std::ranges::all_of(text, allowed);
+}
+
+/// Returns true if the result of a job describes a complete export.
+bool IsCompleteExport(const StatusOr<std::string>& result) {
+  return result.ok() && ParseJsonText(*result).contains("manifest");
+}
+
+}  // namespace
+
+StatusOr<std::string> EncodeExportRequest(const ExportSnapshotRequest& request) {
+  // The URL is not repeated, because it might contain credentials.
+  if (!IsExportUrl(request.to_url))
+    return InvalidArgument("the destination of an export must be s3://bucket/prefix");
+  const std::string& compression = request.compression;
+  if (compression != "none" && compression != "gzip" && compression != "zstd")
+    return InvalidArgument("the compression must be none, gzip or zstd");
+  if (!IsNullText(request.null_text))
+    return InvalidArgument("the text for NULL must consist of at most {} letters and backslashes",
+                           kMaxNullTextBytes);
+  if (request.file_mib < 1 || request.file_mib > kMaxExportFileMib)
+    return InvalidArgument("the size of a file must be between 1 and {} MiB", kMaxExportFileMib);
+  const nlohmann::ordered_json json{
+      {"name", request.name},         {"url", request.url},
+      {"to", request.to_url},         {"only", request.only},
+      {"compression", compression},   {"null", request.null_text},
+      {"file_mib", request.file_mib}, {"annotations", request.annotations}};
+  std::string text = FormatJsonLossy(json);
+  if (text.size() <= kMaxExportRequestBytes) return text;
+  return InvalidArgument("the request is larger than {} KiB; name databases instead of tables",
+                         kMaxExportRequestBytes >> 10);
+}
+
+ExportTask::ExportTask(EventLoop& loop, const ClusterConfig& config, const BackupJobs& jobs,
+                       OperationContext& context)
+    : jobs_(jobs),
+      context_(context),
+      scratch_dir_(fmt::format("{}/export-{}", config.TmpDir(), context.record().id)),
+      cleaner_(loop) {}
+
+void ExportTask::Run() {
+  context_.ReportProgress({"checking the destination"});
+  StartJob(JobProgram::kCompute, "claim_export", &ExportTask::OnClaimed);
+}
+
+void ExportTask::Cancel() {
+  cancelled_ = true;
+  if (finishing_) return;
+  if (job_ == nullptr) return Discard(OperationCancelled());
+  job_->Cancel();
+}
+
+void ExportTask::StartJob(JobProgram program, std::string_view job, Step next,
+                          const std::string& snapshot) {
+  const OperationRecord& record = context_.record();
+  auto request = ParseJsonText(record.parameters);
+  request["job"] = job;
+  request["export_id"] = record.id;
+  request["scratch_dir"] = scratch_dir_;
+  request["snapshot"] = ParseJsonText(snapshot);
+  job_ = jobs_.Start(
+      FormatJsonLossy(request), record.id,
+      [this](const OperationProgress& progress) { context_.ReportProgress(progress); },
+      std::bind_front(next, this), program);
+}
+
+void ExportTask::OnClaimed(const StatusOr<std::string>& result) {
+  if (IsCompleteExport(result)) return CleanUpAndFinish(result);
+  if (cancelled_) return Discard(OperationCancelled());
+  // A destination that was refused from the start has nothing to delete.
+  if (!result.ok() && context_.record().checkpoint.empty()) return CleanUpAndFinish(result);
+  const Status claimed = result.ok() ? context_.SaveCheckpoint("claimed") : result.status();
+  if (!claimed.ok()) return Discard(claimed);
+  StartJob(JobProgram::kBackup, "unpack_snapshot", &ExportTask::OnUnpacked);
+}
+
+void ExportTask::OnUnpacked(const StatusOr<std::string>& snapshot) {
+  if (cancelled_) return Discard(OperationCancelled());
+  if (!snapshot.ok()) return Discard(snapshot.status());
+  StartJob(JobProgram::kCompute, "write_export", &ExportTask::OnWritten, *snapshot);
+}
+
+void ExportTask::OnWritten(const StatusOr<std::string>& result) {
+  result.ok() ? CleanUpAndFinish(result) : Discard(result.status());
+}
+
+void ExportTask::Discard(const Status& reason) {
+  finishing_ = true;
+  failure_ = reason;
+  context_.ReportProgress({"deleting the exported files"});
+  StartJob(JobProgram::kCompute, "discard_export", &ExportTask::OnDiscarded);
+}
+
+void ExportTask::OnDiscarded(const StatusOr<std::string>& result) {
+  if (IsCompleteExport(result)) return CleanUpAndFinish(result);
+  if (result.ok()) return CleanUpAndFinish(failure_);
+  CleanUpAndFinish(MakeStatus(failure_.code(),
+                              "{}. Files may remain in the destination and must then be deleted "
+                              "manually: {}",
+                              MessageOf(failure_), MessageOf(result.status())));
+}
+
+void ExportTask::CleanUpAndFinish(const StatusOr<std::string>& result) {
+  finishing_ = true;
+  cleaner_.Run(
+      [directory = scratch_dir_] {
+        std::error_code error;
+        std::filesystem::remove_all(directory, error);
+        if (error) log::Warning("cannot remove {}: {}", directory, error.message());
+      },
+      [this, result, alive = std::weak_ptr(alive_)] {
+        if (!alive.expired()) context_.Finish(result);
+      });
+}
+
+}  // namespace sixfold::control

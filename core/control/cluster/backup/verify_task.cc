@@ -1,0 +1,65 @@
+#include "core/control/cluster/backup/verify_task.h"
+
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+#include "core/base/log.h"
+
+namespace sixfold::control {
+
+VerifyTask::VerifyTask(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
+                       const BackupJobs& jobs, BackupMonitor& monitor, OperationContext& context)
+    : clock_(clock),
+      jobs_(jobs),
+      monitor_(monitor),
+      context_(context),
+      url_(config.backup.url),
+      scratch_dir_((config.encryption.enabled() ? config.TmpDir() : config.data_dir) +
+                   "/backup-verify"),
+      cleaner_(loop) {}
+
+void VerifyTask::Run() {
+  const nlohmann::json request{{"job", "verify"}, {"scratch_dir", scratch_dir_}};
+  job_ = jobs_.Start(
+      FormatJsonLossy(request), "verify",
+      [this](const OperationProgress& progress) { context_.ReportProgress(progress); },
+      [this](const StatusOr<std::string>& result) {
+        if (!absl::IsCancelled(result.status())) Record(result);
+        CleanUpAndFinish(result);
+      });
+}
+
+void VerifyTask::Cancel() {
+  if (finishing_) return;
+  if (job_ == nullptr) return CleanUpAndFinish(OperationCancelled());
+  job_->Cancel();
+}
+
+void VerifyTask::Record(const StatusOr<std::string>& result) {
+  BackupVerification verification{.url = url_, .finished_us = clock_.WallMicros()};
+  if (result.ok()) {
+    auto json = ParseJsonText(*result);
+    if (json["lsn"].is_number_unsigned()) verification.lsn = json["lsn"];
+    if (json["bytes"].is_number_unsigned()) verification.bytes = json["bytes"];
+  } else {
+    verification.error = MessageOf(result.status());
+    if (verification.error.empty()) verification.error = result.status().ToString();
+  }
+  monitor_.RecordVerification(verification);
+}
+
+void VerifyTask::CleanUpAndFinish(const StatusOr<std::string>& result) {
+  finishing_ = true;
+  cleaner_.Run(
+      [directory = scratch_dir_] {
+        std::error_code error;
+        std::filesystem::remove_all(directory, error);
+        if (error) log::Warning("cannot remove {}: {}", directory, error.message());
+      },
+      [this, result, alive = std::weak_ptr(alive_)] {
+        if (!alive.expired()) context_.Finish(result);
+      });
+}
+
+}  // namespace sixfold::control

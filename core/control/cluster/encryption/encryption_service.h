@@ -1,0 +1,110 @@
+// EncryptionService keeps the directories of a running cluster unlocked, and rotates its master
+// key. A rotation wraps the same data keys again, so it rewrites no data and pauses no client:
+//
+//   1. Wrap the data key of the directories with the new master key, and verify the result.
+//   2. If the configuration changes, add the new master key to the backup, and keep the old one.
+//   3. Replace each copy of the wrapped key atomically, that in data_dir first.
+//   4. Leave only the new master key in the backup, once the configuration names it.
+//
+// After a crash at any point, the old or the new master key opens the cluster and its backup, and
+// the rotation can be repeated.
+//
+// All methods run on the event loop's thread. Another thread waits for the key service.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "core/control/cluster/encryption/cluster_keys.h"
+#include "core/control/cluster/encryption/encryption_status.h"
+#include "core/control/cluster/encryption/master_key_monitor.h"
+#include "core/control/host/supervisor/callbacks.h"
+
+namespace sixfold::encryption {
+struct UnlockReport;
+}
+
+namespace sixfold::control {
+
+class BackupJobs;
+class EventHistory;
+class Reconfigurer;
+struct ChangeSummary;
+
+/// Describes a completed rotation.
+struct RotationResult {
+  bool backup_rotated = false;  // False if the backup is disabled.
+  /// The IDs of the master keys that this cluster and the backups in its location still need, by
+  /// cluster ID.
+  std::map<std::string, std::set<std::string>> needed_keys;
+};
+
+class EncryptionService {
+ public:
+  using RotationCallback = std::function<void(StatusOr<RotationResult>)>;
+
+  struct Dependencies {
+    EventLoop& loop;
+    const ClusterConfig& config;
+    ClusterKeys& keys;
+    Reconfigurer& reconfigurer;
+    BackupJobs& backup_jobs;
+    EventHistory& events;
+  };
+
+  /// Registers the handling of configuration changes. The dependencies must outlive the object.
+  explicit EncryptionService(const Dependencies& dependencies);
+  EncryptionService(const EncryptionService&) = delete;
+  ~EncryptionService() { *alive_ = false; }
+
+  EncryptionStatus Describe() const;
+  /// Wraps the data keys with the current version of the configured master key.
+  void Rotate(const RotationCallback& done);
+  /// Gives the key to disks that have just been mounted, without waiting for the periodic check.
+  void UnlockDisks();
+
+ private:
+  /// Returns an error unless the directories that `wanted` adds can be encrypted.
+  Status CheckNewDirectories(const ClusterConfig& wanted) const;
+  /// Runs steps 1 to 3 for the master key of `wanted`.
+  void Rewrap(const ClusterConfig& wanted, const StatusCallback& done);
+  void WrapAndStoreKey(const ClusterConfig& wanted, const StatusCallback& done);
+  void StoreKey(const ClusterConfig& wanted, const encryption::DataKey& key,
+                const StatusCallback& done);
+  void RewrapBackup(const EncryptionConfig& target, bool keep_previous,
+                    const RotationCallback& done);
+  /// Runs step 4 if a change of the master key has been applied.
+  void OnApplied(ChangeSummary* summary);
+  void RetirePreviousKey();
+  /// Returns to the configured master key if the change to another one was not stored.
+  void UndoAbandonedRotation();
+  void CheckDirectories(const StatusCallback& done);
+  void Record(const StatusOr<encryption::UnlockReport>& report);
+  void RecordFailure(const std::string& message);
+  /// Runs `job` on the other thread, and then `done` unless this object has been destroyed.
+  void RunInBackground(std::function<Status()> job, StatusCallback done);
+
+  const Dependencies dependencies_;
+  const ClusterConfig& config_;
+  ClusterKeys::Entry* const entry_;  // Null if the cluster is not encrypted.
+  EncryptionConfig applied_;         // The master key when the last change was applied.
+  EncryptionStatus findings_;        // Only key_copies, problem and warnings are set.
+  std::optional<MasterKeyMonitor> monitor_;
+  std::string rotated_to_;  // The ID of the master key of the last rotation.
+  std::string incomplete_;  // The reason why the last rotation did not finish, if it did not.
+  bool rotating_ = false;
+  uint64_t differing_us_ =
+      0;                   // For this long, another key than the configured one has been in use.
+  bool retiring_ = false;  // Step 4 of an applied change is running.
+  std::function<void()> after_retiring_;  // Starts the rotation that waits for that step.
+  size_t checks_ = 0;  // The number of checks of the directories that have not ended.
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  std::unique_ptr<WorkerThread> worker_;
+  EventLoop::Watch timer_;
+};
+
+}  // namespace sixfold::control

@@ -1,0 +1,578 @@
+#include "core/control/cluster/failover/election.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+#include "core/base/log.h"
+#include "core/cluster/topology/control_socket.h"
+#include "core/control/cluster/failover/failover_target.h"
+#include "core/control/cluster/failover/promote_reply.h"
+#include "core/control/cluster/health/storage_health.h"
+
+namespace sixfold::control {
+
+using Json = nlohmann::json;
+using topology::Member;
+using topology::MemberState;
+
+namespace {
+
+/// When a cluster starts, its instances become ready one by one. The election waits this long for
+/// the instance with the best promotion tier.
+constexpr uint64_t kStartupWaitMs = 2'000;
+/// After this time, a reader is promoted instead of the next process of a replaced writer.
+constexpr uint64_t kWriterSuccessorWaitMs = 10'000;
+constexpr uint64_t kRetryPromotionMs = 100;
+constexpr uint64_t kDemoteTimeoutMs = 5'000;
+constexpr uint64_t kResendPromoteMs = 500;
+constexpr uint64_t kPublishRetryMs = 500;
+/// The storage of a host is unreachable while its sixfoldd is. That sixfoldd must therefore report
+/// on the writer for this long before the writer counts as cut off from the log.
+constexpr uint64_t kConfirmCutOffMs = 1'000;
+
+/// Returns true if the applied configuration makes `instance` a writer of a multi-master cluster.
+bool AcceptsWrites(const ClusterConfig& config, const Instance& instance) {
+  const InstanceConfig* const applied = config.FindInstance(instance.id());
+  return applied != nullptr && config.AcceptsWrites(*applied);
+}
+
+/// Returns true if `instance`, which may be null, runs a process that started in provisioned mode.
+bool NeedsRestartForWriters(const Instance* instance) {
+  return instance != nullptr && instance->ready() && !instance->page()->multimaster;
+}
+
+}  // namespace
+
+Election::Election(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
+                   TopologyStore& store, const StorageHealth& storage,
+                   std::vector<Instance*> instances)
+    : loop_(loop),
+      clock_(clock),
+      config_(config),
+      store_(store),
+      storage_(storage),
+      instances_(std::move(instances)) {}
+
+Instance* Election::Find(const std::string& id) {
+  for (Instance* const instance : instances_)
+    if (instance->id() == id) return instance;
+  return nullptr;
+}
+
+void Election::SetInstances(std::vector<Instance*> instances) {
+  instances_ = std::move(instances);
+  if (!is_leader_ || stopped_) return;
+  const bool names_writer = phase_ == Phase::kSteady || phase_ == Phase::kReplacing;
+  if (names_writer && Find(topology_.writer) == nullptr) {
+    log::Info("writer {} has been removed", topology_.writer);
+    topology_.writer.clear();
+    lost_ms_ = instances_.empty() ? 0 : clock_.MonotonicMillis();
+    first_ready_ms_ = 0;
+    phase_ = Phase::kNone;
+  }
+  RefreshMembers();
+}
+
+void Election::Begin() {
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  for (const auto& instance : instances_) instance->Poll(now_ms);
+  if (store_.is_leader()) BecomeLeader();
+}
+
+void Election::Resume() {
+  restarting_writer_ = topology().writer;
+  lost_ms_ = first_ready_ms_ = 0;
+  Begin();
+}
+
+/// Starts acting as the leader, from the stored record, which another host may have written.
+void Election::BecomeLeader() {
+  is_leader_ = true;
+  writer_could_read_ms_ = clock_.MonotonicMillis();
+  published_ = topology_ = store_.record();
+  topology_.cluster = config_.id;
+  if (topology_.epoch != Epoch())
+    topology_.revision = std::max(topology_.revision, FirstRevision());
+  if (Find(topology_.writer) == nullptr) topology_.writer.clear();
+  // Processes adopted from a previous sixfoldd keep their roles, so that clients notice nothing.
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  for (const auto& instance : instances_) {
+    if (instance->ready())
+      lost_ms_ = now_ms;  // If the writer is missing, promote without the startup wait.
+  }
+  Instance* const writer = Find(topology_.writer);
+  // A writer on another host may not have been reported yet. Keep it until that host times out.
+  const bool unreported = config_.is_multi_host() && writer != nullptr && !writer->page() &&
+                          (writer->running() || (writer->unknown() && ReadersSeeWriter()));
+  if (unreported || (writer != nullptr && writer->ready() && writer->writer())) {
+    phase_ = Phase::kSteady;
+    lost_ms_ = 0;
+  } else {
+    phase_ = Phase::kNone;
+    topology_.writer.clear();
+  }
+  RefreshMembers();
+  Publish();
+}
+
+/// Stops acting as the leader. Any failover in progress is left to the next leader.
+void Election::StepDown() {
+  is_leader_ = false;
+  call_ = {};
+  retry_timer_.Cancel();
+  candidate_.clear();
+  promotion_retried_ = false;
+  phase_ = Phase::kNone;
+  topology_ = {};
+  replaced_writer_.reset();
+  FinishPlannedFailover(Aborted("this host is no longer the leader; try again"));
+}
+
+void Election::Stop() {
+  stopped_ = true;
+  call_ = {};
+  FinishPlannedFailover(Aborted("the cluster is being stopped"));
+}
+
+void Election::Tick() {
+  if (stopped_) return;
+  if (!store_.is_leader()) {
+    if (is_leader_) StepDown();
+    return RestartBroken();
+  }
+  if (!is_leader_) BecomeLeader();
+  if (read_only()) StopWriters();
+  switch (phase_) {
+    case Phase::kSteady:
+      CheckWriter();
+      break;
+    case Phase::kNone:
+      AdoptOrPromote();
+      break;
+    case Phase::kReplacing:
+      AwaitWriterSuccessor();
+      break;
+    case Phase::kPromoting:
+      CheckCandidate();
+      break;
+    case Phase::kDemoting:
+      break;  // The demote request ends with a reply, a closed connection or a timeout.
+  }
+  RestartBroken();
+  RefreshMembers();
+}
+
+void Election::SetWriterPolicy(WriterPolicy policy) {
+  if (std::exchange(policy_, policy) == policy) return;
+  // Readers that are ready now are promoted without the startup wait.
+  if (!steady() && std::ranges::all_of(instances_, &Instance::ready))
+    lost_ms_ = clock_.MonotonicMillis();
+  if (is_leader_) Tick();
+}
+
+void Election::StopWriters() {
+  if (phase_ != Phase::kNone) {
+    log::Info("cluster {} becomes a secondary, which has no writer", config_.id);
+    topology_.writer.clear();
+    candidate_.clear();
+    replaced_writer_.reset();
+    call_ = {};
+    phase_ = Phase::kNone;
+    RefreshMembers();
+    FinishPlannedFailover(Aborted("the cluster has become a secondary of its global cluster"));
+  }
+  const auto writer = std::ranges::find_if(instances_, &Instance::writer);
+  if (writer == instances_.end() || call_.active() || clock_.MonotonicMillis() < not_before_ms_)
+    return;
+  not_before_ms_ = clock_.MonotonicMillis() + kRetryPromotionMs;
+  call_ = (*writer)->SendRequest(R"({"cmd":"demote"})", kDemoteTimeoutMs,
+                                 [this, id = (*writer)->id()](const StatusOr<std::string>& reply) {
+                                   Instance* const instance = Find(id);
+                                   if (absl::IsDeadlineExceeded(reply.status()) && instance)
+                                     instance->Kill();
+                                 });
+}
+
+void Election::CheckWriter() {
+  Instance* const writer = Find(topology_.writer);
+  if (writer->unknown() || !storage_.IsCutOff(writer->config()))
+    writer_could_read_ms_ = clock_.MonotonicMillis();
+  if (replaced_writer_ && !writer->unknown() && writer->pid() != replaced_writer_->pid) {
+    phase_ = Phase::kReplacing;
+    lost_ms_ = clock_.MonotonicMillis();
+    // The writer keeps its role, so a planned failover that was draining it has not taken place.
+    FinishPlannedFailover(Unavailable("the writer is being upgraded; try again afterwards"));
+    return AwaitWriterSuccessor();
+  }
+  // Another host may have promoted a reader (FastFailover), or the reply to a promotion was lost.
+  if (config_.settings.supervise && AdoptNewerWriter()) return;
+  if (!writer->running() && writer->unknown() && ReadersSeeWriter()) return;
+  if (!writer->running())
+    return LoseWriter(config_.IsLocal(writer->config())
+                          ? "its process exited"
+                          : "its process exited or its host is unreachable");
+  if (!config_.settings.supervise) return;
+  if (writer->hung()) {
+    if (config_.settings.kill_old_writer) writer->Kill();
+    return LoseWriter("it is hung");
+  }
+  if (!writer->page() || writer->seen_ms() <= writer_since_ms_) return;
+  if (writer->fenced()) return LoseWriter("it was fenced");
+  if (!writer->writer()) return LoseWriter("it no longer has the writer role");
+  FailOverIfCutOff(*writer);
+}
+
+Status Election::KeepWriter(const std::string& id) {
+  if (!is_leader_ || phase_ != Phase::kSteady || planned_reply_ || topology_.writer != id)
+    return Unavailable("this host is not the leader, or {} is not the settled writer", id);
+  replaced_writer_ = ReplacedWriter{Find(id)->pid(), Find(id)->restarts()};
+  return OkStatus();
+}
+
+void Election::AwaitWriterSuccessor() {
+  const Instance* const writer = Find(topology_.writer);
+  if (writer->ready()) return Promote(writer->id());
+  if (writer->restarts() > replaced_writer_->restarts) return LoseWriter("its process exited");
+  if (clock_.MonotonicMillis() - lost_ms_ >= kWriterSuccessorWaitMs)
+    LoseWriter("its new process is not ready");
+}
+
+/// Fails over if no AZ on the writer's host applies the log, because the writer's statements then
+/// wait indefinitely to see its own commits. The writer is kept unless a reader can read the log
+/// and there is a write quorum, which that reader needs to open the volume.
+void Election::FailOverIfCutOff(const Instance& writer) {
+  if (writer.seen_ms() < writer_could_read_ms_ + kConfirmCutOffMs) return;
+  if (planned_reply_ || !storage_.HasWriteQuorum()) return;
+  const auto target_id = Choose(writer.id());
+  if (!target_id || !storage_.CanRead(Find(*target_id)->config())) return;
+  log::Warning("failing over from {} to {}: no AZ on the writer's host is applying the log",
+               writer.id(), *target_id);
+  Failover(*target_id, /*drain_timeout_ms=*/0, [](const Status& status) {
+    if (!status.ok())
+      log::Warning("failover to a host that applies the log failed: {}", MessageOf(status));
+  });
+}
+
+std::string Election::NoWriterReason() const {
+  if (read_only()) return "the cluster is a secondary of a global cluster";
+  if (policy_ == WriterPolicy::kHold) return "its role in the global cluster is being established";
+  if (!is_leader_) {
+    return store_.leader().empty()
+               ? "no host holds the leader lease in etcd, so no reader can be promoted"
+               : fmt::format("the leader (host {}) has not promoted a reader yet", store_.leader());
+  }
+  if (!allowed_) return "the volume is being created";
+  if (phase_ == Phase::kReplacing) return "the writer is being upgraded";
+  if (phase_ == Phase::kDemoting) return "a planned failover is in progress";
+  if (std::ranges::none_of(instances_, &Instance::ready))
+    return "no instance is ready to be promoted; see `sixfoldctl logs`";
+  if (!storage_.HasWriteQuorum()) return "a promotion needs a write quorum";
+  const auto candidate = std::ranges::find(instances_, candidate_, &Instance::id);
+  if (candidate != instances_.end() && !storage_.CanRead((*candidate)->config()))
+    return fmt::format("the promotion of {} is waiting for an AZ on its host to apply the log",
+                       candidate_);
+  if (!last_failure_.empty()) return last_failure_;
+  return candidate_.empty() ? "instances are still starting"
+                            : fmt::format("{} is being promoted", candidate_);
+}
+
+/// Returns true if a reader's replica lag shows that the writer is still writing to the volume. In
+/// that case only the writer's sixfoldd is unreachable, not the writer itself.
+bool Election::ReadersSeeWriter() const {
+  for (const Instance* const instance : instances_) {
+    if (instance->id() == topology_.writer || !instance->ready()) continue;
+    if (instance->page()->epoch == topology_.epoch.value() &&
+        instance->page()->replica_lag_us < config_.settings.hang_after_ms * 1000)
+      return true;
+  }
+  return false;
+}
+
+void Election::LoseWriter(std::string_view why) {
+  if (const Instance* const writer = Find(topology_.writer);
+      writer->backtracking() && !writer->hung()) {
+    restarting_writer_ = writer->id();
+    why = "it restarts because of a backtrack";
+  }
+  log::Warning("lost writer {} (epoch {}): {}", topology_.writer, topology_.epoch.value(), why);
+  topology_.writer.clear();
+  lost_ms_ = clock_.MonotonicMillis();
+  phase_ = Phase::kNone;
+  RefreshMembers();
+  Publish();
+  AdoptOrPromote();
+}
+
+bool Election::AdoptNewerWriter() {
+  for (const auto& instance : instances_) {
+    if (!instance->ready() || !instance->writer()) continue;
+    const Epoch epoch(instance->page()->epoch);
+    if (epoch <= topology_.epoch) continue;
+    log::Info("{} has already opened the volume as the writer (epoch {})", instance->id(),
+              epoch.value());
+    SetWriter(instance->id(), epoch);
+    return true;
+  }
+  return false;
+}
+
+void Election::CheckCandidate() {
+  if (promotion_retried_ && AdoptNewerWriter()) return;
+  // Killing a hung candidate closes its connection, which ends the promote request.
+  Instance* const candidate = Find(candidate_);
+  if (candidate->hung() && config_.settings.supervise && config_.settings.kill_old_writer)
+    candidate->Kill();
+}
+
+void Election::AdoptOrPromote() {
+  if (read_only() || AdoptNewerWriter()) return;
+  if (!allowed_ || policy_ != WriterPolicy::kElect || !MayChooseNow()) return;
+  if (const Instance* const previous = Find(restarting_writer_)) {
+    const bool back = previous->ready() && !previous->writer();
+    if (back) return Promote(std::exchange(restarting_writer_, ""));
+    if (clock_.MonotonicMillis() - lost_ms_ < kStartupWaitMs) return;
+    restarting_writer_.clear();
+  }
+  if (const auto chosen = Choose("")) Promote(*chosen);
+}
+
+bool Election::MayChooseNow() {
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  if (now_ms < not_before_ms_) return false;
+  if (lost_ms_ != 0) return true;
+  // The cluster is starting. Give the instance with the lowest tier some time to become ready.
+  bool all = true, any = false;
+  for (const auto& instance : instances_) {
+    all &= instance->ready();
+    any |= instance->ready();
+  }
+  if (any && first_ready_ms_ == 0) first_ready_ms_ = now_ms;
+  return all || (any && now_ms - first_ready_ms_ >= kStartupWaitMs);
+}
+
+std::optional<std::string> Election::Choose(const std::string& except) {
+  std::vector<Candidate> candidates;
+  for (const auto& instance : instances_) {
+    if (instance->id() == except || !instance->ready() || instance->writer()) continue;
+    const auto& page = *instance->page();
+    const uint64_t behind =
+        page.durable_lsn > page.applied_lsn ? page.durable_lsn - page.applied_lsn : 0;
+    candidates.push_back({instance->id(), instance->config().tier, behind, page.replica_lag_us,
+                          failures_[instance->id()], !storage_.CanRead(instance->config()),
+                          AcceptsWrites(config_, *instance)});
+  }
+  return ChooseFailoverTarget(candidates);
+}
+
+void Election::Promote(const std::string& id) {
+  log::Info("promoting {}", id);
+  promotion_retried_ = promotion_retried_ && candidate_ == id;
+  candidate_ = id;
+  phase_ = Phase::kPromoting;
+  Epoch newest = topology_.epoch;
+  for (const Instance* const instance : instances_) {
+    if (instance->page()) newest = std::max(newest, Epoch(instance->page()->epoch));
+  }
+  call_ = Find(id)->SendRequest(PromoteRequest(newest), config_.settings.promote_timeout_ms,
+                                [this, id](StatusOr<std::string> reply) { OnPromoted(id, reply); });
+}
+
+void Election::OnPromoted(const std::string& id, const StatusOr<std::string>& reply) {
+  const auto epoch = PromotedEpoch(reply);
+  if (epoch.ok() && *epoch > topology_.epoch) return SetWriter(id, *epoch);
+  const Status why =
+      epoch.ok() ? Internal("it reported epoch {}, which is not higher than the current epoch {}",
+                            epoch->value(), topology_.epoch.value())
+                 : epoch.status();
+  // Without a quorum of copies no candidate can open the volume, and a second candidate would only
+  // compete with the first. So the current one continues. If it hangs, CheckCandidate() kills it.
+  if (why.code() == StatusCode::kDeadlineExceeded ||
+      MessageOf(why).find(topology::kPromotionInProgress) != std::string_view::npos ||
+      MessageOf(why) == topology::kPromotionOutdated)
+    return RetryPromotionLater(id, why);
+  PromotionFailed(id, why);
+}
+
+void Election::RetryPromotionLater(const std::string& id, const Status& why) {
+  log::Warning("the promotion of {} has not finished yet, still waiting: {}", id, MessageOf(why));
+  if (planned_reply_)
+    FinishPlannedFailover(
+        Unavailable("the promotion of {} has not finished yet: {}", id, MessageOf(why)));
+  promotion_retried_ = true;
+  retry_timer_ = loop_.After(kResendPromoteMs * 1000, [this, id] {
+    if (phase_ == Phase::kPromoting && candidate_ == id) Promote(id);
+  });
+}
+
+void Election::PromotionFailed(const std::string& id, const Status& why) {
+  last_failure_ = fmt::format("{} could not be promoted: {}", id, MessageOf(why));
+  log::Warning("{}", last_failure_);
+  ++failures_[id];
+  topology_.writer.clear();  // It is still set if the writer's process was being replaced.
+  candidate_.clear();
+  phase_ = Phase::kNone;
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  if (lost_ms_ == 0) lost_ms_ = now_ms;
+  not_before_ms_ = now_ms + kRetryPromotionMs;
+  if (planned_reply_ && id == planned_target_)
+    FinishPlannedFailover(MakeStatus(
+        why.code(),
+        "cannot promote {}: {}. The previous writer has stepped down, and the cluster is choosing "
+        "another one; see `sixfoldctl status`",
+        id, MessageOf(why)));
+}
+
+void Election::SetWriter(const std::string& id, Epoch epoch) {
+  topology_.writer = id;
+  topology_.epoch = epoch;
+  topology_.revision = FirstRevision();
+  restarting_writer_.clear();
+  replaced_writer_.reset();
+  candidate_.clear();
+  call_ = {};
+  promotion_retried_ = false;
+  failures_.clear();
+  last_failure_.clear();
+  phase_ = Phase::kSteady;
+  // The cached status page may predate the reply. Read it now, so that the endpoints do not have to
+  // wait for the next poll.
+  writer_could_read_ms_ = writer_since_ms_ = clock_.MonotonicMillis();
+  Find(id)->Poll(writer_since_ms_);
+  RefreshMembers();
+  Publish();
+  if (lost_ms_ != 0)
+    log::Info("{} is now the writer (epoch {}), {} ms after the previous writer {}", id,
+              epoch.value(), clock_.MonotonicMillis() - lost_ms_,
+              planned_reply_ ? "stepped down" : "was lost");
+  else
+    log::Info("{} is now the writer (epoch {})", id, epoch.value());
+  FinishPlannedFailover(OkStatus());
+}
+
+void Election::Failover(const std::string& to, uint64_t drain_timeout_ms, Reply reply) {
+  if (read_only())
+    return reply(FailedPrecondition(
+        "cluster {} is a secondary and has no writer; use `sixfoldctl global switchover`",
+        config_.id));
+  if (!is_leader_ || !store_.is_leader())
+    return reply(Unavailable("this host is not the leader; try again"));
+  if (phase_ != Phase::kSteady || planned_reply_)
+    return reply(Unavailable("another failover is in progress; try again when it has finished"));
+  if (!to.empty() && Find(to) == nullptr) return reply(NotFound("there is no instance {}", to));
+  if (to == topology_.writer) return reply(OkStatus());
+  const auto target = to.empty() ? Choose(topology_.writer) : std::optional<std::string>(to);
+  if (!target)
+    return reply(FailedPrecondition("cannot fail over: no reader is ready to be promoted"));
+  if (!Find(*target)->ready())
+    return reply(FailedPrecondition(
+        "cannot fail over: instance {} is not ready; see `sixfoldctl status`", *target));
+  if (const auto best = Choose(topology_.writer);
+      best && AcceptsWrites(config_, *Find(*best)) && !AcceptsWrites(config_, *Find(*target)))
+    return reply(FailedPrecondition(
+        "instance {} is a reader, so it cannot become the coordinator while the writer {} is "
+        "ready; set `writer: true` for it first",
+        *target, *best));
+  if (storage_.IsCutOff(Find(*target)->config()) &&
+      !storage_.IsCutOff(Find(topology_.writer)->config()))
+    return reply(FailedPrecondition(
+        "instance {} cannot take over as the writer: no AZ on its host is applying the log",
+        *target));
+  const std::string old_writer = topology_.writer;
+  log::Info("planned failover from {} to {}", old_writer, *target);
+  planned_reply_ = std::move(reply);
+  planned_target_ = *target;
+  call_ = Find(old_writer)->Drain(drain_timeout_ms, [this, old_writer](const auto&) {
+    if (phase_ == Phase::kSteady && topology_.writer == old_writer) Demote(old_writer);
+  });
+}
+
+void Election::Demote(const std::string& old_writer) {
+  const std::string target = planned_target_;
+  if (Instance* const next = Find(target); next == nullptr || !next->ready())
+    return FinishPlannedFailover(
+        FailedPrecondition("failover canceled: instance {} is no longer ready", target));
+  topology_.writer.clear();
+  lost_ms_ = clock_.MonotonicMillis();
+  phase_ = Phase::kDemoting;
+  RefreshMembers();
+  Publish();
+  call_ = Find(old_writer)
+              ->SendRequest(R"({"cmd":"demote"})", kDemoteTimeoutMs,
+                            [this, old_writer, target](StatusOr<std::string> answer) {
+                              OnDemoted(old_writer, target, answer);
+                            });
+}
+
+void Election::OnDemoted(const std::string& old_writer, const std::string& target,
+                         const StatusOr<std::string>& reply) {
+  const Json json = reply.ok() ? TryParseJsonText(*reply) : Json();
+  if (!json.is_object() || !json.value("ok", false)) {
+    log::Warning("cannot demote writer {} ({}); it will be fenced when {} opens the volume",
+                 old_writer, reply.ok() ? *reply : std::string(MessageOf(reply.status())), target);
+    if (config_.settings.kill_old_writer) Find(old_writer)->Kill();
+  }
+  Promote(target);
+}
+
+void Election::RestartBroken() {
+  const std::string& writer = topology().writer;
+  for (const auto& instance : instances_) {
+    if (instance->id() == writer || instance->id() == candidate_) continue;
+    if (instance->fenced()) instance->Terminate();
+    // A hung reader serves no clients, and its open snapshots keep the copies from reusing pages.
+    if (instance->hung() && config_.settings.kill_old_writer && config_.settings.supervise)
+      instance->Kill();
+  }
+}
+
+void Election::RefreshMembers() {
+  std::vector<Member> members;
+  for (const auto& instance : instances_) {
+    Member member;
+    member.id = instance->id();
+    member.az = instance->config().az;
+    member.tier = instance->config().tier;
+    member.state = instance->member_state();
+    member.accepts_writes = !read_only() && AcceptsWrites(config_, *instance) &&
+                            !NeedsRestartForWriters(instance) &&
+                            !NeedsRestartForWriters(Find(topology_.writer));
+    if (instance->id() == topology_.writer && instance->unknown()) member.state = MemberState::kUp;
+    if (instance->id() == topology_.writer && phase_ != Phase::kSteady)
+      member.state = MemberState::kDown;
+    // An instance that acts as the writer without being the chosen one must not receive clients.
+    if (instance->writer() && instance->id() != topology_.writer) member.state = MemberState::kDown;
+    if (config_.is_multi_host()) {
+      member.local = false;  // Each host marks its own instances as local.
+      member.mysql_address = config_.RelayAddress(instance->config());
+    } else {
+      member.mysql_address = "unix:" + config_.MysqlSocket(instance->id());
+      member.pid = instance->pid();
+      member.start_time = instance->start_time();
+    }
+    members.push_back(std::move(member));
+  }
+  topology_.members = std::move(members);
+  Publish();
+}
+
+void Election::Publish() {
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  if (topology_ != published_) {
+    topology_.revision = topology_.epoch == published_.epoch
+                             ? std::max(topology_.revision, published_.revision + 1)
+                             : topology_.revision;
+    published_ = topology_;
+  } else if (store_.record() == published_ || now_ms - put_ms_ < kPublishRetryMs) {
+    return;  // Otherwise the record has not been stored, and is sent again.
+  }
+  put_ms_ = now_ms;
+  store_.Put(published_);
+}
+
+void Election::FinishPlannedFailover(const Status& status) {
+  planned_target_.clear();
+  if (planned_reply_) std::exchange(planned_reply_, nullptr)(status);
+}
+
+}  // namespace sixfold::control

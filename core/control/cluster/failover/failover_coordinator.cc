@@ -1,0 +1,126 @@
+#include "core/control/cluster/failover/failover_coordinator.h"
+
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "core/base/json_text.h"
+#include "core/control/host/peers/peer_hosts.h"
+#include "core/control/host/supervisor/instance_list.h"
+
+namespace sixfold::control {
+
+using Json = nlohmann::json;
+
+namespace {
+
+constexpr uint64_t kForwardTimeoutMs = 60'000;
+constexpr uint64_t kRemoteRebootMs = 180'000;  // Longer than the other host's own timeout.
+
+StatusOr<FailoverResult> ParseFailoverReply(const StatusOr<std::string>& reply) {
+  if (IsAnswerOfHost(reply.status())) return reply.status();
+  if (!reply.ok()) {
+    return Unavailable(
+        "the leader did not answer, so the failover may still happen; see `sixfoldctl status` "
+        "before you try again ({})",
+        MessageOf(reply.status()));
+  }
+  Json json = TryParseJsonText(*reply);
+  if (!json.is_object() || !json["writer"].is_string() || !json["epoch"].is_number_unsigned())
+    return Internal("the leader sent a malformed reply to a failover request: {}", *reply);
+  return FailoverResult{json["writer"].get<std::string>(), json["epoch"].get<uint64_t>()};
+}
+
+}  // namespace
+
+std::string EncodeFailoverReply(const FailoverResult& result) {
+  return FormatJson(Json{{"ok", true}, {"writer", result.writer}, {"epoch", result.epoch}});
+}
+
+FailoverCoordinator::FailoverCoordinator(EventLoop& loop, const Clock& clock,
+                                         const ClusterConfig& config, TopologyStore& store,
+                                         const StorageHealth& storage,
+                                         const InstanceList& instances, PeerHosts& peers)
+    : clock_(clock),
+      config_(config),
+      store_(store),
+      instances_(instances),
+      peers_(peers),
+      election_(loop, clock, config, store, storage, instances.Pointers()),
+      fast_failover_(clock, config, store,
+                     [&peers](const AzConfig& az, const std::string& request, uint64_t timeout_ms,
+                              Call::Done done) {
+                       return peers.CallStorage(az.FirstNode(), request, timeout_ms,
+                                                std::move(done));
+                     }),
+      reboots_(election_, [this](uint64_t drain_timeout_ms, const Call::Done& done) {
+        Failover("", drain_timeout_ms, [done](const StatusOr<FailoverResult>& result) {
+          ReplyOnSuccess(done)(result.status());
+        });
+      }) {}
+
+void FailoverCoordinator::Poll() {
+  fast_failover_.Poll(instances_.Pointers(),
+                      election_.may_promote() && !election_.changing_writer());
+  election_.Tick();
+  for (PlannedFailover& failover : std::exchange(deferred_, {})) StartOrDefer(std::move(failover));
+}
+
+void FailoverCoordinator::Failover(const std::string& target, uint64_t drain_timeout_ms,
+                                   const ResultCallback<FailoverResult>& done) {
+  const std::string leader = store_.leader();
+  if (store_.is_leader()) return FailoverLocally(target, drain_timeout_ms, done);
+  if (leader.empty() || leader == config_.this_host || config_.FindHost(leader) == nullptr)
+    return done(
+        Unavailable("cannot fail over: the cluster has no leader at the moment; try again"));
+  const Json request{{"cmd", "failover"}, {"to", target}, {"drain_timeout_ms", drain_timeout_ms}};
+  peers_.CallHost(leader, FormatJson(request), drain_timeout_ms + kForwardTimeoutMs,
+                  [done](const StatusOr<std::string>& reply) { done(ParseFailoverReply(reply)); });
+}
+
+void FailoverCoordinator::FailoverLocally(const std::string& target, uint64_t drain_timeout_ms,
+                                          const ResultCallback<FailoverResult>& done) {
+  StartOrDefer({target, drain_timeout_ms, done, clock_.MonotonicMillis()});
+}
+
+bool FailoverCoordinator::AwaitsReport(const PlannedFailover& failover) const {
+  const Instance* const target = instances_.Find(failover.target);
+  if (target == nullptr || target->ready() || config_.IsLocal(target->config())) return false;
+  const std::string host = config_.HostOf(target->config());
+  return peers_.report(host) != nullptr &&
+         peers_.report_requested_ms(host) <= failover.requested_ms;
+}
+
+void FailoverCoordinator::StartOrDefer(PlannedFailover failover) {
+  if (AwaitsReport(failover)) return deferred_.push_back(std::move(failover));
+  const auto finish = [this, done = std::move(failover.done)](const Status& status) {
+    if (!status.ok()) return done(status);
+    const auto& topology = election_.topology();
+    done(FailoverResult{topology.writer, topology.epoch.value()});
+  };
+  election_.Failover(failover.target, failover.drain_timeout_ms, finish);
+}
+
+void FailoverCoordinator::KeepWriter(const std::string& id, const StatusCallback& done) {
+  const std::string leader = store_.leader();
+  if (store_.is_leader() || leader == config_.this_host || config_.FindHost(leader) == nullptr)
+    return done(election_.KeepWriter(id));
+  peers_.CallHost(leader, FormatJson(Json{{"cmd", "keep_writer"}, {"instance", id}}),
+                  config_.settings.host_timeout_ms,
+                  [done](const StatusOr<std::string>& reply) { done(reply.status()); });
+}
+
+void FailoverCoordinator::Reboot(const std::string& id, uint64_t drain_timeout_ms,
+                                 const StatusCallback& done, const std::string& maintenance_turn) {
+  Instance* const instance = instances_.Find(id);
+  if (instance == nullptr) return done(NotFound("there is no instance {}", id));
+  if (config_.IsLocal(instance->config())) return reboots_.Add(*instance, drain_timeout_ms, done);
+  const nlohmann::ordered_json request{{"cmd", "reboot"},
+                                       {"instance", id},
+                                       {"drain_timeout_ms", drain_timeout_ms},
+                                       {"turn", maintenance_turn}};
+  peers_.CallHost(config_.HostOf(instance->config()), FormatJson(request),
+                  drain_timeout_ms + kRemoteRebootMs,
+                  [done](const StatusOr<std::string>& reply) { done(reply.status()); });
+}
+
+}  // namespace sixfold::control

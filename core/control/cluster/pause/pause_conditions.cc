@@ -1,0 +1,68 @@
+#include "core/control/cluster/pause/pause_conditions.h"
+
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+#include "core/cluster/config/feature_conflicts.h"
+#include "core/control/cluster/backup/backup_status.h"
+#include "core/control/cluster/health/health.h"
+#include "core/control/store/operations/operations.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr int64_t kResumeBeforeEventUs = 2'000'000;
+/// A cluster does not pause for less than this before a scheduled event.
+constexpr int64_t kShortestPauseUs = 3'000'000;
+
+Status CheckBackupIsCurrent(const BackupStatus& backup, int64_t started_us) {
+  if (!backup.enabled()) return OkStatus();
+  if (backup.exporting) return FailedPrecondition("the backup is exporting the rows");
+  if (backup.state() != "ok") return FailedPrecondition("the backup is {}", backup.state());
+  if (backup.pid == 0 || backup.confirmed_us < started_us)
+    return FailedPrecondition("the backup is starting");
+  return OkStatus();
+}
+
+}  // namespace
+
+Status CheckConfigAllowsPause(const ClusterConfig& config) {
+  if (!config.serverless || !config.serverless->pauses())
+    return FailedPrecondition(
+        "serverless.min_acu is not 0; run `sixfoldctl serverless set --min-acu 0`");
+  RETURN_IF_ERROR(CheckCompatible(FeaturesOf(config), Feature::kPause));
+  if (config.instances.empty()) return FailedPrecondition("it has no instances");
+  for (const InstanceConfig& instance : config.instances)
+    if (!config.CapacityRangeOf(instance))
+      return FailedPrecondition("instance {} is not serverless", instance.id);
+  return OkStatus();
+}
+
+Status CheckNoBackgroundWork(const std::string& cluster, const Health& health,
+                             const BackupStatus& backup, const Operations& operations,
+                             int64_t started_us) {
+  if (health.degraded()) return FailedPrecondition("it is degraded: {}", health.reasons[0].text);
+  for (const OperationRecord& operation : operations.List())
+    if (operation.cluster == cluster && !operation.finished())
+      return FailedPrecondition("operation {} ({}) is running", operation.id, operation.kind);
+  return CheckBackupIsCurrent(backup, started_us);
+}
+
+StatusOr<int64_t> ResumeTimeForEvents(const StatusOr<std::string>& reply, int64_t now_us) {
+  auto json = TryParseJsonText(reply.value_or(""));
+  if (!json.is_object() || !json["next_us"].is_number_integer())
+    return FailedPrecondition("the writer did not report its scheduled events: {}",
+                              reply.ok() ? *reply : std::string(MessageOf(reply.status())));
+  if (json["running"] != 0) return FailedPrecondition("a scheduled event is running");
+  if (json["has_pending_calls"] == true)
+    return FailedPrecondition("a durable Lambda call has not been delivered");
+  if (json["is_replica"] == true)
+    return FailedPrecondition("it replicates from an external source; run STOP REPLICA");
+  const int64_t next_us = json["next_us"];
+  if (next_us == 0) return 0;
+  if (next_us - kResumeBeforeEventUs < now_us + kShortestPauseUs)
+    return FailedPrecondition("a scheduled event is due");
+  return next_us - kResumeBeforeEventUs;
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,125 @@
+#include "core/control/cluster/service/peer_request_handler.h"
+
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+#include "core/control/cluster/backup/backup_monitor.h"
+#include "core/control/cluster/failover/failover_coordinator.h"
+#include "core/control/cluster/reconfigure/maintenance.h"
+#include "core/control/host/peers/etcd_topology_store.h"
+#include "core/control/host/peers/peer_hosts.h"
+#include "core/control/host/peers/topology_publisher.h"
+#include "core/control/host/supervisor/supervisor.h"
+#include "core/control/host/upgrade/cluster_upgrade.h"
+
+namespace sixfold::control {
+
+using Json = nlohmann::json;
+
+namespace {
+
+constexpr uint64_t kRelayTimeoutMs = 660'000;  // The requesting host has a shorter timeout.
+
+ProcessReport ReportOf(const Supervised& child) {
+  const ProcessIdentity identity = child.identity();
+  return {identity.pid, identity.start_time, child.restarts()};
+}
+
+}  // namespace
+
+void PeerRequestHandler::Handle(const std::string& to, const std::string& request,
+                                const Call::Done& answer) {
+  if (supervisor_.stopping()) return answer(Unavailable("sixfoldd is shutting down"));
+  if (to == kSixfolddRecipient) return HandleCommand(request, answer);
+  std::string socket;
+  if (const InstanceConfig* const instance = config_.FindInstance(to);
+      instance != nullptr && config_.IsLocal(*instance))
+    socket = config_.ControlSocket(to);
+  const auto node = to.starts_with(kStorageRecipientPrefix)
+                        ? config_.FindStorageNode(to.substr(kStorageRecipientPrefix.size()))
+                        : std::nullopt;
+  if (node && config_.IsLocal(*node)) socket = config_.StorageControlSocket(node->name);
+  if (socket.empty()) return answer(NotFound("there is no {} on {}", to, config_.this_host));
+  calls_.Keep(
+      [&](Call::Done done) {
+        return Call::OnSocket(loop_, socket, request, kRelayTimeoutMs, std::move(done));
+      },
+      answer);
+}
+
+void PeerRequestHandler::HandleCommand(const std::string& request, const Call::Done& answer) {
+  const Json json = TryParseJsonText(request);
+  if (!json.is_object()) return answer(InvalidArgument("expected a JSON object"));
+  try {
+    const std::string command = json.value("cmd", "");
+    if (command == "report") {
+      // Refresh the instances first. The requester assumes that the report is newer than its
+      // request, and an older state might not show a newly promoted writer.
+      const uint64_t now_ms = clock_.MonotonicMillis();
+      for (LocalInstance* const instance : supervisor_.instances().local()) instance->Poll(now_ms);
+      return answer(EncodeHostReport(MakeReport()));
+    }
+    if (command == "failover")
+      return Failover(json.value("to", ""), json.value("drain_timeout_ms", uint64_t{0}), answer);
+    if (command == "reboot")
+      return Reboot(json.at("instance").get<std::string>(), json.value("turn", ""),
+                    json.value("drain_timeout_ms", uint64_t{0}), answer);
+    if (command == "keep_writer")
+      return ReplyOnSuccess(
+          answer, "{}")(failover_.election().KeepWriter(json.at("instance").get<std::string>()));
+    if (const auto added = commands_.find(command); added != commands_.end())
+      return added->second(json, answer);
+    if (command != "look") return answer(InvalidArgument("unknown command \"{}\"", command));
+    topology_.etcd()->ReadSoon();
+    answer("{}");
+  } catch (const Json::exception& error) {
+    answer(InvalidArgument("{}", error.what()));
+  }
+}
+
+HostReport PeerRequestHandler::MakeReport() const {
+  HostReport report;
+  report.host = config_.this_host;
+  report.is_leader = topology_.store().is_leader();
+  const auto& scaling = config_.auto_scaling;
+  const bool scales_by_cpu = scaling && scaling->metric == ScalingMetric::kCpu;
+  for (const LocalInstance* const instance : supervisor_.instances().local())
+    report.instances[instance->id()] = {ReportOf(instance->process()),
+                                        instance->hung(),
+                                        instance->page(),
+                                        maintenance_.PendingChanges(*instance),
+                                        scales_by_cpu ? instance->cpu_time() : std::nullopt,
+                                        instance->without_quorum_ms(),
+                                        instance->super_read_only(),
+                                        instance->backtracking()};
+  for (size_t i = 0; i < config_.azs.size(); ++i)
+    if (const Supervised* const daemon = supervisor_.storage_daemon(i))
+      report.storage[config_.azs[i].name] = ReportOf(*daemon);
+  report.proxy = ReportOf(supervisor_.proxy());
+  report.backup = backup_.EncodeReport();
+  report.upgrade = upgrade_.Report();
+  report.resources = MeasureHostResources();
+  if (complete_report_) complete_report_(&report);
+  return report;
+}
+
+void PeerRequestHandler::Failover(const std::string& target, uint64_t drain_timeout_ms,
+                                  const Call::Done& answer) {
+  failover_.FailoverLocally(target, drain_timeout_ms,
+                            [answer](const StatusOr<FailoverResult>& result) {
+                              if (!result.ok()) return answer(result.status());
+                              answer(EncodeFailoverReply(*result));
+                            });
+}
+
+void PeerRequestHandler::Reboot(const std::string& id, const std::string& turn,
+                                uint64_t drain_timeout_ms, const Call::Done& answer) {
+  const InstanceConfig* const instance = config_.FindInstance(id);
+  if (instance == nullptr || !config_.IsLocal(*instance))
+    return answer(NotFound("there is no {} on {}", id, config_.this_host));
+  if (!turn.empty() && !maintenance_.TakeTurn(id, turn)) return answer("{}");
+  const nlohmann::ordered_json reply{{"ok", true}, {"instance", id}};
+  failover_.Reboot(id, drain_timeout_ms, ReplyOnSuccess(answer, FormatJson(reply)));
+}
+
+}  // namespace sixfold::control

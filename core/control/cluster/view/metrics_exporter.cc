@@ -1,0 +1,476 @@
+#include "core/control/cluster/view/metrics_exporter.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+#include "core/control/cluster/backup/backup_metrics.h"
+#include "core/control/cluster/pause/pause_metrics.h"
+#include "core/control/cluster/view/cluster_view.h"
+#include "core/control/host/peers/storage_daemons.h"
+#include "core/control/host/supervisor/process_usage.h"
+#include "core/control/host/supervisor/supervisor.h"
+#include "core/control/monitoring/load/metrics_text.h"
+#include "core/control/monitoring/load/os_metrics.h"
+
+namespace sixfold::control {
+namespace {
+
+using nlohmann::json;
+
+constexpr uint64_t kMetricsRequestTimeoutMs = 2'000;
+
+/// A metric that exports one of an instance's counters, under its CloudWatch name if it has one.
+struct CounterMetric {
+  const char* counter;  // The key in the instance's reply.
+  const char* name;
+  const char* help;
+};
+constexpr CounterMetric kInstanceMetrics[] = {
+    {"queries", "sixfold_Queries_total",
+     "Number of statements executed, excluding those in stored programs."},
+    {"slow_queries", "sixfold_SlowQueries_total",
+     "Number of statements that took longer than long_query_time."},
+    {"connections", "sixfold_ConnectionAttempts_total",
+     "Number of connection attempts, successful or not."},
+    {"aborted_connects", "sixfold_LoginFailures_total", "Number of failed connection attempts."},
+    {"aborted_clients", "sixfold_AbortedClients_total",
+     "Number of client connections that were not closed properly."},
+    {"errors", "sixfold_Errors_total", "Number of statements that failed."},
+    {"deadlocks", "sixfold_Deadlocks_total",
+     "Number of transactions rolled back to resolve a deadlock."},
+    {"lock_waits", "sixfold_RowLockWaits_total",
+     "Number of waits for a lock held by another transaction."},
+    {"row_lock_ms", "sixfold_RowLockTime_total",
+     "Time spent waiting for row locks, in milliseconds."},
+    {"active_transactions", "sixfold_ActiveTransactions", "Number of open transactions."},
+    {"blocked_transactions", "sixfold_BlockedTransactions",
+     "Number of transactions waiting for a row lock."},
+    {"bytes_received", "sixfold_NetworkReceived_bytes_total", "Bytes received from clients."},
+    {"bytes_sent", "sixfold_NetworkSent_bytes_total", "Bytes sent to clients."},
+    {"worker_wait_ms", "sixfold_worker_wait_milliseconds_total",
+     "Time that statements have waited for a worker, in milliseconds."},
+    {"binlog_files", "sixfold_NumBinaryLogFiles", "Number of binary log files."},
+    {"binlog_stored_bytes", "sixfold_SumBinaryLogSize", "Size of all binary log files, in bytes."},
+    {"binlog_transactions", "sixfold_binlog_transactions_total",
+     "Transactions that the instance has written to the binary log."},
+    {"binlog_written_bytes", "sixfold_binlog_written_bytes_total",
+     "Bytes that the instance has written to the binary log."},
+    {"binlog_clients", "sixfold_binlog_clients",
+     "Number of clients that are reading the binary log from the instance."},
+    {"binlog_sent_bytes", "sixfold_binlog_sent_bytes_total",
+     "Bytes of the binary log that the instance has sent to clients."},
+    {"applier_lag_s", "sixfold_AuroraBinlogReplicaLag",
+     "Seconds by which replication from an external source is behind, or -1 if that is unknown."},
+    {"receiver_connected", "sixfold_receiver_connected",
+     "1 if the instance is receiving the binary log of an external source."},
+    {"receiver_errno", "sixfold_receiver_errno", "Last_IO_Errno of SHOW REPLICA STATUS."},
+    {"receiver_bytes", "sixfold_receiver_bytes_total",
+     "Bytes of events received from an external source."},
+    {"applier_running", "sixfold_applier_running", "1 if the replication applier is running."},
+    {"applier_errno", "sixfold_applier_errno", "Last_SQL_Errno of SHOW REPLICA STATUS."},
+    {"applier_transactions", "sixfold_applier_transactions_total",
+     "Number of transactions of an external source that were applied."},
+    {"applier_commits", "sixfold_applier_commits_total",
+     "Number of commits of the replication applier."},
+    {"applier_rows", "sixfold_applier_rows_total",
+     "Number of row changes of an external source that were applied."},
+    {"applier_filtered_events", "sixfold_applier_filtered_events_total",
+     "Number of events that replication filters excluded."},
+    {"applier_system_schema_events", "sixfold_applier_system_schema_events_total",
+     "Number of events that were ignored because they change the mysql or sys schema."},
+    {"applier_skipped_transactions", "sixfold_applier_skipped_transactions_total",
+     "Number of transactions that were skipped on request."},
+    {"applier_retries", "sixfold_applier_retries_total",
+     "Number of retries after a lock conflict or a refused commit."},
+    {"lambda_pending_calls", "sixfold_lambda_pending_calls",
+     "Number of durable calls that are committed but not delivered."},
+    {"lambda_pending_s", "sixfold_lambda_pending_seconds",
+     "Age of the oldest durable call that is not delivered, in seconds."},
+    {"forwarding_replica_sessions", "sixfold_ForwardingReplicaOpenSessions",
+     "Number of sessions that are connected to the writer for write forwarding."},
+    {"forwarding_writer_sessions", "sixfold_ForwardingWriterOpenSessions",
+     "Number of sessions that run forwarded statements."},
+    {"forwarding_errors", "sixfold_forwarding_errors_total",
+     "Number of statements that could not reach the writer, or lost it."},
+    {"coordinator_requests", "sixfold_coordinator_requests_total",
+     "Number of requests that a writer has sent to the coordinator, except commits."},
+    {"coordinator_request_us", "sixfold_coordinator_request_microseconds_total",
+     "Time that those requests took, including lock waits, in microseconds."},
+    {"coordinator_commits", "sixfold_coordinator_commits_total",
+     "Number of commits that a writer has sent to the coordinator."},
+    {"coordinator_lost_transactions", "sixfold_coordinator_lost_transactions_total",
+     "Number of transactions that lost their locks with the connection to the coordinator."},
+    {"peers", "sixfold_peers", "Number of other writers that are connected to the coordinator."},
+    {"peer_timeouts", "sixfold_peer_timeouts_total",
+     "Number of times that the coordinator disconnected a silent writer."},
+    {"uptime_s", "sixfold_EngineUptime", "Time since the instance started, in seconds."},
+};
+
+/// A metric that exports one counter of each member of a group in an instance's reply.
+struct GroupedMetric {
+  const char* group;
+  const char* label;  // The label that names the member.
+  const char* counter;
+  const char* name;
+  const char* help;
+};
+constexpr GroupedMetric kGroupedInstanceMetrics[] = {
+    {"statements", "kind", "count", "sixfold_statements_total",
+     "Statements executed, by kind: select, insert, update, delete, ddl, commit or other."},
+    {"statements", "kind", "seconds", "sixfold_statement_seconds_total",
+     "Time spent executing statements, by kind."},
+    {"forwarding", "operation", "count", "sixfold_forwarding_operations_total",
+     "Number of forwarded statements, and of reads that waited for the writer's changes."},
+    {"forwarding", "operation", "seconds", "sixfold_forwarding_seconds_total",
+     "Time spent on forwarded statements, and on waiting for the writer's changes."},
+    {"services", "service", "calls", "sixfold_service_calls_total",
+     "Number of calls to an external service."},
+    {"services", "service", "failures", "sixfold_service_failures_total",
+     "Number of calls to an external service that failed."},
+    {"services", "service", "waiting", "sixfold_service_waiting_sessions",
+     "Number of sessions that are waiting for an external service."},
+};
+
+struct EndpointMetric {
+  const char* key;  // The key in the proxy's status.
+  const char* name;
+  const char* help;
+};
+constexpr EndpointMetric kEndpointMetrics[] = {
+    {"accepted", "sixfold_endpoint_accepted_total", "Number of connections accepted."},
+    {"handed_over", "sixfold_endpoint_handed_over_total",
+     "Number of connections whose socket was handed off to an instance."},
+    {"relayed", "sixfold_endpoint_relayed_total", "Number of connections relayed by the proxy."},
+    {"failed", "sixfold_endpoint_failed_total",
+     "Number of connections that timed out waiting for a target."},
+    {"denied", "sixfold_endpoint_denied_total",
+     "Number of connections from addresses outside the allow-list."},
+    {"waiting", "sixfold_endpoint_waiting",
+     "Number of connections currently waiting for a target."},
+};
+
+}  // namespace
+
+/// Accumulates the replies of the instances and the proxy to one collection.
+struct MetricsExporter::Replies {
+  std::map<std::string, json> instances;
+  json proxy;
+  size_t outstanding = 0;
+};
+
+MetricsExporter::MetricsExporter(EventLoop& loop, const ClusterConfig& config,
+                                 const Supervisor& supervisor, StorageDaemons& storage,
+                                 const OsMetrics& os_metrics, const ClusterView& view)
+    : loop_(loop),
+      config_(config),
+      supervisor_(supervisor),
+      instances_(supervisor.instances()),
+      storage_(storage),
+      os_metrics_(os_metrics),
+      view_(view) {}
+
+void MetricsExporter::Collect(const std::function<void(const std::string& text)>& done) {
+  auto replies = std::make_shared<Replies>();
+  replies->outstanding = instances_.size() + 2;
+  const auto settle = [this, replies, done] {
+    if (--replies->outstanding == 0) done(Format(*replies));
+  };
+  const auto parsed = [](const StatusOr<std::string>& answer) {
+    return TryParseJsonText(answer.ok() ? *answer : "");
+  };
+  storage_.monitor().Refresh(settle);
+  for (const auto& instance : instances_) {
+    calls_.Keep(
+        [&](Call::Done answered) {
+          return instance->SendRequest(R"({"cmd":"counters"})", kMetricsRequestTimeoutMs,
+                                       std::move(answered));
+        },
+        [replies, settle, parsed, id = instance->id()](const StatusOr<std::string>& answer) {
+          replies->instances[id] = parsed(answer);
+          settle();
+        });
+  }
+  calls_.Keep(
+      [&](Call::Done answered) {
+        return Call::OnSocket(loop_, config_.ProxyControlSocket(), R"({"cmd":"status"})",
+                              kMetricsRequestTimeoutMs, std::move(answered));
+      },
+      [replies, settle, parsed](const StatusOr<std::string>& answer) {
+        replies->proxy = parsed(answer);
+        settle();
+      });
+}
+
+std::string MetricsExporter::Format(const Replies& replies) const {
+  MetricsText text(config_.id);
+  AddHealthMetrics(&text);
+  AddPauseMetrics(view_.DescribePause(), &text);
+  AddEncryptionMetrics(view_.DescribeEncryption(), &text);
+  AddInstanceMetrics(replies, &text);
+  AddCapacityMetrics(&text);
+  AddRemoteReadMetrics(&text);
+  if (view_.backtrack()) AddBacktrackMetrics(*view_.backtrack(), &text);
+  AddVolumeMetrics(&text);
+  AddBackupMetrics(view_.DescribeBackup(), &text);
+  AddDiskMetrics(&text);
+  if (config_.HasAdditionalNodes()) AddNodeMetrics(view_.DescribeNodes(), &text);
+  for (const EndpointMetric& metric : kEndpointMetrics) {
+    if (!replies.proxy.is_object() || !replies.proxy.contains("endpoints")) break;
+    text.Begin(metric.name, metric.help);
+    for (const json& endpoint : replies.proxy["endpoints"])
+      text.Add({{"endpoint", endpoint.value("name", "")}}, endpoint.value(metric.key, 0.0));
+  }
+  AddProcessMetrics(&text);
+  AddOsMetrics(&text);
+  return text.text();
+}
+
+void MetricsExporter::AddHealthMetrics(MetricsText* text) const {
+  const Health health = view_.CheckHealth();
+  text->Begin("sixfold_healthy", "1 if the cluster is healthy, 0 if it is degraded.");
+  text->Add({}, health.degraded() ? 0 : 1);
+  text->Begin("sixfold_writable", "1 if a commit would currently succeed, otherwise 0.");
+  text->Add({}, health.writable ? 1 : 0);
+  text->Begin("sixfold_secondary",
+              "1 if the cluster is a secondary of a global cluster, otherwise 0.");
+  text->Add({}, health.secondary ? 1 : 0);
+  text->Begin("sixfold_degraded",
+              "1 if the cluster is degraded for this kind of reason, otherwise 0.");
+  for (size_t i = 0; i < std::size(kReasonKindNames); ++i) {
+    const auto count =
+        std::ranges::count(health.reasons, static_cast<ReasonKind>(i), &HealthReason::kind);
+    text->Add({{"reason", kReasonKindNames[i]}}, count > 0 ? 1 : 0);
+  }
+  text->Begin("sixfold_apply_lag_seconds",
+              "Age of the oldest durable log batch that the AZ has not applied, in seconds.");
+  for (size_t i = 0; i < config_.azs.size(); ++i)
+    if (storage_.monitor().answers(i))
+      text->Add({{"az", config_.azs[i].name}},
+                static_cast<double>(storage_.monitor().last(i)->apply_lag_ms) / 1000);
+}
+
+void MetricsExporter::AddReplicaLagRange(MetricsText* text) const {
+  std::vector<uint64_t> lags_us;
+  for (const auto& instance : instances_)
+    if (instance->page() && !instance->writer())
+      lags_us.push_back(instance->page()->replica_lag_us);
+  if (lags_us.empty()) return;
+  const auto [lowest, highest] = std::minmax_element(lags_us.begin(), lags_us.end());
+  text->Begin("sixfold_AuroraReplicaLagMinimum",
+              "Lowest replica lag of any reader, in milliseconds.");
+  text->Add({}, static_cast<double>(*lowest) / 1000);
+  text->Begin("sixfold_AuroraReplicaLagMaximum",
+              "Highest replica lag of any reader, in milliseconds.");
+  text->Add({}, static_cast<double>(*highest) / 1000);
+}
+
+void MetricsExporter::AddCapacityMetrics(MetricsText* text) const {
+  const auto add_each = [&](const auto& value_of) {
+    for (const auto& instance : instances_)
+      if (const auto range = config_.CapacityRangeOf(*config_.FindInstance(instance->id())))
+        text->Add({{"instance", instance->id()}},
+                  value_of(instance->page() ? instance->page()->capacity_acu : 0, *range));
+  };
+  text->Begin("sixfold_ServerlessDatabaseCapacity", "Capacity of a serverless instance, in ACUs.");
+  add_each([](double acu, const ServerlessConfig&) { return acu; });
+  text->Begin("sixfold_ACUUtilization",
+              "Capacity of a serverless instance, in percent of max_acu.");
+  add_each([](double acu, const ServerlessConfig& range) { return 100 * acu / range.max_acu; });
+}
+
+void MetricsExporter::AddRemoteReadMetrics(MetricsText* text) const {
+  using topology::RemoteReads;
+  const auto for_each_remote = [&](const auto& add) {
+    for (const auto& instance : instances_)
+      if (instance->page() && instance->page()->remote_reads.remote)
+        add(instance->id(), instance->page()->remote_reads);
+  };
+  const auto add_counter = [&](const char* name, const char* help, uint64_t RemoteReads::*value) {
+    text->Begin(name, help);
+    for_each_remote([&](const std::string& id, const RemoteReads& reads) {
+      text->Add({{"instance", id}}, static_cast<double>(reads.*value));
+    });
+  };
+  add_counter("sixfold_remote_cache_hits_total",
+              "Reads that the cache of a remote instance has answered.", &RemoteReads::cache_hits);
+  add_counter("sixfold_remote_cache_misses_total",
+              "Reads that a remote instance has sent to a read server.",
+              &RemoteReads::cache_misses);
+  add_counter("sixfold_remote_cache_bytes", "Memory that the cache of a remote instance uses.",
+              &RemoteReads::cache_bytes);
+  text->Begin("sixfold_remote_read_server",
+              "1 if the remote instance uses the read server of this AZ, otherwise 0.");
+  for_each_remote([&](const std::string& id, const RemoteReads& reads) {
+    for (size_t i = 0; i < config_.azs.size(); ++i)
+      text->Add({{"instance", id}, {"az", config_.azs[i].name}},
+                reads.read_server == i + 1 ? 1 : 0);
+  });
+}
+
+void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* text) const {
+  const bool paused = view_.DescribePause().explains_missing_processes;
+  text->Begin("sixfold_instance_ready",
+              "1 if the instance is ready to serve clients, otherwise 0.");
+  for (const auto& instance : instances_)
+    text->Add({{"instance", instance->id()}, {"az", instance->config().az}},
+              paused || instance->ready() ? 1 : 0);
+  text->Begin("sixfold_instance_writer", "1 if the instance is the writer, otherwise 0.");
+  for (const auto& instance : instances_)
+    text->Add({{"instance", instance->id()}},
+              (paused ? instance->id() == view_.writer() : instance->writer()) ? 1 : 0);
+  if (config_.engine_mode == EngineMode::kMultimaster) {
+    text->Begin("sixfold_instance_attached",
+                "1 if the instance is a writer that is connected to the coordinator, otherwise 0.");
+    for (const auto& instance : instances_)
+      text->Add({{"instance", instance->id()}}, instance->ready() && instance->page()->attached);
+  }
+  text->Begin("sixfold_DatabaseConnections", "Number of open client connections.");
+  for (const auto& instance : instances_)
+    if (instance->page())
+      text->Add({{"instance", instance->id()}}, static_cast<double>(instance->page()->sessions));
+  text->Begin("sixfold_AuroraReplicaLag",
+              "Time by which the reader lags behind the writer, in milliseconds.");
+  for (const auto& instance : instances_)
+    if (instance->page() && !instance->writer())
+      text->Add({{"instance", instance->id()}},
+                static_cast<double>(instance->page()->replica_lag_us) / 1000);
+  AddReplicaLagRange(text);
+  for (const CounterMetric& metric : kInstanceMetrics) {
+    text->Begin(metric.name, metric.help);
+    for (const auto& [id, answer] : replies.instances)
+      if (answer.is_object() && answer.contains(metric.counter))
+        text->Add({{"instance", id}}, answer.value(metric.counter, 0.0));
+  }
+  for (const GroupedMetric& metric : kGroupedInstanceMetrics) {
+    text->Begin(metric.name, metric.help);
+    for (const auto& [id, answer] : replies.instances) {
+      if (!answer.is_object() || !answer.contains(metric.group)) continue;
+      for (const auto& [member, counters] : answer[metric.group].items())
+        text->Add({{"instance", id}, {metric.label, member}}, counters.value(metric.counter, 0.0));
+    }
+  }
+}
+
+void MetricsExporter::AddVolumeMetrics(MetricsText* text) const {
+  if (const StorageStatus* sized = storage_.monitor().Newest()) {
+    text->Begin("sixfold_VolumeBytesUsed", "Disk space used by one copy of the volume, in bytes.");
+    text->Add({}, static_cast<double>(sized->bytes));
+    text->Begin("sixfold_volume_groups", "Number of protection groups in the volume.");
+    text->Add({}, static_cast<double>(sized->groups));
+  }
+  // A cluster pauses only while all its copies are healthy.
+  const bool paused = view_.DescribePause().explains_missing_processes;
+  text->Begin("sixfold_copy_healthy", "1 if the copy can acknowledge commits, otherwise 0.");
+  for (size_t i = 0; i < config_.azs.size(); ++i) {
+    const auto& last = storage_.monitor().last(i);
+    for (size_t slot = 0; last && slot < last->copies.size(); ++slot)
+      text->Add({{"az", config_.azs[i].name}, {"copy", fmt::format("{}", last->copies[slot].id)}},
+                paused || storage_.health().CanAcknowledge(i, slot) ? 1 : 0);
+  }
+  struct CopyMetric {
+    const char* name;
+    const char* help;
+    double (*of)(const CopyStatus& copy);
+  };
+  constexpr CopyMetric kMetrics[] = {
+      {"sixfold_copy_durable_lsn", "LSN up to which the copy's log is durable.",
+       [](const CopyStatus& copy) { return static_cast<double>(copy.durable_lsn); }},
+      {"sixfold_copy_shared_bytes", "Size of the files that the copy shares with other clusters.",
+       [](const CopyStatus& copy) { return static_cast<double>(copy.shared_bytes); }},
+      {"sixfold_copy_private_bytes",
+       "Size of the part of the copy's base store that is not shared.",
+       [](const CopyStatus& copy) { return static_cast<double>(copy.private_bytes); }},
+      {"sixfold_copy_corruptions_found_total",
+       "Number of corrupt log batches and rows found in the copy.",
+       [](const CopyStatus& copy) { return static_cast<double>(copy.corruptions_found); }},
+      {"sixfold_copy_corruptions_repaired_total",
+       "Number of corrupt log batches and rows repaired from other copies.",
+       [](const CopyStatus& copy) { return static_cast<double>(copy.corruptions_repaired); }}};
+  for (const CopyMetric& metric : kMetrics) {
+    text->Begin(metric.name, metric.help);
+    for (size_t i = 0; i < config_.azs.size(); ++i) {
+      const auto& last = storage_.monitor().last(i);
+      if (!last) continue;
+      for (const CopyStatus& copy : last->copies) {
+        text->Add({{"az", config_.azs[i].name}, {"copy", fmt::format("{}", copy.id)}},
+                  metric.of(copy));
+      }
+    }
+  }
+}
+
+void MetricsExporter::AddDiskMetrics(MetricsText* text) const {
+  const auto each_az = [&](std::string_view name, std::string_view help, const auto& add) {
+    text->Begin(name, help);
+    for (size_t i = 0; i < config_.azs.size(); ++i)
+      if (const auto& last = storage_.monitor().last(i)) add(config_.azs[i].name, *last);
+  };
+  const auto each_mount = [&](std::string_view name, std::string_view help, const auto& value) {
+    each_az(name, help, [&](const std::string& az, const StorageStatus& status) {
+      for (const DiskStatus& disk : status.disks)
+        text->Add({{"az", az}, {"path", disk.path}}, static_cast<double>(std::invoke(value, disk)));
+    });
+  };
+  each_mount(
+      "sixfold_mount_up", "1 if the mount is present, and 0 if it is missing or empty.",
+      [](const DiskStatus& disk) { return disk.state != "missing" && disk.state != "empty"; });
+  each_mount("sixfold_mount_groups", "Number of protection groups on the mount.",
+             &DiskStatus::groups);
+  each_mount("sixfold_mount_data_bytes", "Size of the protection groups on the mount.",
+             &DiskStatus::bytes);
+  each_az("sixfold_moved_groups_total", "Number of protection groups moved between mounts.",
+          [&](const std::string& az, const StorageStatus& status) {
+            text->Add({{"az", az}}, static_cast<double>(status.moved_groups));
+          });
+  each_az("sixfold_moved_bytes_total", "Bytes that moves of protection groups copied or verified.",
+          [&](const std::string& az, const StorageStatus& status) {
+            text->Add({{"az", az}}, static_cast<double>(status.moved_bytes));
+          });
+}
+
+void MetricsExporter::AddProcessMetrics(MetricsText* text) const {
+  std::vector<std::pair<std::string, ProcessUsage>> processes;
+  for (const auto& [name, pid] : supervisor_.LocalProcesses())
+    if (const auto usage = UsageOf(pid)) processes.emplace_back(name, *usage);
+  text->Begin("sixfold_process_cpu_seconds_total",
+              "User and system CPU time of the process, in seconds.");
+  for (const auto& [name, usage] : processes)
+    text->Add({{"process", name}}, static_cast<double>(usage.cpu_ms) / 1000);
+  text->Begin("sixfold_process_resident_bytes",
+              "Resident memory of the process, including shared memory, in bytes.");
+  for (const auto& [name, usage] : processes)
+    text->Add({{"process", name}}, static_cast<double>(usage.resident_bytes));
+}
+
+void MetricsExporter::AddOsMetrics(MetricsText* text) const {
+  const OsSample* const sample = os_metrics_.sample();
+  if (sample == nullptr) return;
+  const auto memory_bytes = [sample](const char* name) {
+    const auto found = sample->memory.find(name);
+    return found == sample->memory.end() ? 0.0 : 1024 * static_cast<double>(found->second);
+  };
+  if (const auto percent = os_metrics_.used_cpu_percent()) {
+    text->Begin("sixfold_CPUUtilization", "Utilization of all CPUs of the host, in percent.");
+    text->Add({}, *percent);
+  }
+  text->Begin("sixfold_FreeableMemory", "Available memory of the host, in bytes.");
+  text->Add({}, memory_bytes("MemAvailable"));
+  text->Begin("sixfold_SwapUsage", "Swap space in use, in bytes.");
+  text->Add({}, memory_bytes("SwapTotal") - memory_bytes("SwapFree"));
+  std::optional<uint64_t> lowest;
+  for (const FileSystemUsage& file_system : sample->file_systems) {
+    if (file_system.path != config_.data_dir) {
+      lowest = std::min(lowest.value_or(file_system.free_bytes), file_system.free_bytes);
+      continue;
+    }
+    text->Begin("sixfold_FreeLocalStorage", "Free space for logs and temporary files, in bytes.");
+    text->Add({}, static_cast<double>(file_system.free_bytes));
+  }
+  if (!lowest) return;
+  text->Begin("sixfold_AuroraVolumeBytesLeftTotal",
+              "Free space on the fullest disk that holds a copy, in bytes.");
+  text->Add({}, static_cast<double>(*lowest));
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,40 @@
+// EngineParameters knows which system variables exist and which values they accept. It asks
+// sixfold-compute, which it runs as a short job, so it needs no running instance. All methods run
+// on the event loop's thread.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/control/store/operations/backup_jobs.h"
+
+namespace sixfold::control {
+
+class EngineParameters {
+ public:
+  struct Description {
+    std::string json;                     // The array that GET /v1/engine_parameters returns.
+    std::map<std::string, bool> dynamic;  // Tells for each name whether a change applies at once.
+  };
+
+  /// `loop` must outlive the object. The jobs write their errors to the log directory of `owner`.
+  EngineParameters(EventLoop& loop, const ClusterConfig& owner, const std::string& program_dir);
+
+  /// Describes all parameters. Only the first call runs a job.
+  void Describe(const ResultCallback<const Description*>& done);
+  /// Validates values. `done` receives the warnings about those that will have no effect, or
+  /// InvalidArgument.
+  void Check(const TextMap& values, const ResultCallback<std::vector<std::string>>& done);
+
+ private:
+  void Run(const std::string& argument, ResultCallback<std::string> done);
+
+  const std::string program_;
+  const std::string log_file_;
+  ShortJobs jobs_;
+  std::optional<Description> description_;
+};
+
+}  // namespace sixfold::control

@@ -1,0 +1,48 @@
+#include "core/control/fleet/groups/group_users.h"
+
+#include "core/control/fleet/lifecycle/runtime_clusters.h"
+
+namespace sixfold::control {
+namespace {
+
+void AddGroupUsers(const ClusterConfig& cluster, GroupUsers& users) {
+  const auto add = [&users](ParameterGroupType type, const std::string& group, std::string user) {
+    users.by_group[{type, group.empty() ? kDefaultParameterGroup : group}].push_back(
+        std::move(user));
+  };
+  add(ParameterGroupType::kCluster, cluster.parameter_group, cluster.id);
+  for (const InstanceConfig& instance : cluster.instances)
+    add(ParameterGroupType::kInstance, instance.parameter_group, cluster.id + "/" + instance.id);
+}
+
+}  // namespace
+
+GroupUsers FindGroupUsers(const RuntimeClusters& clusters) {
+  GroupUsers users;
+  AddGroupUsers(clusters.owner(), users);
+  if (!clusters.catalog().known())
+    users.problem = Unavailable("the records of the run-time clusters have not been read yet");
+  for (const auto& [id, record] : clusters.catalog().records()) {
+    if (record.state == ClusterState::kDeleting) continue;
+    const auto config = clusters.specs().Find(id);
+    if (config.ok())
+      AddGroupUsers((*config)->config, users);
+    else
+      users.problem = Unavailable("cluster {}: {}", id, MessageOf(config.status()));
+  }
+  return users;
+}
+
+void DeliverParametersToAll(const RuntimeClusters& clusters, std::function<void()> done) {
+  // A cluster that stops destroys its callback without running it. Both release the reference.
+  const std::shared_ptr<void> pending(nullptr, [done = std::move(done)](void*) { done(); });
+  const auto deliver = [&](const std::string& id) {
+    if (ManagedCluster* const cluster = clusters.FindRunning(id))
+      cluster->DeliverParameters(
+          [held = std::make_shared<std::shared_ptr<void>>(pending)] { held->reset(); });
+  };
+  deliver(clusters.owner().id);
+  for (const auto& [id, record] : clusters.catalog().records()) deliver(id);
+}
+
+}  // namespace sixfold::control

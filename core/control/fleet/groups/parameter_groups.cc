@@ -1,0 +1,171 @@
+#include "core/control/fleet/groups/parameter_groups.h"
+
+#include <fmt/ranges.h>
+
+#include "core/control/fleet/groups/group_users.h"
+#include "core/control/fleet/lifecycle/runtime_clusters.h"
+#include "core/control/monitoring/events/event_history.h"
+
+namespace sixfold::control {
+namespace {
+
+Status CheckIsNotDefaultGroup(const ParameterGroupId& id) {
+  if (id.name != kDefaultParameterGroup) return OkStatus();
+  return InvalidArgument("{} is a default group and cannot be changed; create a group of your own",
+                         id.Label());
+}
+
+/// Refuses to remove a name that neither the group nor the engine has, since it is probably
+/// misspelled.
+Status CheckRemovedNames(const GroupChange& change, const ParameterGroup& group,
+                         const EngineParameters::Description& engine) {
+  for (const auto& [name, value] : change.parameters)
+    if (!value && !group.parameters.contains(name) && !engine.dynamic.contains(name))
+      return InvalidArgument("parameter {}: there is no parameter of that name", name);
+  return OkStatus();
+}
+
+ChangeSummary SummaryOfGroupChange(std::vector<ParameterChange> changes,
+                                   const EngineParameters::Description& engine,
+                                   std::vector<std::string> warnings) {
+  ParameterFindings findings{.warnings = std::move(warnings)};
+  for (const auto& [name, dynamic] : engine.dynamic)
+    if (!dynamic) findings.static_names.push_back(name);
+  ConfigChange change;
+  change.parameters = std::move(changes);
+  change.DescribeParameters(findings);
+  return {change.applied, change.pending, change.warnings};
+}
+
+}  // namespace
+
+/// Holds a creation or a modification while it passes through validation and the store.
+struct ParameterGroups::Request {
+  ParameterGroupId id;
+  std::optional<std::string> source;  // Set if the group is new.
+  GroupChange change;
+  ChangeCallback done;
+  const EngineParameters::Description* engine = nullptr;
+  std::vector<std::string> warnings = {};
+  std::vector<ParameterChange> changed = {};
+};
+
+ParameterGroups::ParameterGroups(RuntimeClusters& clusters)
+    : clusters_(clusters),
+      store_(clusters.resources()),
+      engine_(clusters.loop(), clusters.owner(), clusters.program_dir()) {}
+
+void ParameterGroups::Describe(const std::optional<ParameterGroupId>& only,
+                               const ResultCallback<Descriptions>& done) {
+  store_.Refresh([this, only, done](const Status& status) {
+    if (!status.ok()) return done(status);
+    done(DescriptionsOf(only ? std::set{*only} : AllIds()));
+  });
+}
+
+std::set<ParameterGroupId> ParameterGroups::AllIds() const {
+  std::set<ParameterGroupId> ids;
+  for (const auto type : {ParameterGroupType::kCluster, ParameterGroupType::kInstance}) {
+    const ParameterGroupId default_group{type, kDefaultParameterGroup};
+    ids.insert(default_group);
+    for (const auto& [name, record] : store_.List(default_group.Kind())) ids.insert({type, name});
+  }
+  return ids;
+}
+
+StatusOr<ParameterGroups::Descriptions> ParameterGroups::DescriptionsOf(
+    const std::set<ParameterGroupId>& ids) const {
+  GroupUsers users = FindGroupUsers(clusters_);
+  Descriptions descriptions;
+  for (const ParameterGroupId& id : ids) {
+    ASSIGN_OR_RETURN(ParameterGroup group, FindParameterGroup(store_, id));
+    descriptions.push_back({id, std::move(group), std::move(users.by_group[id])});
+  }
+  return descriptions;
+}
+
+void ParameterGroups::Create(const ParameterGroupId& id, const std::string& source,
+                             const GroupChange& change, const ChangeCallback& done) {
+  if (const Status valid = CheckNewGroupName(id.name); !valid.ok()) return done(valid);
+  Validate(std::make_shared<Request>(
+      Request{id, source.empty() ? kDefaultParameterGroup : source, change, done}));
+}
+
+void ParameterGroups::Modify(const ParameterGroupId& id, const GroupChange& change,
+                             const ChangeCallback& done) {
+  if (const Status own = CheckIsNotDefaultGroup(id); !own.ok()) return done(own);
+  Validate(std::make_shared<Request>(Request{id, std::nullopt, change, done}));
+}
+
+void ParameterGroups::Validate(const std::shared_ptr<Request>& request) {
+  if (const Status sizes = request->change.CheckSizes(); !sizes.ok()) return request->done(sizes);
+  const auto on_checked = [this, request](const StatusOr<std::vector<std::string>>& warnings) {
+    if (!warnings.ok()) return request->done(warnings.status());
+    request->warnings = *warnings;
+    store_.Update(
+        request->id.Kind(),
+        [this, request](Resources& records) { return Apply(*request, records); },
+        [this, request](const Status& stored) { Complete(*request, stored); });
+  };
+  engine_.Describe([this, request, on_checked](const auto& engine) {
+    if (!engine.ok()) return request->done(engine.status());
+    request->engine = *engine;
+    engine_.Check(request->change.NewValues(), on_checked);
+  });
+}
+
+Status ParameterGroups::Apply(Request& request, Resources& records) const {
+  const ParameterGroupId& id = request.id;
+  if (request.source && records.contains(id.name))
+    return AlreadyExists("{} already exists", id.Label());
+  ASSIGN_OR_RETURN(ParameterGroup group,
+                   FindParameterGroup(store_, {id.type, request.source.value_or(id.name)}));
+  RETURN_IF_ERROR(CheckRemovedNames(request.change, group, *request.engine));
+  if (request.source) {
+    group.description.clear();
+    group.tags.clear();
+  }
+  request.changed = request.change.ApplyTo(group);
+  records[id.name] = EncodeParameterGroup(group);
+  return OkStatus();
+}
+
+void ParameterGroups::Complete(const Request& request, const Status& stored) const {
+  if (!stored.ok()) return request.done(stored);
+  if (request.source) RecordEvent(request.id, EventCategory::kCreation, "created");
+  for (const ParameterChange& change : request.changed)
+    RecordEvent(request.id, EventCategory::kConfigurationChange,
+                change.value ? fmt::format("changed: {} is set to {}", change.name, *change.value)
+                             : fmt::format("changed: {} is reset", change.name));
+  const ChangeSummary summary =
+      SummaryOfGroupChange(request.changed, *request.engine, request.warnings);
+  if (request.source || request.changed.empty()) return request.done(summary);
+  DeliverParametersToAll(clusters_, [done = request.done, summary] { done(summary); });
+}
+
+void ParameterGroups::Delete(const ParameterGroupId& id, const StatusCallback& done) {
+  if (const Status own = CheckIsNotDefaultGroup(id); !own.ok()) return done(own);
+  const auto erase = [this, id](Resources& records) {
+    if (records.erase(id.name) == 0) return FindParameterGroup(store_, id).status();
+    GroupUsers users = FindGroupUsers(clusters_);
+    if (!users.by_group[id].empty())
+      return FailedPrecondition("{} is in use by {}; assign another group first", id.Label(),
+                                fmt::join(users.by_group[id], ", "));
+    return WithContext(users.problem, "cannot tell whether the group is in use");
+  };
+  store_.Update(id.Kind(), erase, [this, id, done](const Status& status) {
+    if (status.ok()) RecordEvent(id, EventCategory::kDeletion, "deleted");
+    done(status);
+  });
+}
+
+void ParameterGroups::RecordEvent(const ParameterGroupId& id, EventCategory category,
+                                  const std::string& what) const {
+  const EventSource source = id.type == ParameterGroupType::kCluster
+                                 ? EventSource::kClusterParameterGroup
+                                 : EventSource::kParameterGroup;
+  clusters_.events().Record(/*cluster=*/"", source, id.name, category,
+                            fmt::format("The {} was {}.", id.Label(), what));
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,181 @@
+#include "core/control/fleet/import/file_import.h"
+
+#include <unistd.h>
+
+#include "core/base/disk/text_file.h"
+#include "core/base/log.h"
+#include "core/control/cluster/reconfigure/config_change.h"
+#include "core/control/fleet/import/legacy_import.h"
+#include "core/control/host/supervisor/process_table.h"
+#include "core/control/store/spec/host_record.h"
+#include "core/control/store/spec/port_assignment.h"
+#include "core/control/store/spec/scaled_readers.h"
+#include "core/control/store/spec/spec_change.h"
+#include "core/control/store/spec/spec_merge.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr char kStartedKey[] = "file/started";
+
+/// Returns true if the layout of the storage or of the hosts differs in a way that needs a stop.
+bool ChangesLayout(const ClusterConfig& before, const ClusterConfig& file) {
+  ClusterConfig former = file, current = file;
+  former.azs = before.azs;
+  former.hosts = before.hosts;
+  former.full_copies = before.full_copies;
+  former.instances = current.instances = {};
+  return !CompareClusters(former, current).ok();
+}
+
+/// Each host knows where its own logs are, even if another host's file has become the spec.
+void KeepLocalLogMounts(const HostFile& file, ClusterSpec& spec) {
+  for (const AzConfig& az : file.first().azs) {
+    const SpecValue& own = MemberOf(file.spec()["azs"], az.name)["mounts"];
+    SpecValue mounts = MemberOf(MemberOf(spec["azs"], az.name), "mounts");
+    for (size_t i = 0; file.first().IsLocal(az) && i < std::min(own.size(), kMountsWithLogs); ++i)
+      mounts[i] = own[i];
+    spec.PatchEntry("azs", az.name, {{"mounts", mounts}});
+  }
+}
+
+}  // namespace
+
+FileImport::FileImport(SpecCatalog& specs, ControlState& state, const EncryptionConfig& master_key)
+    : specs_(specs),
+      state_(state),
+      file_(specs.file()),
+      id_(file_.first().id),
+      previous_(specs.LastAppliedFile()),
+      request_(ReadTextFile(ApplyAtStartFile(file_.first()))),
+      applies_edits_(MustApplyEdits(master_key)),
+      recovered_(Recover()) {}
+
+bool FileImport::MustApplyEdits(const EncryptionConfig& master_key) const {
+  const auto before = previous_.ok() ? previous_->Cluster(id_) : previous_.status();
+  if (!before.ok()) return false;
+  const ClusterConfig& now = file_.first();
+  if (request_.ok() || before->data_dir != now.data_dir) return true;
+  if (AnyProcessAlive(state_.Processes().value_or(RecordedProcesses()))) return false;
+  return !state_.Get(kStartedKey).value_or("") || ChangesLayout(*before, now) ||
+         (before->encryption != now.encryption && master_key == now.encryption);
+}
+
+std::optional<MountSpec> FileImport::Recover() const {
+  if (!absl::IsNotFound(specs_.Read(id_).status())) return NewerOnMounts(file_.first());
+  if (auto legacy = LegacyRevision(state_, id_)) return MountSpec{.stored = *std::move(legacy)};
+  return FindSpecOnMounts(file_.first(), /*volume=*/"", /*count=*/1);
+}
+
+std::optional<MountSpec> FileImport::NewerOnMounts(const ClusterConfig& cluster) const {
+  const auto stored = specs_.Read(cluster.id);
+  if (cluster.is_multi_host() || !stored.ok() ||
+      AnyProcessAlive(state_.Processes().value_or(RecordedProcesses())))
+    return std::nullopt;
+  // A single disk may come from an earlier cluster with this ID.
+  auto found = FindSpecOnMounts(cluster, stored->volume, LocalLogMounts(cluster).size() / 2 + 1);
+  if (!found || found->generation <= specs_.store().Find(kSpecPrefix + cluster.id)->generation)
+    return std::nullopt;
+  log::Warning("cluster {}: the store was rolled back; using the newer configuration on the mounts",
+               cluster.id);
+  found->stored.master_password = stored->master_password;
+  for (const char* key : kKeysWithSecrets) {
+    found->stored.spec.Set(key, stored->spec[key]);
+    found->stored.applied_file.Set(key, stored->applied_file[key]);
+  }
+  return found;
+}
+
+Status FileImport::MergeEdits(const ClusterSpec& base, StoredSpec& stored) const {
+  const auto before = file_.Define(id_, stored);
+  MergedSpec merged = MergeSpecs(base, file_.spec(), WithoutScaledReaders(stored.spec));
+  // A copy of a cluster must not keep a mount of the original that a command has added.
+  for (SpecDifference& difference : CompareWithFile(merged.spec, file_.spec()))
+    if (base["azs"] != file_.spec()["azs"] && difference.path.starts_with("azs."))
+      merged.conflicts.push_back(std::move(difference));
+  if (!merged.conflicts.empty() && request_.value_or("") != "force")
+    return FailedPrecondition(
+        "cluster {}: the edits in {} conflict with changes that commands have made to: {}. {} "
+        "shows the last values. Undo the edits, or complete the file and run `sixfoldctl apply "
+        "--at-next-start --force`",
+        id_, file_.path(), DescribePaths(merged.conflicts),
+        recovered_ ? "The file " + id_ + ".spec on each mount" : file_.first().AppliedConfigFile());
+  if (before.ok()) {
+    SetScaledReaders(merged.spec, ScaledReaders(before->config));
+    if (merged.spec["first_port"] == stored.spec["first_port"])
+      AssignPorts(merged.spec, before->config);
+  }
+  stored.applied_file = MergeSpecs(base, file_.spec(), stored.applied_file).spec;
+  stored.spec = std::move(merged.spec);
+  return OkStatus();
+}
+
+StatusOr<DefinedCluster> FileImport::Choose() const {
+  RETURN_IF_ERROR(CheckReservedNames(file_.spec()));
+  StatusOr<StoredSpec> stored = specs_.Read(id_);
+  if (absl::IsNotFound(stored.status())) {
+    stored = recovered_ ? recovered_->stored
+                        : StoredSpec{.spec = file_.spec(), .applied_file = file_.spec()};
+    if (recovered_) RETURN_IF_ERROR(MergeEdits(recovered_->stored.applied_file, *stored));
+  } else {
+    RETURN_IF_ERROR(stored.status());
+    if (recovered_ && !file_.first().is_multi_host()) stored = recovered_->stored;
+    if (applies_edits_) RETURN_IF_ERROR(MergeEdits(SpecInFile(*previous_, id_), *stored));
+    if (is_first_use()) KeepLocalLogMounts(file_, stored->spec);
+  }
+  // A host that has been added again starts from its file, until it has read the store.
+  const bool rejoins = file_.first().is_multi_host() &&
+                       MemberOf(stored->spec["hosts"], file_.first().this_host).is_null();
+  if (rejoins && !specs_.store().Matches(kSpecPrefix + id_)) stored->spec = file_.spec();
+  ASSIGN_OR_RETURN(DefinedCluster cluster, file_.Define(id_, *std::move(stored)));
+  if (applies_edits_ && !rejoins &&
+      specs_.Read(id_).value_or(cluster.stored).spec["hosts"] != cluster.stored.spec["hosts"]) {
+    const StoreEntries none;
+    StoreTransaction trial(none);
+    RETURN_IF_ERROR(ShareHosts(specs_, cluster.config, SystemClock(), trial));
+  }
+  return cluster;
+}
+
+Status FileImport::AddTo(StoreTransaction& transaction, const Clock& clock) {
+  if (ReadHostRecords(specs_.store())[file_.first().this_host].departed) return OkStatus();
+  for (const std::string& id : specs_.Ids()) {
+    const auto cluster = specs_.Find(id);
+    if (id == id_ || !cluster.ok()) continue;
+    if (const auto newer = NewerOnMounts((*cluster)->config))
+      PutSpec(transaction, id, newer->stored, newer->generation);
+  }
+  const auto before = specs_.Read(id_);
+  const auto chosen = Choose();
+  if (!chosen.ok() && before.ok()) {  // Other hosts have changed the spec while this one was down.
+    log::Error("{} is not applied: {}", file_.path(), MessageOf(chosen.status()));
+    applies_edits_ = false;
+    return OkStatus();
+  }
+  RETURN_IF_ERROR(chosen.status());
+  PutSpec(transaction, id_, chosen->stored, recovered_ ? recovered_->generation : 0);
+  if (!before.ok() || before->spec["hosts"] == chosen->stored.spec["hosts"]) return OkStatus();
+  return ShareHosts(specs_, chosen->config, clock, transaction);
+}
+
+void FileImport::Finish() {
+  const auto differences =
+      CompareSpecs(specs_.Read(id_).value_or(StoredSpec()).applied_file, file_.spec());
+  if (!differences.empty())
+    log::Warning(
+        "{} differs from the file that was last applied to cluster {} in: {}. This has no effect "
+        "until you run `sixfoldctl apply`",
+        file_.path(), id_, DescribePaths(differences));
+  if (applies_edits_ && previous_->text != file_.text()) {
+    log::Info("cluster {}: applied the edits in {}", id_, file_.path());
+    state_.Delete(kStartedKey).IgnoreError();
+  }
+  if (applies_edits_ || is_first_use() || differences.empty()) specs_.SetAppliedFile(file_);
+  if (request_.ok()) ::unlink(ApplyAtStartFile(file_.first()).c_str());
+}
+
+void FileImport::RecordStarted() {
+  if (!state_.Get(kStartedKey).value_or("")) state_.Put(kStartedKey, "1").IgnoreError();
+}
+
+}  // namespace sixfold::control

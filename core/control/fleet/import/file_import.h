@@ -1,0 +1,71 @@
+// FileImport decides what a starting sixfoldd takes from its configuration file. A deployment
+// without a spec imports the file. Later starts use the stored spec and only warn of edits, except
+// in these cases, in which `sixfoldctl apply` cannot help:
+//
+// - The cluster has not come up since a start last took the file.
+// - `sixfoldctl apply --at-next-start` has asked for it.
+// - No process runs, and the edits say where the data is or how it is opened: they change data_dir,
+//   the master key, or a key that cannot be changed while the cluster runs.
+//
+// The edits since this host last applied the file are then merged into the spec.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "core/base/clock.h"
+#include "core/base/status.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/config/services/encryption_config.h"
+#include "core/control/store/spec/cluster_spec.h"
+#include "core/control/store/spec/host_file.h"
+#include "core/control/store/spec/mount_specs.h"
+#include "core/control/store/spec/spec_catalog.h"
+#include "core/control/store/spec/stored_spec.h"
+#include "core/control/store/state/control_state.h"
+#include "core/control/store/store_entry.h"
+
+namespace sixfold::control {
+
+/// Returns the file that requests the merge. If it contains "force", the edits win conflicts.
+inline std::string ApplyAtStartFile(const ClusterConfig& cluster) {
+  return cluster.data_dir + "/apply-at-next-start";
+}
+
+class FileImport {
+ public:
+  /// The references must outlive the object. `master_key` is the one that has unlocked the cluster.
+  FileImport(SpecCatalog& specs, ControlState& state, const EncryptionConfig& master_key);
+
+  /// Returns true if this host has never used the store.
+  bool is_first_use() const { return !previous_.ok(); }
+
+  /// Returns the first cluster as it should be, given what this host knows of the store.
+  StatusOr<DefinedCluster> Choose() const;
+  /// Adds the result of Choose() to a transaction.
+  Status AddTo(StoreTransaction& transaction, const Clock& clock);
+  /// Records what was imported, once that is in the store, and warns of edits that were not.
+  void Finish();
+  /// Records that the cluster has come up.
+  void RecordStarted();
+
+ private:
+  bool MustApplyEdits(const EncryptionConfig& master_key) const;
+  /// Returns the spec of the first cluster if the store has lost it or has an older one.
+  std::optional<MountSpec> Recover() const;
+  /// Returns the spec on a cluster's mounts if it shows that the store of a single host has been
+  /// rolled back.
+  std::optional<MountSpec> NewerOnMounts(const ClusterConfig& cluster) const;
+  Status MergeEdits(const ClusterSpec& base, StoredSpec& stored) const;
+
+  SpecCatalog& specs_;
+  ControlState& state_;
+  const HostFile file_;
+  const std::string id_;
+  const StatusOr<Config> previous_;      // The file that this host last applied.
+  const StatusOr<std::string> request_;  // The contents of ApplyAtStartFile().
+  bool applies_edits_;
+  const std::optional<MountSpec> recovered_;
+};
+
+}  // namespace sixfold::control

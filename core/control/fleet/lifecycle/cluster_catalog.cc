@@ -1,0 +1,111 @@
+#include "core/control/fleet/lifecycle/cluster_catalog.h"
+
+#include "core/base/check.h"
+#include "core/base/log.h"
+#include "core/control/store/json_struct.h"
+#include "core/control/store/spec/host_record.h"
+#include "core/control/store/spec/stored_spec.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr char kHostProgressPrefix[] = "lifecycle/hosts/";
+
+}  // namespace
+
+ClusterCatalog::ClusterCatalog(StoreReplica& store, std::function<void()> on_change)
+    : store_(store) {
+  Load();
+  store_.Watch("lifecycle/", [this, on_change = std::move(on_change)] {
+    Load();
+    on_change();
+  });
+}
+
+void ClusterCatalog::Load() {
+  for (const auto& [host, text] : store_.List(kHostProgressPrefix))
+    if (auto progress = ParseStruct<ProgressByVolume>(text, host); progress.ok())
+      progress_[host] = *std::move(progress);
+  for (const auto& [name, host] : ReadHostRecords(store_))
+    if (host.departed) progress_.erase(name);
+  const auto stored = store_.List(kClusterRecordPrefix);
+  std::erase_if(records_, [&stored](const auto& entry) { return !stored.contains(entry.first); });
+  for (const auto& [id, text] : stored) {
+    auto record = ParseClusterRecord(id, text);
+    if (record.ok()) {
+      AddProgress(records_[id] = *std::move(record));
+    } else {
+      log::Error("{}; the cluster is left as it is", MessageOf(record.status()));
+    }
+  }
+}
+
+void ClusterCatalog::AddProgress(ClusterRecord& record) const {
+  for (const auto& [host, by_volume] : progress_) {
+    const auto found = by_volume.find(record.volume);
+    if (found == by_volume.end()) continue;
+    const HostProgress& progress = found->second;
+    if (progress.prepared) record.prepared_hosts.insert(host);
+    if (progress.step == StepOf(record)) record.reports[host] = progress.problem;
+    if (!progress.origin_warning.empty()) record.origin_warning = progress.origin_warning;
+  }
+}
+
+const ClusterRecord* ClusterCatalog::Find(const std::string& id, const std::string& volume) const {
+  const auto found = records_.find(id);
+  return found != records_.end() && found->second.volume == volume ? &found->second : nullptr;
+}
+
+StoreReplica::Change ClusterCatalog::ChangeRecord(
+    const std::string& id, const std::string& volume,
+    std::function<Status(ClusterRecord& record)> modify) const {
+  return [=, this](StoreTransaction& transaction) {
+    if (Find(id, volume) == nullptr) return NotFound("cluster {} has been deleted", id);
+    ClusterRecord record = records_.at(id);
+    RETURN_IF_ERROR(modify(record));
+    PutRecord(transaction, record);
+    return OkStatus();
+  };
+}
+
+StoreReplica::Change ClusterCatalog::ChangeProgress(
+    const std::string& host, const std::string& volume,
+    std::function<void(HostProgress& progress)> modify) const {
+  return [=, this](StoreTransaction& transaction) {
+    ProgressByVolume all = progress_.contains(host) ? progress_.at(host) : ProgressByVolume(), kept;
+    modify(all[volume]);
+    for (const auto& [id, record] : records_) kept.insert(all.extract(record.volume));
+    PutProgress(transaction, host, kept);
+    return OkStatus();
+  };
+}
+
+StoreReplica::Change ClusterCatalog::Erase(const std::string& id, const std::string& volume) const {
+  return [=, this](StoreTransaction& transaction) {
+    if (Find(id, volume) == nullptr) return OkStatus();
+    transaction.Delete(kClusterRecordPrefix + id);
+    transaction.Delete(kSpecPrefix + id);
+    transaction.ReleaseCluster(id);
+    return OkStatus();
+  };
+}
+
+void ClusterCatalog::PutRecord(StoreTransaction& transaction, const ClusterRecord& record) {
+  transaction.Put(kClusterRecordPrefix + record.id, EncodeClusterRecord(record));
+}
+
+void ClusterCatalog::PutProgress(StoreTransaction& transaction, const std::string& host,
+                                 const ProgressByVolume& progress) {
+  transaction.Put(kHostProgressPrefix + host, EncodeStruct(progress));
+}
+
+void StoreUpdater::Update(StoreReplica::Change change, StatusCallback done) {
+  CHECK(!std::exchange(busy_, true));
+  store_.Update(std::move(change),
+                lifetime_.Guard([this, done = std::move(done)](const Status& status) {
+                  busy_ = false;
+                  if (done) done(status);
+                }));
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,438 @@
+#include "core/control/fleet/lifecycle/cluster_lifecycle.h"
+
+#include <absl/strings/ascii.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "core/base/disk/file_system.h"
+#include "core/base/json_text.h"
+#include "core/base/random.h"
+#include "core/base/uuid.h"
+#include "core/cluster/config/feature_conflicts.h"
+#include "core/control/cluster/pause/pause_controller.h"
+#include "core/control/cluster/view/cluster_view.h"
+#include "core/control/fleet/lifecycle/cloned_volume.h"
+#include "core/control/fleet/lifecycle/cluster_directories.h"
+#include "core/control/fleet/lifecycle/cluster_modification.h"
+#include "core/control/fleet/lifecycle/cluster_summary.h"
+#include "core/control/fleet/lifecycle/create_cluster_task.h"
+#include "core/control/fleet/lifecycle/delete_cluster_task.h"
+#include "core/control/fleet/lifecycle/restored_volume.h"
+#include "core/control/fleet/lifecycle/switch_cluster_task.h"
+#include "core/control/store/resources/parameter_group.h"
+#include "core/control/store/spec/cluster_patch.h"
+#include "core/control/store/state/master_password_file.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr char kStopClusterKind[] = "stop_cluster";
+constexpr char kStartClusterKind[] = "start_cluster";
+constexpr size_t kMaxIdentifierBytes = 63;
+constexpr uint64_t kValidationJobTimeoutMs = 100'000;
+
+/// `key` is the master key of the new cluster, which may be the only one that opens the backup.
+std::string PlanRestoreRequest(const RestorePoint& point, bool live, const EncryptionConfig& key) {
+  nlohmann::json request{{"job", "plan_restore"}};
+  if (key.enabled())
+    request["encryption"] = {{"key_file", key.key_file},
+                             {"kms_key", key.kms_key},
+                             {"vault_key", key.vault_key},
+                             {"vault_address", key.vault_address},
+                             {"vault_token_file", key.vault_token_file},
+                             {"vault_mount", key.vault_mount}};
+  if (point.snapshot) request["snapshot"] = *point.snapshot;
+  if (point.time_us) request["time_us"] = *point.time_us;
+  if (point.latest) request["latest"] = true;
+  if (!point.url.empty()) request["url"] = (point.url[0] == '/' ? "file://" : "") + point.url;
+  if (!point.backup_source.empty()) request["source"] = point.backup_source;
+  if (live) request["live"] = true;
+  return FormatJsonLossy(request);
+}
+
+Status CheckDeletionKeepsSnapshots(RuntimeClusters& clusters, const DeleteClusterRequest& request) {
+  if (const auto cluster = clusters.LoadCluster(request.id);
+      cluster.ok() && !request.skip_final_snapshot)
+    RETURN_IF_ERROR(CheckBackupOutlivesCluster(cluster->config));
+  return CheckDataDirHasNoSnapshots(clusters.owner(), request.id);
+}
+
+/// Returns AlreadyExists if the result of the job `list` has a snapshot with this name.
+Status CheckSnapshotIsNew(const StatusOr<std::string>& listing, const std::string& name) {
+  RETURN_IF_ERROR(WithContext(listing.status(), "no final snapshot can be taken"));
+  auto json = TryParseJsonText(*listing);
+  if (!json.is_object()) return OkStatus();
+  for (const auto& snapshot : json["snapshots"])
+    if (snapshot.contains("name") && snapshot["name"] == name)
+      return AlreadyExists("snapshot {} already exists; choose another name", name);
+  return OkStatus();
+}
+
+/// Returns the checked overrides of a new cluster, without the master password.
+StatusOr<ClusterOverrides> OverridesOf(const NewClusterRequest& request, bool has_data) {
+  ClusterPatch patch = TryParseJsonText<ClusterPatch>(request.config);
+  RETURN_IF_ERROR(CheckNewClusterPatch(patch));
+  for (const auto& [key, value] : patch.items())
+    if (has_data && (key == "master_password" || std::ranges::count(kInitialDataKeys, key) != 0))
+      return InvalidArgument(
+          "{}: a restored or cloned cluster keeps the accounts and databases of its source; omit "
+          "this key, and change the password afterwards if you need to",
+          key);
+  patch.erase("master_password");
+  return ClusterOverrides{request.inherit_all, has_data, patch};
+}
+
+FeatureSet RequestedFeatures(const NewClusterRequest& request) {
+  const auto patch = TryParseJsonText(request.config);
+  const nlohmann::json::json_pointer window("/settings/backtrack_window_s");
+  if (patch.contains(window) && patch[window].is_number() && patch[window] != 0)
+    return {Feature::kBacktrackWindow};
+  return {};
+}
+
+/// Returns the parameters of a new cluster that a request sets.
+std::vector<ParameterChange> RequestedParameters(const NewClusterRequest& request,
+                                                 const ClusterConfig& cluster) {
+  const ClusterPatch patch = ParseJsonText<ClusterPatch>(request.config);
+  std::vector<ParameterChange> changes;
+  for (const auto& [name, value] : cluster.parameters)
+    if (patch.contains("parameters")) changes.push_back({"", name, value});
+  for (const InstanceConfig& instance : cluster.instances)
+    for (const auto& [name, value] : instance.parameters)
+      if (patch.contains("instances")) changes.push_back({instance.id, name, value});
+  return changes;
+}
+
+}  // namespace
+
+Status CheckIdentifier(std::string_view what, const std::string& text) {
+  const auto allowed = [](char c) { return absl::ascii_isalnum(c) || c == '-' || c == '_'; };
+  if (text.size() <= kMaxIdentifierBytes && absl::ascii_isalpha(text[0]) &&
+      std::ranges::all_of(text, allowed))
+    return OkStatus();
+  return InvalidArgument(
+      "invalid {} \"{}\": expected a letter followed by letters, digits, hyphens or underscores, "
+      "with at most {} characters",
+      what, text, kMaxIdentifierBytes);
+}
+
+ClusterLifecycle::ClusterLifecycle(RuntimeClusters& clusters, Operations& operations)
+    : clusters_(clusters), operations_(operations), short_jobs_(clusters.loop()) {
+  AddOrigin({kEmptyOrigin, "create_cluster"});
+  AddOrigin(RestoredVolumeOrigin(clusters.loop(), clusters.program_dir()));
+  AddOrigin(ClonedVolumeOrigin(clusters));
+  operations_.Register(kStopClusterKind, [this](OperationContext& context) {
+    return std::make_unique<SwitchClusterTask>(clusters_, context, ClusterState::kStopped);
+  });
+  operations_.Register(kStartClusterKind, [this](OperationContext& context) {
+    return std::make_unique<SwitchClusterTask>(clusters_, context, ClusterState::kAvailable);
+  });
+  operations_.Register(kDeleteClusterKind, [this](OperationContext& context) {
+    return std::make_unique<DeleteClusterTask>(clusters_, context);
+  });
+}
+
+void ClusterLifecycle::AddOrigin(VolumeOrigin origin) {
+  operations_.Register(origin.operation_kind, [this](OperationContext& context) {
+    return std::make_unique<CreateClusterTask>(clusters_, context);
+  });
+  clusters_.AddOrigin(std::move(origin));
+}
+
+void ClusterLifecycle::List(const ResultCallback<std::string>& done) {
+  clusters_.store().Refresh([this, done](const Status& refreshed) {
+    if (!refreshed.ok()) return done(refreshed);
+    std::vector<std::string> summaries{SummarizeOwner(clusters_)};
+    for (const auto& [id, record] : clusters_.catalog().records())
+      summaries.push_back(SummarizeCluster(clusters_, record));
+    done(fmt::format("[{}]", fmt::join(summaries, ",")));
+  });
+}
+
+void ClusterLifecycle::Describe(const std::string& id, const ResultCallback<std::string>& done) {
+  clusters_.store().Refresh(
+      [=, this](const Status& refreshed) { done(refreshed.ok() ? Summary(id) : refreshed); });
+}
+
+StatusOr<std::string> ClusterLifecycle::Summary(const std::string& id) const {
+  if (id == clusters_.owner().id) return SummarizeOwner(clusters_);
+  const ClusterRecords& records = clusters_.catalog().records();
+  if (records.contains(id)) return SummarizeCluster(clusters_, records.at(id));
+  return NotFound("cluster {} does not exist; see `sixfoldctl cluster list`", id);
+}
+
+void ClusterLifecycle::Create(const NewClusterRequest& request, const std::string& origin,
+                              const std::string& origin_parameters, const Started& done) {
+  clusters_.store().Refresh([=, this](const Status& refreshed) {
+    if (!refreshed.ok()) return done(refreshed);
+    CheckAndCreate(request, origin, origin_parameters, done);
+  });
+}
+
+void ClusterLifecycle::CheckAndCreate(const NewClusterRequest& request, const std::string& origin,
+                                      const std::string& origin_parameters, const Started& done) {
+  const auto cluster = CheckNewCluster(request, origin);
+  if (!cluster.ok()) return done(cluster.status());
+  clusters_.CheckParameters(RequestedParameters(request, *cluster), [=, this](const auto& found) {
+    if (!found.ok()) return done(found.status());
+    if (const Status free = CheckIdIsFree(request.id); !free.ok()) return done(free);
+    const auto operation = StartCreation(request, origin, origin_parameters);
+    if (!operation.ok()) return done(operation);
+    // The task queues the new record in the loop's next round, so the second refresh follows it.
+    clusters_.store().Refresh([=, this](const Status&) {
+      clusters_.store().Refresh([=](const Status&) { done(operation); });
+    });
+  });
+}
+
+void ClusterLifecycle::Restore(NewClusterRequest request, const RestorePoint& point,
+                               const Started& done) {
+  if (point.snapshot.has_value() + point.time_us.has_value() + point.latest != 1)
+    return done(InvalidArgument("specify exactly one of a snapshot, a time and the latest time"));
+  clusters_.store().Refresh([=, this](const Status& refreshed) mutable {
+    if (!refreshed.ok()) return done(refreshed);
+    if (point.url.empty() && clusters_.FindRunning(point.backup_source) != nullptr)
+      request.source = point.backup_source;
+    request.node_shares = ChooseNodesForRestore(request);
+    const auto cluster = CheckNewCluster(request, kRestoredOrigin);
+    if (!cluster.ok()) return done(cluster.status());
+    const std::string source = SourceOf(request);
+    const bool live = point.url.empty() && clusters_.FindRunning(source) != nullptr &&
+                      (point.backup_source.empty() || point.backup_source == source);
+    const std::string job = PlanRestoreRequest(point, live, cluster->encryption);
+    PlanRestore(source, job, live && !point.snapshot, [=, this](const StatusOr<std::string>& plan) {
+      const auto parameters = plan.ok() ? RestoreParameters(request, *plan) : plan;
+      if (!parameters.ok()) return done(parameters.status());
+      CheckAndCreate(request, kRestoredOrigin, *parameters, done);
+    });
+  });
+}
+
+/// CheckNewCluster() reports a source that cannot be loaded.
+NodeShares ClusterLifecycle::ChooseNodesForRestore(const NewClusterRequest& request) const {
+  if (request.first_nodes_only ||
+      !CheckCompatible(RequestedFeatures(request), Feature::kAdditionalNodes).ok())
+    return {};
+  if (const ManagedCluster* const source = clusters_.FindRunning(SourceOf(request)))
+    return ChooseNodeShares(source->config(), source->view().DescribeNodes());
+  const auto stopped = clusters_.LoadCluster(SourceOf(request));
+  return stopped.ok() ? ChooseNodeShares(stopped->config, {}) : NodeShares();
+}
+
+/// The backup of a paused source ends where the pause began. Resuming it extends that to the
+/// present.
+void ClusterLifecycle::PlanRestore(const std::string& source, const std::string& request,
+                                   bool resumes_source, const ResultCallback<std::string>& done) {
+  if (!resumes_source) return RunJob(source, request, done);
+  PauseController& pause = clusters_.FindRunning(source)->pause();
+  pause.WhenRunning("a restore", [=, this, hold = pause.KeepRunning()](const Status& resumed) {
+    if (!resumed.ok()) return done(resumed);
+    RunJob(source, request, [hold, done](const StatusOr<std::string>& plan) { done(plan); });
+  });
+}
+
+StatusOr<std::string> ClusterLifecycle::RestoreParameters(const NewClusterRequest& request,
+                                                          const std::string& plan) const {
+  ASSIGN_OR_RETURN(const ClusterConfig cluster, CheckNewCluster(request, kRestoredOrigin));
+  const auto json = TryParseJsonText(plan);
+  if (!json.contains("bytes") || !json["bytes"].is_number_unsigned())
+    return Internal("sixfold-backup returned a malformed restore plan");
+  if (json.value("encrypted", false) && !cluster.encryption.enabled())
+    return FailedPrecondition(
+        "the backup is encrypted, so the restored cluster must be encrypted too; name its master "
+        "key with --key-file, --kms-key or --vault-key");
+  RETURN_IF_ERROR(
+      CheckSpaceForCopies(cluster, json["bytes"], /*extra_log_bytes=*/0, request.node_shares));
+  // A snapshot knows the master user and the database of its cluster, which may have been deleted.
+  auto config = nlohmann::json::object();
+  for (const std::string_view key : kInitialDataKeys)
+    if (const auto value = json.find(key); value != json.end())
+      config[std::string(key)] = *value == "" ? nlohmann::json() : *value;
+  return FormatJsonLossy(nlohmann::json{{"plan", json}, {"config", config}});
+}
+
+StatusOr<ClusterConfig> ClusterLifecycle::CheckNewCluster(const NewClusterRequest& request,
+                                                          const std::string& origin) const {
+  RETURN_IF_ERROR(CheckIdentifier("cluster ID", request.id));
+  ASSIGN_OR_RETURN(const ClusterOverrides overrides,
+                   OverridesOf(request, clusters_.origin(origin).has_data()));
+  const ClusterRecord record{
+      .id = request.id, .source = SourceOf(request), .node_shares = request.node_shares};
+  ASSIGN_OR_RETURN(const DefinedCluster source, clusters_.LoadCluster(record.source));
+  const auto placed = PlaceNewCluster(clusters_, record, overrides);
+  clusters_.RefreshAddressClaims();  // The task assigns the addresses again.
+  ASSIGN_OR_RETURN(const DefinedCluster generated, placed);
+  RETURN_IF_ERROR(CheckIdIsFree(request.id));
+  RETURN_IF_ERROR(
+      CheckParameterGroupsExist(clusters_.resources(), generated.config, source.config));
+  RETURN_IF_ERROR(CheckDirectoriesAreUnused(generated.config));
+  RETURN_IF_ERROR(CheckDisksAreMounted(source.config, generated.config));
+  return generated.config;
+}
+
+Status ClusterLifecycle::CheckIdIsFree(const std::string& id) const {
+  for (const ClusterConfig& other : clusters_.context().file_clusters)
+    if (other.id == id || (other.id != clusters_.owner().id &&
+                           PathExists(RuntimeConfigFile(other, id)).value_or(false)))
+      return AlreadyExists("cluster {} already exists; choose another ID", id);
+  for (const OperationRecord& operation : operations_.List())
+    if (operation.cluster == id && !operation.finished())
+      return AlreadyExists("cluster ID {} is in use by operation {}; choose another ID", id,
+                           operation.id);
+  return OkStatus();
+}
+
+StatusOr<OperationRecord> ClusterLifecycle::StartCreation(const NewClusterRequest& request,
+                                                          const std::string& origin,
+                                                          const std::string& origin_parameters) {
+  const std::set<std::string> unreachable = clusters_.UnreachableHosts();
+  if (clusters_.origin(origin).scope == VolumeOrigin::Scope::kNone && !unreachable.empty())
+    return Unavailable("an empty cluster can be created only while all hosts are up, but {} is not",
+                       *unreachable.begin());
+  SystemRandom random;
+  const std::string volume = Uuid::Generate(random).ToString();
+  const auto password_file = MasterPasswordFile::OfNewVolume(clusters_.owner(), volume);
+  auto config = ParseJsonText(request.config);
+  if (config.contains("master_password"))
+    RETURN_IF_ERROR(password_file.Write(config["master_password"]));
+  config.erase("master_password");
+  const nlohmann::json parameters{
+      {"volume", volume},
+      {"inherit_all", request.inherit_all},
+      {"config", config},
+      {"clone_group", request.clone_group},
+      {"node_shares", request.node_shares},
+      {"source", SourceOf(request)},
+      {"origin", origin},
+      {"origin_parameters", ParseJsonText(origin_parameters)},
+      {"deletion_protection",
+       request.deletion_protection.value_or(clusters_.owner().deletion_protection)}};
+  auto operation = operations_.Start(clusters_.origin(origin).operation_kind, request.id,
+                                     FormatJsonLossy(parameters));
+  if (!operation.ok()) password_file.Remove().IgnoreError();
+  return operation;
+}
+
+void ClusterLifecycle::Stop(const std::string& id, const Started& done) {
+  Switch(id, kStopClusterKind, done);
+}
+
+void ClusterLifecycle::Start(const std::string& id, const Started& done) {
+  Switch(id, kStartClusterKind, done);
+}
+
+void ClusterLifecycle::Switch(const std::string& id, const std::string& kind, const Started& done) {
+  WithRecord(id, [=, this](const StatusOr<ClusterRecord>& record) {
+    if (!record.ok()) return done(record.status());
+    if (const Status allowed = CheckCanSwitch(*record); !allowed.ok()) return done(allowed);
+    done(operations_.Start(kind, id, FormatJsonLossy(nlohmann::json{{"volume", record->volume}})));
+  });
+}
+
+void ClusterLifecycle::Delete(const DeleteClusterRequest& request, const Started& done) {
+  WithRecord(request.id, [=, this](const StatusOr<ClusterRecord>& record) {
+    if (!record.ok()) return done(record.status());
+    if (request.final_snapshot.empty() != request.skip_final_snapshot)
+      return done(InvalidArgument("specify either --final-snapshot NAME or --skip-final-snapshot"));
+    if (const Status allowed = CheckCanDelete(*record, !request.skip_final_snapshot); !allowed.ok())
+      return done(allowed);
+    if (const Status allowed = check_deletion_(request.id); !allowed.ok()) return done(allowed);
+    if (const Status safe = CheckDeletionKeepsSnapshots(clusters_, request); !safe.ok())
+      return done(safe);
+    CheckFinalSnapshot(request, [=, this](const Status& possible) {
+      if (!possible.ok()) return done(possible);
+      done(operations_.Start(
+          kDeleteClusterKind, request.id,
+          FormatJsonLossy(nlohmann::json{{"volume", record->volume},
+                                         {"final_snapshot", request.final_snapshot}})));
+    });
+  });
+}
+
+void ClusterLifecycle::CheckFinalSnapshot(const DeleteClusterRequest& request,
+                                          StatusCallback done) {
+  if (request.skip_final_snapshot) return done(OkStatus());
+  const std::string& name = request.final_snapshot;
+  if (const Status valid = CheckIdentifier("snapshot name", name); !valid.ok()) return done(valid);
+  RunJob(request.id, R"({"job":"list"})", [name, done](const StatusOr<std::string>& listing) {
+    done(CheckSnapshotIsNew(listing, name));
+  });
+}
+
+void ClusterLifecycle::Modify(const ModifyClusterRequest& request,
+                              const ResultCallback<ModifiedCluster>& done) {
+  const auto edited = [=, this](StatusOr<ChangeSummary> changes) {
+    if (!changes.ok()) return done(changes.status());
+    SetDeletionProtection(request, [=, this](const Status& stored) {
+      const auto cluster = stored.ok() ? Summary(request.id) : stored;
+      if (!cluster.ok()) return done(cluster.status());
+      done(ModifiedCluster{*cluster, *changes});
+    });
+  };
+  CheckCanModify(request, [=, this](const Status& allowed) {
+    if (!allowed.ok()) return done(allowed);
+    ModifyClusterConfig(clusters_, request.id, request.config, edited);
+  });
+}
+
+void ClusterLifecycle::CheckCanModify(const ModifyClusterRequest& request,
+                                      const StatusCallback& done) {
+  if (request.id == clusters_.owner().id && !request.deletion_protection) return done(OkStatus());
+  WithRecord(request.id, [request, done](const StatusOr<ClusterRecord>& record) {
+    if (!record.ok()) return done(record.status());
+    if (request.config == "{}" || record->state == ClusterState::kAvailable ||
+        record->state == ClusterState::kStopped)
+      return done(OkStatus());
+    done(FailedPrecondition("cluster {} is {} (operation {}); wait for that or cancel it",
+                            record->id, ToString(record->state), record->operation));
+  });
+}
+
+void ClusterLifecycle::SetDeletionProtection(const ModifyClusterRequest& request,
+                                             const StatusCallback& done) {
+  if (!request.deletion_protection) return done(OkStatus());
+  const auto modify = [enabled = *request.deletion_protection](ClusterRecord& record) {
+    if (record.state == ClusterState::kDeleting)
+      return FailedPrecondition("cluster {} is already being deleted", record.id);
+    record.deletion_protection = enabled;
+    return OkStatus();
+  };
+  WithRecord(request.id, [=, this](const StatusOr<ClusterRecord>& record) {
+    if (!record.ok()) return done(record.status());
+    clusters_.store().Update(clusters_.catalog().ChangeRecord(record->id, record->volume, modify),
+                             done);
+  });
+}
+
+void ClusterLifecycle::WithRecord(const std::string& id, ResultCallback<ClusterRecord> next) {
+  if (std::ranges::count(clusters_.context().file_clusters, id, &ClusterConfig::id) != 0)
+    return next(
+        FailedPrecondition("cannot stop, start, modify or delete cluster {}, because it is defined "
+                           "in the configuration file",
+                           id));
+  clusters_.store().Refresh([this, id, next = std::move(next)](const Status& refreshed) {
+    if (!refreshed.ok()) return next(refreshed);
+    const ClusterRecords& records = clusters_.catalog().records();
+    if (!records.contains(id))
+      return next(NotFound("cluster {} does not exist; see `sixfoldctl cluster list`", id));
+    next(records.at(id));
+  });
+}
+
+void ClusterLifecycle::RunJob(const std::string& id, const std::string& request,
+                              ResultCallback<std::string> done) {
+  const auto cluster = clusters_.LoadCluster(id);
+  if (!cluster.ok()) return done(cluster.status());
+  JobSpec spec = BackupJobSpec(clusters_.program_dir(), cluster->config, clusters_.ConfigFileOf(id),
+                               request, "");
+  spec.timeout_ms = kValidationJobTimeoutMs;
+  short_jobs_.Run(std::move(spec), std::move(done));
+}
+
+std::string ClusterLifecycle::SourceOf(const NewClusterRequest& request) const {
+  return request.source.empty() ? clusters_.owner().id : request.source;
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,135 @@
+// ClusterLifecycle offers the operations on run-time clusters that every API shares, with their
+// validation and error messages. A request that is refused has changed nothing. One that is
+// accepted returns the record of a long operation of the file-defined cluster.
+//
+// On several hosts any host accepts the requests, which fail with Unavailable while etcd is. All
+// methods run on the event loop's thread.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/control/fleet/lifecycle/runtime_clusters.h"
+#include "core/control/store/operations/backup_jobs.h"
+
+namespace sixfold::control {
+
+inline constexpr char kEmptyOrigin[] = "empty";
+inline constexpr char kDeleteClusterKind[] = "delete_cluster";
+
+struct NewClusterRequest {
+  std::string id;
+  std::string source;  // The cluster to inherit from. Default: the file-defined cluster.
+  /// Default: `deletion_protection` of the file-defined cluster.
+  std::optional<bool> deletion_protection;
+  bool inherit_all = true;       // See ClusterOverrides.
+  std::string config = "{}";     // The overrides, as a patch (store/spec/cluster_patch.h).
+  std::string clone_group = {};  // Set by StartClone().
+  /// If true, a restored cluster does not inherit the additional storage nodes of its source.
+  bool first_nodes_only = false;
+  NodeShares node_shares = {};  // Set by Restore().
+};
+
+struct ModifyClusterRequest {
+  std::string id;
+  std::optional<bool> deletion_protection;
+  std::string config = "{}";  // A patch (store/spec/cluster_patch.h).
+};
+
+struct ModifiedCluster {
+  std::string cluster;  // A JSON object that describes it.
+  ChangeSummary changes;
+};
+
+/// Selects what to restore. Exactly one of the first three members must be set.
+struct RestorePoint {
+  std::optional<std::string> snapshot;
+  std::optional<int64_t> time_us;
+  bool latest = false;
+  std::string url;            // Default: the backup location of the source.
+  std::string backup_source;  // A cluster ID or volume ID in that location. Default: the source.
+};
+
+struct DeleteClusterRequest {
+  std::string id;
+  std::string final_snapshot;  // Required unless `skip_final_snapshot` is set.
+  bool skip_final_snapshot = false;
+};
+
+/// Returns InvalidArgument unless `text` can name a cluster or a snapshot. `what` says which.
+Status CheckIdentifier(std::string_view what, const std::string& text);
+
+class ClusterLifecycle {
+ public:
+  using Started = ResultCallback<OperationRecord>;
+
+  /// The references must outlive the object.
+  ClusterLifecycle(RuntimeClusters& clusters, Operations& operations);
+
+  /// Makes an origin available to Create(). Call it before the event loop runs.
+  void AddOrigin(VolumeOrigin origin);
+  /// Sets a function that can refuse the deletion of the cluster with the given ID.
+  void set_check_deletion(std::function<Status(const std::string& id)> check) {
+    check_deletion_ = std::move(check);
+  }
+  /// Returns AlreadyExists if another deployment or an operation uses a cluster ID.
+  Status CheckIdIsFree(const std::string& id) const;
+
+  RuntimeClusters& clusters() { return clusters_; }
+
+  /// Returns a JSON array that describes the file-defined cluster and its run-time clusters.
+  void List(const ResultCallback<std::string>& done);
+  /// Returns a JSON object that describes the file-defined cluster or a run-time cluster.
+  void Describe(const std::string& id, const ResultCallback<std::string>& done);
+  /// Creates a cluster. `origin_parameters` is a JSON object for the origin's step. The cluster is
+  /// listed by the time that `done` runs.
+  void Create(const NewClusterRequest& request, const std::string& origin,
+              const std::string& origin_parameters, const Started& done);
+  /// Creates a cluster from a backup, after checking the restore point and the disk space.
+  void Restore(NewClusterRequest request, const RestorePoint& point, const Started& done);
+  void Stop(const std::string& id, const Started& done);
+  void Start(const std::string& id, const Started& done);
+  void Delete(const DeleteClusterRequest& request, const Started& done);
+  /// Changes the configuration and the deletion protection of a cluster.
+  void Modify(const ModifyClusterRequest& request, const ResultCallback<ModifiedCluster>& done);
+
+ private:
+  StatusOr<std::string> Summary(const std::string& id) const;
+  /// Runs `done` with the reason why the request does not apply to the cluster, or with OK.
+  void CheckCanModify(const ModifyClusterRequest& request, const StatusCallback& done);
+  void SetDeletionProtection(const ModifyClusterRequest& request, const StatusCallback& done);
+  /// Runs `next` with the newest record of a run-time cluster, or with the reason why there is
+  /// none.
+  void WithRecord(const std::string& id, ResultCallback<ClusterRecord> next);
+  void Switch(const std::string& id, const std::string& kind, const Started& done);
+  /// Returns the configuration that a new cluster would have on this host, if it can be created.
+  StatusOr<ClusterConfig> CheckNewCluster(const NewClusterRequest& request,
+                                          const std::string& origin) const;
+  /// Checks a new cluster, including its parameters, and starts its creation.
+  void CheckAndCreate(const NewClusterRequest& request, const std::string& origin,
+                      const std::string& origin_parameters, const Started& done);
+  StatusOr<OperationRecord> StartCreation(const NewClusterRequest& request,
+                                          const std::string& origin,
+                                          const std::string& origin_parameters);
+  /// Checks that the copies of a restore fit, and returns the parameters for its origin.
+  StatusOr<std::string> RestoreParameters(const NewClusterRequest& request,
+                                          const std::string& plan) const;
+  NodeShares ChooseNodesForRestore(const NewClusterRequest& request) const;
+  void PlanRestore(const std::string& source, const std::string& request, bool resumes_source,
+                   const ResultCallback<std::string>& done);
+  /// Checks that a snapshot with this name can be taken, before the cluster is closed for it.
+  void CheckFinalSnapshot(const DeleteClusterRequest& request, StatusCallback done);
+  /// Runs a short job with the configuration of a cluster, which need not be running.
+  void RunJob(const std::string& id, const std::string& request, ResultCallback<std::string> done);
+  std::string SourceOf(const NewClusterRequest& request) const;
+
+  RuntimeClusters& clusters_;
+  Operations& operations_;
+  ShortJobs short_jobs_;
+  std::function<Status(const std::string& id)> check_deletion_ = [](const auto&) {
+    return OkStatus();
+  };
+};
+
+}  // namespace sixfold::control

@@ -1,0 +1,190 @@
+#include "core/control/fleet/lifecycle/cluster_modification.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "core/base/disk/file_system.h"
+#include "core/base/disk/text_file.h"
+#include "core/base/json_text.h"
+#include "core/base/log.h"
+#include "core/control/fleet/lifecycle/cluster_directories.h"
+#include "core/control/fleet/lifecycle/switch_cluster_task.h"
+#include "core/control/monitoring/events/event_history.h"
+#include "core/control/store/state/master_password_file.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr char kPasswordChanged[] = "master password changed";
+constexpr char kPasswordPending[] = "master password, effective when a writer is available";
+
+/// Refuses a cluster that is being created, or that may be running on other hosts.
+Status CheckRunsNowhere(const RuntimeClusters& clusters, const DefinedCluster& cluster) {
+  const ClusterRecord* const record =
+      clusters.catalog().Find(cluster.config.id, cluster.stored.volume);
+  if (record == nullptr || record->state == ClusterState::kStopped ||
+      record->state == ClusterState::kDeleting)
+    return OkStatus();
+  RETURN_IF_ERROR(CheckCanSwitch(*record));
+  if (!cluster.config.is_multi_host()) return OkStatus();
+  return FailedPrecondition(
+      "cluster {} is not running on this host. Make the change on another host, or stop the "
+      "cluster first",
+      record->id);
+}
+
+/// The storage and the master key of a stopped cluster can be moved, but nothing verifies that, so
+/// it needs `force`.
+StatusOr<ConfigChange> CompareStopped(const RuntimeClusters& clusters, const SpecProposal& proposal,
+                                      bool force) {
+  ClusterConfig before = proposal.before->config;
+  const ClusterConfig& after = proposal.after.config;
+  RETURN_IF_ERROR(CheckRunsNowhere(clusters, *proposal.before));
+  RETURN_IF_ERROR(proposal.needs_force);
+  RETURN_IF_ERROR(CheckParameterGroupsExist(clusters.resources(), after, before));
+  if (!force) RETURN_IF_ERROR(CheckClusterEndpointRemains(before, after));
+  const bool moves =
+      std::ranges::equal(before.azs, after.azs, {}, &AzConfig::name, &AzConfig::name) &&
+      std::exchange(before.azs, after.azs) != after.azs;
+  ASSIGN_OR_RETURN(ConfigChange change, CompareClusters(before, after));
+  if ((moves || before.encryption != after.encryption) && !force)
+    return FailedPrecondition(
+        "cluster {} is not running, so its data cannot be moved and its master key cannot be "
+        "rotated. Start it first. If you have moved the files or the key yourself, use --force",
+        after.id);
+  if (moves) change.applied.push_back("azs changed");
+  change.DescribeParameters({.warnings = proposal.warnings});
+  if (before.encryption != after.encryption)
+    change.warnings.push_back(
+        "nothing was rotated, so the data and the backup still need the same key as before");
+  return change;
+}
+
+/// `replaces_file` confirms the spec of a directory that was copied or moved
+/// (cluster_directories.h).
+void StoreStopped(RuntimeClusters& clusters, const SpecProposal& proposal, bool replaces_file,
+                  const ChangeSummary& summary, const ChangeCallback& done) {
+  const auto stored = [=, &clusters](Status status) {
+    if (!status.ok()) return done(status);
+    const std::string& id = proposal.after.config.id;
+    for (const std::string& line : summary.applied) {
+      log::Info("cluster {}: applied: {}", id, line);
+      clusters.events().RecordCluster(id, EventCategory::kConfigurationChange,
+                                      fmt::format("Configuration change applied: {}.", line));
+    }
+    const std::string file = RuntimeConfigFile(clusters.owner(), id);
+    if (replaces_file && PathExists(file).value_or(false))
+      status = UpdateTextFile(file, proposal.after.text);
+    status.ok() ? done(summary) : done(status);
+  };
+  clusters.store().Update(std::bind_front(StoreProposal, std::cref(clusters.specs()), proposal,
+                                          std::cref(clusters.clock())),
+                          stored);
+}
+
+void ChangeStopped(RuntimeClusters& clusters, const std::string& id, const SpecChange& request,
+                   const ChangeCallback& done) {
+  const auto proposal = ProposeChange(clusters.specs(), id, request);
+  const auto change = proposal.ok() ? CompareStopped(clusters, *proposal, request.permissions.force)
+                                    : proposal.status();
+  if (!change.ok()) return done(change.status());
+  clusters.CheckParameters(
+      change->parameters, [=, &clusters](const StatusOr<ParameterFindings>& findings) {
+        if (!findings.ok()) return done(findings.status());
+        const ChangeSummary summary{change->applied, change->pending, change->warnings};
+        if (request.dry_run) return done(summary);
+        StoreStopped(clusters, *proposal, request.file && request.permissions.force, summary,
+                     [=, &clusters](const StatusOr<ChangeSummary>& result) {
+                       // Each repetition follows a successful change by another request.
+                       absl::IsAborted(result.status()) ? ChangeCluster(clusters, id, request, done)
+                                                        : done(result);
+                     });
+      });
+}
+
+/// `done` receives false if the password has to wait for a writer.
+void SetPasswordOf(RuntimeClusters& clusters, const std::string& id, const std::string& password,
+                   const ResultCallback<bool>& done) {
+  if (ManagedCluster* const running = clusters.FindRunning(id))
+    return running->SetMasterPassword(password, done);
+  const auto cluster = clusters.specs().Find(id);
+  const Status kept = cluster.ok()
+                          ? MasterPasswordFile::PendingIn((*cluster)->config).Write(password)
+                          : cluster.status();
+  kept.ok() ? done(false) : done(kept);
+}
+
+StatusOr<SpecChange> ChangeOfFile(const SpecCatalog& specs, const ApplyRequest& request) {
+  const HostFile& own = specs.file();
+  const bool is_own = request.text.empty();
+  std::error_code error;
+  if (is_own && !request.path.empty() &&
+      !std::filesystem::equivalent(request.path, own.path(), error))
+    return FailedPrecondition(
+        "sixfoldd was started with {0}, not {1}. To apply another file, run `sixfoldctl apply {1}`",
+        own.path(), request.path);
+  ASSIGN_OR_RETURN(
+      const Config file,
+      is_own ? LoadConfig(own.path(), MissingPassword::kIgnore)
+             : ParseConfigText(request.text, request.path.empty() ? "yaml" : request.path));
+  auto cluster = file.Cluster(request.cluster);
+  if (!cluster.ok() || request.cluster.empty())
+    return NotFound(
+        "{0} does not define cluster {1}. Write its configuration to a file with `sixfoldctl "
+        "--cluster {1} config export`, and apply that file",
+        file.path, request.cluster);
+  SpecChange change{.file = SpecInFile(file, request.cluster),
+                    .permissions = request.permissions,
+                    .dry_run = request.dry_run};
+  cluster->this_host = own.first().this_host;
+  if (is_own && request.cluster == own.first().id) change.own_file.emplace(file, *cluster);
+  const auto previous = specs.LastAppliedFile();
+  if (request.only_if_edited && previous.ok() &&
+      SpecInFile(*previous, request.cluster) == change.file)
+    change.file.reset();
+  return change;
+}
+
+}  // namespace
+
+void ChangeCluster(RuntimeClusters& clusters, const std::string& id, const SpecChange& change,
+                   const ChangeCallback& done) {
+  if (ManagedCluster* const running = clusters.FindRunning(id))
+    return running->editor().Submit(change, done);
+  clusters.store().Refresh([=, &clusters](const Status& read) {
+    read.ok() ? ChangeStopped(clusters, id, change, done) : done(read);
+  });
+}
+
+void ModifyClusterConfig(RuntimeClusters& clusters, const std::string& id, const std::string& patch,
+                         const ChangeCallback& done) {
+  const ClusterPatch json = TryParseJsonText(patch);
+  if (const Status valid = CheckClusterPatch(json); !valid.ok()) return done(valid);
+  if (json.empty()) return done(ChangeSummary());
+  const auto edit = [json, &clusters](ClusterSpec& spec, const ClusterConfig& cluster) {
+    AddressClaims& claims = clusters.RefreshAddressClaims();
+    return ApplyClusterPatch(spec, cluster, json, [&claims](const ListenAddress& address) {
+      if (claims.Claim(address)) return OkStatus();
+      return FailedPrecondition("port: the address {} is not available; choose another port",
+                                address.ToString());
+    });
+  };
+  ChangeCluster(clusters, id, {edit}, [=, &clusters](StatusOr<ChangeSummary> summary) {
+    if (!summary.ok() || !json.contains("master_password")) return done(summary);
+    SetPasswordOf(clusters, id, json["master_password"],
+                  [done, summary](const StatusOr<bool>& applied) mutable {
+                    if (!applied.ok()) return done(applied.status());
+                    (*applied ? summary->applied : summary->pending)
+                        .push_back(*applied ? kPasswordChanged : kPasswordPending);
+                    done(summary);
+                  });
+  });
+}
+
+void ApplyFileToCluster(RuntimeClusters& clusters, const ApplyRequest& request,
+                        const ChangeCallback& done) {
+  const StatusOr<SpecChange> change = ChangeOfFile(clusters.specs(), request);
+  change.ok() ? ChangeCluster(clusters, request.cluster, *change, done) : done(change.status());
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,25 @@
+// Describes clusters for `sixfoldctl cluster list` and for the results of operations, as the JSON
+// object `Cluster` of docs/openapi.yaml, and as metrics.
+#pragma once
+
+#include <string>
+
+#include "core/control/fleet/lifecycle/cluster_record.h"
+
+namespace sixfold::control {
+
+class RuntimeClusters;
+
+/// Returns the resource ID of the cluster whose volume has this UUID.
+std::string ResourceIdOf(std::string volume);
+/// Describes the file-defined cluster.
+std::string SummarizeOwner(const RuntimeClusters& clusters);
+/// Describes a run-time cluster.
+std::string SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecord& record);
+/// Returns the metrics of the run-time clusters in the Prometheus text format.
+std::string RuntimeClusterMetrics(const RuntimeClusters& clusters);
+
+/// Returns the failures that hosts have reported in the record, or an empty string.
+std::string ReportedProblems(const ClusterRecord& record);
+
+}  // namespace sixfold::control

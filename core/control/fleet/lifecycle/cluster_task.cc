@@ -1,0 +1,147 @@
+#include "core/control/fleet/lifecycle/cluster_task.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+#include "core/control/cluster/view/cluster_view.h"
+#include "core/control/fleet/lifecycle/cluster_summary.h"
+#include "core/control/host/supervisor/supervisor.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kClusterTaskIntervalUs = 10'000;
+// A sixfoldd that has just started needs this long to connect to the other hosts.
+constexpr uint64_t kHostConnectionGraceMs = 2'000;
+
+}  // namespace
+
+ClusterTask::ClusterTask(RuntimeClusters& clusters, OperationContext& context)
+    : clusters_(clusters),
+      context_(context),
+      volume_(Parameter("volume")),
+      created_ms_(clusters.clock().MonotonicMillis()),
+      updater_(clusters.store()) {
+  const auto saved = TryParseJsonText(context.record().checkpoint);
+  if (!saved.is_object()) return;
+  for (const auto& [key, value] : saved.items())
+    if (value.is_string()) checkpoint_[key] = value;
+}
+
+void ClusterTask::Run() {
+  timer_ = clusters_.loop().Every(kClusterTaskIntervalUs, [this] { Poll(); });
+  Poll();
+}
+
+void ClusterTask::Poll() {
+  if (context_.record().finished() || updater_.busy()) return;
+  if (!clusters_.catalog().known()) return ShowPhase("waiting for the records of the clusters");
+  Advance(clusters_.catalog().Find(id(), volume_));
+}
+
+void ClusterTask::Update(StoreReplica::Change change, StatusCallback refused) {
+  updater_.Update(std::move(change), [this, refused = std::move(refused)](const Status& status) {
+    if (absl::IsUnavailable(status)) return ShowPhase(std::string(MessageOf(status)));
+    if (!status.ok() && refused) refused(status);
+  });
+}
+
+void ClusterTask::Enter(ClusterState state, std::function<Status(const ClusterRecord&)> allowed,
+                        StatusCallback refused) {
+  const auto enter = [state, allowed = std::move(allowed),
+                      operation = operation_id()](ClusterRecord& record) {
+    if (record.state == state && record.operation == operation) return OkStatus();
+    RETURN_IF_ERROR(allowed(record));
+    record.Enter(state, operation);
+    return OkStatus();
+  };
+  Update(clusters_.catalog().ChangeRecord(id(), volume_, enter), std::move(refused));
+}
+
+std::set<std::string> ClusterTask::SkippedHosts() const {
+  if (clusters_.clock().MonotonicMillis() - created_ms_ < kHostConnectionGraceMs) return {};
+  return clusters_.UnreachableHosts();
+}
+
+bool ClusterTask::HostsHaveReported(const ClusterRecord& record, const std::string& phase) {
+  const std::set<std::string> skipped = SkippedHosts();
+  std::vector<std::string> pending = clusters_.Hosts();
+  std::erase_if(pending, [&](const std::string& host) {
+    return record.reports.contains(host) || skipped.contains(host);
+  });
+  if (pending.empty())
+    return !record.IsRemovedFrom(clusters_.owner());  // It is about to be erased.
+  ShowPhase(pending[0].empty() ? phase : fmt::format("{} on {}", phase, fmt::join(pending, ", ")));
+  return false;
+}
+
+StatusOr<bool> ClusterTask::IsReady(const ClusterRecord& record) {
+  ManagedCluster* const cluster = clusters_.FindRunning(id());
+  if (cluster == nullptr) return false;
+  if (const auto problem = cluster->supervisor().FatalProblem())
+    return FailedPrecondition("{}", *problem);
+  const Health health = cluster->view().CheckHealth();
+  if (health.missing.empty()) return true;
+  const bool needs_writer = !cluster->config().instances.empty();
+  const bool can_commit = std::ranges::none_of(health.reasons, [&](const HealthReason& reason) {
+    return (needs_writer && reason.kind == ReasonKind::kWriter) ||
+           reason.kind == ReasonKind::kQuorum;
+  });
+  if (can_commit && (record.state == ClusterState::kClosed || !SkippedHosts().empty())) return true;
+  ShowPhase(can_commit ? "waiting for the readers and endpoints" : "waiting for the writer");
+  return false;
+}
+
+void ClusterTask::RecordFailure(const Status& status) {
+  if (!Failure().ok()) return;
+  checkpoint_["code"] = std::to_string(status.raw_code());
+  const std::string message(MessageOf(status));
+  // If the disk is full, the work must still be undone.
+  if (!Save("error", message)) checkpoint_["error"] = message;
+}
+
+Status ClusterTask::Failure() const {
+  if (checkpoint_.contains("error"))
+    return Status(static_cast<StatusCode>(std::atoi(Saved("code").c_str())), Saved("error"));
+  return context_.record().state == OperationState::kCancelling ? OperationCancelled() : OkStatus();
+}
+
+std::string ClusterTask::Saved(const std::string& key) const {
+  const auto found = checkpoint_.find(key);
+  return found == checkpoint_.end() ? "" : found->second;
+}
+
+bool ClusterTask::Save(Values values) {
+  values.insert(checkpoint_.begin(), checkpoint_.end());
+  if (values == checkpoint_) return true;
+  const Status saved = context_.SaveCheckpoint(FormatJsonLossy(nlohmann::json(values)));
+  if (saved.ok())
+    checkpoint_ = std::move(values);
+  else
+    ShowPhase(std::string(MessageOf(saved)));
+  return saved.ok();
+}
+
+std::string ClusterTask::Parameter(const std::string& key) const {
+  const auto parameters = TryParseJsonText(context_.record().parameters);
+  const auto found = parameters.find(key);
+  if (found == parameters.end()) return "";
+  return found->is_string() ? found->get<std::string>() : FormatJson(*found);
+}
+
+void ClusterTask::FinishWithSummary(const ClusterRecord& record) {
+  std::string details = Parameter("origin_parameters");
+  if (!details.empty() && !record.origin_warning.empty())
+    details += R"(,"warnings":)" + FormatJsonLossy(nlohmann::json::array({record.origin_warning}));
+  context_.Finish(fmt::format(R"({{"cluster":{}{}}})", SummarizeCluster(clusters_, record),
+                              details.empty() ? "" : R"(,"origin_parameters":)" + details));
+}
+
+StatusCallback ClusterTask::FinishOnError() {
+  return [this](const Status& status) { context_.Finish(status); };
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,194 @@
+#include "core/control/fleet/lifecycle/create_cluster_task.h"
+
+#include <fmt/ranges.h>
+
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+#include "core/base/log.h"
+#include "core/control/fleet/lifecycle/cluster_directories.h"
+#include "core/control/fleet/lifecycle/cluster_summary.h"
+#include "core/control/store/state/master_password_file.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr size_t kMaxRuntimeClusters = 256;
+constexpr size_t kAzsForWriteQuorum = 2;
+
+bool IsBeingCreated(const ClusterRecord& record) {
+  return record.state == ClusterState::kCreating || record.state == ClusterState::kStarting;
+}
+
+/// Returns true if the creation has succeeded. The cluster may have been stopped or closed since.
+bool WasCreated(const ClusterRecord* record) {
+  return record != nullptr && !IsBeingCreated(*record) && record->state != ClusterState::kDeleting;
+}
+
+Status CheckBeingCreated(const ClusterRecord& record) {
+  return IsBeingCreated(record) ? OkStatus() : Aborted("cluster {} has changed", record.id);
+}
+
+/// Returns the requested overrides together with those that the volume's origin supplies.
+ClusterPatch PatchOfOperation(const OperationRecord& operation) {
+  const auto parameters = ParseJsonText(operation.parameters);
+  const auto none = ClusterPatch::object();
+  auto patch = parameters.value("config", none);
+  patch.update(parameters.value("origin_parameters", none).value("config", none));
+  return patch;
+}
+
+NodeShares NodeSharesOfOperation(const OperationRecord& operation) {
+  return ParseJsonText(operation.parameters).value("node_shares", NodeShares());
+}
+
+}  // namespace
+
+StatusOr<DefinedCluster> PlaceNewCluster(RuntimeClusters& clusters, const ClusterRecord& record,
+                                         const ClusterOverrides& overrides) {
+  const ClusterRecords& records = clusters.catalog().records();
+  if (const auto other = records.find(record.id); other != records.end())
+    return AlreadyExists("cluster {} already exists (its state is {}); choose another ID",
+                         record.id, ToString(other->second.state));
+  if (records.size() >= kMaxRuntimeClusters)
+    return ResourceExhausted("there are already {} run-time clusters; delete one first",
+                             records.size());
+  const auto assign = [&](const AddressRequest& request) {
+    return AssignAddresses(clusters.owner().runtime_clusters, request, UsedPorts(clusters.specs()),
+                           clusters.RefreshAddressClaims());
+  };
+  ASSIGN_OR_RETURN(const SpecCatalog::Cluster source, clusters.specs().Find(record.source));
+  ASSIGN_OR_RETURN(StoredSpec spec, DefineCluster(record, *source, overrides, assign));
+  return clusters.specs().file().Define(record.id, std::move(spec));
+}
+
+Status CreateClusterTask::CheckCancellable() const {
+  if (!completing_ && !WasCreated(clusters_.catalog().Find(id(), volume_))) return OkStatus();
+  return FailedPrecondition("cluster {} is already available; use `sixfoldctl cluster delete`",
+                            id());
+}
+
+void CreateClusterTask::Advance(const ClusterRecord* record) {
+  if (WasCreated(record)) {
+    RemovePasswordFile();
+    if (HostsHaveReported(*record, "starting the instances")) FinishWithSummary(*record);
+    return;
+  }
+  if (!Failure().ok()) return Undo(record);
+  if (record == nullptr && Saved("recorded").empty()) return AddRecord();
+  if (record == nullptr || record->state == ClusterState::kDeleting)
+    return RecordFailure(Aborted("cluster {} was deleted during its creation", id()));
+  if (!Save("recorded", "1")) return;
+  if (const std::string problems = ReportedProblems(*record); !problems.empty())
+    return RecordFailure(FailedPrecondition("{}", problems));
+  if (record->state == ClusterState::kCreating) return AwaitVolume(*record);
+  AwaitStart(*record);
+}
+
+void CreateClusterTask::AddRecord() {
+  const ClusterRecord record{.id = id(),
+                             .volume = volume_,
+                             .source = Parameter("source"),
+                             .origin = Parameter("origin"),
+                             .origin_parameters = Parameter("origin_parameters"),
+                             .created_us = context_.record().started_us,
+                             .deletion_protection = Parameter("deletion_protection") == "true",
+                             .clone_group = Parameter("clone_group"),
+                             .node_shares = NodeSharesOfOperation(context_.record()),
+                             .operation = operation_id()};
+  ClusterOverrides overrides{.inherit_all = Parameter("inherit_all") != "false",
+                             .has_data = clusters_.origin(record.origin).has_data()};
+  overrides.patch = PatchOfOperation(context_.record());
+  const auto password = MasterPasswordFile::OfNewVolume(clusters_.owner(), volume_).Read();
+  const auto add = [record, overrides, password,
+                    &clusters = clusters_](StoreTransaction& transaction) {
+    if (clusters.catalog().Find(record.id, record.volume) != nullptr) return OkStatus();
+    ASSIGN_OR_RETURN(DefinedCluster cluster, PlaceNewCluster(clusters, record, overrides));
+    if (password) cluster.stored.master_password = *password;
+    PutSpec(transaction, record.id, cluster.stored);
+    ClusterCatalog::PutRecord(transaction, record);
+    transaction.ClaimCluster(record.id, record.volume);
+    return OkStatus();
+  };
+  Update(add, [this](const Status& refusal) { RecordFailure(refusal); });
+}
+
+void CreateClusterTask::AwaitVolume(const ClusterRecord& record) {
+  const VolumeOrigin& origin = clusters_.origin(record.origin);
+  const OperationProgress progress = clusters_.ProgressOf(id());
+  if (!progress.phase.empty() && !record.reports.contains(clusters_.owner().this_host))
+    return context_.ReportProgress(progress);
+  if (!HostsHaveReported(record, "creating the volume") || !HasEnoughHosts(record, origin)) return;
+  if (origin.scope == VolumeOrigin::Scope::kOnce && !PollStep(record, origin)) return;
+  Enter(ClusterState::kStarting, CheckBeingCreated, nullptr);
+}
+
+/// An AZ counts only if the hosts of all its storage nodes are prepared.
+bool CreateClusterTask::HasEnoughHosts(const ClusterRecord& record, const VolumeOrigin& origin) {
+  const std::vector<AzConfig>& azs = clusters_.owner().azs;
+  std::set<std::string> missing, incomplete_azs;
+  for (const StorageNodeConfig& node : clusters_.owner().StorageNodes()) {
+    const bool is_used = node.name == node.az || record.node_shares.contains(node.name);
+    if (!is_used || record.prepared_hosts.contains(node.host)) continue;
+    missing.insert(node.host);
+    incomplete_azs.insert(node.az);
+  }
+  const size_t needed =
+      origin.scope == VolumeOrigin::Scope::kNone ? azs.size() : kAzsForWriteQuorum;
+  if (azs.size() - incomplete_azs.size() >= needed) return true;
+  ShowPhase(fmt::format("waiting for unreachable hosts: {}", fmt::join(missing, ", ")));
+  return false;
+}
+
+bool CreateClusterTask::PollStep(const ClusterRecord& record, const VolumeOrigin& origin) {
+  if (!Saved("seeded").empty()) return true;
+  if (step_outcome_) {
+    if (!step_outcome_->ok()) RecordFailure(*step_outcome_);
+    return step_outcome_->ok() && Save("seeded", "1");
+  }
+  if (step_ != nullptr) return false;
+  const auto cluster = clusters_.LoadCluster(id());
+  if (!cluster.ok()) {
+    step_outcome_ = cluster.status();
+    return false;
+  }
+  step_ = origin.start(
+      {record, cluster->config, RuntimeConfigFile(clusters_.owner(), id()),
+       [this](const OperationProgress& progress) { context_.ReportProgress(progress); },
+       [this](const Status& status) { step_outcome_ = status; }});
+  return false;
+}
+
+void CreateClusterTask::AwaitStart(const ClusterRecord& record) {
+  if (!HostsHaveReported(record, "starting the instances")) return;
+  const StatusOr<bool> ready = IsReady(record);
+  if (!ready.ok()) return RecordFailure(ready.status());
+  if (!*ready || !IsInitialized()) return;
+  completing_ = true;
+  Enter(ClusterState::kAvailable, CheckBeingCreated, nullptr);
+}
+
+bool CreateClusterTask::IsInitialized() const {
+  const ClusterConfig& cluster = clusters_.FindRunning(id())->config();
+  return cluster.FindInstance(kBootstrapInstance) == nullptr;
+}
+
+void CreateClusterTask::RemovePasswordFile() const {
+  const Status removed = MasterPasswordFile::OfNewVolume(clusters_.owner(), volume_).Remove();
+  if (!removed.ok()) log::Warning("cluster {}: {}", id(), MessageOf(removed));
+}
+
+void CreateClusterTask::Undo(const ClusterRecord* record) {
+  step_.reset();
+  RemovePasswordFile();
+  if (record != nullptr && record->state != ClusterState::kDeleting)
+    return Enter(ClusterState::kDeleting, CheckBeingCreated, nullptr);
+  if (record != nullptr && !HostsHaveReported(*record, "removing the unfinished cluster")) return;
+  const Status cause = WithContext(Failure(), fmt::format("cluster {} was not created", id()));
+  const std::string problems = record == nullptr ? "" : ReportedProblems(*record);
+  if (problems.empty()) return context_.Finish(cause);
+  context_.Finish(MakeStatus(cause.code(), "{}. Its removal has failed and is being retried: {}",
+                             MessageOf(cause), problems));
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,93 @@
+#include "core/control/fleet/table_restore/table_restore_plan.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+#include "core/control/cluster/view/cluster_view.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kShortTableJobTimeoutMs = 100'000;
+
+/// Splits DATABASE or DATABASE.TABLE, whose parts may be in backticks.
+StatusOr<std::pair<std::string, std::string>> SplitTableName(const std::string& text) {
+  std::vector<std::string> parts(1);
+  bool quoted = false;
+  for (size_t i = 0; i < text.size(); ++i) {
+    if (quoted && text.compare(i, 2, "``") == 0) {
+      parts.back() += text[i++];
+    } else if (text[i] == '`') {
+      quoted = !quoted;
+    } else if (text[i] == '.' && !quoted) {
+      parts.emplace_back();
+    } else {
+      parts.back() += text[i];
+    }
+  }
+  if (quoted || parts.size() > 2 || std::ranges::count(parts, "") != 0)
+    return InvalidArgument("invalid name \"{}\": expected DATABASE or DATABASE.TABLE", text);
+  return std::pair(parts[0], parts.size() == 2 ? parts[1] : "");
+}
+
+/// Adds the cluster endpoint and the master account, as the members that begin with `key`.
+Status AddMasterLogin(const MasterLogin& login, const std::string& key, nlohmann::json& request) {
+  for (const EndpointDescription& endpoint : login.cluster.view().Describe().endpoints) {
+    if (endpoint.config.type != EndpointType::kCluster) continue;
+    request[key] = endpoint.address;
+    request[key + "_user"] = login.cluster.config().master_user;
+    request[key + "_password"] = login.password;
+    return OkStatus();
+  }
+  return FailedPrecondition(
+      "cluster {} has no cluster endpoint; add one with `sixfoldctl endpoint add`",
+      login.cluster.config().id);
+}
+
+}  // namespace
+
+TableRestorePlan TableRestorePlan::Of(const OperationRecord& operation) {
+  const auto json = ParseJsonText(operation.parameters);
+  TableRestorePlan plan{.cluster = operation.cluster,
+                        .name = json.value("name", ""),
+                        .new_name = json.value("new_name", ""),
+                        .suffix = json.value("suffix", ""),
+                        .tries_window = json.value("tries_window", false)};
+  if (json.contains("snapshot")) plan.point.snapshot = json.value("snapshot", "");
+  if (json.contains("time_us")) plan.point.time_us = json.value("time_us", int64_t{0});
+  return plan;
+}
+
+std::string TableRestorePlan::Encode() const {
+  nlohmann::json json{
+      {"name", name}, {"new_name", new_name}, {"suffix", suffix}, {"tries_window", tries_window}};
+  if (point.snapshot) json["snapshot"] = *point.snapshot;
+  if (point.time_us) json["time_us"] = *point.time_us;
+  return FormatJsonLossy(json);
+}
+
+StatusOr<JobSpec> TableRestorePlan::DescribeJob(const std::string& program_dir,
+                                                const std::string& job, const MasterLogin& target,
+                                                const std::optional<MasterLogin>& source) const {
+  ASSIGN_OR_RETURN(const auto from, SplitTableName(name));
+  ASSIGN_OR_RETURN(const auto to, SplitTableName(new_name));
+  if (from.second.empty() != to.second.empty()) {
+    return InvalidArgument("the new name must have the same form as the name: {}",
+                           from.second.empty() ? "DATABASE" : "DATABASE.TABLE");
+  }
+  nlohmann::json request{{"job", job},
+                         {"schema", from.first},
+                         {"table", from.second},
+                         {"new_schema", to.first},
+                         {"new_table", to.second},
+                         {"staging_schema", staging_database()}};
+  RETURN_IF_ERROR(AddMasterLogin(target, "target", request));
+  if (source) RETURN_IF_ERROR(AddMasterLogin(*source, "source", request));
+  return JobSpec{.arguments = {program_dir + "/sixfold-migrate"},
+                 .log_file = target.cluster.config().LogFile("backup", "jobs"),
+                 .timeout_ms = source ? 0 : kShortTableJobTimeoutMs,
+                 .input = FormatJsonLossy(request)};
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,167 @@
+#include "core/control/fleet/takeover/adoptions.h"
+
+#include <algorithm>
+
+#include "core/base/json_text.h"
+#include "core/base/uuid.h"
+#include "core/cluster/config/runtime_mounts.h"
+#include "core/control/fleet/lifecycle/cluster_modification.h"
+#include "core/control/store/json_struct.h"
+#include "core/control/store/spec/host_edits.h"
+#include "core/control/store/spec/port_assignment.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint32_t kCopiesForAdoption = 4;
+constexpr uint64_t kFindCopiesTimeoutMs = 8'000;
+
+/// Returns the newest spec, if the copies may be started.
+StatusOr<MountSpec> ChooseSpecToAdopt(const AdoptRequest& request,
+                                      const std::vector<FoundMount>& mounts) {
+  uint32_t copies = 0;
+  std::set<std::string> volumes;
+  for (const FoundMount& mount : mounts) {
+    if (!mount.in_use.empty()) return FailedPrecondition("{}", mount.in_use);
+    copies += mount.copies;
+    volumes.insert(mount.spec.stored.volume);
+  }
+  if (copies == 0)
+    return NotFound(
+        "no mount has its copies and the file clusters/{0}/{0}.spec. Mount the disks, or use "
+        "`sixfoldctl restore`",
+        request.id);
+  if (volumes.size() > 1 || !Uuid::Parse(*volumes.begin()))
+    return FailedPrecondition(
+        "the mounts have copies of different volumes ({0}). The file clusters/{1}/{1}.spec on each "
+        "mount names its volume; move the unwanted directories away",
+        fmt::join(volumes, ", "), request.id);
+  if (copies < kCopiesForAdoption && !request.without_quorum)
+    return FailedPrecondition(
+        "only {} of its six copies were found, and {} are needed. Mount the other disks and start "
+        "the other hosts. If those copies are lost, use --without-quorum and then `sixfoldctl copy "
+        "declare-lost`",
+        copies, kCopiesForAdoption);
+  return std::ranges::max(mounts, {}, [](const FoundMount& mount) { return mount.spec.generation; })
+      .spec;
+}
+
+/// The spec on a duplicate of the disks names the mounts of the original, which must not be used.
+Status CheckMountsAreUnchanged(const ClusterConfig& first, const ClusterConfig& adopted) {
+  const std::vector<std::string> wanted = LocalLogMounts(adopted);
+  std::vector<std::string> searched = LocalLogMounts(first);
+  for (std::string& mount : searched) mount = InheritedMount(mount, first.id, adopted.id);
+  if (wanted == searched) return OkStatus();
+  return FailedPrecondition(
+      "it used the mounts {}, but its copies are now in {}. Mount the disks at their former paths",
+      fmt::join(wanted, ", "), fmt::join(searched, ", "));
+}
+
+}  // namespace
+
+Adoptions::Adoptions(ClusterLifecycle& lifecycle, PeerHosts& peers)
+    : lifecycle_(lifecycle), clusters_(lifecycle.clusters()), peers_(peers) {
+  clusters_.AddOrigin({.name = kAdoptedOrigin, .scope = VolumeOrigin::Scope::kOnce});
+}
+
+void Adoptions::Adopt(const AdoptRequest& request, const ClusterLifecycle::Started& done) {
+  if (const Status valid = CheckIdentifier("cluster ID", request.id); !valid.ok())
+    return done(valid);
+  const auto start = [=, this](const Status& stored) {
+    stored.ok() ? lifecycle_.Start(request.id, done)
+                : done(WithContext(stored, "cannot adopt cluster " + request.id));
+  };
+  clusters_.store().Refresh([=, this](const Status& read) {
+    if (!read.ok()) return done(read);
+    const ClusterRecords& records = clusters_.catalog().records();
+    if (request.confirm && records.contains(request.id) &&
+        records.at(request.id).origin == kAdoptedOrigin)
+      return Confirm(request.id, start);
+    SearchAllHosts(request.id, [=, this](const std::vector<FoundMount>& mounts) {
+      clusters_.store().Update(std::bind_front(&Adoptions::AddCluster, this, request, mounts),
+                               start);
+    });
+  });
+}
+
+Status Adoptions::AddCluster(const AdoptRequest& request, const std::vector<FoundMount>& mounts,
+                             StoreTransaction& transaction) const {
+  const SpecCatalog& specs = clusters_.specs();
+  const ClusterConfig& first = clusters_.owner();
+  if (specs.Read(request.id).ok())
+    return AlreadyExists("it already exists; see `sixfoldctl cluster list`");
+  RETURN_IF_ERROR(lifecycle_.CheckIdIsFree(request.id));
+  ASSIGN_OR_RETURN(MountSpec found, ChooseSpecToAdopt(request, mounts));
+  ClusterSpec& spec = found.stored.spec;
+  ASSIGN_OR_RETURN(const StoredSpec of_first, specs.Read(first.id));
+  spec.Set("aws", of_first.spec["aws"]);
+  for (const SpecValue& host : SpecValue(spec["hosts"]))
+    if (first.FindHost(NameOfEntry(host)) == nullptr)
+      spec.PatchEntry("hosts", NameOfEntry(host), nullptr);
+  InheritHosts(spec, first.hosts);
+  // The backup may still be off because an earlier adoption was never confirmed.
+  if (MemberOf(spec["backup"], "enabled") == "false") spec.Patch(found.stored.resumption);
+  found.stored.resumption = {{"side_effects", spec["side_effects"]},
+                             {"backup", {{"enabled", MemberOf(spec["backup"], "enabled")}}}};
+  found.stored.applied_file = WithoutScaledReaders(spec);
+  if (!request.confirm && spec["full_copies"] == "3")
+    return FailedPrecondition(
+        "it has log-only copies, so it cannot run without its backup. If the original cluster is "
+        "gone, use --confirm");
+  if (!request.confirm) spec.Patch({{"side_effects", false}, {"backup", {{"enabled", false}}}});
+  ASSIGN_OR_RETURN(const DefinedCluster cluster, specs.file().Define(request.id, found.stored));
+  RETURN_IF_ERROR(CheckMountsAreUnchanged(first, cluster.config));
+  if (first.is_multi_host() && UsedPorts(specs).contains(cluster.config.azs[0].port))
+    return FailedPrecondition(
+        "a newer cluster has taken its ports from {} on; delete that cluster first",
+        FirstPortOf(spec));
+  PutSpec(transaction, request.id, found.stored, found.generation + 1);
+  ClusterCatalog::PutRecord(transaction, {.id = request.id,
+                                          .volume = found.stored.volume,
+                                          .source = first.id,
+                                          .origin = kAdoptedOrigin,
+                                          .created_us = clusters_.clock().WallMicros(),
+                                          .deletion_protection = true,
+                                          .state = ClusterState::kStopped,
+                                          .has_run = true});
+  return OkStatus();
+}
+
+void Adoptions::Confirm(const std::string& id, const StatusCallback& done) {
+  const auto resume = [this, id](ClusterSpec& spec, const ClusterConfig&) {
+    ASSIGN_OR_RETURN(const StoredSpec stored, clusters_.specs().Read(id));
+    spec.Patch(stored.resumption);
+    return OkStatus();
+  };
+  ChangeCluster(clusters_, id, {resume}, [done](const auto& summary) { done(summary.status()); });
+}
+
+void Adoptions::SearchHere(const std::string& id, CopySearch::Done done) {
+  std::erase_if(searches_, std::mem_fn(&CopySearch::finished));
+  searches_.push_back(
+      std::make_unique<CopySearch>(clusters_.loop(), clusters_.owner(), id, std::move(done)));
+}
+
+void Adoptions::SearchAllHosts(const std::string& id, const CopySearch::Done& done) {
+  const auto all = std::make_shared<std::vector<FoundMount>>();
+  const auto awaited = std::make_shared<size_t>(peers_.Names().size() + 1);
+  const auto collect = [=](const std::vector<FoundMount>& mounts) {
+    all->insert(all->end(), mounts.begin(), mounts.end());
+    if (--*awaited == 0) done(*all);
+  };
+  SearchHere(id, collect);
+  for (const std::string& host : peers_.Names()) {
+    peers_.CallHost(host, FormatJson(nlohmann::json{{"cmd", kPeerCommand}, {"id", id}}),
+                    kFindCopiesTimeoutMs, [collect](const StatusOr<std::string>& reply) {
+                      collect(ParseStruct<std::vector<FoundMount>>(reply.value_or(""), "the reply")
+                                  .value_or(std::vector<FoundMount>()));
+                    });
+  }
+}
+
+void Adoptions::AnswerPeer(const nlohmann::json& request, const Call::Done& answer) {
+  SearchHere(request.at("id"),
+             [answer](const std::vector<FoundMount>& mounts) { answer(EncodeStruct(mounts)); });
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,67 @@
+#include "core/control/fleet/takeover/copy_search.h"
+
+#include <filesystem>
+
+#include "core/base/disk/directory_lock.h"
+#include "core/base/disk/fscrypt.h"
+#include "core/cluster/config/runtime_mounts.h"
+#include "core/control/cluster/reconfigure/config_change.h"
+#include "core/control/fleet/lifecycle/cluster_directories.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kCopySearchPollUs = 10'000;
+constexpr uint64_t kCopySearchTimeoutUs = 5'000'000;
+
+/// The names of the files of an encrypted cluster are unreadable until it has been unlocked.
+bool LooksLikeCopy(const std::filesystem::path& directory) {
+  std::error_code error;
+  if (!std::filesystem::is_directory(directory, error)) return false;
+  if (fscrypt::IsLocked(directory)) return !std::filesystem::is_empty(directory, error);
+  return directory.filename().string().starts_with("copy-") &&
+         std::filesystem::exists(directory / "superblock", error);
+}
+
+Status ExamineMount(const std::string& mount, const std::string& id, const std::string& data_dir,
+                    uint32_t max_copies, const std::shared_ptr<FoundMount>& found) {
+  ASSIGN_OR_RETURN(found->spec, ReadMountSpec(mount, id));
+  std::error_code error;
+  for (std::filesystem::directory_iterator copy(mount + "/sixfold-" + id, error), end;
+       !error && copy != end; copy.increment(error)) {
+    if (!LooksLikeCopy(copy->path())) continue;
+    found->copies = std::min(found->copies + 1, max_copies);
+    const Status free = CheckDirectoryIsFree(copy->path(), data_dir);
+    if (absl::IsFailedPrecondition(free)) found->in_use = MessageOf(free);
+  }
+  return OkStatus();
+}
+
+}  // namespace
+
+CopySearch::CopySearch(EventLoop& loop, const ClusterConfig& first, const std::string& id,
+                       Done done)
+    : done_(std::move(done)), timer_(loop.Every(kCopySearchPollUs, [this] { Poll(); })) {
+  for (const AzConfig& az : first.azs) {
+    for (size_t i = 0; first.IsLocal(az) && i < std::min(az.mounts.size(), kMountsWithLogs); ++i) {
+      Probe& probe = probes_.emplace_back();
+      probe.call.Start(std::bind_front(ExamineMount, InheritedMount(az.mounts[i], first.id, id), id,
+                                       RuntimeDataDir(first, id), az.mounts.size() == 1 ? 2 : 1,
+                                       probe.result));
+    }
+  }
+}
+
+void CopySearch::Poll() {
+  bool waiting = false;
+  for (Probe& probe : probes_) {
+    if (probe.call.active() && probe.call.Poll().value_or(false)) found_.push_back(*probe.result);
+    waiting |= probe.call.active();
+  }
+  waited_us_ += kCopySearchPollUs;
+  if (waiting && waited_us_ < kCopySearchTimeoutUs) return;
+  done_(found_);
+  timer_.Cancel();
+}
+
+}  // namespace sixfold::control

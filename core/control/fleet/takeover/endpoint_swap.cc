@@ -1,0 +1,112 @@
+#include "core/control/fleet/takeover/endpoint_swap.h"
+
+#include "core/control/fleet/lifecycle/cluster_modification.h"
+#include "core/control/fleet/lifecycle/switch_cluster_task.h"
+#include "core/control/host/supervisor/endpoint_sockets.h"
+
+namespace sixfold::control {
+namespace {
+
+struct SwappedEndpoint {
+  std::string name;
+  std::string address;
+  SpecValue allow;
+};
+
+/// Maps a label that an endpoint shares with its counterpart to the endpoint.
+using SwappedEndpoints = std::map<std::string, SwappedEndpoint>;
+
+StatusOr<SwappedEndpoints> EndpointsToSwap(RuntimeClusters& clusters, const std::string& id) {
+  ASSIGN_OR_RETURN(const SpecCatalog::Cluster cluster, clusters.specs().Find(id));
+  if (const ClusterRecord* const record = clusters.catalog().Find(id, cluster->stored.volume))
+    RETURN_IF_ERROR(CheckCanSwitch(*record));
+  ManagedCluster* const running = clusters.FindRunning(id);
+  SwappedEndpoints endpoints;
+  std::map<EndpointType, int> positions;
+  for (const EndpointConfig& endpoint : cluster->config.endpoints) {
+    if (!endpoint.listen.unix_path.empty()) continue;
+    // Only the socket knows which port the system has picked.
+    const EndpointConfig* const open =
+        running != nullptr ? running->config().FindEndpoint(endpoint.name) : nullptr;
+    const bool is_picked =
+        endpoint.listen.port == 0 && open != nullptr && open->listen == endpoint.listen;
+    const bool by_position =
+        endpoint.type == EndpointType::kCluster || endpoint.type == EndpointType::kReader;
+    const std::string label =
+        fmt::format("{} {}", ToString(endpoint.type),
+                    by_position ? std::to_string(positions[endpoint.type]++) : endpoint.name);
+    endpoints[label] = {
+        endpoint.name,
+        is_picked ? running->sockets().Address(endpoint) : endpoint.listen.ToString(),
+        MemberOf(MemberOf(cluster->stored.spec["endpoints"], endpoint.name), "allow")};
+  }
+  if (positions[EndpointType::kCluster] == 0)
+    return FailedPrecondition(
+        "cluster {} has no cluster endpoint with a TCP address; add one first", id);
+  return endpoints;
+}
+
+Status TakeAddresses(RuntimeClusters& clusters, const std::string& id, const std::string& from,
+                     StoreTransaction& transaction, ChangeSummary& summary) {
+  ASSIGN_OR_RETURN(const SwappedEndpoints own, EndpointsToSwap(clusters, id));
+  ASSIGN_OR_RETURN(const SwappedEndpoints others, EndpointsToSwap(clusters, from));
+  const auto edit = [&](ClusterSpec& spec, const ClusterConfig&) {
+    for (const auto& [label, endpoint] : own) {
+      if (const auto other = others.find(label); other != others.end()) {
+        spec.PatchEntry("endpoints", endpoint.name,
+                        {{"listen", other->second.address}, {"allow", other->second.allow}});
+        summary.applied.push_back(fmt::format("{} now leads to endpoint {} of cluster {}",
+                                              other->second.address, endpoint.name, id));
+      } else {
+        summary.warnings.push_back(
+            fmt::format("{} still leads to cluster {}, because cluster {} has no endpoint like {}",
+                        endpoint.address, id, from, endpoint.name));
+      }
+    }
+    return OkStatus();
+  };
+  ASSIGN_OR_RETURN(const SpecProposal proposal, ProposeChange(clusters.specs(), id, {edit}));
+  return StoreProposal(clusters.specs(), proposal, clusters.clock(), transaction);
+}
+
+/// An edit that changes nothing completes when the hosts have applied the stored spec.
+void AwaitSwap(RuntimeClusters& clusters, const std::string& id, ChangeSummary& summary,
+               const std::function<void()>& done) {
+  const auto nothing = [](ClusterSpec&, const ClusterConfig&) { return OkStatus(); };
+  ChangeCluster(
+      clusters, id, {nothing}, [id, &summary, done](const StatusOr<ChangeSummary>& applied) {
+        if (!applied.ok())
+          summary.pending.push_back(fmt::format("cluster {}: {}", id, MessageOf(applied.status())));
+        for (const HostOutcome& host : applied.value_or(ChangeSummary()).hosts)
+          if (host.state != HostOutcome::State::kApplied)
+            summary.pending.push_back(
+                fmt::format("cluster {} on host {}: {}", id, host.host, host.detail));
+        done();
+      });
+}
+
+}  // namespace
+
+void SwapEndpoints(RuntimeClusters& clusters, const std::string& one, const std::string& other,
+                   const ChangeCallback& done) {
+  if (other.empty() || one == other) return done(InvalidArgument("specify two different clusters"));
+  const auto summary = std::make_shared<ChangeSummary>();
+  const auto swap = [=, &clusters](StoreTransaction& transaction) {
+    *summary = {};
+    RETURN_IF_ERROR(TakeAddresses(clusters, one, other, transaction, *summary));
+    return TakeAddresses(clusters, other, one, transaction, *summary);
+  };
+  clusters.store().Update(swap, [=, &clusters](const Status& stored) {
+    if (absl::IsUnavailable(stored))
+      return done(
+          Unavailable("{}. Check the addresses with `sixfoldctl cluster list` before you try again",
+                      MessageOf(stored)));
+    if (!stored.ok()) return done(stored);
+    const auto arrive = [summary, done, awaited = std::make_shared<int>(2)] {
+      if (--*awaited == 0) done(*summary);
+    };
+    for (const std::string& id : {one, other}) AwaitSwap(clusters, id, *summary, arrive);
+  });
+}
+
+}  // namespace sixfold::control

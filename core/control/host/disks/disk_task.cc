@@ -1,0 +1,198 @@
+#include "core/control/host/disks/disk_task.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+#include "core/control/store/spec/storage_edits.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kDiskStepUs = 200'000;
+
+/// Converts a storage daemon's reply, whose error starts with the name of its code.
+Status StatusOfDiskReply(const StatusOr<std::string>& reply) {
+  if (!reply.ok()) return Unavailable("{}", MessageOf(reply.status()));
+  const auto json = TryParseJsonText(*reply);
+  if (!json.is_object()) return Internal("the storage daemon sent a malformed reply: {}", *reply);
+  if (!json.contains("error")) return OkStatus();
+  const std::string error = json["error"].is_string() ? json["error"].get<std::string>() : *reply;
+  const size_t colon = error.find(": ");
+  const std::string text = colon == std::string::npos ? error : error.substr(colon + 2);
+  return error.starts_with("UNAVAILABLE") ? Unavailable("{}", text)
+                                          : FailedPrecondition("{}", text);
+}
+
+/// Returns the clusters that were created at run time and have a directory on the mount.
+std::vector<std::string> OtherClustersOn(const std::string& path) {
+  std::vector<std::string> ids;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(path + "/clusters", error)) {
+    if (!std::filesystem::is_empty(entry.path(), error)) ids.push_back(entry.path().filename());
+  }
+  std::ranges::sort(ids);
+  return ids;
+}
+
+}  // namespace
+
+std::string DiskRequest::Encode() const {
+  return FormatJsonLossy(nlohmann::ordered_json{
+      {"az", az}, {"path", path}, {"was_listed", was_listed}, {"force", force}});
+}
+
+DiskRequest DiskRequest::Parse(const std::string& text) {
+  const auto json = TryParseJsonText(text);
+  if (!json.is_object()) return {};
+  return {json.value("az", ""), json.value("path", ""), json.value("was_listed", false),
+          json.value("force", false)};
+}
+
+std::string DiskCommand(std::string_view action, const std::string& path) {
+  return FormatJsonLossy(
+      nlohmann::ordered_json{{"cmd", "disk"}, {"action", action}, {"mount", path}});
+}
+
+DiskTask::DiskTask(const Dependencies& dependencies, const Operations& operations,
+                   OperationContext& context, bool adding)
+    : dependencies_(dependencies),
+      operations_(operations),
+      context_(context),
+      request_(DiskRequest::Parse(context.record().parameters)),
+      adding_(adding) {
+  const std::vector<AzConfig>& azs = dependencies.config.azs;
+  az_index_ =
+      static_cast<size_t>(std::ranges::find(azs, request_.az, &AzConfig::name) - azs.begin());
+}
+
+bool DiskTask::listed() const { return std::ranges::count(az().mounts, request_.path) > 0; }
+
+const DiskStatus* DiskTask::disk() const {
+  const auto& status = dependencies_.storage.monitor().last(az_index_);
+  return status ? status->FindDisk(request_.path) : nullptr;
+}
+
+Status DiskTask::CheckCancellable() const {
+  if (adding_ || cancelled_ || (!request_.force && listed())) return OkStatus();
+  return FailedPrecondition("mount {} has already been given up", request_.path);
+}
+
+void DiskTask::Cancel() {
+  if (adding_ && request_.was_listed) return context_.Finish(OperationCancelled());
+  cancelled_ = true;
+  adding_ = !adding_;
+  if (!running_) Schedule();
+}
+
+void DiskTask::Schedule() {
+  running_ = true;
+  timer_ = dependencies_.loop.After(kDiskStepUs, [this] {
+    dependencies_.storage.monitor().Refresh([this, alive = std::weak_ptr(alive_)] {
+      if (!alive.expired()) Step();
+    });
+  });
+}
+
+void DiskTask::Step() {
+  if (az_index_ == dependencies_.config.azs.size())
+    return context_.Finish(NotFound("the cluster no longer has an AZ {}", request_.az));
+  if (!dependencies_.config.IsLocal(az()))
+    return listed() == adding_ ? Finish() : EditConfig(adding_);
+  if (!dependencies_.storage.monitor().answers(az_index_))
+    return Wait("waiting for the storage daemon", 0, 0);
+  if (!failure_.ok()) return listed() ? EditConfig(false) : context_.Finish(failure_);
+  adding_ ? StepAdd() : StepRemove();
+}
+
+void DiskTask::StepAdd() {
+  // A clone lacks the mounts that are added after it has begun, and could not share their groups.
+  if (!listed() && !operations_.Unfinished("clone").empty())
+    return Wait("waiting for a clone to be created", 0, 0);
+  if (!listed()) return EditConfig(true);
+  if (!labelled_) return Send("add", &labelled_);
+  const DiskStatus* const added = disk();
+  if (cancelled_ || (added != nullptr && added->state == "ok" && added->settled)) return Finish();
+  if (added == nullptr || !added->reason.empty())
+    return Wait(added == nullptr ? "waiting for the storage daemon" : added->reason, 0, 0);
+  // The mounts of a copy end up with about equal shares, if their disks are of equal size.
+  uint64_t bytes = 0, mounts = 0;
+  for (const DiskStatus& other : dependencies_.storage.monitor().last(az_index_)->disks) {
+    if (other.copies != added->copies) continue;
+    bytes += other.bytes;
+    ++mounts;
+  }
+  Wait("rebalancing", added->bytes, std::max(added->bytes, bytes / mounts));
+}
+
+void DiskTask::StepRemove() {
+  if (!listed()) return forgotten_ ? Finish() : Send("forget", &forgotten_);
+  const DiskStatus* const removed = disk();
+  if (removed == nullptr || removed->state == "drained" || removed->state == "empty")
+    return EditConfig(false);
+  if (removed->state == "missing") return Send(request_.force ? "abandon" : "drain", nullptr);
+  if (removed->state == "ok") return Send("drain", nullptr);
+  bytes_at_start_ = std::max(bytes_at_start_, removed->bytes);
+  if (!removed->reason.empty()) return Wait(removed->reason, 0, 0);
+  Wait("moving protection groups", bytes_at_start_ - removed->bytes, bytes_at_start_);
+}
+
+void DiskTask::Send(std::string_view action, bool* sent) {
+  dependencies_.storage.Send(
+      az_index_, DiskCommand(action, request_.path),
+      [this, sent, alive = std::weak_ptr(alive_)](const StatusOr<std::string>& reply) {
+        if (alive.expired()) return;
+        const Status status = StatusOfDiskReply(reply);
+        if (sent != nullptr) *sent = status.ok();
+        Continue(status);
+      });
+}
+
+void DiskTask::EditConfig(bool add) {
+  const auto edit = [add, index = az_index_, path = request_.path](ClusterSpec& spec,
+                                                                   const ClusterConfig& cluster) {
+    SetMountListed(spec, cluster.azs[index], path, add);
+    return OkStatus();
+  };
+  dependencies_.editor.Edit(
+      edit, {}, [this, alive = std::weak_ptr(alive_)](const StatusOr<ChangeSummary>& summary) {
+        if (!alive.expired()) Continue(summary.status());
+      });
+}
+
+void DiskTask::Continue(const Status& status) {
+  if (status.ok()) return Schedule();
+  if (absl::IsUnavailable(status)) return Wait(std::string(MessageOf(status)), 0, 0);
+  Fail(status);
+}
+
+void DiskTask::Fail(const Status& status) {
+  if (!failure_.ok()) {
+    return context_.Finish(MakeStatus(failure_.code(),
+                                      "{}. The mount remains in the configuration: {}",
+                                      MessageOf(failure_), MessageOf(status)));
+  }
+  if (request_.was_listed || labelled_ || !listed()) return context_.Finish(status);
+  failure_ = status;
+  Schedule();
+}
+
+void DiskTask::Wait(const std::string& phase, uint64_t done, uint64_t total) {
+  context_.ReportProgress({phase, done, total});
+  Schedule();
+}
+
+void DiskTask::Finish() {
+  if (cancelled_) return context_.Finish(OperationCancelled());
+  nlohmann::ordered_json result = {{"az", request_.az}, {"path", request_.path}};
+  if (adding_) {
+    result["groups"] = disk() != nullptr ? disk()->groups : 0;
+  } else {
+    const bool local = dependencies_.config.IsLocal(az());
+    result["other_clusters"] = local ? OtherClustersOn(request_.path) : std::vector<std::string>();
+  }
+  context_.Finish(FormatJsonLossy(result));
+}
+
+}  // namespace sixfold::control

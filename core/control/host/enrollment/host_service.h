@@ -1,0 +1,82 @@
+// HostService lists the hosts of a deployment, and lets hosts join and leave. It reports errors as
+// ClusterService does. All methods run on the event loop's thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/base/status.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/control/cluster/reconfigure/reconfigurer.h"
+#include "core/control/cluster/reconfigure/spec_editor.h"
+#include "core/control/cluster/reconfigure/spec_follower.h"
+#include "core/control/host/peers/host_report.h"
+#include "core/control/host/peers/peer_hosts.h"
+#include "core/control/host/supervisor/callbacks.h"
+#include "core/control/host/supervisor/instance_list.h"
+#include "core/control/store/spec/spec_catalog.h"
+
+namespace sixfold::control {
+
+class FailoverCoordinator;
+
+/// Describes a host for the operator.
+struct HostEntry {
+  HostConfig config;  // Its `az` is also set for a host with storage.
+  std::string state;  // "up", "joining" while its token is unused, or "unreachable".
+  bool self = false;
+  std::vector<std::string> storage_nodes;
+  std::vector<std::string> instances;
+  HostReport report;  // Only the leadership, resources, revision and CA key of a host that is up.
+};
+
+struct AddedHost {
+  ChangeSummary change;
+  std::string token;
+  int64_t expires_s = 0;  // Unix time.
+};
+
+class HostService {
+ public:
+  struct Dependencies {
+    const Clock& clock;
+    const ClusterConfig& config;
+    const InstanceList& instances;
+    const PeerHosts& peers;
+    FailoverCoordinator& failover;
+    SpecEditor& editor;
+    const SpecCatalog& specs;
+    const SpecFollower& follower;
+  };
+
+  /// The dependencies must outlive the object.
+  explicit HostService(const Dependencies& dependencies) : parts_(dependencies) {}
+
+  std::vector<HostEntry> List() const;
+  uint64_t latest_revision() const;
+  /// Returns the metrics of the hosts in the Prometheus text format.
+  std::string Metrics() const;
+
+  /// Adds a host to the configuration and creates its token. For an existing host, it only replaces
+  /// the token.
+  void Add(const HostConfig& host, uint64_t valid_s, const ResultCallback<AddedHost>& done);
+  /// Removes a host with its instances. A writer among them fails over first.
+  void Remove(const std::string& name, const ChangeCallback& done);
+
+  /// Adds this host's revision and CA key to its report.
+  void CompleteReport(HostReport* report) const;
+
+ private:
+  HostEntry Describe(const HostConfig& host) const;
+  /// Returns a reachable host that has the CA's key, preferably this one.
+  StatusOr<HostConfig> ChooseIssuer() const;
+  /// Returns the instance that should replace a writer on the host, or an empty string if the
+  /// writer is elsewhere.
+  StatusOr<std::string> SuccessorOfWriterOn(const std::string& host) const;
+
+  const Dependencies parts_;
+};
+
+}  // namespace sixfold::control

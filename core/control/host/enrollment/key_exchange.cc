@@ -1,0 +1,61 @@
+#include "core/control/host/enrollment/key_exchange.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+#include "core/base/log.h"
+#include "core/control/host/peers/etcd_client.h"
+#include "core/control/store/spec/host_record.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kKeyExchangeTimeoutMs = 2'000;
+
+}  // namespace
+
+bool KeyExchange::TrustsDepartedHost() const {
+  auto records = ReadHostRecords(store_.replica());
+  return std::ranges::any_of(config_.hosts,
+                             [&](const HostConfig& host) { return records[host.name].departed; });
+}
+
+void KeyExchange::Receive(const std::string& keys) {
+  if (const Status stored = store_.keys().Merge(keys); !stored.ok())
+    log::Warning("cannot store the deployment keys: {}", MessageOf(stored));
+}
+
+void KeyExchange::Exchange(const std::function<void()>& done) {
+  auto records = ReadHostRecords(store_.replica());
+  std::vector<std::string> hosts = peers_.Names();
+  std::erase_if(hosts, [&](const std::string& host) { return records[host].departed; });
+  if (hosts.empty()) return done();
+  const std::string request =
+      FormatJson(nlohmann::json{{"cmd", kPeerCommand}, {"keys", store_.keys().Encode()}});
+  const auto awaited = std::make_shared<size_t>(hosts.size());
+  for (const std::string& host : hosts) {
+    peers_.CallHost(host, request, kKeyExchangeTimeoutMs,
+                    [=, this](const StatusOr<std::string>& reply) {
+                      Receive(DecodeBase64(reply.value_or("")).value_or(""));
+                      if (--*awaited == 0) done();
+                    });
+  }
+}
+
+void KeyExchange::Answer(const nlohmann::json& request, const Call::Done& answer) {
+  if (TrustsDepartedHost()) return answer(Unavailable("a host is being removed"));
+  Receive(request.at("keys"));
+  answer(EncodeBase64(store_.keys().Encode()));
+}
+
+void KeyExchange::Poll(bool is_leader) {
+  uint64_t round = 0;
+  for (const auto& [name, record] : ReadHostRecords(store_.replica())) round += record.removals;
+  if (polling_ || round <= store_.keys().latest_round() || TrustsDepartedHost()) return;
+  if (is_leader && !store_.keys().BeginRound(round).ok()) return;
+  polling_ = true;
+  Exchange([this] { polling_ = false; });
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,279 @@
+#include "core/control/host/peers/etcd_topology_store.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "core/base/check.h"
+#include "core/base/json_text.h"
+#include "core/base/log.h"
+
+namespace sixfold::control {
+
+using Json = nlohmann::json;
+
+namespace {
+
+constexpr uint64_t kTickUs = 50'000;
+
+/// Returns true unless this host lacks the local copies from which the leader's backup and
+/// replication processes read.
+bool IsEligibleAsLeader(const ClusterConfig& config) {
+  return config.azs.empty() ||
+         std::ranges::any_of(config.azs, [&](const AzConfig& az) { return config.IsLocal(az); });
+}
+
+/// Returns the string field `key`, or `otherwise` if it is missing. etcd's JSON omits empty and
+/// zero values, and encodes integers as strings.
+std::string TextOf(const Json& json, const char* key, const std::string& otherwise) {
+  const auto found = json.find(key);
+  return found != json.end() && found->is_string() ? found->get<std::string>() : otherwise;
+}
+
+Json CompareTo(const std::string& key, const char* target, const char* field,
+               const std::string& value) {
+  return Json{{"key", EncodeBase64(key)}, {"target", target}, {"result", "EQUAL"}, {field, value}};
+}
+
+Json Holds(const std::string& key, const std::string& value) {
+  return CompareTo(key, "VALUE", "value", EncodeBase64(value));
+}
+
+/// Returns a transaction that stores the key if all conditions in `compare` hold.
+std::string PutWhere(const Json& compare, const std::string& key, const std::string& value,
+                     const std::string& lease = "") {
+  Json put{{"key", EncodeBase64(key)}, {"value", EncodeBase64(value)}};
+  if (!lease.empty()) put["lease"] = lease;
+  return FormatJson(
+      Json{{"compare", compare}, {"success", Json::array({Json{{"request_put", put}}})}});
+}
+
+}  // namespace
+
+EtcdTopologyStore::EtcdTopologyStore(EventLoop& loop, const Clock& clock,
+                                     const ClusterConfig& config, RecordCallback on_record)
+    : loop_(loop),
+      clock_(clock),
+      config_(config),
+      on_record_(std::move(on_record)),
+      client_(loop, config) {
+  tick_ = loop_.Every(kTickUs, [this] {
+    if (holds_leader_key_ && !is_leader()) SetLeader(false, "its etcd lease expired");
+    if (clock_.MonotonicMillis() - read_ms_ >= EtcdReadIntervalMs(config_)) read_due_ = true;
+    SendNextRequest();
+  });
+}
+
+EtcdTopologyStore::~EtcdTopologyStore() = default;
+
+std::string EtcdTopologyStore::Key(const std::string& name) const {
+  return "/sixfold/" + config_.id + "/" + name;
+}
+
+std::string EtcdTopologyStore::LeaderValue() const { return config_.this_host + " " + lease_; }
+
+bool EtcdTopologyStore::is_leader() const {
+  return holds_leader_key_ && !resigned_ && clock_.MonotonicMillis() < lease_until_ms_;
+}
+
+bool EtcdTopologyStore::has_leader() const {
+  const bool other_host_leads = !leader_.empty() && leader_ != config_.this_host;
+  return is_leader() || (other_host_leads && keys_are_current_ && !resigned_);
+}
+
+void EtcdTopologyStore::SetLeader(bool is_leader, std::string_view why) {
+  if (holds_leader_key_ == is_leader) return;
+  holds_leader_key_ = is_leader;
+  if (!is_leader) {
+    pending_record_.reset();
+  }
+  log::Info("cluster {}: this host {}{}{}", config_.id,
+            is_leader ? "is now the leader" : "is no longer the leader",
+            is_leader || why.empty() ? "" : ": ", is_leader ? "" : why);
+}
+
+void EtcdTopologyStore::LoseLease(std::string_view why) {
+  lease_.clear();
+  SetLeader(false, why);
+}
+
+void EtcdTopologyStore::RecordError(const std::string& last_error) {
+  if (last_error_.empty() && !last_error.empty())
+    log::Warning("cluster {}: {}", config_.id, last_error);
+  if (!last_error_.empty() && last_error.empty())
+    log::Info("cluster {}: etcd is reachable again", config_.id);
+  last_error_ = last_error;
+}
+
+void EtcdTopologyStore::Put(const topology::Topology& record) {
+  if (!is_leader()) return;
+  pending_record_ = record;
+  SendNextRequest();
+}
+
+void EtcdTopologyStore::UseProvisionally(const topology::Topology& record) {
+  CHECK(record.epoch > record_.epoch && record.revision == 0);
+  provisional_ = true;
+  record_ = record;
+  on_record_(record_);
+}
+
+void EtcdTopologyStore::UseStoredRecord(topology::Topology record) {
+  if (provisional_ && record.epoch < record_.epoch) return;
+  provisional_ = false;
+  record_ = std::move(record);
+  on_record_(record_);
+}
+
+void EtcdTopologyStore::Resign() {
+  if (resigned_) return;
+  SetLeader(false, "sixfoldd is shutting down");
+  resigned_ = true;
+  tick_.Cancel();
+  if (!client_.busy()) Revoke();
+}
+
+/// Revokes the lease. If the request fails, the lease expires by itself.
+void EtcdTopologyStore::Revoke() {
+  if (lease_.empty()) return;
+  const std::string lease = std::exchange(lease_, "");
+  client_.Post("/v3/lease/revoke", FormatJson(Json{{"ID", lease}}), [](const auto&) {});
+}
+
+/// Sends the most urgent request that is due, unless one is in progress.
+void EtcdTopologyStore::SendNextRequest() {
+  if (client_.busy() || resigned_) return;
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  const uint64_t third_ms = config_.etcd.lease_s * 1000 / 3;
+  const bool eligible = IsEligibleAsLeader(config_);
+  if (eligible && lease_.empty()) return GrantLease();
+  if (eligible && now_ms - renewed_ms_ >= third_ms) return KeepAlive();
+  if (pending_record_ && is_leader()) return StoreRecord();
+  if (read_due_) return ReadKeys();
+  if (!known_) return;
+  if (eligible && leader_.empty()) return ClaimLeadership();
+  if (volume_id_.empty() && !proposed_volume_.empty())
+    return CreateKey("volume", proposed_volume_, "");
+  if (!created_ && record_created_) return CreateKey("created", "1", "");
+}
+
+void EtcdTopologyStore::Post(const std::string& path, const std::string& json, Handle handle) {
+  const uint64_t sent_ms = clock_.MonotonicMillis();
+  client_.Post(path, json, [this, handle, sent_ms](StatusOr<std::string> answer) {
+    if (resigned_) return Revoke();
+    if (!answer.ok()) return OnRequestFailed(std::string(MessageOf(answer.status())));
+    try {
+      (this->*handle)(*answer, sent_ms);
+    } catch (const Json::exception& error) {
+      return OnRequestFailed(fmt::format("etcd sent a malformed response: {}", error.what()));
+    }
+    RecordError("");
+    SendNextRequest();
+  });
+}
+
+/// Handles a failed request. It may or may not have taken effect, so the keys are read again.
+void EtcdTopologyStore::OnRequestFailed(const std::string& last_error) {
+  keys_are_current_ = false;
+  storing_.reset();
+  read_due_ = true;
+  RecordError(last_error);
+}
+
+void EtcdTopologyStore::GrantLease() {
+  Post("/v3/lease/grant", FormatJson(Json{{"TTL", config_.etcd.lease_s}, {"ID", 0}}),
+       &EtcdTopologyStore::OnGranted);
+}
+
+void EtcdTopologyStore::OnGranted(const std::string& json, uint64_t sent_ms) {
+  lease_ = ParseJsonText(json).at("ID").get<std::string>();
+  renewed_ms_ = sent_ms;
+  lease_until_ms_ = sent_ms + config_.etcd.lease_s * 900;
+}
+
+void EtcdTopologyStore::KeepAlive() {
+  Post("/v3/lease/keepalive", FormatJson(Json{{"ID", lease_}}), &EtcdTopologyStore::OnLeaseRenewed);
+}
+
+void EtcdTopologyStore::OnLeaseRenewed(const std::string& json, uint64_t sent_ms) {
+  const Json result = ParseJsonText(json).at("result");
+  if (TextOf(result, "TTL", "0") == "0")
+    return LoseLease("etcd reports that its lease has expired");
+  renewed_ms_ = sent_ms;
+  lease_until_ms_ = sent_ms + config_.etcd.lease_s * 900;
+}
+
+void EtcdTopologyStore::ReadKeys() {
+  read_due_ = false;
+  read_ms_ = clock_.MonotonicMillis();
+  std::string end = Key("");
+  ++end.back();  // The end of the prefix range: "0" follows "/" in ASCII.
+  Post("/v3/kv/range",
+       FormatJson(Json{{"key", EncodeBase64(Key(""))}, {"range_end", EncodeBase64(end)}}),
+       &EtcdTopologyStore::OnRead);
+}
+
+void EtcdTopologyStore::OnRead(const std::string& json, uint64_t) {
+  std::string leader, record, revision = "0", volume;
+  bool created = false;
+  const Json answer = ParseJsonText(json);
+  for (const Json& entry : answer.value("kvs", Json::array())) {
+    const std::string key = DecodeBase64(entry.at("key").get<std::string>()).value_or("");
+    const std::string value = DecodeBase64(TextOf(entry, "value", "")).value_or("");
+    if (key == Key("leader")) leader = value;
+    if (key == Key("volume")) volume = value;
+    if (key == Key("created")) created = true;
+    if (key != Key("topology")) continue;
+    record = value;
+    revision = TextOf(entry, "mod_revision", "0");
+  }
+  volume_id_ = volume;
+  created_ = created;
+  leader_ = leader.substr(0, leader.find(' '));
+  if (revision != record_revision_) {
+    record_revision_ = revision;
+    auto parsed = topology::ParseTopology(record);
+    if (parsed.ok()) {
+      UseStoredRecord(std::move(*parsed));
+    } else if (revision != "0") {
+      log::Error("cluster {}: ignoring an invalid topology record in etcd: {}", config_.id,
+                 MessageOf(parsed.status()));
+    }
+  }
+  known_ = keys_are_current_ = true;
+  // Leadership is updated last, because a leader must know the current record.
+  SetLeader(!lease_.empty() && leader == LeaderValue(),
+            leader.empty() ? "" : "the leader key in etcd belongs to " + leader_);
+}
+
+void EtcdTopologyStore::CreateKey(const std::string& name, const std::string& value,
+                                  const std::string& lease) {
+  const Json absent = Json::array({CompareTo(Key(name), "CREATE", "create_revision", "0")});
+  Post("/v3/kv/txn", PutWhere(absent, Key(name), value, lease), &EtcdTopologyStore::OnWritten);
+}
+
+void EtcdTopologyStore::ClaimLeadership() { CreateKey("leader", LeaderValue(), lease_); }
+
+/// Schedules a read of the keys, which shows whether this host's write succeeded.
+void EtcdTopologyStore::OnWritten(const std::string&, uint64_t) { read_due_ = true; }
+
+void EtcdTopologyStore::StoreRecord() {
+  storing_ = std::exchange(pending_record_, std::nullopt);
+  const Json as_read = CompareTo(Key("topology"), "MOD", "mod_revision", record_revision_);
+  Post("/v3/kv/txn",
+       PutWhere(Json::array({Holds(Key("leader"), LeaderValue()), as_read}), Key("topology"),
+                topology::EncodeTopology(*storing_)),
+       &EtcdTopologyStore::OnRecordStored);
+}
+
+void EtcdTopologyStore::OnRecordStored(const std::string& json, uint64_t) {
+  const Json answer = ParseJsonText(json);
+  if (!answer.value("succeeded", false)) {
+    storing_.reset();
+    read_due_ = true;
+    return SetLeader(false, "the leader key or the topology record in etcd changed concurrently");
+  }
+  record_revision_ = answer.at("header").at("revision").get<std::string>();
+  UseStoredRecord(*std::exchange(storing_, std::nullopt));
+}
+
+}  // namespace sixfold::control

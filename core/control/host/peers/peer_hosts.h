@@ -1,0 +1,77 @@
+// PeerHosts owns this sixfoldd's connections to the sixfoldds of the other hosts and their most
+// recent reports (docs/internals/formats/host-links.md). It sends requests; PeerRequestHandler
+// answers them.
+//
+// A cluster on a single host has no peers. The object then opens nothing, and the methods that
+// name a host must not be called. All methods run on the event loop's thread.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "core/cluster/config/cluster_config.h"
+#include "core/control/host/peers/host_links.h"
+#include "core/control/host/peers/host_watch.h"
+#include "core/control/host/supervisor/instance.h"
+#include "core/control/host/supervisor/open_calls.h"
+
+namespace sixfold::control {
+
+/// The recipient of requests that are for a peer's sixfoldd and not for one of its processes.
+inline constexpr char kSixfolddRecipient[] = "sixfoldd";
+/// The recipient of requests for a storage daemon is this prefix followed by its node's name.
+inline constexpr std::string_view kStorageRecipientPrefix = "storage-";
+
+class PeerHosts {
+ public:
+  /// Starts listening for the other hosts, whose requests go to `handler`. The other arguments must
+  /// outlive the result.
+  static StatusOr<std::unique_ptr<PeerHosts>> Open(EventLoop& loop, const Clock& clock,
+                                                   const ClusterConfig& config,
+                                                   HostLinks::Handler handler);
+
+  /// Requests new reports from the other hosts when they are due.
+  void Poll(bool is_leader);
+  /// Follows a change of the configured hosts.
+  void SyncHosts();
+  /// Returns the names of the other hosts.
+  std::vector<std::string> Names() const;
+  /// Returns the most recent report of another host, or null if that host is unreachable.
+  const HostReport* report(const std::string& host) const { return watch_->report(host); }
+
+  /// Returns the monotonic time at which that report was requested, or 0 if there is none.
+  uint64_t report_requested_ms(const std::string& host) const { return watch_->seen_ms(host); }
+
+  /// Returns the resources of this host or another, or nothing if that host is unreachable.
+  std::optional<HostResources> ResourcesOf(const std::string& host) const;
+
+  /// Sends a request to the sixfoldd of another host. `done` receives Unavailable if there is no
+  /// connection.
+  void CallHost(const std::string& host, std::string_view request, uint64_t timeout_ms,
+                Call::Done done);
+  /// Sends a request to the daemon of a storage node, on this host or another.
+  Call CallStorage(const StorageNodeConfig& node, const std::string& request, uint64_t timeout_ms,
+                   Call::Done done);
+  /// Sends a request to the sixfoldd of every other host, and ignores the replies. `done` runs when
+  /// each has replied, has failed or has taken a second; on a single host it runs at once.
+  void Announce(std::string_view request, const std::function<void()>& done);
+  /// Tells the other hosts to read the topology record now instead of at their next poll of etcd.
+  void AnnounceTopologyChange();
+  /// Returns an object that represents an instance of another host. It must not outlive this one.
+  std::unique_ptr<Instance> MakeRemoteInstance(const InstanceConfig& instance);
+
+ private:
+  PeerHosts(EventLoop& loop, const Clock& clock, const ClusterConfig& config)
+      : loop_(loop), clock_(clock), config_(config) {}
+
+  EventLoop& loop_;
+  const Clock& clock_;
+  const ClusterConfig& config_;
+  std::unique_ptr<HostLinks> links_;  // Null on a single host.
+  std::unique_ptr<HostWatch> watch_;  // Null on a single host.
+  OpenCalls calls_;
+};
+
+}  // namespace sixfold::control

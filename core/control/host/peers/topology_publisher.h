@@ -1,0 +1,51 @@
+// TopologyPublisher owns the cluster store (local on a single host, etcd on several) and writes
+// each new topology record to the file from which this host's proxy and instances read it. In that
+// file, the instances of this host are marked as local and have Unix socket addresses.
+//
+// All methods run on the event loop's thread.
+#pragma once
+
+#include <memory>
+
+#include "core/base/clock.h"
+#include "core/base/runtime/event_loop.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/topology.h"
+#include "core/control/host/peers/topology_store.h"
+
+namespace sixfold::control {
+
+class EtcdTopologyStore;
+class PeerHosts;
+
+class TopologyPublisher {
+ public:
+  /// Starts from the record in the file, if there is one. The arguments must outlive the object.
+  TopologyPublisher(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
+                    PeerHosts& peers);
+  TopologyPublisher(const TopologyPublisher&) = delete;
+
+  /// Writes the file again if the last attempt failed.
+  void Poll();
+  /// Deletes the record of an earlier volume in this data directory, which would supersede every
+  /// record of a new one. Invalidates the references that store() has returned.
+  void DiscardRecord();
+
+  TopologyStore& store() { return *store_; }
+  /// Returns the store if the cluster has several hosts, and null otherwise.
+  EtcdTopologyStore* etcd() { return etcd_; }
+
+ private:
+  void MakeLocalStore();
+  void OnRecord(const topology::Topology& record);
+  void WriteRecord();
+
+  const ClusterConfig& config_;
+  PeerHosts& peers_;
+  std::unique_ptr<TopologyStore> store_;
+  EtcdTopologyStore* etcd_ = nullptr;
+  topology::Topology record_;   // The record as this host's processes see it.
+  bool record_written_ = true;  // True if the file contains record_.
+};
+
+}  // namespace sixfold::control

@@ -1,0 +1,167 @@
+#include "core/control/host/supervisor/local_instance.h"
+
+#include <unistd.h>
+
+#include <filesystem>
+#include <fstream>
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+#include "core/base/log.h"
+#include "core/control/host/supervisor/process_usage.h"
+
+namespace sixfold::control {
+namespace {
+
+// A longer gap between polls means that sixfoldd or the host was paused.
+constexpr uint64_t kAsleepMs = 150;
+constexpr uint64_t kProbeEveryMs = 250;
+constexpr uint64_t kProbeIdleReaderEveryMs = 1'000;
+constexpr uint64_t kWorkingShare = 20;  // A process that uses 1/20 of a CPU is working.
+
+}  // namespace
+
+LocalInstance::LocalInstance(EventLoop& loop, ProcessTable& table, const ClusterConfig& config,
+                             const InstanceConfig& instance, const Supervised::Hooks& hooks)
+    : Instance(instance),
+      loop_(loop),
+      config_(config),
+      table_(table),
+      process_(table.Add(ProcessKind::kInstance, instance.id,
+                         {hooks.complete_spec, hooks.started,
+                          [this, ended = hooks.ended](const ProcessEnd& end) {
+                            ForgetProcess(end);
+                            ended(end);
+                          }})),
+      reader_(config.StatusPage(instance.id)) {}
+
+void LocalInstance::ForgetProcess(const ProcessEnd& end) {
+  page_.reset();
+  hung_ = probe_failed_ = super_read_only_ = false;
+  backtracking_ = end.exit_status == topology::kRestartExitStatus;
+  RecordQuorum(/*without_quorum=*/false);
+  configuration_.clear();
+  pending_reboot_.clear();
+  if (const auto* now = config_.FindInstance(id())) SetAz(now->az);
+  probe_ = {};
+  probed_ms_ = 0;
+}
+
+Call LocalInstance::SendRequest(std::string_view request, uint64_t timeout_ms, Call::Done done) {
+  return Call::OnSocket(loop_, config_.ControlSocket(id()), request, timeout_ms, std::move(done));
+}
+
+void LocalInstance::RecordConfigured(uint64_t pid, std::string configuration,
+                                     std::vector<std::string> pending) {
+  if (pid != this->pid()) return;  // That process has exited since.
+  configuration_ = std::move(configuration);
+  pending_reboot_ = std::move(pending);
+}
+
+void LocalInstance::Poll(uint64_t now_ms) {
+  const uint64_t gap_ms = polled_ms_ == 0 ? 0 : now_ms - polled_ms_;
+  polled_ms_ = now_ms;
+  page_.reset();
+  if (!process_.running()) return;
+  auto page = reader_.Read();
+  // The page may have been left behind by the instance's previous process.
+  if (!page.ok() || page->pid != process_.identity().pid) return;
+  page_ = std::move(*page);
+  CheckProgress(now_ms, gap_ms > kAsleepMs ? gap_ms : 0);
+  Probe(now_ms);
+}
+
+/// Returns true if the process has used enough CPU time to count as working. A statement may
+/// compute for a long time without reporting progress, whereas a process whose workers are stuck
+/// uses far less CPU time, only for its heartbeats.
+bool LocalInstance::UsedCpu(uint64_t since_cpu_ms, uint64_t elapsed_ms) const {
+  return CpuMillis() >= since_cpu_ms + std::max<uint64_t>(elapsed_ms / kWorkingShare, 10);
+}
+
+bool LocalInstance::Runnable() const {
+  std::error_code error;
+  const std::string directory = fmt::format("/proc/{}/task", process_.identity().pid);
+  for (const auto& task : std::filesystem::directory_iterator(directory, error)) {
+    std::ifstream stat(task.path() / "stat");
+    std::string text;
+    std::getline(stat, text);
+    const size_t name_end = text.rfind(") ");
+    if (name_end != std::string::npos && text.compare(name_end + 2, 1, "R") == 0) return true;
+  }
+  return false;
+}
+
+std::optional<CpuTime> LocalInstance::cpu_time() const {
+  const auto usage = UsageOf(process_.identity().pid);
+  if (!usage) return std::nullopt;
+  return CpuTime{usage->cpu_ms,
+                 static_cast<uint64_t>(std::max(1L, ::sysconf(_SC_NPROCESSORS_ONLN)))};
+}
+
+uint64_t LocalInstance::CpuMillis() const {
+  return UsageOf(process_.identity().pid).value_or(ProcessUsage()).cpu_ms;
+}
+
+void LocalInstance::CheckProgress(uint64_t now_ms, uint64_t asleep_ms) {
+  bool progressed = page_->busy == 0 || page_->worker_progress != progress_ || progressed_ms_ == 0;
+  if (!progressed && !progressed_cpu_ms_) progressed_cpu_ms_ = CpuMillis();
+  if (!progressed && now_ms - progressed_ms_ >= config_.settings.hang_after_ms / 2)
+    progressed = UsedCpu(*progressed_cpu_ms_, now_ms - progressed_ms_);
+  if (progressed) {
+    progressed_ms_ = now_ms;
+    progressed_cpu_ms_.reset();
+  }
+  progressed_ms_ = std::min(now_ms, progressed_ms_ + asleep_ms);
+  progress_ = page_->worker_progress;
+  const uint64_t still_ms = now_ms - progressed_ms_;
+  // A hung process is sleeping or stopped, so it is not declared hung while a thread is runnable.
+  // That does not count as progress, though: a heartbeat that happens to be running must not reset
+  // the timer.
+  const bool stalled = still_ms >= config_.settings.hang_after_ms;
+  const bool hung = probe_failed_ || (stalled && (hung_ || !Runnable()));
+  if (hung != hung_)
+    log::Warning(
+        "{} {}", id(),
+        !hung ? std::string("is responding again")
+        : probe_failed_
+            ? fmt::format("is hung: its control socket did not respond within {} ms",
+                          config_.settings.hang_after_ms)
+            : fmt::format("is hung: {} sessions are busy, but none has made progress for {} ms",
+                          page_->busy, still_ms));
+  hung_ = hung;
+}
+
+void LocalInstance::Probe(uint64_t now_ms) {
+  // An idle reader updates its page a few times a second, which shows that its main thread works.
+  const bool idle_reader = !writer() && page_->busy == 0 && !probe_failed_ && !backtracking_ &&
+                           now_ms < page_->updated_ns / 1'000'000 + kProbeEveryMs;
+  const uint64_t interval_ms = idle_reader ? kProbeIdleReaderEveryMs : kProbeEveryMs;
+  if (probe_.active() || now_ms - probed_ms_ < interval_ms ||
+      page_->state == topology::InstanceState::kStarting)
+    return;
+  probed_ms_ = now_ms;
+  const uint64_t sent_ms = now_ms, sent_cpu_ms = CpuMillis();
+  probe_ = topology::ControlCallAsync(
+      loop_, config_.ControlSocket(id()), R"({"cmd":"status"})", config_.settings.hang_after_ms,
+      [this, sent_ms, sent_cpu_ms](StatusOr<std::string> reply) {
+        // A timeout proves nothing if sixfoldd itself was paused. The next probe decides.
+        const bool slept = polled_ms_ - sent_ms > config_.settings.hang_after_ms + kAsleepMs;
+        probe_failed_ = reply.status().code() == StatusCode::kDeadlineExceeded && !slept &&
+                        !UsedCpu(sent_cpu_ms, config_.settings.hang_after_ms) && !Runnable();
+        if (!reply.ok()) return;
+        const auto status = TryParseJsonText(*reply);
+        RecordQuorum(status.contains("without_quorum") && status["without_quorum"] == true);
+        super_read_only_ = status.contains("super_read_only") && status["super_read_only"] == true;
+        backtracking_ = status.contains("backtracking") && status["backtracking"] == true;
+      });
+}
+
+void LocalInstance::RecordQuorum(bool without_quorum) {
+  // A writer whose commits become durable is slow, but it has a quorum.
+  const uint64_t durable_lsn = page_ ? page_->durable_lsn : 0;
+  if (!without_quorum || durable_lsn != quorum_lsn_) quorum_seen_ms_ = polled_ms_;
+  quorum_lsn_ = durable_lsn;
+  without_quorum_ms_ = polled_ms_ - quorum_seen_ms_;
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,46 @@
+#include "core/control/host/upgrade/host_upgrade.h"
+
+#include "core/cluster/release/feature_level.h"
+#include "core/control/host/upgrade/cluster_upgrade.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kDaemonCheckTimeoutMs = 60'000;
+
+}  // namespace
+
+HostUpgrade::HostUpgrade(EventLoop& loop, std::string program_dir,
+                         std::vector<std::string> arguments, std::function<void()> restart)
+    : loop_(loop),
+      programs_(std::move(program_dir)),
+      arguments_(std::move(arguments)),
+      restart_(std::move(restart)) {}
+
+Status HostUpgrade::CheckPrograms() const {
+  ASSIGN_OR_RETURN(const Release release, programs_.CommonRelease());
+  for (const ClusterUpgrade* const cluster : clusters_)
+    RETURN_IF_ERROR(CheckFeatureLevel("the installed release", release, cluster->cluster_id(),
+                                      cluster->level()));
+  return OkStatus();
+}
+
+void HostUpgrade::AnnouncePrograms() {
+  for (ClusterUpgrade* const cluster : clusters_) cluster->OnProgramsInstalled();
+}
+
+void HostUpgrade::ReplaceDaemon(const std::string& log_file) {
+  if (check_ != nullptr) return;
+  JobSpec spec{{programs_.PathOf(kDaemonProgram), "--check"}, log_file, "", kDaemonCheckTimeoutMs};
+  spec.arguments.insert(spec.arguments.end(), arguments_.begin(), arguments_.end());
+  check_ = std::make_unique<Job>(
+      loop_, std::move(spec), nullptr, [this](const StatusOr<std::string>& result) {
+        if (result.ok()) return restart_();
+        for (ClusterUpgrade* const cluster : clusters_)
+          if (cluster->running())
+            cluster->Fail(WithContext(result.status(), "the new sixfoldd cannot start"));
+        check_.reset();
+      });
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,52 @@
+#include "core/control/monitoring/load/monitoring.h"
+
+#include <unistd.h>
+
+#include "core/base/disk/shared_memory_directories.h"
+#include "core/control/host/supervisor/supervisor.h"
+
+namespace sixfold::control {
+namespace {
+
+std::string HostName(const ClusterConfig& config) {
+  if (config.is_multi_host()) return config.this_host;
+  char name[256] = {};
+  ::gethostname(name, sizeof(name) - 1);
+  return name;
+}
+
+OsTargets SampleTargets(const ClusterConfig& config, const Supervisor& supervisor) {
+  OsTargets targets;
+  targets.processes = supervisor.LocalProcesses();
+  targets.directories.emplace_back("data_dir", config.data_dir);
+  targets.directories.emplace_back("shared_memory", SharedMemoryDirectories::kMemoryParent);
+  for (const StorageNodeConfig& node : config.StorageNodes())
+    for (const std::string& mount : node.mounts)
+      if (config.IsLocal(node)) targets.directories.emplace_back(node.name, mount);
+  return targets;
+}
+
+}  // namespace
+
+StatusOr<std::unique_ptr<Monitoring>> Monitoring::Open(EventLoop& loop, const Clock& clock,
+                                                       const ClusterConfig& config,
+                                                       const Supervisor& supervisor) {
+  ASSIGN_OR_RETURN(auto load,
+                   LoadCollector::Open(config.data_dir + "/load", supervisor.instances()));
+  return std::unique_ptr<Monitoring>(
+      new Monitoring(loop, clock, config, supervisor, std::move(load)));
+}
+
+Monitoring::Monitoring(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
+                       const Supervisor& supervisor, std::unique_ptr<LoadCollector> load)
+    : config_(config),
+      load_(std::move(load)),
+      os_metrics_(loop, clock, OsDocumentOwner{HostName(config), config.id},
+                  [&config, &supervisor] { return SampleTargets(config, supervisor); }) {}
+
+void Monitoring::Poll(uint64_t now_ms) {
+  load_->Poll(now_ms);
+  os_metrics_.Poll(now_ms, config_.settings.os_metrics_interval_s);
+}
+
+}  // namespace sixfold::control

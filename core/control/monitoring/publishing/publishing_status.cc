@@ -1,0 +1,69 @@
+#include "core/control/monitoring/publishing/publishing_status.h"
+
+#include <algorithm>
+#include <fstream>
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+
+namespace sixfold::control {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ChannelStatus, name, state, backlog, published, last_success_us,
+                                   last_error, last_error_us, gaps, last_gap)
+
+namespace {
+
+std::vector<ChannelStatus> StoredChannelStatuses(const std::string& path) {
+  std::ifstream file(path);
+  try {
+    return ParseJsonText(file).get<std::vector<ChannelStatus>>();
+  } catch (const std::exception&) {
+    return {};
+  }
+}
+
+}  // namespace
+
+std::vector<ChannelSpec> ConfiguredChannels(const ClusterConfig& config) {
+  std::vector<ChannelSpec> channels;
+  const CloudWatchConfig& cloudwatch = config.cloudwatch;
+  for (const std::string& type : cloudwatch.logs)
+    channels.push_back({ChannelKind::kLog, type, "logs/" + type,
+                        fmt::format("/aws/rds/cluster/{}/{}", config.id, type), "bytes"});
+  if (cloudwatch.os_metrics)
+    channels.push_back({ChannelKind::kOsMetrics, "", "os-metrics", "RDSOSMetrics", "samples"});
+  if (cloudwatch.metrics)
+    channels.push_back(
+        {ChannelKind::kMetrics, "", "metrics", cloudwatch.metrics_namespace, "minutes"});
+  for (const EventSubscriptionConfig& subscription : config.event_subscriptions)
+    if (subscription.enabled && config.side_effects)
+      channels.push_back({ChannelKind::kEvents, subscription.name, "events/" + subscription.name,
+                          subscription.url.empty() ? subscription.function : "webhook", "events"});
+  return channels;
+}
+
+std::string PublishingDirectory(const ClusterConfig& config) {
+  return config.ControlDir() + "/publishing";
+}
+
+std::string PublishingStatusFile(const ClusterConfig& config) {
+  return PublishingDirectory(config) + "/status.json";
+}
+
+std::string EncodeChannelStatuses(const std::vector<ChannelStatus>& statuses) {
+  return FormatJsonLossy(nlohmann::json(statuses));
+}
+
+std::vector<ChannelStatus> ReadChannelStatuses(const ClusterConfig& config) {
+  const std::vector<ChannelSpec> channels = ConfiguredChannels(config);
+  if (channels.empty()) return {};
+  const std::vector<ChannelStatus> stored = StoredChannelStatuses(PublishingStatusFile(config));
+  std::vector<ChannelStatus> statuses;
+  for (const ChannelSpec& channel : channels) {
+    const auto found = std::ranges::find(stored, channel.name, &ChannelStatus::name);
+    statuses.push_back(found == stored.end() ? ChannelStatus{channel.name} : *found);
+  }
+  return statuses;
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,81 @@
+#include "core/control/store/operations/backup_jobs.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr size_t kMaxShortJobs = 16;
+
+class SingleJobTask final : public OperationTask {
+ public:
+  SingleJobTask(const BackupJobs& jobs, OperationContext& context, std::string request)
+      : jobs_(jobs), context_(context), request_(std::move(request)) {}
+
+  void Run() override {
+    job_ = jobs_.Start(
+        request_, context_.record().id,
+        [this](const OperationProgress& progress) { context_.ReportProgress(progress); },
+        [this](const StatusOr<std::string>& result) { context_.Finish(result); });
+  }
+
+  void Cancel() override {
+    if (job_ == nullptr) return context_.Finish(OperationCancelled());
+    job_->Cancel();
+  }
+
+ private:
+  const BackupJobs& jobs_;
+  OperationContext& context_;
+  const std::string request_;
+  std::unique_ptr<Job> job_;
+};
+
+}  // namespace
+
+JobSpec BackupJobSpec(const std::string& program_dir, const ClusterConfig& cluster,
+                      const std::string& config_file, const std::string& request,
+                      const std::string& name, JobProgram program) {
+  JobSpec spec;
+  const char* const file = program == JobProgram::kBackup ? "/sixfold-backup" : "/sixfold-compute";
+  spec.arguments = {program_dir + file, "--config", config_file, "--cluster", cluster.id};
+  if (cluster.is_multi_host())
+    spec.arguments.insert(spec.arguments.end(), {"--host", cluster.this_host});
+  spec.arguments.insert(spec.arguments.end(), {"--job", request});
+  spec.log_file = cluster.LogFile("backup", "jobs");
+  if (!name.empty()) spec.lock_file = fmt::format("{}/job-{}.lock", cluster.RunDir(), name);
+  return spec;
+}
+
+std::unique_ptr<Job> BackupJobs::Start(const std::string& request, const std::string& name,
+                                       Job::OnProgress on_progress,
+                                       ResultCallback<std::string> done, JobProgram program) const {
+  return std::make_unique<Job>(
+      loop_,
+      BackupJobSpec(program_dir_, config_, config_.AppliedConfigFile(), request, name, program),
+      std::move(on_progress), std::move(done));
+}
+
+std::unique_ptr<OperationTask> BackupJobs::MakeTask(OperationContext& context,
+                                                    std::string request) const {
+  return std::make_unique<SingleJobTask>(*this, context, std::move(request));
+}
+
+void BackupJobs::RunShort(const std::string& request, uint64_t timeout_ms,
+                          ResultCallback<std::string> done) {
+  JobSpec spec = BackupJobSpec(program_dir_, config_, config_.AppliedConfigFile(), request, "");
+  spec.timeout_ms = timeout_ms;
+  short_jobs_.Run(std::move(spec), std::move(done));
+}
+
+void ShortJobs::Run(JobSpec spec, ResultCallback<std::string> done) {
+  if (jobs_.size() >= kMaxShortJobs)
+    return done(ResourceExhausted("{} requests of this kind are already running; retry later",
+                                  kMaxShortJobs));
+  const auto slot = jobs_.emplace(jobs_.end());
+  *slot = std::make_unique<Job>(loop_, std::move(spec), nullptr,
+                                [this, slot, done = std::move(done)](StatusOr<std::string> result) {
+                                  jobs_.erase(slot);
+                                  done(std::move(result));
+                                });
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,88 @@
+#include "core/control/store/operations/operation_events.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+
+namespace sixfold::control {
+namespace {
+
+struct OperationWording {
+  std::string_view kind;
+  EventSource source;
+  EventCategory category;
+  /// An empty message means that there is no event.
+  std::string_view started;
+  std::string_view succeeded;
+};
+
+// A cluster records its own start and stop, so those operations appear only if they fail.
+constexpr OperationWording kOperationWordings[] = {
+    {"create_cluster", EventSource::kCluster, EventCategory::kCreation, "", "DB cluster created."},
+    {"clone", EventSource::kCluster, EventCategory::kCreation, "",
+     "DB cluster created as a clone."},
+    {"restore", EventSource::kCluster, EventCategory::kRestoration, "Restoring the DB cluster.",
+     "DB cluster restored from a backup."},
+    {"restore-table", EventSource::kCluster, EventCategory::kRestoration, "",
+     "Table or database restored."},
+    {"delete_cluster", EventSource::kCluster, EventCategory::kDeletion, "", "DB cluster deleted."},
+    {"backtrack", EventSource::kCluster, EventCategory::kBacktrack, "Backtracking the DB cluster.",
+     "DB cluster backtracked."},
+    {"create-snapshot", EventSource::kSnapshot, EventCategory::kBackup,
+     "Creating manual cluster snapshot.", "Manual cluster snapshot created."},
+    {"copy-snapshot", EventSource::kSnapshot, EventCategory::kBackup, "",
+     "Manual cluster snapshot copied."},
+    {"export-snapshot", EventSource::kSnapshot, EventCategory::kBackup,
+     "Exporting the cluster snapshot to S3.", "Cluster snapshot exported to S3."},
+    {"delete-snapshot", EventSource::kSnapshot, EventCategory::kDeletion, "",
+     "Manual cluster snapshot deleted."},
+    {"verify-backup", EventSource::kCluster, EventCategory::kBackup, "", "Backup verified."},
+    {"claim-backup", EventSource::kCluster, EventCategory::kBackup, "", "Backup claimed."},
+    {"global-add", EventSource::kCluster, EventCategory::kCreation, "",
+     "DB cluster added to a global cluster."},
+    {"global-detach", EventSource::kCluster, EventCategory::kConfigurationChange, "",
+     "DB cluster removed from its global cluster."},
+    {"global-switchover", EventSource::kCluster, EventCategory::kFailover,
+     "Global switchover to the DB cluster started.",
+     "Global switchover to the DB cluster finished."},
+    {"global-failover", EventSource::kCluster, EventCategory::kFailover,
+     "Global failover to the DB cluster started.", "Global failover to the DB cluster finished."},
+    {"node-add", EventSource::kCluster, EventCategory::kConfigurationChange,
+     "Adding a storage node.", "Storage node added."},
+    {"node-remove", EventSource::kCluster, EventCategory::kConfigurationChange,
+     "Removing a storage node.", "Storage node removed."},
+    {"disk-add", EventSource::kCluster, EventCategory::kConfigurationChange, "", "Disk added."},
+    {"disk-remove", EventSource::kCluster, EventCategory::kConfigurationChange, "",
+     "Disk removed."},
+};
+
+std::string SnapshotNameOf(const OperationRecord& operation) {
+  const auto json = TryParseJsonText(operation.parameters);
+  const auto name = json.find("name");
+  return name != json.end() && name->is_string() ? name->get<std::string>() : "";
+}
+
+}  // namespace
+
+void RecordOperationEvent(EventHistory& events, const OperationRecord& operation) {
+  if (!operation.error.ok()) {
+    const bool failed = operation.state == OperationState::kFailed;
+    return events.RecordCluster(operation.cluster,
+                                failed ? EventCategory::kFailure : EventCategory::kNotification,
+                                fmt::format("Operation {} ({}) did not complete: {}", operation.id,
+                                            operation.kind, MessageOf(operation.error)),
+                                EventScope::kThisHost);
+  }
+  const auto* const wording =
+      std::ranges::find(kOperationWordings, operation.kind, &OperationWording::kind);
+  if (wording == std::end(kOperationWordings)) return;
+  const std::string message(operation.finished() ? wording->succeeded : wording->started);
+  if (message.empty()) return;
+  const bool of_snapshot = wording->source == EventSource::kSnapshot;
+  events.Record(operation.cluster, wording->source,
+                of_snapshot ? SnapshotNameOf(operation) : operation.cluster, wording->category,
+                message, EventScope::kThisHost);
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,72 @@
+#include "core/control/store/operations/operation_record.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr std::string_view kOperationStateNames[] = {"running", "cancelling", "succeeded", "failed",
+                                                     "cancelled"};
+
+nlohmann::ordered_json ObjectOrEmpty(const std::string& text) {
+  auto json = TryParseJsonText<nlohmann::ordered_json>(text);
+  return json.is_object() ? json : nlohmann::ordered_json::object();
+}
+
+StatusOr<OperationRecord> OperationFromJson(const nlohmann::ordered_json& json) {
+  const auto state = std::ranges::find(kOperationStateNames, json.at("state").get<std::string>());
+  if (state == std::end(kOperationStateNames)) return Corrupt("the operation's state is unknown");
+  OperationRecord record;
+  record.id = json.at("id");
+  record.kind = json.at("kind");
+  record.cluster = json.at("cluster");
+  record.parameters = FormatJson(json.at("parameters"));
+  record.checkpoint = json.value("checkpoint", "");
+  record.state = static_cast<OperationState>(state - std::begin(kOperationStateNames));
+  const auto& progress = json.at("progress");
+  record.progress = {progress.at("phase"), progress.at("done"), progress.at("total")};
+  record.started_us = json.at("started_us");
+  record.finished_us = json.value("finished_us", int64_t{0});
+  if (json.contains("result")) record.result = FormatJson(json["result"]);
+  if (json.contains("error"))
+    record.error = Status(static_cast<StatusCode>(json["error"].at("code").get<int>()),
+                          json["error"].at("message").get<std::string>());
+  return record;
+}
+
+}  // namespace
+
+std::string_view ToString(OperationState state) {
+  return kOperationStateNames[static_cast<size_t>(state)];
+}
+
+std::string EncodeOperation(const OperationRecord& record, bool with_checkpoint) {
+  const OperationProgress& progress = record.progress;
+  nlohmann::ordered_json json{
+      {"id", record.id},
+      {"kind", record.kind},
+      {"cluster", record.cluster},
+      {"parameters", ObjectOrEmpty(record.parameters)},
+      {"state", ToString(record.state)},
+      {"progress", {{"phase", progress.phase}, {"done", progress.done}, {"total", progress.total}}},
+      {"started_us", record.started_us}};
+  if (record.finished()) json["finished_us"] = record.finished_us;
+  if (record.state == OperationState::kSucceeded) json["result"] = ObjectOrEmpty(record.result);
+  if (!record.error.ok())
+    json["error"] = {{"code", record.error.raw_code()}, {"message", MessageOf(record.error)}};
+  if (with_checkpoint) json["checkpoint"] = record.checkpoint;
+  return FormatJsonLossy(json);
+}
+
+StatusOr<OperationRecord> ParseOperation(std::string_view text) {
+  try {
+    return OperationFromJson(ParseJsonText<nlohmann::ordered_json>(text));
+  } catch (const nlohmann::ordered_json::exception& error) {
+    return Corrupt("the operation record is malformed: {}", error.what());
+  }
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,52 @@
+#include "core/control/store/resources/parameter_group.h"
+
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
+
+namespace sixfold::control {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ParameterGroup, description, parameters, apply_methods, tags)
+
+std::string_view ParameterGroupId::TypeName() const {
+  return type == ParameterGroupType::kCluster ? "cluster" : "instance";
+}
+
+std::string ParameterGroupId::Kind() const { return fmt::format("{} parameter group", TypeName()); }
+
+std::string EncodeParameterGroup(const ParameterGroup& group) {
+  return FormatJsonLossy(nlohmann::json(group));
+}
+
+StatusOr<ParameterGroup> FindParameterGroup(const ResourceStore& store,
+                                            const ParameterGroupId& id) {
+  if (id.name == kDefaultParameterGroup)
+    return ParameterGroup{.description = "Default " + id.Kind()};
+  if (!store.known()) return Unavailable("the parameter groups have not been read yet; try again");
+  const std::string* const record = store.Find(id.Kind(), id.name);
+  if (record == nullptr)
+    return NotFound("{} does not exist; see `sixfoldctl parameter-group list`", id.Label());
+  try {
+    return ParseJsonText(*record).get<ParameterGroup>();
+  } catch (const nlohmann::json::exception& error) {
+    return Corrupt("the record of {} is corrupt: {}", id.Label(), error.what());
+  }
+}
+
+Status CheckParameterGroupsExist(const ResourceStore& store, const ClusterConfig& wanted,
+                                 const ClusterConfig& before) {
+  const auto check = [&store](const ParameterGroupId& id, const std::string& previous) {
+    if (id.name.empty() || id.name == previous) return OkStatus();
+    return FindParameterGroup(store, id).status();
+  };
+  RETURN_IF_ERROR(
+      check({ParameterGroupType::kCluster, wanted.parameter_group}, before.parameter_group));
+  for (const InstanceConfig& instance : wanted.instances) {
+    const InstanceConfig* const previous = before.FindInstance(instance.id);
+    RETURN_IF_ERROR(check({ParameterGroupType::kInstance, instance.parameter_group},
+                          previous == nullptr ? "" : previous->parameter_group));
+  }
+  return OkStatus();
+}
+
+}  // namespace sixfold::control

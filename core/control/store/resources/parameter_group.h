@@ -1,0 +1,49 @@
+// A parameter group is a named set of system variables that clusters or instances can follow. The
+// two types have separate names. Each type has a default group, which sets nothing, cannot be
+// changed and has no record. The other groups are records of the ResourceStore.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "core/control/store/resources/resource_store.h"
+
+namespace sixfold::control {
+
+inline constexpr char kDefaultParameterGroup[] = "default.aurora-mysql8.0";
+
+enum class ParameterGroupType { kCluster, kInstance };
+
+struct ParameterGroupId {
+  ParameterGroupType type = ParameterGroupType::kCluster;
+  std::string name;
+
+  /// Returns "cluster" or "instance".
+  std::string_view TypeName() const;
+  /// Returns the kind of the group's record, such as "cluster parameter group".
+  std::string Kind() const;
+  /// Returns the kind and the name, for messages.
+  std::string Label() const { return Kind() + " " + name; }
+
+  auto operator<=>(const ParameterGroupId&) const = default;
+};
+
+struct ParameterGroup {
+  std::string description;
+  TextMap parameters;
+  /// The `ApplyMethod` with which the RDS API has set each parameter. It is only stored.
+  TextMap apply_methods;
+  TextMap tags;
+};
+
+std::string EncodeParameterGroup(const ParameterGroup& group);
+/// Returns a group as the store last read it. Returns NotFound if there is none, and Unavailable if
+/// the store has not been read yet.
+StatusOr<ParameterGroup> FindParameterGroup(const ResourceStore& store, const ParameterGroupId& id);
+
+/// Returns the error of FindParameterGroup() for the first group that `wanted` or one of its
+/// instances follows and that does not exist. It skips what is unchanged from `before`.
+Status CheckParameterGroupsExist(const ResourceStore& store, const ClusterConfig& wanted,
+                                 const ClusterConfig& before = {});
+
+}  // namespace sixfold::control

@@ -1,0 +1,73 @@
+#include "core/control/store/resources/resource_store.h"
+
+#include <gtest/gtest.h>
+
+#include "core/base/disk/temporary_directory.h"
+#include "core/control/store/host_store.h"
+#include "core/control/store/state/control_state.h"
+
+namespace sixfold::control {
+namespace {
+
+class ResourceStoreTest : public testing::Test {
+ protected:
+  StatusOr<std::unique_ptr<HostStore>> Open() {
+    return HostStore::Open(loop_, clock_, {.data_dir = directory_.path()}, *state_);
+  }
+  void Reopen() {
+    host_ = Open().value();
+    store_.emplace(host_->replica());
+    host_->replica().Start(
+        0, [](StoreTransaction&) { return OkStatus(); }, [] {});
+  }
+  void SetUp() override { Reopen(); }
+  /// Calls a method of the store for the kind "key", and returns the code of its outcome.
+  template <typename Method, typename... Arguments>
+  StatusCode Run(Method method, const Arguments&... arguments) {
+    std::optional<Status> outcome;
+    std::invoke(method, *store_, "key", arguments...,
+                [&](const Status& status) { outcome = status; });
+    while (!outcome) loop_.RunOnce();
+    return outcome->code();
+  }
+
+  const TemporaryDirectory directory_{"resources"};
+  const std::unique_ptr<ControlState> state_ = ControlState::Open(directory_ / "control").value();
+  EventLoop loop_;
+  SystemClock clock_;
+  std::unique_ptr<HostStore> host_;
+  std::optional<ResourceStore> store_;
+};
+
+TEST_F(ResourceStoreTest, RecordsSurviveARestart) {
+  EXPECT_EQ(Run(&ResourceStore::Create, "a", "1"), StatusCode::kOk);
+  EXPECT_EQ(Run(&ResourceStore::Create, "a", "2"), StatusCode::kAlreadyExists);
+  EXPECT_EQ(Run(&ResourceStore::Put, "b", "3"), StatusCode::kOk);
+  EXPECT_EQ(Run(&ResourceStore::Put, "b", R"({"x":4})"), StatusCode::kOk);
+  EXPECT_EQ(Run(&ResourceStore::Put, "c", "5"), StatusCode::kOk);
+  EXPECT_EQ(Run(&ResourceStore::Delete, "c"), StatusCode::kOk);
+  EXPECT_EQ(Run(&ResourceStore::Delete, "c"), StatusCode::kNotFound);
+  Reopen();
+  EXPECT_EQ(store_->List("key"), (Resources{{"a", "1"}, {"b", R"({"x":4})"}}));
+  EXPECT_TRUE(store_->List("other").empty());
+}
+
+TEST_F(ResourceStoreTest, RefusesMalformedAndOversizedRecords) {
+  const std::string huge = '"' + std::string(StoreEntry::kMaxBytes, 'x') + '"';
+  EXPECT_EQ(Run(&ResourceStore::Put, "a", "{"), StatusCode::kInvalidArgument);
+  EXPECT_EQ(Run(&ResourceStore::Put, "\xff", "1"), StatusCode::kInvalidArgument);
+  EXPECT_EQ(Run(&ResourceStore::Put, "a", huge), StatusCode::kFailedPrecondition);
+  EXPECT_TRUE(store_->List("key").empty());
+}
+
+TEST_F(ResourceStoreTest, IsEncryptedAndIsNotOpenedIfCorrupt) {
+  ASSERT_EQ(Run(&ResourceStore::Put, "a", R"("hidden")"), StatusCode::kOk);
+  std::string stored = state_->Get("store/values/resources/key")->value();
+  EXPECT_EQ(stored.find("hidden"), std::string::npos);
+  stored[0] = '7';  // The generation.
+  ASSERT_TRUE(state_->Put("store/values/resources/key", stored).ok());
+  EXPECT_EQ(Open().status().code(), StatusCode::kFailedPrecondition);
+}
+
+}  // namespace
+}  // namespace sixfold::control

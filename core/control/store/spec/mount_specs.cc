@@ -1,0 +1,114 @@
+#include "core/control/store/spec/mount_specs.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "core/aws/encryption/cluster_layout.h"
+#include "core/base/disk/file_system.h"
+#include "core/base/disk/private_files.h"
+#include "core/base/disk/replace_file.h"
+#include "core/base/disk/text_file.h"
+#include "core/base/log.h"
+#include "core/cluster/config/runtime_mounts.h"
+#include "core/control/store/json_struct.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kMountRetryMs = 500;
+constexpr uint64_t kMountRecheckMs = 30'000;
+
+std::string EncodeMountSpec(const DefinedCluster& cluster) {
+  MountSpec file{cluster.generation, cluster.stored};
+  file.stored.master_password.clear();
+  for (ClusterSpec* const spec : {&file.stored.spec, &file.stored.applied_file})
+    for (const char* key : kKeysWithSecrets) spec->Set(key, nullptr);
+  return EncodeStruct(file);
+}
+
+Status CheckHasCopies(const std::string& mount, const std::string& id) {
+  std::error_code error;
+  if (!std::filesystem::is_empty(mount + "/sixfold-" + id, error) && !error) return OkStatus();
+  return NotFound("{} has no files of cluster {}", mount, id);
+}
+
+/// The directory of the first cluster shows that the disk is mounted and that an operator has put
+/// it to use. The storage daemon rebuilds the copies in the new, empty directory.
+Status FollowOntoNewDisk(const std::filesystem::path& mount, const std::string& id,
+                         const std::string& first_id) {
+  std::error_code error;
+  if (!mount.string().ends_with(RuntimeClusterSuffix(id)) ||
+      !std::filesystem::exists(mount.parent_path().parent_path() / ("sixfold-" + first_id),
+                               error) ||
+      PathExists(MountSpecFile(mount, id)).value_or(true))
+    return NotFound("{} has no files of cluster {}", mount.string(), id);
+  log::Info("cluster {}: using the new disk at {}", id, mount.string());
+  RETURN_IF_ERROR(CreatePrivateDirectories(mount / ("sixfold-" + id)));
+  for (const auto& parent : {mount, mount.parent_path(), mount.parent_path().parent_path()})
+    RETURN_IF_ERROR(SyncDirectory(parent));
+  return OkStatus();
+}
+
+/// `text` is empty for a mount that holds no log.
+Status UpdateMount(const std::string& mount, const std::string& id, const std::string& first_id,
+                   bool encrypts, const std::string& text) {
+  const std::string copies = mount + "/sixfold-" + id;
+  ASSIGN_OR_RETURN(const bool in_use, PathExists(copies));
+  if (!in_use) RETURN_IF_ERROR(FollowOntoNewDisk(mount, id, first_id));
+  if (text.empty()) return OkStatus();
+  // An empty directory may not be encrypted yet, and only an empty one can be.
+  RETURN_IF_ERROR(CheckHasCopies(mount, id));
+  return UpdateTextFile(MountSpecFile(encrypts ? copies : mount, id), text);
+}
+
+}  // namespace
+
+std::string MountSpecFile(const std::string& mount, const std::string& id) {
+  return mount + "/" + id + ".spec";
+}
+
+std::vector<std::string> LocalLogMounts(const ClusterConfig& cluster) {
+  std::vector<std::string> mounts;
+  for (const AzConfig& az : cluster.azs)
+    for (size_t i = 0; cluster.IsLocal(az) && i < std::min<size_t>(az.mounts.size(), 2); ++i)
+      mounts.push_back(az.mounts[i]);
+  return mounts;
+}
+
+StatusOr<MountSpec> ReadMountSpec(const std::string& mount, const std::string& id) {
+  RETURN_IF_ERROR(CheckHasCopies(mount, id));
+  const bool is_beside = PathExists(MountSpecFile(mount, id)).value_or(true);
+  const std::string path = MountSpecFile(is_beside ? mount : mount + "/sixfold-" + id, id);
+  ASSIGN_OR_RETURN(const std::string text, ReadTextFile(path));
+  return ParseStruct<MountSpec>(text, path);
+}
+
+std::optional<MountSpec> FindSpecOnMounts(const ClusterConfig& cluster, const std::string& volume,
+                                          size_t count) {
+  std::multimap<uint64_t, MountSpec, std::greater<>> newest_first;
+  for (const std::string& mount : LocalLogMounts(cluster))
+    if (const auto found = ReadMountSpec(mount, cluster.id);
+        found.ok() && found->stored.volume == volume)
+      newest_first.emplace(found->generation, *found);
+  if (newest_first.size() < count) return std::nullopt;
+  return std::next(newest_first.begin(), static_cast<ptrdiff_t>(count) - 1)->second;
+}
+
+void MountKeeper::Poll(const DefinedCluster& cluster, uint64_t now_ms) {
+  const std::vector<std::string> with_logs = LocalLogMounts(cluster.config);
+  for (const std::string& path : encryption::LocalMounts(cluster.config)) {
+    Mount& mount = mounts_[path];
+    if (mount.call.active()) {
+      // The storage daemon reports a disk that has failed.
+      mount.next_ms = now_ms + (mount.call.Poll().ok() ? kMountRecheckMs : kMountRetryMs);
+    } else if (std::exchange(mount.generation, cluster.generation) != cluster.generation ||
+               now_ms >= mount.next_ms) {
+      const std::string text =
+          std::ranges::count(with_logs, path) != 0 ? EncodeMountSpec(cluster) : "";
+      mount.call.Start(
+          std::bind_front(UpdateMount, path, cluster.config.id, first_id_, encrypts_, text));
+    }
+  }
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,192 @@
+#include "core/control/store/spec/spec_change.h"
+
+#include <algorithm>
+
+#include "core/control/store/spec/host_edits.h"
+#include "core/control/store/spec/host_record.h"
+#include "core/control/store/spec/port_assignment.h"
+#include "core/control/store/spec/scaled_readers.h"
+
+namespace sixfold::control {
+namespace {
+
+/// Another host may have applied a newer file than this host's, which must not be undone by
+/// accident.
+Status CheckFileIsNotOutdated(const SpecCatalog& specs, const DefinedCluster& cluster,
+                              const ClusterSpec& file) {
+  const auto previous = specs.LastAppliedFile();
+  if (!previous.ok()) return OkStatus();
+  const ClusterSpec base = SpecInFile(*previous, cluster.config.id);
+  const StoredSpec& stored = cluster.stored;
+  const auto undone = CompareSpecs(MergeSpecs(base, file, stored.spec).spec,
+                                   MergeSpecs(stored.applied_file, file, stored.spec).spec);
+  if (undone.empty() || file == stored.applied_file) return OkStatus();
+  return FailedPrecondition(
+      "another file has been applied since this one, and this file would undo its changes of: {}. "
+      "Update this file (see `sixfoldctl config diff`), or use --force; nothing was changed",
+      DescribePaths(undone));
+}
+
+StatusOr<ClusterSpec> MergeFile(const SpecCatalog& specs, const DefinedCluster& cluster,
+                                const SpecChange& change) {
+  if (change.permissions.overwrite) return *change.file;
+  MergedSpec merged = MergeSpecs(cluster.stored.applied_file, *change.file,
+                                 WithoutScaledReaders(cluster.stored.spec));
+  if (change.permissions.force) return merged.spec;
+  if (!merged.conflicts.empty())
+    return FailedPrecondition(
+        "both the file and a command have changed: {}. `sixfoldctl config diff` shows the values. "
+        "Correct the file, or use --force to apply its values; nothing was changed",
+        DescribePaths(merged.conflicts));
+  if (change.own_file) RETURN_IF_ERROR(CheckFileIsNotOutdated(specs, cluster, *change.file));
+  return merged.spec;
+}
+
+Status EditSpec(const SpecEdit& edit, const ClusterConfig& cluster, ClusterSpec& spec) {
+  const ClusterSpec unedited = spec;
+  RETURN_IF_ERROR(edit(spec, cluster));
+  if (cluster.settings.api_writes_config || spec == unedited) return OkStatus();
+  return FailedPrecondition(
+      "cluster {} is managed manually (settings: api_writes_config: false). Edit the configuration "
+      "file, then run `sixfoldctl apply`",
+      cluster.id);
+}
+
+Status CheckHostsMayChange(const ClusterConfig& first, const DefinedCluster& before,
+                           const ClusterSpec& spec) {
+  if (spec["hosts"] == before.stored.spec["hosts"]) return OkStatus();
+  if (before.config.id != first.id)
+    return FailedPrecondition(
+        "hosts: all clusters have the same hosts; change them with `sixfoldctl host`");
+  if (first.is_multi_host() && MemberOf(spec["hosts"], first.this_host).is_null())
+    return FailedPrecondition("host {} cannot remove itself; make this change on another host",
+                              first.this_host);
+  return OkStatus();
+}
+
+/// A line that is missing from a file by accident must not put data at risk.
+Status CheckFileRemovesNoStorage(const ClusterConfig& before, const ClusterConfig& after) {
+  if (before.backup.enabled() && !after.backup.enabled())
+    return FailedPrecondition(
+        "the file disables the backup of cluster {}. Use --force if that is intended; nothing was "
+        "changed",
+        before.id);
+  for (const StorageNodeConfig& node : before.StorageNodes()) {
+    const auto kept = after.FindStorageNode(node.name);
+    for (const std::string& mount : node.mounts) {
+      if (kept && std::ranges::count(kept->mounts, mount) != 0) continue;
+      return FailedPrecondition(
+          "the file removes mount {} from {}. Use --force if that is intended; nothing was changed",
+          mount, node.name);
+    }
+  }
+  return OkStatus();
+}
+
+void WarnOfKeptChanges(const ClusterSpec& file, SpecProposal& proposal) {
+  const auto kept = CompareWithFile(proposal.after.stored.spec, file);
+  if (!kept.empty())
+    proposal.warnings.push_back(
+        fmt::format("commands have changed these keys, which keep their values: {}. `sixfoldctl "
+                    "config diff` shows them",
+                    DescribePaths(kept)));
+}
+
+StatusOr<StoredSpec> WithHostsOf(const SpecCatalog& specs, const std::string& id,
+                                 const ClusterConfig& first) {
+  ASSIGN_OR_RETURN(const SpecCatalog::Cluster cluster, specs.Find(id));
+  StoredSpec stored = cluster->stored;
+  for (const HostConfig& host : cluster->config.hosts)
+    if (first.FindHost(host.name) == nullptr)
+      RETURN_IF_ERROR(RemoveHostFrom(stored.spec, cluster->config, host.name));
+  InheritHosts(stored.spec, first.hosts);
+  SetScaledReaders(stored.spec, ScaledReaders(cluster->config));
+  AssignPorts(stored.spec, cluster->config);
+  RETURN_IF_ERROR(specs.file().Define(id, stored).status());
+  return stored;
+}
+
+}  // namespace
+
+ClusterSpec WithoutScaledReaders(ClusterSpec spec) {
+  SetScaledReaders(spec, {});
+  return spec;
+}
+
+std::string ExportCluster(const SpecCatalog& specs, const DefinedCluster& cluster) {
+  StoredSpec stored = cluster.stored;
+  stored.spec = WithoutScaledReaders(stored.spec);
+  return FormatYaml(specs.file().Export(cluster.config.id, stored));
+}
+
+std::vector<SpecDifference> CompareWithFile(const ClusterSpec& spec, const ClusterSpec& file) {
+  auto differences = CompareSpecs(WithoutScaledReaders(spec), file);
+  std::erase_if(differences, [](const SpecDifference& difference) {
+    const std::string& path = difference.path;
+    const bool is_port = path.starts_with("instances.")
+                             ? path.ends_with(".port") && std::ranges::count(path, '.') == 2
+                             : path.starts_with("azs.") && path.ends_with("port");
+    return is_port && difference.after.is_null();
+  });
+  return differences;
+}
+
+StatusOr<SpecProposal> ProposeChange(const SpecCatalog& specs, const std::string& id,
+                                     const SpecChange& change) {
+  SpecProposal proposal;
+  ASSIGN_OR_RETURN(proposal.before, specs.Find(id));
+  const ClusterConfig& before = proposal.before->config;
+  StoredSpec next = proposal.before->stored;
+  next.spec = WithoutScaledReaders(next.spec);
+  if (change.file) {
+    ASSIGN_OR_RETURN(next.spec, MergeFile(specs, *proposal.before, change));
+    next.applied_file = *change.file;
+  }
+  if (change.edit) RETURN_IF_ERROR(EditSpec(change.edit, before, next.spec));
+  RETURN_IF_ERROR(CheckReservedNames(next.spec));
+  RETURN_IF_ERROR(CheckHostsMayChange(specs.file().first(), *proposal.before, next.spec));
+  SetScaledReaders(next.spec, change.scaled_readers.value_or(ScaledReaders(before)));
+  AssignPorts(next.spec, before);
+  ASSIGN_OR_RETURN(proposal.after,
+                   (change.own_file ? *change.own_file : specs.file()).Define(id, std::move(next)));
+  if (change.file && !change.permissions.force)
+    proposal.needs_force = CheckFileRemovesNoStorage(before, proposal.after.config);
+  if (change.file) WarnOfKeptChanges(*change.file, proposal);
+  return proposal;
+}
+
+Status StoreProposal(const SpecCatalog& specs, const SpecProposal& proposal, const Clock& clock,
+                     StoreTransaction& transaction) {
+  const ClusterConfig& after = proposal.after.config;
+  RETURN_IF_ERROR(proposal.needs_force);
+  ASSIGN_OR_RETURN(const SpecCatalog::Cluster current, specs.Find(after.id));
+  if (current != proposal.before)
+    return Aborted("cluster {} is being changed by other requests; try again", after.id);
+  PutSpec(transaction, after.id, proposal.after.stored);
+  return after.hosts == current->config.hosts ? OkStatus()
+                                              : ShareHosts(specs, after, clock, transaction);
+}
+
+Status ShareHosts(const SpecCatalog& specs, const ClusterConfig& first, const Clock& clock,
+                  StoreTransaction& transaction) {
+  for (const std::string& id : specs.Ids()) {
+    if (id == first.id) continue;
+    const auto stored = WithHostsOf(specs, id, first);
+    if (!stored.ok()) return WithContext(stored.status(), "cluster " + id);
+    PutSpec(transaction, id, *stored);
+  }
+  auto records = ReadHostRecords(specs.store());
+  ASSIGN_OR_RETURN(const StoredSpec before, specs.Read(first.id));
+  for (const SpecValue& host : before.spec["hosts"]) {
+    if (first.FindHost(NameOfEntry(host)) != nullptr) continue;
+    HostRecord& record = records[NameOfEntry(host)];
+    record = {.removals = record.removals + 1, .removed_s = clock.WallMicros() / 1'000'000};
+  }
+  for (auto& [name, record] : records) {
+    record.departed = first.FindHost(name) == nullptr;
+    PutHostRecord(transaction, name, record);
+  }
+  return OkStatus();
+}
+
+}  // namespace sixfold::control

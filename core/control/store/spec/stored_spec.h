@@ -1,0 +1,39 @@
+// StoredSpec is the value of the key specs/<id> in the store (docs/internals/formats/store.md).
+// Every cluster has one, however it was created.
+#pragma once
+
+#include <string>
+
+#include "core/cluster/config/cluster_config.h"
+#include "core/control/store/json_struct.h"
+#include "core/control/store/spec/cluster_spec.h"
+
+namespace sixfold::control {
+
+struct StoredSpec {
+  static constexpr uint32_t kFormat = 1;
+
+  uint32_t format = kFormat;
+  ClusterSpec spec;
+  ClusterSpec applied_file;  // The spec in the last file that was applied, or else the first spec.
+  /// The UUID that distinguishes clusters with the same ID. It is empty for a deployment's first
+  /// cluster.
+  std::string volume = {};
+  std::string master_password = {};  // It is empty if each host takes it from its own file.
+  /// For an adopted cluster, the patch that resumes its backup and its side effects.
+  SpecValue resumption = {};
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StoredSpec, format, spec, applied_file, volume, master_password,
+                                   resumption)
+
+inline constexpr char kSpecPrefix[] = "specs/";
+
+/// Holds a valid spec, and its meaning on this host.
+struct DefinedCluster {
+  StoredSpec stored;
+  uint64_t generation = 0;  // It is 0 if the spec is not from the store.
+  std::string text;         // The configuration file for the processes of this host.
+  ClusterConfig config;
+};
+
+}  // namespace sixfold::control

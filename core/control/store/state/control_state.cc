@@ -1,0 +1,68 @@
+#include "core/control/store/state/control_state.h"
+
+#include <fstream>
+#include <sstream>
+
+namespace sixfold::control {
+namespace {
+
+constexpr size_t kMaxBytes = 256 << 20;
+constexpr std::string_view kProcessPrefix = "process/";
+
+std::string BootId() {
+  std::ifstream stream("/proc/sys/kernel/random/boot_id");
+  std::string id;
+  std::getline(stream, id);
+  return id.empty() ? "unknown" : id;
+}
+
+}  // namespace
+
+StatusOr<std::unique_ptr<ControlState>> ControlState::Open(const std::string& directory) {
+  ASSIGN_OR_RETURN(auto store, KeyStore::Open(directory, "control state", kMaxBytes));
+  return std::unique_ptr<ControlState>(new ControlState(std::move(store)));
+}
+
+Status ControlState::Put(std::string_view key, std::string_view value) {
+  return store_->Write({{std::string(key), std::string(value)}});
+}
+
+Status ControlState::Delete(std::string_view key) {
+  return store_->Write({{std::string(key), std::nullopt}});
+}
+
+StatusOr<std::map<std::string, std::string>> ControlState::List(std::string_view prefix) const {
+  std::map<std::string, std::string> values;
+  RETURN_IF_ERROR(store_->Scan(prefix, [&](std::string_view key, std::string_view value) {
+    if (!key.starts_with(prefix)) return false;
+    values.emplace(key.substr(prefix.size()), value);
+    return true;
+  }));
+  return values;
+}
+
+Status ControlState::RecordProcess(std::string_view name, const ProcessIdentity& identity) {
+  return Put(std::string(kProcessPrefix) + std::string(name),
+             fmt::format("{} {} {}", BootId(), identity.pid, identity.start_time));
+}
+
+Status ControlState::ForgetProcess(std::string_view name) {
+  return Delete(std::string(kProcessPrefix) + std::string(name));
+}
+
+StatusOr<std::map<std::string, ProcessIdentity>> ControlState::Processes() const {
+  std::map<std::string, ProcessIdentity> processes;
+  const std::string boot = BootId();
+  RETURN_IF_ERROR(store_->Scan(kProcessPrefix, [&](std::string_view key, std::string_view value) {
+    if (!key.starts_with(kProcessPrefix)) return false;
+    std::istringstream text{std::string(value)};
+    std::string boot_then;
+    ProcessIdentity identity;
+    if (text >> boot_then >> identity.pid >> identity.start_time && boot_then == boot)
+      processes[std::string(key.substr(kProcessPrefix.size()))] = identity;
+    return true;
+  }));
+  return processes;
+}
+
+}  // namespace sixfold::control
