@@ -74,8 +74,8 @@ EXCEPTIONS = {
 BANNED_IN_QUORUM = ("core/base/clock.h", "core/base/disk/", "core/base/net/", "core/base/runtime/")
 BANNED_IN_HEADERS = re.compile(r"<(iostream|sstream|regex|future|filesystem|thread|chrono|lmdb\.h|yaml-cpp/.*|event2/.*|"
                                r"nlohmann/json\.hpp)>")
-# Only the source files of the same module include these headers, so they may expose a library.
-PRIVATE_HEADERS = ("core/control/fleet/lifecycle/cluster_members.h",
+# Only the same module and its programs include these headers, so they may expose a library.
+PRIVATE_HEADERS = ("core/control/store/json_struct.h", "core/control/store/spec/cluster_spec.h",
                    "core/cluster/config/yaml_reader.h", "core/cluster/config/layout_parser.h",
                    "core/cluster/config/cluster_settings_parse.h", "core/control/api/api_exchange.h",
                    "core/rds/protocol/json.h")

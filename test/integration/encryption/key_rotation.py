@@ -96,6 +96,7 @@ class KeyRotation(IntegrationTest):
             eventually(lambda: len(list(self.disk.path.glob(f"az-*/*/clusters/{shop}/*/*.spec"))) >= 4, what="the specs on the mounts")
             cluster.stop()
             shutil.rmtree(self.disk.path / "var")
+            (self.disk.path / "var").mkdir()
             cluster.start()
             cluster.ctl("cluster", "adopt", shop)
             query_at(address_of(cluster, shop), "CREATE TABLE kept.t (k INT)")
