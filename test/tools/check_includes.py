@@ -74,11 +74,12 @@ EXCEPTIONS = {
 BANNED_IN_QUORUM = ("core/base/clock.h", "core/base/disk/", "core/base/net/", "core/base/runtime/")
 BANNED_IN_HEADERS = re.compile(r"<(iostream|sstream|regex|future|filesystem|thread|chrono|lmdb\.h|yaml-cpp/.*|event2/.*|"
                                r"nlohmann/json\.hpp)>")
-# Only the same module and its programs include these headers, so they may expose a library.
-PRIVATE_HEADERS = ("core/control/store/json_struct.h", "core/control/store/spec/cluster_spec.h",
-                   "core/cluster/config/yaml_reader.h", "core/cluster/config/layout_parser.h",
+# Only the source files of the same module include these headers, so they may expose a library.
+PRIVATE_HEADERS = ("core/cluster/config/yaml_reader.h", "core/cluster/config/layout_parser.h",
                    "core/cluster/config/cluster_settings_parse.h", "core/control/api/api_exchange.h",
                    "core/rds/protocol/json.h")
+# A spec is a JSON value. Each unit of the control plane compiles the JSON library anyway.
+JSON_HEADERS = ("core/control/store/json_struct.h", "core/control/store/spec/cluster_spec.h")
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<][^">]+[">])', re.M)
 
 
@@ -129,7 +130,7 @@ def violations():
         for include in INCLUDE.findall(file.read_text(errors="replace")):
             if not include.startswith("<"):
                 yield from (f"{name}: {problem}" for problem in check_project_include(name, include.strip('"')))
-            elif name.endswith(".h") and name not in PRIVATE_HEADERS and BANNED_IN_HEADERS.match(include):
+            elif name.endswith(".h") and name not in PRIVATE_HEADERS + JSON_HEADERS and BANNED_IN_HEADERS.match(include):
                 yield f"{name}: {include} is slow to compile; include it in a source file instead"
 
 
