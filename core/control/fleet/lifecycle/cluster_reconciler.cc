@@ -13,6 +13,16 @@ namespace {
 constexpr uint64_t kReconcileRetryMs = 3'000;
 constexpr uint64_t kDirectoriesTimeoutMs = 30'000;
 
+bool CanStartWithoutStore(const ClusterReconciler::Dependencies& parts,
+                          const ClusterRecord& record) {
+  // A file that sixfoldd has not generated from the store has yet to be imported.
+  return record.state == ClusterState::kAvailable &&
+         record.prepared_hosts.contains(parts.owner.this_host) &&
+         ReadTextFile(RuntimeConfigFile(parts.owner, record.id))
+             .value_or("")
+             .starts_with(kGeneratedFileHeader);
+}
+
 }  // namespace
 
 ClusterReconciler::ClusterReconciler(const Dependencies& dependencies, const ClusterRecord& record)
@@ -33,10 +43,7 @@ void ClusterReconciler::Poll(const ClusterRecord& record) {
   settled_ = false;
   if (updater_.busy()) return;
   const uint64_t now_ms = dependencies_.clock.MonotonicMillis();
-  if (!dependencies_.catalog.known() &&
-      (record.state != ClusterState::kAvailable ||
-       !record.prepared_hosts.contains(dependencies_.owner.this_host)))
-    return;
+  if (!dependencies_.catalog.known() && !CanStartWithoutStore(dependencies_, record)) return;
   // A new command outdates the report of a failure, and so requests another attempt.
   if (now_ms < retry_ms_ && record.reports.contains(dependencies_.owner.this_host)) return;
   const StatusOr<bool> reached = Advance(record);
