@@ -35,7 +35,7 @@ def new_disk(cluster, name):
     return str(path)
 
 
-def mounts_in_file(cluster):
+def configured_mounts(cluster):
     return exported(cluster)["azs"][0]["mounts"]
 
 
@@ -54,7 +54,7 @@ class Disks(IntegrationTest):
             path = new_disk(cluster, "third")
             self.assertIn("added", cluster.ctl("disk", "add", "az-a", path).stdout)
             self.assertGreater(disk(cluster, path)["groups"], 0)
-            self.assertIn(path, mounts_in_file(cluster))
+            self.assertIn(path, configured_mounts(cluster))
             self.assertIn(f'sixfold_mount_up{{cluster="{cluster.id}",az="az-a",path="{path}"}} 1', cluster.api_text("GET", "/metrics")[1])
 
             # A cancelled removal leaves the disk in use.
@@ -80,14 +80,14 @@ class Disks(IntegrationTest):
             eventually(update_until_removed, 90, "the removal")
             done = json.loads(cluster.ctl("operation", "wait", started["id"], "--json").stdout)
             self.assertEqual(done["result"]["other_clusters"], ["other"])
-            self.assertNotIn(path, mounts_in_file(cluster))
+            self.assertNotIn(path, configured_mounts(cluster))
             self.assertEqual([entry.name for entry in pathlib.Path(path).iterdir()], ["clusters"])
             self.check_rows(cluster, updates)
 
     def test_mounts_are_changed_with_apply_and_bad_changes_are_refused(self):
         with self.cluster(settings=SETTINGS) as cluster:
             fill(cluster)
-            log_disk = mounts_in_file(cluster)[0]
+            log_disk = configured_mounts(cluster)[0]
             for arguments, message in ((("add", "az-x", "/x"), "no AZ az-x"),
                                        (("add", "az-a", str(cluster.directory / "absent")), "mount the disk there first"),
                                        (("add", "az-b", log_disk), "not already used as a mount"),
@@ -108,7 +108,7 @@ class Disks(IntegrationTest):
     def test_a_refused_or_failed_addition_changes_nothing(self):
         with self.cluster(settings=SETTINGS, mounts=3) as cluster:
             cluster.allow_error("failed: .*(belongs to AZ az-b|/proc)")
-            mounts = mounts_in_file(cluster)
+            mounts = configured_mounts(cluster)
             of_az_b = [each["path"] for each in disks(cluster) if each["az"] == "az-b"]
             cases = {"/proc": "/proc"}  # It passes the checks of sixfoldd if the test runs as root.
             for n, target in enumerate((mounts[0], mounts[2], of_az_b[0], of_az_b[2])):
@@ -123,7 +123,7 @@ class Disks(IntegrationTest):
             cases[foreign.parent] = "belongs to AZ az-b"
             for path, message in cases.items():
                 self.assertIn(message, cluster.ctl("disk", "add", "az-a", str(path), check=False).stderr)
-                self.assertEqual(mounts_in_file(cluster), mounts)
+                self.assertEqual(configured_mounts(cluster), mounts)
                 self.assertIsNone(disk(cluster, path))
             self.assertTrue((foreign / "label").exists())
 
@@ -133,7 +133,7 @@ class Disks(IntegrationTest):
             cluster.allow_error("was taken offline")
             cluster.allow_error("failed: the label of mount")
             fill(cluster)
-            third, fourth = mounts_in_file(cluster)[2:]
+            third, fourth = configured_mounts(cluster)[2:]
             self.assertEqual([disk(cluster, path)["copies"] for path in (third, fourth)], [[0], [1]])
             for number, path in enumerate((third, fourth)):
                 eventually(lambda: disk(cluster, path)["groups"] > 0, 60, "groups on the disk")
@@ -148,7 +148,7 @@ class Disks(IntegrationTest):
                 cluster.ctl(*(("copy", "replace", "az-a", path) if number == 0 else ("disk", "remove", "az-a", path, "--force")))
                 self.check_rows(cluster, number + 1)
             self.assertGreater(disk(cluster, third)["groups"], 0)
-            self.assertNotIn(fourth, mounts_in_file(cluster))
+            self.assertNotIn(fourth, configured_mounts(cluster))
 
 
 class DisksOnThreeHosts(IntegrationTest):
@@ -163,5 +163,5 @@ class DisksOnThreeHosts(IntegrationTest):
                 self.assertIn("is on host host-a", other.ctl("disk", command, "az-a", path, check=False).stderr)
                 own.ctl("disk", command, "az-a", path)
                 eventually(lambda: (disk(other, path) or {}).get("state") == state, 20, "the other host to see the change")
-                self.assertEqual(path in mounts_in_file(cluster), command == "add")
+                self.assertEqual(path in configured_mounts(other), command == "add")
                 eventually(lambda: len({host["revision"] for host in other.hosts().values()}) == 1, 20, "all hosts to apply the change")
