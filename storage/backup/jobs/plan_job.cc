@@ -14,6 +14,8 @@ namespace sixfold::storage::backup {
 
 namespace {
 
+constexpr int kClockTieRetries = 3;
+
 using HeadsByVolume = std::map<Uuid, std::vector<Head>>;
 
 bool MatchesSource(const TimelineId& id, const std::string& source) {
@@ -108,7 +110,13 @@ StatusOr<RecoveryPoint> RestorePlanner::FindSnapshot() {
 
 Status RestorePlanner::CatchUpWithLiveVolume() {
   source_ = job_.cluster.id;
-  const auto connected = LiveVolume::Connect(job_.cluster);
+  auto connected = LiveVolume::Connect(job_.cluster);
+  // A survey does not wait for a slow host, whose clock would decide a tie.
+  for (int i = 0; i < kClockTieRetries && time_us_ && connected.ok(); ++i) {
+    const ClockComparison clocks = (*connected)->survey().clocks;
+    if (!clocks.is_doubtful() || clocks.is_outvoted()) break;
+    connected = LiveVolume::Connect(job_.cluster);
+  }
   if (absl::IsUnavailable(connected.status())) return OkStatus();
   RETURN_IF_ERROR(connected.status());
   LiveVolume& volume = **connected;
