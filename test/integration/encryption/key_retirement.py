@@ -13,7 +13,7 @@ from lib.test_case import IntegrationTest, slow
 
 def apply(cluster, **sections):
     cluster.rewrite(lambda config: config.update(sections))
-    cluster.ctl("apply")
+    cluster.ctl("apply", "--force")
 
 
 def rotate_all(cluster):
