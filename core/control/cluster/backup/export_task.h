@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "core/base/runtime/worker_thread.h"
+#include "core/control/host/supervisor/lifetime.h"
 #include "core/control/store/operations/backup_jobs.h"
 
 namespace sixfold::control {
@@ -68,7 +69,7 @@ class ExportTask final : public OperationTask {
   bool finishing_ = false;  // True once the export is being discarded or cleaned up.
   Status failure_;          // The reason why the export is being discarded.
   /// Expires with the task, which the callback of `cleaner_` can outlive.
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime lifetime_;
   WorkerThread cleaner_;  // Removing large files would block the event loop.
 };
 

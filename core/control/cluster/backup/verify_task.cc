@@ -57,9 +57,7 @@ void VerifyTask::CleanUpAndFinish(const StatusOr<std::string>& result) {
         std::filesystem::remove_all(directory, error);
         if (error) log::Warning("cannot remove {}: {}", directory, error.message());
       },
-      [this, result, alive = std::weak_ptr(alive_)] {
-        if (!alive.expired()) context_.Finish(result);
-      });
+      lifetime_.Guard([this, result] { context_.Finish(result); }));
 }
 
 }  // namespace sixfold::control

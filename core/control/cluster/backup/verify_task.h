@@ -10,6 +10,7 @@
 
 #include "core/base/runtime/worker_thread.h"
 #include "core/control/cluster/backup/backup_monitor.h"
+#include "core/control/host/supervisor/lifetime.h"
 #include "core/control/store/operations/backup_jobs.h"
 
 namespace sixfold::control {
@@ -36,7 +37,7 @@ class VerifyTask final : public OperationTask {
   std::unique_ptr<Job> job_;
   bool finishing_ = false;
   /// Expires with the task, which the callback of `cleaner_` can outlive.
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime lifetime_;
   WorkerThread cleaner_;  // Removing large files would block the event loop.
 };
 

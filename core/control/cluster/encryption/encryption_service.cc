@@ -191,9 +191,9 @@ void EncryptionService::RewrapBackup(const EncryptionConfig& target, bool keep_p
       {"master_keys", nlohmann::json::array({MasterKeyJson(entry_->cluster.encryption)})},
       {"keep_previous", keep_previous}};
   dependencies_.backup_jobs.RunShort(FormatJsonLossy(request), kRewrapBackupTimeoutMs,
-                                     [done, alive = alive_](const StatusOr<std::string>& result) {
-                                       if (*alive) done(ParseRewrapResult(result));
-                                     });
+                                     lifetime_.Guard([done](const StatusOr<std::string>& result) {
+                                       done(ParseRewrapResult(result));
+                                     }));
 }
 
 void EncryptionService::OnApplied(ChangeSummary* summary) {
@@ -272,9 +272,7 @@ void EncryptionService::RecordFailure(const std::string& message) {
 void EncryptionService::RunInBackground(std::function<Status()> job, StatusCallback done) {
   const auto status = std::make_shared<Status>();
   worker_->Run([job = std::move(job), status] { *status = job(); },
-               [done = std::move(done), status, alive = alive_] {
-                 if (*alive) done(*status);
-               });
+               lifetime_.Guard([done = std::move(done), status] { done(*status); }));
 }
 
 }  // namespace sixfold::control

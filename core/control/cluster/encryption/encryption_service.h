@@ -23,6 +23,7 @@
 #include "core/control/cluster/encryption/encryption_status.h"
 #include "core/control/cluster/encryption/master_key_monitor.h"
 #include "core/control/host/supervisor/callbacks.h"
+#include "core/control/host/supervisor/lifetime.h"
 
 namespace sixfold::encryption {
 struct UnlockReport;
@@ -59,7 +60,6 @@ class EncryptionService {
   /// Registers the handling of configuration changes. The dependencies must outlive the object.
   explicit EncryptionService(const Dependencies& dependencies);
   EncryptionService(const EncryptionService&) = delete;
-  ~EncryptionService() { *alive_ = false; }
 
   EncryptionStatus Describe() const;
   /// Wraps the data keys with the current version of the configured master key.
@@ -102,9 +102,9 @@ class EncryptionService {
   bool retiring_ = false;  // Step 4 of an applied change is running.
   std::function<void()> after_retiring_;  // Starts the rotation that waits for that step.
   size_t checks_ = 0;  // The number of checks of the directories that have not ended.
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   std::unique_ptr<WorkerThread> worker_;
   EventLoop::Watch timer_;
+  Lifetime lifetime_;
 };
 
 }  // namespace sixfold::control

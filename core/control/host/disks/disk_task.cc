@@ -89,9 +89,7 @@ void DiskTask::Cancel() {
 void DiskTask::Schedule() {
   running_ = true;
   timer_ = dependencies_.loop.After(kDiskStepUs, [this] {
-    dependencies_.storage.monitor().Refresh([this, alive = std::weak_ptr(alive_)] {
-      if (!alive.expired()) Step();
-    });
+    dependencies_.storage.monitor().Refresh(lifetime_.Guard([this] { Step(); }));
   });
 }
 
@@ -139,14 +137,12 @@ void DiskTask::StepRemove() {
 }
 
 void DiskTask::Send(std::string_view action, bool* sent) {
-  dependencies_.storage.Send(
-      az_index_, DiskCommand(action, request_.path),
-      [this, sent, alive = std::weak_ptr(alive_)](const StatusOr<std::string>& reply) {
-        if (alive.expired()) return;
-        const Status status = StatusOfDiskReply(reply);
-        if (sent != nullptr) *sent = status.ok();
-        Continue(status);
-      });
+  dependencies_.storage.Send(az_index_, DiskCommand(action, request_.path),
+                             lifetime_.Guard([this, sent](const StatusOr<std::string>& reply) {
+                               const Status status = StatusOfDiskReply(reply);
+                               if (sent != nullptr) *sent = status.ok();
+                               Continue(status);
+                             }));
 }
 
 void DiskTask::EditConfig(bool add) {
@@ -155,10 +151,10 @@ void DiskTask::EditConfig(bool add) {
     SetMountListed(spec, cluster.azs[index], path, add);
     return OkStatus();
   };
-  dependencies_.editor.Edit(
-      edit, {}, [this, alive = std::weak_ptr(alive_)](const StatusOr<ChangeSummary>& summary) {
-        if (!alive.expired()) Continue(summary.status());
-      });
+  dependencies_.editor.Edit(edit, {},
+                            lifetime_.Guard([this](const StatusOr<ChangeSummary>& summary) {
+                              Continue(summary.status());
+                            }));
 }
 
 void DiskTask::Continue(const Status& status) {

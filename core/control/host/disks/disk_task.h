@@ -11,12 +11,12 @@
 // waits. All methods run on the event loop's thread.
 #pragma once
 
-#include <memory>
 #include <string>
 
 #include "core/control/cluster/reconfigure/reconfigurer.h"
 #include "core/control/cluster/reconfigure/spec_editor.h"
 #include "core/control/host/peers/storage_daemons.h"
+#include "core/control/host/supervisor/lifetime.h"
 #include "core/control/store/operations/operations.h"
 
 namespace sixfold::control {
@@ -86,7 +86,7 @@ class DiskTask final : public OperationTask {
   Status failure_;  // The reason why the addition is being undone.
   uint64_t bytes_at_start_ = 0;
   EventLoop::Watch timer_;
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+  Lifetime lifetime_;
 };
 
 }  // namespace sixfold::control

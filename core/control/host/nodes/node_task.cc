@@ -40,11 +40,11 @@ StorageNodeConfig ParseNodeParameters(const std::string& parameters) {
 void NodeTask::Wait(const std::string& phase, uint64_t done, uint64_t total) {
   if (!phase.empty()) context_.ReportProgress({phase, done, total});
   timer_ = parts_.loop.After(kNodeStepUs, [this] {
-    parts_.storage.monitor().Refresh([this, alive = std::weak_ptr(alive_)] {
-      if (alive.expired() || context_.record().finished()) return;
+    parts_.storage.monitor().Refresh(lifetime_.Guard([this] {
+      if (context_.record().finished()) return;
       if (parts_.config.FindAz(node_.az) != nullptr) return Step();
       context_.Finish(NotFound("the cluster no longer has an AZ {}", node_.az));
-    });
+    }));
   });
 }
 
@@ -55,9 +55,7 @@ void NodeTask::EditConfig(bool add, const StatusCallback& done) {
         return OkStatus();
       },
       {},
-      [done, alive = std::weak_ptr(alive_)](const StatusOr<ChangeSummary>& summary) {
-        if (!alive.expired()) done(summary.status());
-      });
+      lifetime_.Guard([done](const StatusOr<ChangeSummary>& summary) { done(summary.status()); }));
 }
 
 bool NodeTask::HasLasted(bool condition, uint64_t duration_ms,

@@ -9,7 +9,6 @@
 // tasks need no checkpoint. All methods run on the event loop's thread.
 #pragma once
 
-#include <memory>
 #include <optional>
 #include <string>
 
@@ -17,6 +16,7 @@
 #include "core/control/cluster/reconfigure/spec_editor.h"
 #include "core/control/host/nodes/node_monitor.h"
 #include "core/control/host/nodes/node_roster.h"
+#include "core/control/host/supervisor/lifetime.h"
 #include "core/control/store/operations/operations.h"
 
 namespace sixfold::control {
@@ -67,7 +67,7 @@ class NodeTask : public OperationTask {
 
  private:
   EventLoop::Watch timer_;
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+  Lifetime lifetime_;
 };
 
 class AddNodeTask final : public NodeTask {

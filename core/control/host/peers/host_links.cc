@@ -38,7 +38,7 @@ HostLinks::HostLinks(EventLoop& loop, const Clock& clock, const ClusterConfig& c
                      Handler handler)
     : loop_(loop), clock_(clock), config_(config), handler_(std::move(handler)) {}
 
-HostLinks::~HostLinks() { *alive_ = false; }
+HostLinks::~HostLinks() = default;
 
 StatusOr<std::unique_ptr<HostLinks>> HostLinks::Open(EventLoop& loop, const Clock& clock,
                                                      const ClusterConfig& config, Handler handler) {
@@ -188,19 +188,18 @@ void HostLinks::OnRequest(uint64_t incoming, std::string_view body) {
     incoming_.erase(incoming);  // The peer does not speak this protocol.
     return;
   }
-  const Answer answer = [this, alive = alive_, incoming,
-                         tag = json["tag"].get<uint64_t>()](StatusOr<std::string> reply) {
-    if (!*alive) return;
-    const auto found = incoming_.find(incoming);
-    if (found == incoming_.end()) return;
-    Json response{{"tag", tag}};
-    if (reply.ok()) {
-      response["reply"] = *reply;
-    } else {
-      response["error"] = std::string(MessageOf(reply.status()));
-    }
-    found->second->Send(kReply, FormatJsonLossy(response));
-  };
+  const Answer answer = lifetime_.Guard(
+      [this, incoming, tag = json["tag"].get<uint64_t>()](const StatusOr<std::string>& reply) {
+        const auto found = incoming_.find(incoming);
+        if (found == incoming_.end()) return;
+        Json response{{"tag", tag}};
+        if (reply.ok()) {
+          response["reply"] = *reply;
+        } else {
+          response["error"] = std::string(MessageOf(reply.status()));
+        }
+        found->second->Send(kReply, FormatJsonLossy(response));
+      });
   if (json["cluster"] != config_.id)
     return answer(InvalidArgument("the request is for another cluster; this host serves cluster {}",
                                   config_.id));

@@ -17,6 +17,7 @@
 #include "core/base/net/network.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/host/supervisor/call.h"
+#include "core/control/host/supervisor/lifetime.h"
 
 namespace sixfold::control {
 
@@ -71,7 +72,7 @@ class HostLinks {
   std::map<uint64_t, std::unique_ptr<Connection>> incoming_;
   uint64_t next_ = 1;  // The next request tag or incoming connection id.
   EventLoop::Watch tick_;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime lifetime_;
 };
 
 }  // namespace sixfold::control
