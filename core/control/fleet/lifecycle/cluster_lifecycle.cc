@@ -298,19 +298,18 @@ StatusOr<OperationRecord> ClusterLifecycle::StartCreation(const NewClusterReques
   if (config.contains("master_password"))
     RETURN_IF_ERROR(password_file.Write(config["master_password"]));
   config.erase("master_password");
-  const nlohmann::json parameters{
-      {"volume", volume},
-      {"inherit_all", request.inherit_all},
-      {"config", config},
-      {"clone_group", request.clone_group},
-      {"node_shares", request.node_shares},
-      {"source", SourceOf(request)},
-      {"origin", origin},
-      {"origin_parameters", ParseJsonText(origin_parameters)},
-      {"deletion_protection",
-       request.deletion_protection.value_or(clusters_.owner().deletion_protection)}};
+  const CreationParameters parameters{.volume = volume,
+                                      .source = SourceOf(request),
+                                      .origin = origin,
+                                      .origin_parameters = ParseJsonText(origin_parameters),
+                                      .deletion_protection = request.deletion_protection.value_or(
+                                          clusters_.owner().deletion_protection),
+                                      .clone_group = request.clone_group,
+                                      .node_shares = request.node_shares,
+                                      .inherit_all = request.inherit_all,
+                                      .config = config};
   auto operation = operations_.Start(clusters_.origin(origin).operation_kind, request.id,
-                                     FormatJsonLossy(parameters));
+                                     EncodeStruct(parameters));
   if (!operation.ok()) password_file.Remove().IgnoreError();
   return operation;
 }

@@ -29,19 +29,6 @@ Status CheckBeingCreated(const ClusterRecord& record) {
   return IsBeingCreated(record) ? OkStatus() : Aborted("cluster {} has changed", record.id);
 }
 
-/// Returns the requested overrides together with those that the volume's origin supplies.
-ClusterPatch PatchOfOperation(const OperationRecord& operation) {
-  const auto parameters = ParseJsonText(operation.parameters);
-  const auto none = ClusterPatch::object();
-  auto patch = parameters.value("config", none);
-  patch.update(parameters.value("origin_parameters", none).value("config", none));
-  return patch;
-}
-
-NodeShares NodeSharesOfOperation(const OperationRecord& operation) {
-  return ParseJsonText(operation.parameters).value("node_shares", NodeShares());
-}
-
 }  // namespace
 
 StatusOr<DefinedCluster> PlaceNewCluster(RuntimeClusters& clusters, const ClusterRecord& record,
@@ -86,19 +73,23 @@ void CreateClusterTask::Advance(const ClusterRecord* record) {
 }
 
 void CreateClusterTask::AddRecord() {
+  const auto parameters =
+      ParseStruct<CreationParameters>(context_.record().parameters, "the operation's record");
+  if (!parameters.ok()) return RecordFailure(parameters.status());
   const ClusterRecord record{.id = id(),
                              .volume = volume_,
-                             .source = Parameter("source"),
-                             .origin = Parameter("origin"),
-                             .origin_parameters = Parameter("origin_parameters"),
+                             .source = parameters->source,
+                             .origin = parameters->origin,
+                             .origin_parameters = FormatJson(parameters->origin_parameters),
                              .created_us = context_.record().started_us,
-                             .deletion_protection = Parameter("deletion_protection") == "true",
-                             .clone_group = Parameter("clone_group"),
-                             .node_shares = NodeSharesOfOperation(context_.record()),
+                             .deletion_protection = parameters->deletion_protection,
+                             .clone_group = parameters->clone_group,
+                             .node_shares = parameters->node_shares,
                              .operation = operation_id()};
-  ClusterOverrides overrides{.inherit_all = Parameter("inherit_all") != "false",
+  ClusterOverrides overrides{.inherit_all = parameters->inherit_all,
                              .has_data = clusters_.origin(record.origin).has_data()};
-  overrides.patch = PatchOfOperation(context_.record());
+  overrides.patch = parameters->config;
+  overrides.patch.update(parameters->origin_parameters.value("config", ClusterPatch::object()));
   const auto password = MasterPasswordFile::OfNewVolume(clusters_.owner(), volume_).Read();
   const auto add = [record, overrides, password,
                     &clusters = clusters_](StoreTransaction& transaction) {

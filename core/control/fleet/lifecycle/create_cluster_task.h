@@ -1,17 +1,31 @@
 // CreateClusterTask creates a run-time cluster from any VolumeOrigin. It adds the record, waits for
 // the hosts and the volume step, starts the cluster, and makes it available when it has a writer.
 // After a failure or a cancellation before that, it deletes the cluster and then reports the cause.
-//
-// The parameters are "volume", "source", "origin", "origin_parameters", "deletion_protection",
-// "clone_group", "inherit_all" and "config".
 #pragma once
 
 #include <memory>
 #include <optional>
 
 #include "core/control/fleet/lifecycle/cluster_task.h"
+#include "core/control/store/json_struct.h"
 
 namespace sixfold::control {
+
+/// Holds the parameters of the operation. See ClusterRecord and ClusterOverrides for the members.
+struct CreationParameters {
+  std::string volume;
+  std::string source;
+  std::string origin;
+  nlohmann::json origin_parameters = nlohmann::json::object();
+  bool deletion_protection = false;
+  std::string clone_group;
+  NodeShares node_shares;
+  bool inherit_all = true;
+  ClusterPatch config = ClusterPatch::object();
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(CreationParameters, volume, source, origin,
+                                                origin_parameters, deletion_protection, clone_group,
+                                                node_shares, inherit_all, config)
 
 /// Returns a new cluster with its addresses, which are claimed for the moment. Returns
 /// AlreadyExists or ResourceExhausted if the other clusters leave no room for it.
