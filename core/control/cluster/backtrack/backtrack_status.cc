@@ -6,18 +6,23 @@
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 #include "core/control/monitoring/load/metrics_text.h"
+#include "core/control/store/json_struct.h"
 
 namespace sixfold::control {
-namespace {
 
-BacktrackEntry ParseBacktrackEntry(const nlohmann::json& json) {
-  return {.id = json.at("id").get<std::string>(),
-          .target_us = json.at("target_us").get<int64_t>(),
-          .started_us = json.at("started_us").get<int64_t>(),
-          .finished_us = json.at("finished_us").get<int64_t>(),
-          .keys = json.at("keys").get<uint64_t>(),
-          .cancelled = json.at("canceled").get<bool>()};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(BacktrackWindow, earliest_us, bytes, shortened)
+
+JSON_STRUCT(BacktrackEntry) {
+  JSON_REQUIRED(id, target_us, started_us, finished_us, keys);
+  json.Required("canceled", value.cancelled);
 }
+
+JSON_STRUCT(BacktrackStatus) {
+  JSON_REQUIRED(serving, window, running, history);
+  JSON_OPTIONAL(error, window_s, clock_us);
+}
+
+namespace {
 
 nlohmann::ordered_json RenderBacktrackEntry(const BacktrackEntry& entry) {
   const bool finished = entry.finished_us != 0;
@@ -40,23 +45,7 @@ const BacktrackEntry* BacktrackStatus::FindFinished(std::string_view id) const {
 }
 
 StatusOr<BacktrackStatus> ParseBacktrackStatus(std::string_view reply) {
-  try {
-    const auto json = ParseJsonText(reply);
-    BacktrackStatus status{.serving = json.at("serving").get<bool>(),
-                           .error = json.value("error", "")};
-    if (const auto& window = json.at("window"); !window.is_null()) {
-      status.window = {window.at("earliest_us").get<int64_t>(), window.at("bytes").get<uint64_t>(),
-                       window.at("shortened").get<bool>()};
-    }
-    if (json.contains("window_s")) status.window_s = json.at("window_s").get<uint64_t>();
-    if (json.contains("clock_us")) status.clock_us = json.at("clock_us").get<int64_t>();
-    if (!json.at("running").is_null()) status.running = ParseBacktrackEntry(json.at("running"));
-    for (const auto& entry : json.at("history"))
-      status.history.push_back(ParseBacktrackEntry(entry));
-    return status;
-  } catch (const nlohmann::json::exception& error) {
-    return Internal("malformed description of the backtracks: {}", error.what());
-  }
+  return ParseStruct<BacktrackStatus>(reply, "the description of the backtracks");
 }
 
 std::string BacktrackEntryJson(const BacktrackEntry& entry) {

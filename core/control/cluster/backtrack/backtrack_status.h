@@ -43,7 +43,7 @@ struct BacktrackStatus {
   const BacktrackEntry* FindFinished(std::string_view id) const;
 };
 
-/// Parses an instance's reply to the request "backtracks". Returns Internal if it is malformed.
+/// Parses an instance's reply to the request "backtracks". Returns DataLoss if it is malformed.
 StatusOr<BacktrackStatus> ParseBacktrackStatus(std::string_view reply);
 /// Returns the object `Backtrack` of docs/openapi.yaml.
 std::string BacktrackEntryJson(const BacktrackEntry& entry);

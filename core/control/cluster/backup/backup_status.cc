@@ -1,68 +1,35 @@
 #include "core/control/cluster/backup/backup_status.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 #include "core/control/host/peers/clock_skew.h"
+#include "core/control/store/json_struct.h"
 
 namespace sixfold::control {
-namespace {
 
-using BackupJson = nlohmann::ordered_json;
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RestorableInterval, from_us, to_us)
 
-BackupJson VerificationToJson(const BackupVerification& verification) {
-  return {{"ok", verification.error.empty()},
-          {"url", verification.url},
-          {"finished_us", verification.finished_us},
-          {"error", verification.error},
-          {"lsn", verification.lsn},
-          {"bytes", verification.bytes}};
+JSON_STRUCT(BackupVerification) {
+  JSON_REQUIRED(url, finished_us, error, lsn, bytes);
+  if constexpr (!Mapper::kReads) json.Required("ok", value.error.empty());
 }
 
-BackupVerification VerificationFromJson(const BackupJson& json) {
-  return {json.at("url"), json.at("finished_us"), json.at("error"), json.at("lsn"),
-          json.at("bytes")};
+JSON_STRUCT(BackupStatus) {
+  JSON_REQUIRED(url, intervals);
+  JSON_OPTIONAL(retention_days, verify_interval_s, pid, restarts, updated_us, stored_bytes,
+                uploaded_lsn, exporting, exceeds_share, low_on_space, shortened, lost_old_point,
+                shares_disk, foreign, gap_us, confirmed_us, repeats_us, skew_us, scrubbed_us,
+                damage, error, lag_us, ahead_us, verification);
+  if (Mapper::kReads || !value.host.empty()) json.Optional("host", value.host);
+  if constexpr (Mapper::kReads) {
+    value.lagging = json.object.value("state", "") == "lagging";
+  } else {
+    json.Required("state", value.state());
+    json.Required("earliest_restorable_us", value.earliest_restorable_us());
+    json.Required("latest_restorable_us", value.latest_restorable_us());
+  }
 }
-
-BackupStatus BackupStatusFromJson(const BackupJson& json) {
-  BackupStatus status;
-  const auto read = [&json](const char* key, auto& field) { field = json.value(key, field); };
-  json.at("url").get_to(status.url);
-  read("retention_days", status.retention_days);
-  read("verify_interval_s", status.verify_interval_s);
-  read("host", status.host);
-  read("pid", status.pid);
-  read("restarts", status.restarts);
-  read("updated_us", status.updated_us);
-  read("stored_bytes", status.stored_bytes);
-  read("uploaded_lsn", status.uploaded_lsn);
-  read("exporting", status.exporting);
-  read("shortened", status.shortened);
-  read("exceeds_share", status.exceeds_share);
-  read("low_on_space", status.low_on_space);
-  read("lost_old_point", status.lost_old_point);
-  read("scrubbed_us", status.scrubbed_us);
-  read("damage", status.damage);
-  read("shares_disk", status.shares_disk);
-  read("foreign", status.foreign);
-  read("gap_us", status.gap_us);
-  read("confirmed_us", status.confirmed_us);
-  read("repeats_us", status.repeats_us);
-  read("skew_us", status.skew_us);
-  read("ahead_us", status.ahead_us);
-  read("error", status.error);
-  read("lag_us", status.lag_us);
-  status.lagging = json.value("state", "") == "lagging";
-  for (const BackupJson& interval : json.at("intervals"))
-    status.intervals.push_back({interval.at("from_us"), interval.at("to_us")});
-  if (json.contains("verification"))
-    status.verification = VerificationFromJson(json["verification"]);
-  return status;
-}
-
-}  // namespace
 
 void BackupStatus::MeasureLag(int64_t now_us) {
   lag_us = ahead_us = 0;
@@ -135,60 +102,18 @@ std::vector<std::pair<std::string, std::string>> BackupStatus::Warnings() const 
   return warnings;
 }
 
-std::string EncodeBackupStatus(const BackupStatus& status) {
-  BackupJson json{{"state", status.state()},
-                  {"url", status.url},
-                  {"retention_days", status.retention_days},
-                  {"verify_interval_s", status.verify_interval_s},
-                  {"pid", status.pid},
-                  {"restarts", status.restarts},
-                  {"updated_us", status.updated_us},
-                  {"earliest_restorable_us", status.earliest_restorable_us()},
-                  {"latest_restorable_us", status.latest_restorable_us()},
-                  {"lag_us", status.lag_us},
-                  {"intervals", BackupJson::array()},
-                  {"stored_bytes", status.stored_bytes},
-                  {"uploaded_lsn", status.uploaded_lsn},
-                  {"exporting", status.exporting},
-                  {"shortened", status.shortened},
-                  {"exceeds_share", status.exceeds_share},
-                  {"low_on_space", status.low_on_space},
-                  {"lost_old_point", status.lost_old_point},
-                  {"scrubbed_us", status.scrubbed_us},
-                  {"damage", status.damage},
-                  {"shares_disk", status.shares_disk},
-                  {"foreign", status.foreign},
-                  {"gap_us", status.gap_us},
-                  {"confirmed_us", status.confirmed_us},
-                  {"repeats_us", status.repeats_us},
-                  {"skew_us", status.skew_us},
-                  {"ahead_us", status.ahead_us},
-                  {"error", status.error}};
-  for (const RestorableInterval& interval : status.intervals)
-    json["intervals"].push_back({{"from_us", interval.from_us}, {"to_us", interval.to_us}});
-  if (!status.host.empty()) json["host"] = status.host;
-  if (status.verification) json["verification"] = VerificationToJson(*status.verification);
-  return FormatJsonLossy(json);
-}
+std::string EncodeBackupStatus(const BackupStatus& status) { return EncodeStruct(status); }
 
 StatusOr<BackupStatus> ParseBackupStatus(std::string_view text) {
-  try {
-    return BackupStatusFromJson(ParseJsonText<BackupJson>(text));
-  } catch (const BackupJson::exception& error) {
-    return Corrupt("the status of the backup is malformed: {}", error.what());
-  }
+  return ParseStruct<BackupStatus>(text, "the status of the backup");
 }
 
 std::string EncodeVerification(const BackupVerification& verification) {
-  return FormatJsonLossy(VerificationToJson(verification));
+  return EncodeStruct(verification);
 }
 
 StatusOr<BackupVerification> ParseVerification(std::string_view text) {
-  try {
-    return VerificationFromJson(ParseJsonText<BackupJson>(text));
-  } catch (const BackupJson::exception& error) {
-    return Corrupt("the result of the last verification is malformed: {}", error.what());
-  }
+  return ParseStruct<BackupVerification>(text, "the result of the last verification");
 }
 
 std::string FormatUtcSeconds(int64_t unix_us) {

@@ -1,12 +1,16 @@
 #include "core/control/cluster/pause/pause_record.h"
 
-#include <nlohmann/json.hpp>
-
-#include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/control/store/json_struct.h"
 #include "core/control/store/state/control_state.h"
 
 namespace sixfold::control {
+
+JSON_STRUCT(PauseRecord) {
+  JSON_REQUIRED(paused_us, resume_at_us);
+  json.Required("storage", value.storage_replies);
+}
+
 namespace {
 
 constexpr std::string_view kPauseRecordKey = "pause";
@@ -16,21 +20,14 @@ constexpr std::string_view kPauseRecordKey = "pause";
 std::optional<PauseRecord> LoadPauseRecord(const ControlState& state) {
   const auto stored = state.Get(kPauseRecordKey);
   if (!stored.ok() || !stored->has_value()) return std::nullopt;
-  try {
-    const auto json = ParseJsonText(**stored);
-    return PauseRecord{json.at("paused_us"), json.at("resume_at_us"),
-                       json.at("storage").get<std::vector<std::string>>()};
-  } catch (const nlohmann::json::exception& error) {
-    log::Warning("ignoring the malformed record of a pause: {}", error.what());
-    return std::nullopt;
-  }
+  auto record = ParseStruct<PauseRecord>(**stored, "the record of a pause");
+  if (record.ok()) return *std::move(record);
+  log::Warning("{} and is ignored", MessageOf(record.status()));
+  return std::nullopt;
 }
 
 Status StorePauseRecord(ControlState& state, const PauseRecord& record) {
-  const nlohmann::json json{{"paused_us", record.paused_us},
-                            {"resume_at_us", record.resume_at_us},
-                            {"storage", record.storage_replies}};
-  return state.Put(kPauseRecordKey, FormatJsonLossy(json));
+  return state.Put(kPauseRecordKey, EncodeStruct(record));
 }
 
 Status DeletePauseRecord(ControlState& state) { return state.Delete(kPauseRecordKey); }

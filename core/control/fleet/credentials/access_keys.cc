@@ -3,15 +3,22 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "core/aws/signature/credential_text.h"
 #include "core/aws/signature/signature_v4.h"
-#include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/control/store/json_struct.h"
 #include "core/control/store/resources/resource_store.h"
 
 namespace sixfold::control {
+
+JSON_STRUCT(AccessKeyEntry) {
+  JSON_REQUIRED(created_us);
+  json.Required("secret_key", value.key.secret_key);
+  json.Required("role", value.key.role);
+  json.Optional("db_users", value.key.db_users);
+}
+
 namespace {
 
 constexpr char kCreatedKeyKind[] = "access-key";
@@ -27,26 +34,14 @@ std::string RevocationName(const AccessKey& key) {
   return signature::Sha256Hex(key.access_key + "\n" + key.secret_key);
 }
 
-std::string EncodeCreatedKey(const AccessKeyEntry& entry) {
-  nlohmann::json json{{"secret_key", entry.key.secret_key},
-                      {"role", entry.key.role},
-                      {"created_us", entry.created_us}};
-  if (entry.key.db_users) json["db_users"] = *entry.key.db_users;
-  return FormatJson(json);
-}
-
 std::optional<AccessKeyEntry> DecodeCreatedKey(const std::string& id, const std::string& text) {
-  try {
-    const nlohmann::json json = ParseJsonText(text);
-    AccessKeyEntry entry{.key = {id, json.at("secret_key"), json.at("role")},
-                         .created_us = json.at("created_us")};
-    if (json.contains("db_users"))
-      entry.key.db_users = json["db_users"].get<std::vector<std::string>>();
-    return entry;
-  } catch (const nlohmann::json::exception&) {
-    log::Error("the record of access key {} is malformed, so the key is not valid", id);
+  auto entry = ParseStruct<AccessKeyEntry>(text, "the record of access key " + id);
+  if (!entry.ok()) {
+    log::Error("{}, so the key is not valid", MessageOf(entry.status()));
     return std::nullopt;
   }
+  entry->key.access_key = id;
+  return *std::move(entry);
 }
 
 Status CheckNewKey(const std::string& role, const std::vector<std::string>& db_users) {
@@ -105,7 +100,7 @@ void AccessKeys::Create(const std::string& role,
               signature::RandomAlphanumeric(kSecretKeyCharacters), role, db_users},
       .created_us = clock_.WallMicros()};
   const auto add = [entry](Resources& records) {
-    records[entry.key.access_key] = EncodeCreatedKey(entry);
+    records[entry.key.access_key] = EncodeStruct(entry);
     if (records.size() <= kMaxCreatedKeys) return OkStatus();
     return FailedPrecondition("there are already {} access keys; revoke one first",
                               kMaxCreatedKeys);

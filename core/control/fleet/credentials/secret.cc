@@ -6,9 +6,19 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
+#include "core/control/store/json_struct.h"
 
 namespace sixfold::control {
+
+JSON_STRUCT(SecretVersion) {
+  JSON_REQUIRED(id, stages, created_us);
+  if constexpr (Mapper::kReads) value.binary = json.object.contains("secret_binary");
+  json.Required(value.binary ? "secret_binary" : "secret_string", value.value);
+}
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Secret, id, name, description, managed_by, tags, created_us,
+                                   changed_us, deleted_us, purge_us, versions)
+
 namespace {
 
 constexpr char kPreviousSecretStage[] = "AWSPREVIOUS";
@@ -103,12 +113,6 @@ Status CheckSecretLimits(const Secret& secret) {
   return OkStatus();
 }
 
-SecretVersion DecodeSecretVersion(const nlohmann::json& json) {
-  const bool binary = json.contains("secret_binary");
-  return {json.at("id"), json.at("stages").get<std::set<std::string>>(), json.at("created_us"),
-          binary, json.at(binary ? "secret_binary" : "secret_string")};
-}
-
 }  // namespace
 
 Status CheckSecretName(const std::string& name, const std::string& managed_by) {
@@ -139,43 +143,17 @@ Status ChangeSecret(const SecretChange& change, int64_t now_us, Secret* secret) 
 }
 
 nlohmann::ordered_json SecretJson(const Secret& secret, bool with_values) {
-  nlohmann::ordered_json versions = nlohmann::ordered_json::array();
-  for (const SecretVersion& version : secret.versions) {
-    versions.push_back(
-        {{"id", version.id}, {"stages", version.stages}, {"created_us", version.created_us}});
-    if (with_values)
-      versions.back()[version.binary ? "secret_binary" : "secret_string"] = version.value;
+  nlohmann::json json = secret;
+  if (with_values) return json;
+  for (nlohmann::json& version : json["versions"]) {
+    version.erase("secret_binary");
+    version.erase("secret_string");
   }
-  return {{"id", secret.id},
-          {"name", secret.name},
-          {"description", secret.description},
-          {"managed_by", secret.managed_by},
-          {"tags", secret.tags},
-          {"created_us", secret.created_us},
-          {"changed_us", secret.changed_us},
-          {"deleted_us", secret.deleted_us},
-          {"purge_us", secret.purge_us},
-          {"versions", std::move(versions)}};
+  return json;
 }
 
 StatusOr<Secret> DecodeSecret(const std::string& text) {
-  try {
-    const nlohmann::json json = ParseJsonText(text);
-    Secret secret{.id = json.at("id"),
-                  .name = json.at("name"),
-                  .description = json.at("description"),
-                  .managed_by = json.at("managed_by"),
-                  .tags = json.at("tags").get<std::map<std::string, std::string>>(),
-                  .created_us = json.at("created_us"),
-                  .changed_us = json.at("changed_us"),
-                  .deleted_us = json.at("deleted_us"),
-                  .purge_us = json.at("purge_us")};
-    for (const nlohmann::json& version : json.at("versions"))
-      secret.versions.push_back(DecodeSecretVersion(version));
-    return secret;
-  } catch (const nlohmann::json::exception&) {  // Its message could quote a value.
-    return Corrupt("the record of a secret is malformed");
-  }
+  return ParseStruct<Secret>(text, "the record of a secret");
 }
 
 }  // namespace sixfold::control

@@ -3,11 +3,10 @@
 #include <absl/strings/ascii.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <tuple>
 
 #include "core/base/checksum.h"
-#include "core/base/json_text.h"
+#include "core/control/store/json_struct.h"
 
 namespace sixfold::control {
 
@@ -29,16 +28,11 @@ namespace {
 
 constexpr uint64_t kGenerationsPerRound = 1'000;
 
-template <typename Part>
-std::string RecordPartText(const Part& part) {
-  return FormatJsonLossy(nlohmann::json(part));
-}
-
 /// Keeps the value of higher rank. The text breaks a tie, in the same way in every region.
 template <typename Part, typename Rank>
 void KeepHigherRanked(Part& own, const Part& other, Rank rank) {
   if (own == other) return;
-  if (std::pair(rank(other), RecordPartText(other)) > std::pair(rank(own), RecordPartText(own)))
+  if (std::pair(rank(other), EncodeStruct(other)) > std::pair(rank(own), EncodeStruct(own)))
     own = other;
 }
 
@@ -87,17 +81,13 @@ uint64_t NextGeneration(uint64_t after, const std::string& member, PrimaryChange
 
 std::string DisplayName(const GlobalMember& member) { return member.region + "/" + member.cluster; }
 
-std::string EncodeGlobalRecord(const GlobalRecord& record) { return RecordPartText(record); }
+std::string EncodeGlobalRecord(const GlobalRecord& record) { return EncodeStruct(record); }
 
 StatusOr<GlobalRecord> ParseGlobalRecord(std::string_view text) {
-  try {
-    const auto record = ParseJsonText(text).get<GlobalRecord>();
-    if (!record.uuid.empty() && std::ranges::all_of(record.members, IsValidGlobalMember))
-      return record;
+  ASSIGN_OR_RETURN(auto record, ParseStruct<GlobalRecord>(text, "the record of a global cluster"));
+  if (record.uuid.empty() || !std::ranges::all_of(record.members, IsValidGlobalMember))
     return Corrupt("the record of global cluster {} is invalid", record.settings.id);
-  } catch (const nlohmann::json::exception& error) {
-    return Corrupt("the record of a global cluster is malformed: {}", error.what());
-  }
+  return record;
 }
 
 }  // namespace sixfold::control

@@ -5,8 +5,16 @@
 
 #include "core/base/json_text.h"
 #include "core/control/cluster/view/cluster_view.h"
+#include "core/control/store/json_struct.h"
 
 namespace sixfold::control {
+
+JSON_STRUCT(TableRestorePlan) {
+  JSON_OPTIONAL(name, new_name, suffix, tries_window);
+  json.Optional("snapshot", value.point.snapshot);
+  json.Optional("time_us", value.point.time_us);
+}
+
 namespace {
 
 constexpr uint64_t kShortTableJobTimeoutMs = 100'000;
@@ -48,24 +56,12 @@ Status AddMasterLogin(const MasterLogin& login, const std::string& key, nlohmann
 }  // namespace
 
 TableRestorePlan TableRestorePlan::Of(const OperationRecord& operation) {
-  const auto json = ParseJsonText(operation.parameters);
-  TableRestorePlan plan{.cluster = operation.cluster,
-                        .name = json.value("name", ""),
-                        .new_name = json.value("new_name", ""),
-                        .suffix = json.value("suffix", ""),
-                        .tries_window = json.value("tries_window", false)};
-  if (json.contains("snapshot")) plan.point.snapshot = json.value("snapshot", "");
-  if (json.contains("time_us")) plan.point.time_us = json.value("time_us", int64_t{0});
+  auto plan = ParseJsonText(operation.parameters).get<TableRestorePlan>();
+  plan.cluster = operation.cluster;
   return plan;
 }
 
-std::string TableRestorePlan::Encode() const {
-  nlohmann::json json{
-      {"name", name}, {"new_name", new_name}, {"suffix", suffix}, {"tries_window", tries_window}};
-  if (point.snapshot) json["snapshot"] = *point.snapshot;
-  if (point.time_us) json["time_us"] = *point.time_us;
-  return FormatJsonLossy(json);
-}
+std::string TableRestorePlan::Encode() const { return EncodeStruct(*this); }
 
 StatusOr<JobSpec> TableRestorePlan::DescribeJob(const std::string& program_dir,
                                                 const std::string& job, const MasterLogin& target,

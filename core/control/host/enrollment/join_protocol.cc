@@ -8,8 +8,12 @@
 
 #include "core/base/json_text.h"
 #include "core/control/host/peers/etcd_client.h"
+#include "core/control/store/json_struct.h"
 
 namespace sixfold::control {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(JoinRequest, host, secret, public_key)
+
 namespace {
 
 constexpr std::string_view kJoinTokenPrefix = "sixfold-join-1.";
@@ -35,15 +39,10 @@ StatusOr<JoinToken> JoinToken::Parse(const std::string& text) {
   return JoinToken{fields[0], fields[1], fields[2], fields[3], fields[4]};
 }
 
-std::string JoinRequest::Encode() const {
-  return JoinLineOf({{"host", host}, {"secret", secret}, {"public_key", public_key}});
-}
+std::string JoinRequest::Encode() const { return JoinLineOf(*this); }
 
-StatusOr<JoinRequest> JoinRequest::Parse(const std::string& text) try {
-  const auto json = ParseJsonText(text);
-  return JoinRequest{json.at("host"), json.at("secret"), json.at("public_key")};
-} catch (const nlohmann::json::exception&) {
-  return InvalidArgument("the request to join is malformed");
+StatusOr<JoinRequest> JoinRequest::Parse(const std::string& text) {
+  return ParseStruct<JoinRequest>(text, "the request to join");
 }
 
 std::string JoinReply::Encode(const StatusOr<JoinReply>& reply) {

@@ -66,7 +66,7 @@ struct HostReport {
 
 /// Returns the report as JSON.
 std::string EncodeHostReport(const HostReport& report);
-/// Parses the result of EncodeHostReport(). Returns InvalidArgument if it is malformed.
+/// Parses the result of EncodeHostReport(). Returns DataLoss if it is malformed.
 StatusOr<HostReport> ParseHostReport(std::string_view text);
 
 }  // namespace sixfold::control

@@ -1,14 +1,20 @@
 #include "core/control/host/supervisor/creation_times.h"
 
-#include <fstream>
-#include <nlohmann/json.hpp>
-
 #include "core/base/disk/replace_file.h"
-#include "core/base/json_text.h"
+#include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/control/host/supervisor/instance_list.h"
+#include "core/control/store/json_struct.h"
 
 namespace sixfold::control {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CreationTimes::OfInstance, created_us, has_served)
+
+JSON_STRUCT(CreationTimes) {
+  JSON_REQUIRED(instances);
+  json.Required("created_us", value.cluster_us);
+}
+
 namespace {
 
 std::string CreationTimesFile(const ClusterConfig& cluster) {
@@ -16,28 +22,17 @@ std::string CreationTimesFile(const ClusterConfig& cluster) {
 }
 
 void StoreCreationTimes(const ClusterConfig& cluster, const CreationTimes& times) {
-  nlohmann::json json{{"created_us", times.cluster_us}, {"instances", nlohmann::json::object()}};
-  for (const auto& [id, instance] : times.instances)
-    json["instances"][id] = {{"created_us", instance.created_us},
-                             {"has_served", instance.has_served}};
-  if (const Status stored = ReplaceFile(CreationTimesFile(cluster), FormatJson(json)); !stored.ok())
+  if (const Status stored = ReplaceFile(CreationTimesFile(cluster), EncodeStruct(times));
+      !stored.ok())
     log::Warning("cluster {}: cannot record the creation times: {}", cluster.id, MessageOf(stored));
 }
 
 }  // namespace
 
 CreationTimes CreationTimes::Load(const ClusterConfig& cluster) {
-  std::ifstream file(CreationTimesFile(cluster));
-  if (!file) return {};
-  try {
-    const auto json = ParseJsonText(file);
-    CreationTimes times{.cluster_us = json.at("created_us")};
-    for (const auto& [id, instance] : json.at("instances").items())
-      times.instances[id] = {instance.at("created_us"), instance.at("has_served")};
-    return times;
-  } catch (const nlohmann::json::exception&) {
-    return {};
-  }
+  const std::string path = CreationTimesFile(cluster);
+  return ParseStruct<CreationTimes>(ReadTextFile(path).value_or(""), path)
+      .value_or(CreationTimes());
 }
 
 void CreationTimes::Update(const ClusterConfig& cluster, const InstanceList& current, bool serving,

@@ -5,10 +5,25 @@
 #include <tuple>
 
 #include "core/base/json_text.h"
+#include "core/control/store/json_struct.h"
 
 namespace sixfold::control {
 
-using Json = nlohmann::json;
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DiskStatus, path, state, reason, holds_log, copies, settled,
+                                   groups, bytes, available_bytes, total_bytes)
+
+JSON_STRUCT(CopyStatus) {
+  JSON_REQUIRED(id, path, state, durable_lsn, applied_lsn);
+  JSON_OPTIONAL(az, reason, member, log_only, log_full, base_lsn, corruptions_found,
+                corruptions_repaired, shared_bytes, private_bytes);
+}
+
+JSON_STRUCT(StorageStatus) {
+  JSON_REQUIRED(az, volume_id, epoch, vdl, bytes, copies);
+  // A daemon that has not been restarted since an upgrade may omit the newer fields.
+  JSON_OPTIONAL(groups, group_changes, readable, apply_lag_ms, apply_stalled_ms, backpressure_ms,
+                apply_error, warnings, disks, moved_bytes, moved_groups);
+}
 
 namespace {
 
@@ -17,27 +32,6 @@ constexpr uint64_t kStorageSlowPollMs = 1'000;
 constexpr uint64_t kRefreshTimeoutMs = 300;
 constexpr uint64_t kStatusTimeoutMs = 1'000;
 
-/// Returns a number that is encoded as a JSON number or a string of digits, and 0 for anything
-/// else.
-uint64_t NumberOf(const Json& json) {
-  if (json.is_number_unsigned()) return json.get<uint64_t>();
-  if (json.is_string()) return std::strtoull(json.get<std::string>().c_str(), nullptr, 10);
-  return 0;
-}
-
-DiskStatus ParseDiskStatus(const Json& json) {
-  return {.path = json.at("path"),
-          .state = json.at("state"),
-          .reason = json.at("reason"),
-          .holds_log = json.at("holds_log"),
-          .copies = json.at("copies"),
-          .settled = json.at("settled"),
-          .groups = NumberOf(json.at("groups")),
-          .bytes = NumberOf(json.at("bytes")),
-          .available_bytes = NumberOf(json.at("available_bytes")),
-          .total_bytes = NumberOf(json.at("total_bytes"))};
-}
-
 }  // namespace
 
 const DiskStatus* StorageStatus::FindDisk(const std::string& path) const {
@@ -45,64 +39,23 @@ const DiskStatus* StorageStatus::FindDisk(const std::string& path) const {
   return found == disks.end() ? nullptr : &*found;
 }
 
-StatusOr<StorageStatus> ParseStorageStatus(std::string_view text) {
-  const Json json = TryParseJsonText(text);
-  if (!json.is_object()) return InvalidArgument("storage status: not a JSON object");
-  if (json.contains("ok") && json["ok"] == false)
-    return Unavailable("{}", json.value("error", "no reason given"));
-  try {
-    StorageStatus status;
-    status.az = json.at("az").get<std::string>();
-    status.volume_id = json.at("volume_id").get<std::string>();
-    status.epoch = NumberOf(json.at("epoch"));
-    status.vdl = NumberOf(json.at("vdl"));
-    status.bytes = NumberOf(json.at("bytes"));
-    // A daemon that has not been restarted since an upgrade may omit the newer fields.
-    if (json.contains("groups")) status.groups = NumberOf(json["groups"]);
-    if (json.contains("group_changes")) status.group_changes = NumberOf(json["group_changes"]);
-    if (const auto membership = json.find("membership"); membership != json.end()) {
-      status.membership_epoch = NumberOf(membership->at("epoch"));
-      status.membership_version = NumberOf(membership->at("version"));
-      status.write_quorum = NumberOf(membership->at("write_quorum"));
-    }
-    status.readable = json.value("readable", true);
-    status.apply_lag_ms = json.value("apply_lag_ms", uint64_t{0});
-    status.apply_stalled_ms = json.value("apply_stalled_ms", uint64_t{0});
-    status.backpressure_ms = json.value("backpressure_ms", uint64_t{0});
-    status.apply_error = json.value("apply_error", "");
-    status.warnings = json.value("warnings", std::vector<std::string>());
-    status.moved_bytes = json.value("moved_bytes", uint64_t{0});
-    status.moved_groups = json.value("moved_groups", uint64_t{0});
-    status.placement = PlacementStatus::Parse(json.value("placement", Json()));
-    for (const PlacedNodeStatus& node : status.placement.nodes)
-      if (node.az == status.az && node.name != node.az) status.bytes += node.bytes;
-    for (const Json& entry : json.value("disks", Json::array()))
-      status.disks.push_back(ParseDiskStatus(entry));
-    for (const Json& entry : json.at("copies")) {
-      CopyStatus copy;
-      copy.id = NumberOf(entry.at("id"));
-      copy.az = entry.value("az", status.az);
-      copy.path = entry.at("path").get<std::string>();
-      copy.state = entry.at("state").get<std::string>();
-      copy.reason = entry.value("reason", "");
-      copy.member = entry.value("member", true);
-      copy.log_only = entry.value("log_only", false);
-      copy.log_full = entry.value("log_full", false);
-      copy.durable_lsn = NumberOf(entry.at("durable_lsn"));
-      copy.applied_lsn = NumberOf(entry.at("applied_lsn"));
-      if (entry.contains("base_lsn")) copy.base_lsn = NumberOf(entry["base_lsn"]);
-      if (entry.contains("corruptions_found"))
-        copy.corruptions_found = NumberOf(entry["corruptions_found"]);
-      if (entry.contains("corruptions_repaired"))
-        copy.corruptions_repaired = NumberOf(entry["corruptions_repaired"]);
-      if (entry.contains("shared_bytes")) copy.shared_bytes = NumberOf(entry["shared_bytes"]);
-      if (entry.contains("private_bytes")) copy.private_bytes = NumberOf(entry["private_bytes"]);
-      status.copies.push_back(std::move(copy));
-    }
-    return status;
-  } catch (const Json::exception& error) {
-    return InvalidArgument("storage status: {}", error.what());
+StatusOr<StorageStatus> ParseStorageStatus(std::string_view text) try {
+  const auto json = ParseJsonText(text);
+  if (!json.value("ok", true)) return Unavailable("{}", json.value("error", "no reason given"));
+  auto status = json.get<StorageStatus>();
+  if (const auto membership = json.find("membership"); membership != json.end()) {
+    status.membership_epoch = membership->at("epoch");
+    status.membership_version = membership->at("version");
+    status.write_quorum = membership->at("write_quorum");
   }
+  status.placement = PlacementStatus::Parse(json.value("placement", nlohmann::json()));
+  for (const PlacedNodeStatus& node : status.placement.nodes)
+    if (node.az == status.az && node.name != node.az) status.bytes += node.bytes;
+  for (CopyStatus& copy : status.copies)
+    if (copy.az.empty()) copy.az = status.az;
+  return status;
+} catch (const nlohmann::json::exception& error) {
+  return InvalidArgument("storage status: {}", error.what());
 }
 
 bool IsNewer(const StorageStatus& status, const StorageStatus& other) {

@@ -1,15 +1,16 @@
 #include "core/control/monitoring/events/event_history.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/control/store/json_struct.h"
 
 namespace sixfold::control {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Event, time_us, cluster, source_type, source_id, category,
-                                   message, host_only)
+JSON_STRUCT(Event) {
+  JSON_REQUIRED(time_us, cluster, source_type, source_id, category, message);
+  JSON_OPTIONAL(host_only);
+}
 
 namespace {
 
@@ -45,17 +46,14 @@ EventHistory::~EventHistory() { Flush(); }
 Status EventHistory::Load(const std::string& directory) {
   ASSIGN_OR_RETURN(store_, KeyStore::Open(directory, "event history", kMaxHistoryBytes));
   return store_->Scan(kDiscardedPrefix, [this](std::string_view key, std::string_view value) {
-    try {
-      auto event = ParseJsonText(value);
-      event.emplace("host_only", false);  // Earlier releases did not store this member.
-      if (key.starts_with(kDiscardedPrefix)) {
-        discarded_.emplace(key, event.get<Event>());
-      } else {
-        Append(event.get<Event>());
-      }
-    } catch (const nlohmann::json::exception& error) {
-      log::Warning("event {} is corrupt and is dropped: {}", key, error.what());
+    auto event = ParseStruct<Event>(value, "its record");
+    if (!event.ok()) {
+      log::Warning("event {} is corrupt and is dropped: {}", key, MessageOf(event.status()));
       unwritten_.emplace_back(key, std::nullopt);
+    } else if (key.starts_with(kDiscardedPrefix)) {
+      discarded_.emplace(key, *std::move(event));
+    } else {
+      Append(*std::move(event));
     }
     return true;
   });
@@ -72,7 +70,7 @@ void EventHistory::Record(const std::string& cluster, EventSource source,
               .category = std::string(kEventCategoryNames[static_cast<size_t>(category)]),
               .message = message.substr(0, kMaxEventMessageBytes),
               .host_only = scope == EventScope::kThisHost};
-  unwritten_.emplace_back(KeyOfEvent(event), FormatJsonLossy(nlohmann::json(event)));
+  unwritten_.emplace_back(KeyOfEvent(event), EncodeStruct(event));
   Append(std::move(event));
   if (!std::exchange(flush_scheduled_, true))
     flush_ = loop_.After(kEventFlushDelayUs, [this] { Flush(); });
@@ -96,7 +94,7 @@ void EventHistory::Drop(const std::deque<Event>::iterator& event) {
 void EventHistory::RememberDiscarded(Event event) {
   event.message.clear();
   const std::string key = KeyOfDiscarded(event);
-  unwritten_.emplace_back(key, FormatJsonLossy(nlohmann::json(event)));
+  unwritten_.emplace_back(key, EncodeStruct(event));
   discarded_.insert_or_assign(key, std::move(event));
   if (discarded_.size() <= kMaxEvents) return;
   const auto oldest = std::ranges::min_element(

@@ -1,28 +1,14 @@
 #include "core/control/monitoring/publishing/publishing_status.h"
 
 #include <algorithm>
-#include <fstream>
-#include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
+#include "core/base/disk/text_file.h"
+#include "core/control/store/json_struct.h"
 
 namespace sixfold::control {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ChannelStatus, name, state, backlog, published, last_success_us,
                                    last_error, last_error_us, gaps, last_gap)
-
-namespace {
-
-std::vector<ChannelStatus> StoredChannelStatuses(const std::string& path) {
-  std::ifstream file(path);
-  try {
-    return ParseJsonText(file).get<std::vector<ChannelStatus>>();
-  } catch (const std::exception&) {
-    return {};
-  }
-}
-
-}  // namespace
 
 std::vector<ChannelSpec> ConfiguredChannels(const ClusterConfig& config) {
   std::vector<ChannelSpec> channels;
@@ -51,13 +37,15 @@ std::string PublishingStatusFile(const ClusterConfig& config) {
 }
 
 std::string EncodeChannelStatuses(const std::vector<ChannelStatus>& statuses) {
-  return FormatJsonLossy(nlohmann::json(statuses));
+  return EncodeStruct(statuses);
 }
 
 std::vector<ChannelStatus> ReadChannelStatuses(const ClusterConfig& config) {
   const std::vector<ChannelSpec> channels = ConfiguredChannels(config);
   if (channels.empty()) return {};
-  const std::vector<ChannelStatus> stored = StoredChannelStatuses(PublishingStatusFile(config));
+  const std::string path = PublishingStatusFile(config);
+  const auto stored = ParseStruct<std::vector<ChannelStatus>>(ReadTextFile(path).value_or(""), path)
+                          .value_or(std::vector<ChannelStatus>());
   std::vector<ChannelStatus> statuses;
   for (const ChannelSpec& channel : channels) {
     const auto found = std::ranges::find(stored, channel.name, &ChannelStatus::name);

@@ -1,8 +1,6 @@
 #include "core/control/store/resources/parameter_group.h"
 
-#include <nlohmann/json.hpp>
-
-#include "core/base/json_text.h"
+#include "core/control/store/json_struct.h"
 
 namespace sixfold::control {
 
@@ -14,9 +12,7 @@ std::string_view ParameterGroupId::TypeName() const {
 
 std::string ParameterGroupId::Kind() const { return fmt::format("{} parameter group", TypeName()); }
 
-std::string EncodeParameterGroup(const ParameterGroup& group) {
-  return FormatJsonLossy(nlohmann::json(group));
-}
+std::string EncodeParameterGroup(const ParameterGroup& group) { return EncodeStruct(group); }
 
 StatusOr<ParameterGroup> FindParameterGroup(const ResourceStore& store,
                                             const ParameterGroupId& id) {
@@ -26,11 +22,7 @@ StatusOr<ParameterGroup> FindParameterGroup(const ResourceStore& store,
   const std::string* const record = store.Find(id.Kind(), id.name);
   if (record == nullptr)
     return NotFound("{} does not exist; see `sixfoldctl parameter-group list`", id.Label());
-  try {
-    return ParseJsonText(*record).get<ParameterGroup>();
-  } catch (const nlohmann::json::exception& error) {
-    return Corrupt("the record of {} is corrupt: {}", id.Label(), error.what());
-  }
+  return ParseStruct<ParameterGroup>(*record, "the record of " + id.Label());
 }
 
 Status CheckParameterGroupsExist(const ResourceStore& store, const ClusterConfig& wanted,
