@@ -6,7 +6,7 @@
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 #include "core/control/monitoring/load/metrics_text.h"
-#include "core/control/store/json_struct.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

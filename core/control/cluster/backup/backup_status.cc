@@ -4,7 +4,7 @@
 
 #include "core/base/utc_time.h"
 #include "core/control/host/peers/clock_skew.h"
-#include "core/control/store/json_struct.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -8,7 +8,7 @@
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/control/cluster/encryption/memory_exposure.h"
-#include "core/control/store/json_struct.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(EncryptionConfig, key_file, kms_key, vault_key, vault_address,

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/json_text.h"
-#include "core/control/store/json_struct.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -7,8 +7,8 @@
 #include "core/aws/signature/credential_text.h"
 #include "core/aws/signature/signature_v4.h"
 #include "core/base/log.h"
-#include "core/control/store/json_struct.h"
 #include "core/control/store/resources/resource_store.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -2,9 +2,9 @@
 
 #include "core/base/check.h"
 #include "core/base/log.h"
-#include "core/control/store/json_struct.h"
 #include "core/control/store/spec/host_record.h"
 #include "core/control/store/spec/stored_spec.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 namespace {

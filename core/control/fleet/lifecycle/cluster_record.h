@@ -23,7 +23,7 @@
 
 #include "core/base/status.h"
 #include "core/control/fleet/lifecycle/node_shares.h"
-#include "core/control/store/json_struct.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

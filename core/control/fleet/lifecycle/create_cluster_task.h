@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "core/control/fleet/lifecycle/cluster_task.h"
-#include "core/control/store/json_struct.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

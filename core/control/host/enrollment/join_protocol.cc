@@ -8,7 +8,7 @@
 
 #include "core/base/json_text.h"
 #include "core/control/host/peers/etcd_client.h"
-#include "core/control/store/json_struct.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -4,7 +4,7 @@
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/control/host/supervisor/instance_list.h"
-#include "core/control/store/json_struct.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

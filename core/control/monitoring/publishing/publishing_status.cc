@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/disk/text_file.h"
-#include "core/control/store/json_struct.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -4,7 +4,7 @@
 
 #include "core/base/net/trusted_hosts.h"
 #include "core/cluster/config/host_list.h"
-#include "core/control/store/json_struct.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -10,7 +10,7 @@
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/cluster/config/runtime_mounts.h"
-#include "core/control/store/json_struct.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 namespace {

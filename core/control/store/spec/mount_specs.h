@@ -13,8 +13,8 @@
 #include "core/base/runtime/blocking_call.h"
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/store/json_struct.h"
 #include "core/control/store/spec/stored_spec.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/store/json_struct.h"
 #include "core/control/store/spec/cluster_spec.h"
+#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -1,4 +1,4 @@
-#include "core/control/store/json_struct.h"
+#include "core/control/store/state/json_struct.h"
 
 #include <gtest/gtest.h>
 
