@@ -411,7 +411,7 @@ TEST_F(CopyHostTest, ACopyThatCannotCreateFilesFails) {
     host_->log().Retry();
   }
   EXPECT_EQ(host_->health().code(), StatusCode::kPermissionDenied);
-  EXPECT_TRUE(host_->idle());
+  EXPECT_TRUE(Until([this] { return host_->idle(); }));
 }
 
 TEST_F(CopyHostTest, AFailedWriteTakesTheCopyOffline) {
