@@ -22,7 +22,7 @@ void EtcdStore::Read(const std::string& known_version,
   // The condition also holds for a store that is still empty, which is unchanged too.
   const EtcdTransaction read{.expected = {{prefix_ + "version", known_version}},
                              .otherwise_read = {prefix_}};
-  RunEtcdTransaction(client_, read, [this, done](const StatusOr<EtcdResult>& result) {
+  RunEtcdTransaction(*client_, read, [this, done](const StatusOr<EtcdResult>& result) {
     if (!result.ok()) return done(result.status());
     done(result->succeeded ? std::nullopt : std::optional(ContentsInEtcd(prefix_, *result)));
   });
@@ -49,7 +49,7 @@ void EtcdStore::Write(const StoreWrite& write, StatusCallback done) {
     done(AlreadyExists(
         "another cluster that uses the same etcd already has this ID; choose another ID"));
   };
-  RunEtcdTransaction(client_, transaction, finish);
+  RunEtcdTransaction(*client_, transaction, finish);
 }
 
 }  // namespace sixfold::control

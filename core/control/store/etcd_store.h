@@ -9,8 +9,6 @@
 #include <optional>
 #include <string>
 
-#include "core/base/runtime/event_loop.h"
-#include "core/cluster/config/cluster_config.h"
 #include "core/control/host/peers/etcd_client.h"
 #include "core/control/host/supervisor/callbacks.h"
 #include "core/control/store/store.h"
@@ -19,9 +17,8 @@ namespace sixfold::control {
 
 class EtcdStore final : public Store {
  public:
-  /// `loop` must outlive the object. The deployment is named after `first`, its first cluster.
-  EtcdStore(EventLoop& loop, const ClusterConfig& first)
-      : prefix_("/sixfold-store/" + first.id + "/"), client_(loop, first) {}
+  EtcdStore(std::unique_ptr<EtcdApi> client, const std::string& deployment)
+      : prefix_("/sixfold-store/" + deployment + "/"), client_(std::move(client)) {}
 
   void Read(const std::string& known_version,
             ResultCallback<std::optional<StoreContents>> done) override;
@@ -29,7 +26,7 @@ class EtcdStore final : public Store {
 
  private:
   const std::string prefix_;
-  EtcdClient client_;
+  const std::unique_ptr<EtcdApi> client_;
 };
 
 }  // namespace sixfold::control

@@ -54,7 +54,7 @@ StatusOr<EtcdResult> ParseEtcdResult(const std::string& response) try {
 
 }  // namespace
 
-void RunEtcdTransaction(EtcdClient& client, const EtcdTransaction& transaction,
+void RunEtcdTransaction(EtcdApi& client, const EtcdTransaction& transaction,
                         ResultCallback<EtcdResult> done) {
   client.Post("/v3/kv/txn", EncodeEtcdTransaction(transaction),
               [done](const StatusOr<std::string>& response) {

@@ -26,7 +26,7 @@ struct EtcdResult {
 };
 
 /// Sends a transaction. `client` must not be busy. The only error is Unavailable.
-void RunEtcdTransaction(EtcdClient& client, const EtcdTransaction& transaction,
+void RunEtcdTransaction(EtcdApi& client, const EtcdTransaction& transaction,
                         ResultCallback<EtcdResult> done);
 
 }  // namespace sixfold::control

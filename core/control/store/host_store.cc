@@ -23,7 +23,9 @@ HostStore::HostStore(EventLoop& loop, const Clock& clock, const ClusterConfig& f
           },
           random_),
       lmdb_(state),
-      etcd_(first.is_multi_host() ? std::make_unique<EtcdStore>(loop, first) : nullptr),
+      etcd_(first.is_multi_host()
+                ? std::make_unique<EtcdStore>(std::make_unique<EtcdClient>(loop, first), first.id)
+                : nullptr),
       replica_({loop, clock, random_, keys_, etcd_ != nullptr ? *etcd_ : lmdb_, lmdb_}) {}
 
 StatusOr<std::unique_ptr<HostStore>> HostStore::Open(EventLoop& loop, const Clock& clock,

@@ -1,10 +1,18 @@
-"""Tests that a mount which accepts no writes does not keep sixfoldd from replacing the writer."""
+"""Tests that a mount which hangs does not keep sixfoldd from replacing the writer."""
+import concurrent.futures
 import contextlib
+import ctypes
 import json
+import os
+import pathlib
 
 from lib.cluster import eventually
 from lib.encrypted_disk import EncryptedDisk, run_system_command
+from lib.runtime_clusters import ClusterApi
+from lib.skips import MachineLimit
 from lib.test_case import IntegrationTest, slow
+
+MNT_DETACH = 2
 
 
 class HungMount(IntegrationTest):
@@ -23,6 +31,24 @@ class HungMount(IntegrationTest):
         finally:
             run_system_command("fsfreeze", "--unfreeze", self.disk.path)
 
+    @contextlib.contextmanager
+    def unanswered(self, directory):
+        """Covers a directory with a FUSE file system that has no server, so that even stat() hangs."""
+        if not os.access("/dev/fuse", os.W_OK):
+            raise MachineLimit("/dev/fuse is not available")
+        device = os.open("/dev/fuse", os.O_RDWR)
+        try:
+            options = f"fd={device},rootmode=40000,user_id=0,group_id=0".encode()
+            self.assertEqual(ctypes.CDLL(None).mount(b"hung", bytes(directory), b"fuse", 0, options), 0)
+            yield
+        finally:
+            ctypes.CDLL(None).umount2(bytes(directory), MNT_DETACH)
+            os.close(device)
+
+    def hung_threads(self):
+        threads = pathlib.Path(f"/proc/{self.server.daemon.pid}/task").iterdir()
+        return sum("fuse" in (thread / "wchan").read_text() for thread in threads)
+
     def states_of(self, name):
         return [each["state"] for each in json.loads(self.server.ctl("cluster", "list", "--json").stdout)["clusters"] if each["id"] == name]
 
@@ -35,6 +61,25 @@ class HungMount(IntegrationTest):
             eventually(lambda: self.server.query("CREATE DATABASE IF NOT EXISTS d") == (), 20, "a commit on the new writer")
             self.assertEqual(self.states_of(other), ["creating"])
         eventually(lambda: self.states_of(other) == ["available"], 60, "the creation to finish")
+
+    def test_a_failover_while_requests_wait_for_the_mount(self):
+        api = ClusterApi(self.server)
+        old = api.create("old")
+        api.run("POST", f"/v1/clusters/{old}/stop")
+        self.server.ctl("snapshot", "create", "first")
+        requests = [("POST", "/v1/clusters", {"id": "created"}), ("POST", "/v1/clones", {"id": "cloned"}),
+                    ("POST", "/v1/restore", {"id": "restored", "snapshot": "first"}),
+                    ("DELETE", f"/v1/clusters/{old}", {"final_snapshot": "last"})]
+        with concurrent.futures.ThreadPoolExecutor(len(requests)) as pool, self.unanswered(self.disk.path / "clusters"):
+            replies = [pool.submit(api.request, *request) for request in requests]
+            eventually(lambda: self.hung_threads() >= len(requests), 30, "the requests to reach the mount")
+            api.call("DELETE", f"/v1/clusters/{old}", {"skip_final_snapshot": True})
+            self.server.kill(self.server.writer())
+            eventually(lambda: self.server.query("CREATE DATABASE IF NOT EXISTS d") == (), 20, "a commit on the new writer")
+            for reply in replies:
+                self.assertIn("the check of the mounts did not finish", str(reply.result()))
+            self.assertEqual(self.states_of(old), ["deleting"])
+        eventually(lambda: not self.states_of(old), 60, "the removal of the cluster")
 
     @slow
     def test_the_creation_fails_and_is_undone_when_the_disk_returns(self):

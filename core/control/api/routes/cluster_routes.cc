@@ -40,7 +40,7 @@ ClusterLifecycle* LifecycleForCreation(const Exchange& call) {
 
 void CreateCluster(Exchange& call) {
   if (ClusterLifecycle* const lifecycle = LifecycleForCreation(call))
-    lifecycle->Create(NewClusterOf(call), kEmptyOrigin, "{}", OperationReply(call));
+    lifecycle->Create(NewClusterOf(call), OperationReply(call));
 }
 
 /// Reads the body's members "snapshot" and "time".
@@ -161,7 +161,7 @@ NewClusterRequest NewClusterOf(const Exchange& call) {
   if (call.body.contains("deletion_protection"))
     request.deletion_protection = call.body["deletion_protection"].get<bool>();
   request.inherit_all = call.body.value("inherit", "all") == "all";
-  if (call.body.contains("config")) request.config = Serialize(call.body["config"]);
+  if (call.body.contains("config")) request.config = call.body["config"];
   return request;
 }
 

@@ -177,11 +177,13 @@ Status ClusterKeys::Install(const std::string& id, const StatusOr<Entry>& entry)
   return WithContext(report->disk_problem, context);
 }
 
-Status ClusterKeys::ProtectNewDirectories(const ClusterConfig& cluster) {
+std::function<Status()> ClusterKeys::DirectoryProtection(const ClusterConfig& cluster) {
   const Entry* const entry = Find(cluster);
-  if (entry == nullptr) return OkStatus();
-  ASSIGN_OR_RETURN(const auto report, encryption::UnlockDirectories(cluster, entry->key));
-  return report.disk_problem;
+  if (entry == nullptr) return OkStatus;
+  return [cluster, key = entry->key]() -> Status {
+    ASSIGN_OR_RETURN(const auto report, encryption::UnlockDirectories(cluster, key));
+    return report.disk_problem;
+  };
 }
 
 Status ClusterKeys::CheckUnlocked(const ClusterConfig& cluster) {

@@ -53,8 +53,8 @@ class ClusterKeys {
   /// Unlocks a run-time cluster that does not run, if necessary, and logs a failure. Returns true
   /// once no attempt is in progress, so that the cluster's files can be removed afterwards.
   bool PollUnlockIfLocked(const ClusterConfig& cluster, const std::string& volume);
-  /// Encrypts the new, empty directories of a cluster that has been unlocked.
-  Status ProtectNewDirectories(const ClusterConfig& cluster);
+  /// Returns a function for any thread that encrypts the new directories of an unlocked cluster.
+  std::function<Status()> DirectoryProtection(const ClusterConfig& cluster);
   /// Returns an error unless the last attempt to unlock the cluster matches its configuration.
   Status CheckUnlocked(const ClusterConfig& cluster);
   void LockWhenDestroyed() { lock_ = true; }

@@ -44,7 +44,7 @@ bool NeedsRestartForWriters(const Instance* instance) {
 
 }  // namespace
 
-Election::Election(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
+Election::Election(TaskLoop& loop, const Clock& clock, const ClusterConfig& config,
                    TopologyStore& store, const StorageHealth& storage,
                    std::vector<Instance*> instances)
     : loop_(loop),

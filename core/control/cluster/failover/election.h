@@ -34,7 +34,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/base/runtime/event_loop.h"
+#include "core/base/runtime/task_loop.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/topology/topology.h"
 #include "core/control/host/peers/topology_store.h"
@@ -55,7 +55,7 @@ class Election {
  public:
   using Reply = std::function<void(const Status&)>;
 
-  Election(EventLoop& loop, const Clock& clock, const ClusterConfig& config, TopologyStore& store,
+  Election(TaskLoop& loop, const Clock& clock, const ClusterConfig& config, TopologyStore& store,
            const StorageHealth& storage, std::vector<Instance*> instances);
 
   /// Polls the instances and, if this host is the leader, resumes from the last published record.
@@ -155,7 +155,7 @@ class Election {
   void Publish();
   void FinishPlannedFailover(const Status& status);
 
-  EventLoop& loop_;
+  TaskLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
   TopologyStore& store_;
@@ -190,7 +190,7 @@ class Election {
   uint64_t first_ready_ms_ = 0;
   uint64_t not_before_ms_ = 0;  // The earliest time for the next promotion after a failed one.
   Call call_;
-  EventLoop::Watch retry_timer_;
+  TaskLoop::Timer retry_timer_;
   Reply planned_reply_;  // Set while a planned failover is in progress.
   std::string planned_target_;
 };

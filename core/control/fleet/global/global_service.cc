@@ -144,7 +144,7 @@ void GlobalService::AddMember(const AddMemberRequest& request, const Started& do
     const Status allowed = CheckCanJoin(request.cluster.id, (*record)->CountMembers() != 0);
     return allowed.ok() ? RecordMember(uuid, request, done) : done(allowed);
   }
-  lifecycle_.Create(request.cluster, kEmptyOrigin, "{}", [=, this](const auto& creation) {
+  lifecycle_.Create(request.cluster, [=, this](const auto& creation) {
     if (!creation.ok()) return done(creation.status());
     RecordMember(uuid, request, [=, this](const StatusOr<OperationRecord>& operation) {
       if (!operation.ok() && CheckIsNoMember(request.cluster.id).ok())

@@ -20,8 +20,8 @@ constexpr uint64_t kCloneCopyBytes = 22 << 20;
 
 /// Returns the origin's parameters. They name this sixfoldd, so that a step can tell whether an
 /// earlier one may have begun it.
-std::string CloneParameters(const RuntimeClusters& clusters) {
-  return fmt::format(R"({{"sixfoldd_started_us":{}}})", clusters.started_us());
+nlohmann::json CloneParameters(const RuntimeClusters& clusters) {
+  return {{"sixfoldd_started_us", clusters.started_us()}};
 }
 
 Status SourceIsNotRunning(const std::string& source) {
@@ -41,7 +41,7 @@ class CloneStep final : public VolumeStep {
  private:
   std::vector<ForkCoordinator::Az> Azs() const {
     const ClusterRecord& record = arguments_.record;
-    const bool resumed = record.origin_parameters != CloneParameters(clusters_);
+    const bool resumed = record.origin_parameters != FormatJson(CloneParameters(clusters_));
     std::vector<ForkCoordinator::Az> azs;
     for (const AzConfig& az : arguments_.cluster.azs)
       azs.push_back({az.name, resumed && record.prepared_hosts.contains(az.host)});
@@ -90,11 +90,7 @@ Status CheckCanClone(const RuntimeClusters& clusters, const NewClusterRequest& r
   RETURN_IF_ERROR(
       WithContext(CheckCompatible(FeaturesOf(source->config()), Feature::kClone), "cluster " + id));
   RETURN_IF_ERROR(source->backtracks().CheckNoneInProgress());
-  RETURN_IF_ERROR(source->supervisor().replicator().CheckNotSeeding());
-  ClusterConfig clone = source->config();
-  clone.id = request.id;
-  return CheckSpaceForCopies(clone, /*volume_bytes=*/0,
-                             clone.settings.segment_bytes + kCloneCopyBytes);
+  return source->supervisor().replicator().CheckNotSeeding();
 }
 
 /// Returns the clone group that a clone joins. Its source must be running.
@@ -125,7 +121,13 @@ void StartClone(ClusterLifecycle& lifecycle, const NewClusterRequest& request,
   if (!possible.ok()) return done(possible);
   NewClusterRequest clone = request;
   clone.clone_group = CloneGroupOf(lifecycle.clusters(), request);
-  lifecycle.Create(clone, kClonedOrigin, CloneParameters(lifecycle.clusters()), done);
+  clone.origin = kClonedOrigin;
+  clone.origin_parameters = CloneParameters(lifecycle.clusters());
+  clone.check_space = [](const ClusterConfig& cluster) {
+    return CheckSpaceForCopies(cluster, /*volume_bytes=*/0,
+                               cluster.settings.segment_bytes + kCloneCopyBytes);
+  };
+  lifecycle.Create(clone, done);
 }
 
 }  // namespace sixfold::control

@@ -6,6 +6,7 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <future>
 
 #include "core/base/disk/directory_lock.h"
 #include "core/base/disk/file_system.h"
@@ -80,6 +81,31 @@ Status CheckCopiesAreOwn(const ClusterConfig& cluster) {
   return OkStatus();
 }
 
+Status CheckDirectoriesAreUnused(const ClusterConfig& cluster) {
+  std::vector<std::filesystem::path> directories = NodeDirectoriesOf(cluster);
+  directories.emplace_back(cluster.data_dir);
+  for (const std::filesystem::path& directory : directories) {
+    ASSIGN_OR_RETURN(const bool exists, PathExists(directory));
+    if (exists)
+      return AlreadyExists(
+          "cannot create cluster {0}: {1} already exists. If it holds the data of a lost cluster, "
+          "start that with `sixfoldctl cluster adopt {0}`. Otherwise choose another ID, or move "
+          "the directory away",
+          cluster.id, directory.string());
+  }
+  return OkStatus();
+}
+
+Status RemoveFromMount(const ClusterConfig& cluster, const std::filesystem::path& directory) {
+  const std::string mount = directory.parent_path();
+  RETURN_IF_ERROR(RemoveDurably(directory));
+  RETURN_IF_ERROR(RemoveDurably(MountSpecFile(mount, cluster.id)));
+  // The wrapped key goes last, so that no encrypted directory remains without it.
+  RETURN_IF_ERROR(RemoveDurably(WrappedKeyFile(mount, cluster)));
+  if (mount.ends_with(RuntimeClusterSuffix(cluster.id))) ::rmdir(mount.c_str());
+  return OkStatus();
+}
+
 }  // namespace
 
 std::string RuntimeDataDir(const ClusterConfig& owner, const std::string& id) {
@@ -115,22 +141,8 @@ StatusOr<Config> LoadRuntimeConfig(const ClusterConfig& owner, const std::string
   return config;
 }
 
-Status CheckDirectoriesAreUnused(const ClusterConfig& cluster) {
-  std::vector<std::filesystem::path> directories = NodeDirectoriesOf(cluster);
-  directories.emplace_back(cluster.data_dir);
-  for (const std::filesystem::path& directory : directories) {
-    ASSIGN_OR_RETURN(const bool exists, PathExists(directory));
-    if (exists)
-      return AlreadyExists(
-          "cannot create cluster {0}: {1} already exists. If it holds the data of a lost cluster, "
-          "start that with `sixfoldctl cluster adopt {0}`. Otherwise choose another ID, or move "
-          "the directory away",
-          cluster.id, directory.string());
-  }
-  return OkStatus();
-}
-
-Status CheckDisksAreMounted(const ClusterConfig& source, const ClusterConfig& created) {
+Status CheckNewDirectories(const ClusterConfig& source, const ClusterConfig& created) {
+  RETURN_IF_ERROR(CheckDirectoriesAreUnused(created));
   for (const std::filesystem::path& directory : DirectoriesOfCommonNodes(source, created)) {
     ASSIGN_OR_RETURN(const bool exists, PathExists(directory));
     if (exists) continue;
@@ -177,15 +189,11 @@ Status CreateCopyDirectories(const ClusterConfig& cluster) {
 
 Status RemoveCopyDirectories(const ClusterConfig& cluster) {
   RETURN_IF_ERROR(CheckCopiesAreOwn(cluster));
+  std::vector<std::future<Status>> removals;  // A slow disk must not delay the others.
+  for (const std::filesystem::path& directory : NodeDirectoriesOf(cluster))
+    removals.push_back(std::async(std::launch::async, RemoveFromMount, cluster, directory));
   Status first_error;
-  for (const std::filesystem::path& directory : NodeDirectoriesOf(cluster)) {
-    first_error.Update(RemoveDurably(directory));
-    const std::string mount = directory.parent_path();
-    if (first_error.ok()) first_error = RemoveDurably(MountSpecFile(mount, cluster.id));
-    // The wrapped key goes last, so that no encrypted directory remains without it.
-    if (first_error.ok()) first_error = RemoveDurably(WrappedKeyFile(mount, cluster));
-    if (mount.ends_with(RuntimeClusterSuffix(cluster.id))) ::rmdir(mount.c_str());
-  }
+  for (auto& removal : removals) first_error.Update(removal.get());
   return first_error;
 }
 

@@ -33,12 +33,10 @@ StatusOr<Config> LoadRuntimeConfig(const ClusterConfig& owner, const std::string
 StatusOr<Config> ReadRuntimeConfig(const ClusterConfig& owner, const std::string& id,
                                    MissingPassword missing);
 
-/// Returns AlreadyExists if data_dir or a directory for copies of a new cluster exists.
-Status CheckDirectoriesAreUnused(const ClusterConfig& cluster);
-/// Returns FailedPrecondition if a mount of `source` on this host lacks its directory
-/// sixfold-<id>. Its disk may not be mounted, and mounting it would hide the new cluster's files.
-/// Storage nodes that `created` does not inherit are not checked.
-Status CheckDisksAreMounted(const ClusterConfig& source, const ClusterConfig& created);
+/// Returns AlreadyExists if data_dir or a directory for copies of the cluster `created` exists.
+/// Returns FailedPrecondition if a mount that it inherits from `source` lacks the source's
+/// directory. That disk may not be mounted, and mounting it would hide the new cluster's files.
+Status CheckNewDirectories(const ClusterConfig& source, const ClusterConfig& created);
 /// Returns the directories of a run-time cluster that may be on disks that are not mounted.
 std::vector<std::string> DirectoriesOnEmptyMounts(const ClusterConfig& owner,
                                                   const ClusterConfig& cluster);

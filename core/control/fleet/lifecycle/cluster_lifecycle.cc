@@ -52,11 +52,27 @@ std::string PlanRestoreRequest(const RestorePoint& point, bool live, const Encry
   return FormatJsonLossy(request);
 }
 
-Status CheckDeletionKeepsSnapshots(RuntimeClusters& clusters, const DeleteClusterRequest& request) {
-  if (const auto cluster = clusters.LoadCluster(request.id);
-      cluster.ok() && !request.skip_final_snapshot)
-    RETURN_IF_ERROR(CheckBackupOutlivesCluster(cluster->config));
-  return CheckDataDirHasNoSnapshots(clusters.owner(), request.id);
+/// Completes the request for a restore with the result of the job `plan_restore`.
+Status AddRestorePlan(NewClusterRequest& request, const ClusterConfig& cluster,
+                      const StatusOr<std::string>& plan) {
+  RETURN_IF_ERROR(plan.status());
+  const auto json = TryParseJsonText(*plan);
+  if (!json.contains("bytes") || !json["bytes"].is_number_unsigned())
+    return Internal("sixfold-backup returned a malformed restore plan");
+  if (json.value("encrypted", false) && !cluster.encryption.enabled())
+    return FailedPrecondition(
+        "the backup is encrypted, so the restored cluster must be encrypted too; name its master "
+        "key with --key-file, --kms-key or --vault-key");
+  request.check_space = [bytes = json["bytes"], shares = request.node_shares](const auto& placed) {
+    return CheckSpaceForCopies(placed, bytes, /*extra_log_bytes=*/0, shares);
+  };
+  // A snapshot knows the master user and the database of its cluster, which may have been deleted.
+  auto config = nlohmann::json::object();
+  for (const std::string_view key : kInitialDataKeys)
+    if (const auto value = json.find(key); value != json.end())
+      config[std::string(key)] = *value == "" ? nlohmann::json() : *value;
+  request.origin_parameters = {{"plan", json}, {"config", config}};
+  return OkStatus();
 }
 
 /// Returns AlreadyExists if the result of the job `list` has a snapshot with this name.
@@ -72,7 +88,7 @@ Status CheckSnapshotIsNew(const StatusOr<std::string>& listing, const std::strin
 
 /// Returns the checked overrides of a new cluster, without the master password.
 StatusOr<ClusterOverrides> OverridesOf(const NewClusterRequest& request, bool has_data) {
-  ClusterPatch patch = TryParseJsonText<ClusterPatch>(request.config);
+  ClusterPatch patch = request.config;
   RETURN_IF_ERROR(CheckNewClusterPatch(patch));
   for (const auto& [key, value] : patch.items())
     if (has_data && (key == "master_password" || std::ranges::count(kInitialDataKeys, key) != 0))
@@ -85,7 +101,7 @@ StatusOr<ClusterOverrides> OverridesOf(const NewClusterRequest& request, bool ha
 }
 
 FeatureSet RequestedFeatures(const NewClusterRequest& request) {
-  const auto patch = TryParseJsonText(request.config);
+  const ClusterPatch& patch = request.config;
   const nlohmann::json::json_pointer window("/settings/backtrack_window_s");
   if (patch.contains(window) && patch[window].is_number() && patch[window] != 0)
     return {Feature::kBacktrackWindow};
@@ -95,13 +111,12 @@ FeatureSet RequestedFeatures(const NewClusterRequest& request) {
 /// Returns the parameters of a new cluster that a request sets.
 std::vector<ParameterChange> RequestedParameters(const NewClusterRequest& request,
                                                  const ClusterConfig& cluster) {
-  const ClusterPatch patch = ParseJsonText<ClusterPatch>(request.config);
   std::vector<ParameterChange> changes;
   for (const auto& [name, value] : cluster.parameters)
-    if (patch.contains("parameters")) changes.push_back({"", name, value});
+    if (request.config.contains("parameters")) changes.push_back({"", name, value});
   for (const InstanceConfig& instance : cluster.instances)
     for (const auto& [name, value] : instance.parameters)
-      if (patch.contains("instances")) changes.push_back({instance.id, name, value});
+      if (request.config.contains("instances")) changes.push_back({instance.id, name, value});
   return changes;
 }
 
@@ -121,7 +136,7 @@ Status CheckIdentifier(std::string_view what, const std::string& text) {
 ClusterLifecycle::ClusterLifecycle(RuntimeClusters& clusters, Operations& operations)
     : clusters_(clusters), operations_(operations), short_jobs_(clusters.loop()) {
   AddOrigin({kEmptyOrigin, "create_cluster"});
-  AddOrigin(RestoredVolumeOrigin(clusters.loop(), clusters.program_dir()));
+  AddOrigin(RestoredVolumeOrigin(clusters));
   AddOrigin(ClonedVolumeOrigin(clusters));
   operations_.Register(kStopClusterKind, [this](OperationContext& context) {
     return std::make_unique<SwitchClusterTask>(clusters_, context, ClusterState::kStopped);
@@ -163,28 +178,35 @@ StatusOr<std::string> ClusterLifecycle::Summary(const std::string& id) const {
   return NotFound("cluster {} does not exist; see `sixfoldctl cluster list`", id);
 }
 
-void ClusterLifecycle::Create(const NewClusterRequest& request, const std::string& origin,
-                              const std::string& origin_parameters, const Started& done) {
-  clusters_.store().Refresh([=, this](const Status& refreshed) {
-    if (!refreshed.ok()) return done(refreshed);
-    CheckAndCreate(request, origin, origin_parameters, done);
-  });
-}
-
-void ClusterLifecycle::CheckAndCreate(const NewClusterRequest& request, const std::string& origin,
-                                      const std::string& origin_parameters, const Started& done) {
-  const auto cluster = CheckNewCluster(request, origin);
-  if (!cluster.ok()) return done(cluster.status());
-  clusters_.CheckParameters(RequestedParameters(request, *cluster), [=, this](const auto& found) {
-    if (!found.ok()) return done(found.status());
-    if (const Status free = CheckIdIsFree(request.id); !free.ok()) return done(free);
-    const auto operation = StartCreation(request, origin, origin_parameters);
+void ClusterLifecycle::Create(const NewClusterRequest& request, const Started& done) {
+  const auto start = [=, this](const Status& checked) {
+    const auto operation = checked.ok() ? StartCreation(request) : checked;
     if (!operation.ok()) return done(operation);
     // The task queues the new record in the loop's next round, so the second refresh follows it.
     clusters_.store().Refresh([=, this](const Status&) {
       clusters_.store().Refresh([=](const Status&) { done(operation); });
     });
+  };
+  clusters_.store().Refresh([=, this](const Status& refreshed) {
+    const auto cluster = refreshed.ok() ? CheckNewCluster(request) : refreshed;
+    if (!cluster.ok()) return done(cluster.status());
+    CheckResources(request, *cluster, start);
   });
+}
+
+void ClusterLifecycle::CheckResources(const NewClusterRequest& request,
+                                      const ClusterConfig& cluster, const StatusCallback& done) {
+  const auto check = [request, cluster, source = clusters_.FindSpec(SourceOf(request))] {
+    RETURN_IF_ERROR(source.status());
+    RETURN_IF_ERROR(CheckNewDirectories((*source)->config, cluster));
+    return request.check_space ? request.check_space(cluster) : OkStatus();
+  };
+  mount_checks_.Run(
+      "the check of the mounts", kMountCheckTimeoutMs, check, [=, this](const Status& checked) {
+        if (!checked.ok()) return done(checked);
+        clusters_.CheckParameters(RequestedParameters(request, cluster),
+                                  [done](const auto& found) { done(found.status()); });
+      });
 }
 
 void ClusterLifecycle::Restore(NewClusterRequest request, const RestorePoint& point,
@@ -196,16 +218,18 @@ void ClusterLifecycle::Restore(NewClusterRequest request, const RestorePoint& po
     if (point.url.empty() && clusters_.FindRunning(point.backup_source) != nullptr)
       request.source = point.backup_source;
     request.node_shares = ChooseNodesForRestore(request);
-    const auto cluster = CheckNewCluster(request, kRestoredOrigin);
+    request.origin = kRestoredOrigin;
+    const auto cluster = CheckNewCluster(request);
     if (!cluster.ok()) return done(cluster.status());
     const std::string source = SourceOf(request);
     const bool live = point.url.empty() && clusters_.FindRunning(source) != nullptr &&
                       (point.backup_source.empty() || point.backup_source == source);
     const std::string job = PlanRestoreRequest(point, live, cluster->encryption);
     PlanRestore(source, job, live && !point.snapshot, [=, this](const StatusOr<std::string>& plan) {
-      const auto parameters = plan.ok() ? RestoreParameters(request, *plan) : plan;
-      if (!parameters.ok()) return done(parameters.status());
-      CheckAndCreate(request, kRestoredOrigin, *parameters, done);
+      NewClusterRequest planned = request;
+      if (const Status added = AddRestorePlan(planned, *cluster, plan); !added.ok())
+        return done(added);
+      Create(planned, done);
     });
   });
 }
@@ -233,42 +257,20 @@ void ClusterLifecycle::PlanRestore(const std::string& source, const std::string&
   });
 }
 
-StatusOr<std::string> ClusterLifecycle::RestoreParameters(const NewClusterRequest& request,
-                                                          const std::string& plan) const {
-  ASSIGN_OR_RETURN(const ClusterConfig cluster, CheckNewCluster(request, kRestoredOrigin));
-  const auto json = TryParseJsonText(plan);
-  if (!json.contains("bytes") || !json["bytes"].is_number_unsigned())
-    return Internal("sixfold-backup returned a malformed restore plan");
-  if (json.value("encrypted", false) && !cluster.encryption.enabled())
-    return FailedPrecondition(
-        "the backup is encrypted, so the restored cluster must be encrypted too; name its master "
-        "key with --key-file, --kms-key or --vault-key");
-  RETURN_IF_ERROR(
-      CheckSpaceForCopies(cluster, json["bytes"], /*extra_log_bytes=*/0, request.node_shares));
-  // A snapshot knows the master user and the database of its cluster, which may have been deleted.
-  auto config = nlohmann::json::object();
-  for (const std::string_view key : kInitialDataKeys)
-    if (const auto value = json.find(key); value != json.end())
-      config[std::string(key)] = *value == "" ? nlohmann::json() : *value;
-  return FormatJsonLossy(nlohmann::json{{"plan", json}, {"config", config}});
-}
-
-StatusOr<ClusterConfig> ClusterLifecycle::CheckNewCluster(const NewClusterRequest& request,
-                                                          const std::string& origin) const {
+StatusOr<ClusterConfig> ClusterLifecycle::CheckNewCluster(const NewClusterRequest& request) const {
   RETURN_IF_ERROR(CheckIdentifier("cluster ID", request.id));
   ASSIGN_OR_RETURN(const ClusterOverrides overrides,
-                   OverridesOf(request, clusters_.origin(origin).has_data()));
+                   OverridesOf(request, clusters_.origin(request.origin).has_data()));
   const ClusterRecord record{
       .id = request.id, .source = SourceOf(request), .node_shares = request.node_shares};
   ASSIGN_OR_RETURN(const DefinedCluster source, clusters_.LoadCluster(record.source));
-  const auto placed = PlaceNewCluster(clusters_, record, overrides);
+  RETURN_IF_ERROR(CheckCanAdd(clusters_.catalog().records(), request.id));
+  const auto placed = clusters_.Place(record, overrides);
   clusters_.RefreshAddressClaims();  // The task assigns the addresses again.
   ASSIGN_OR_RETURN(const DefinedCluster generated, placed);
   RETURN_IF_ERROR(CheckIdIsFree(request.id));
   RETURN_IF_ERROR(
       CheckParameterGroupsExist(clusters_.resources(), generated.config, source.config));
-  RETURN_IF_ERROR(CheckDirectoriesAreUnused(generated.config));
-  RETURN_IF_ERROR(CheckDisksAreMounted(source.config, generated.config));
   return generated.config;
 }
 
@@ -284,31 +286,30 @@ Status ClusterLifecycle::CheckIdIsFree(const std::string& id) const {
   return OkStatus();
 }
 
-StatusOr<OperationRecord> ClusterLifecycle::StartCreation(const NewClusterRequest& request,
-                                                          const std::string& origin,
-                                                          const std::string& origin_parameters) {
+StatusOr<OperationRecord> ClusterLifecycle::StartCreation(const NewClusterRequest& request) {
+  RETURN_IF_ERROR(CheckIdIsFree(request.id));
   const std::set<std::string> unreachable = clusters_.UnreachableHosts();
-  if (clusters_.origin(origin).scope == VolumeOrigin::Scope::kNone && !unreachable.empty())
+  if (clusters_.origin(request.origin).scope == VolumeOrigin::Scope::kNone && !unreachable.empty())
     return Unavailable("an empty cluster can be created only while all hosts are up, but {} is not",
                        *unreachable.begin());
   SystemRandom random;
   const std::string volume = Uuid::Generate(random).ToString();
   const auto password_file = MasterPasswordFile::OfNewVolume(clusters_.owner(), volume);
-  auto config = ParseJsonText(request.config);
+  auto config = request.config;
   if (config.contains("master_password"))
     RETURN_IF_ERROR(password_file.Write(config["master_password"]));
   config.erase("master_password");
   const CreationParameters parameters{.volume = volume,
                                       .source = SourceOf(request),
-                                      .origin = origin,
-                                      .origin_parameters = ParseJsonText(origin_parameters),
+                                      .origin = request.origin,
+                                      .origin_parameters = request.origin_parameters,
                                       .deletion_protection = request.deletion_protection.value_or(
                                           clusters_.owner().deletion_protection),
                                       .clone_group = request.clone_group,
                                       .node_shares = request.node_shares,
                                       .inherit_all = request.inherit_all,
                                       .config = config};
-  auto operation = operations_.Start(clusters_.origin(origin).operation_kind, request.id,
+  auto operation = operations_.Start(clusters_.origin(request.origin).operation_kind, request.id,
                                      EncodeStruct(parameters));
   if (!operation.ok()) password_file.Remove().IgnoreError();
   return operation;
@@ -338,9 +339,7 @@ void ClusterLifecycle::Delete(const DeleteClusterRequest& request, const Started
     if (const Status allowed = CheckCanDelete(*record, !request.skip_final_snapshot); !allowed.ok())
       return done(allowed);
     if (const Status allowed = check_deletion_(request.id); !allowed.ok()) return done(allowed);
-    if (const Status safe = CheckDeletionKeepsSnapshots(clusters_, request); !safe.ok())
-      return done(safe);
-    CheckFinalSnapshot(request, [=, this](const Status& possible) {
+    CheckSnapshots(request, [=, this](const Status& possible) {
       if (!possible.ok()) return done(possible);
       done(operations_.Start(
           kDeleteClusterKind, request.id,
@@ -350,14 +349,22 @@ void ClusterLifecycle::Delete(const DeleteClusterRequest& request, const Started
   });
 }
 
-void ClusterLifecycle::CheckFinalSnapshot(const DeleteClusterRequest& request,
-                                          StatusCallback done) {
-  if (request.skip_final_snapshot) return done(OkStatus());
-  const std::string& name = request.final_snapshot;
-  if (const Status valid = CheckIdentifier("snapshot name", name); !valid.ok()) return done(valid);
-  RunJob(request.id, R"({"job":"list"})", [name, done](const StatusOr<std::string>& listing) {
-    done(CheckSnapshotIsNew(listing, name));
-  });
+void ClusterLifecycle::CheckSnapshots(const DeleteClusterRequest& request, StatusCallback done) {
+  const auto check = [request, owner = clusters_.owner(), spec = clusters_.FindSpec(request.id)] {
+    if (spec.ok() && !request.skip_final_snapshot)
+      RETURN_IF_ERROR(CheckBackupOutlivesCluster((*spec)->config));
+    return CheckDataDirHasNoSnapshots(owner, request.id);
+  };
+  mount_checks_.Run(
+      "the check of the mounts", kMountCheckTimeoutMs, check, [=, this](const Status& safe) {
+        if (!safe.ok() || request.skip_final_snapshot) return done(safe);
+        const std::string& name = request.final_snapshot;
+        if (const Status valid = CheckIdentifier("snapshot name", name); !valid.ok())
+          return done(valid);
+        RunJob(request.id, R"({"job":"list"})", [name, done](const StatusOr<std::string>& listing) {
+          done(CheckSnapshotIsNew(listing, name));
+        });
+      });
 }
 
 void ClusterLifecycle::Modify(const ModifyClusterRequest& request,
@@ -381,7 +388,7 @@ void ClusterLifecycle::CheckCanModify(const ModifyClusterRequest& request,
   if (request.id == clusters_.owner().id && !request.deletion_protection) return done(OkStatus());
   WithRecord(request.id, [request, done](const StatusOr<ClusterRecord>& record) {
     if (!record.ok()) return done(record.status());
-    if (request.config == "{}" || record->state == ClusterState::kAvailable ||
+    if (request.config.empty() || record->state == ClusterState::kAvailable ||
         record->state == ClusterState::kStopped)
       return done(OkStatus());
     done(FailedPrecondition("cluster {} is {} (operation {}); wait for that or cancel it",

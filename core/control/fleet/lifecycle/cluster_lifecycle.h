@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/runtime/blocking_calls.h"
 #include "core/control/fleet/lifecycle/runtime_clusters.h"
 #include "core/control/store/operations/backup_jobs.h"
 
@@ -23,18 +24,23 @@ struct NewClusterRequest {
   std::string source;  // The cluster to inherit from. Default: the file-defined cluster.
   /// Default: `deletion_protection` of the file-defined cluster.
   std::optional<bool> deletion_protection;
-  bool inherit_all = true;       // See ClusterOverrides.
-  std::string config = "{}";     // The overrides, as a patch (store/spec/cluster_patch.h).
-  std::string clone_group = {};  // Set by StartClone().
+  bool inherit_all = true;                       // See ClusterOverrides.
+  ClusterPatch config = ClusterPatch::object();  // The overrides.
   /// If true, a restored cluster does not inherit the additional storage nodes of its source.
   bool first_nodes_only = false;
-  NodeShares node_shares = {};  // Set by Restore().
+
+  // Restore() and StartClone() set the remaining members.
+  std::string origin = kEmptyOrigin;
+  nlohmann::json origin_parameters = nlohmann::json::object();
+  std::string clone_group = {};
+  NodeShares node_shares = {};
+  std::function<Status(const ClusterConfig&)> check_space = {};  // It runs on another thread.
 };
 
 struct ModifyClusterRequest {
   std::string id;
   std::optional<bool> deletion_protection;
-  std::string config = "{}";  // A patch (store/spec/cluster_patch.h).
+  ClusterPatch config = ClusterPatch::object();
 };
 
 struct ModifiedCluster {
@@ -82,10 +88,8 @@ class ClusterLifecycle {
   void List(const ResultCallback<std::string>& done);
   /// Returns a JSON object that describes the file-defined cluster or a run-time cluster.
   void Describe(const std::string& id, const ResultCallback<std::string>& done);
-  /// Creates a cluster. `origin_parameters` is a JSON object for the origin's step. The cluster is
-  /// listed by the time that `done` runs.
-  void Create(const NewClusterRequest& request, const std::string& origin,
-              const std::string& origin_parameters, const Started& done);
+  /// Creates a cluster. It is listed by the time that `done` runs.
+  void Create(const NewClusterRequest& request, const Started& done);
   /// Creates a cluster from a backup, after checking the restore point and the disk space.
   void Restore(NewClusterRequest request, const RestorePoint& point, const Started& done);
   void Stop(const std::string& id, const Started& done);
@@ -104,22 +108,16 @@ class ClusterLifecycle {
   void WithRecord(const std::string& id, ResultCallback<ClusterRecord> next);
   void Switch(const std::string& id, const std::string& kind, const Started& done);
   /// Returns the configuration that a new cluster would have on this host, if it can be created.
-  StatusOr<ClusterConfig> CheckNewCluster(const NewClusterRequest& request,
-                                          const std::string& origin) const;
-  /// Checks a new cluster, including its parameters, and starts its creation.
-  void CheckAndCreate(const NewClusterRequest& request, const std::string& origin,
-                      const std::string& origin_parameters, const Started& done);
-  StatusOr<OperationRecord> StartCreation(const NewClusterRequest& request,
-                                          const std::string& origin,
-                                          const std::string& origin_parameters);
-  /// Checks that the copies of a restore fit, and returns the parameters for its origin.
-  StatusOr<std::string> RestoreParameters(const NewClusterRequest& request,
-                                          const std::string& plan) const;
+  StatusOr<ClusterConfig> CheckNewCluster(const NewClusterRequest& request) const;
+  /// Checks the mounts of this host and the parameters for a new cluster.
+  void CheckResources(const NewClusterRequest& request, const ClusterConfig& cluster,
+                      const StatusCallback& done);
+  StatusOr<OperationRecord> StartCreation(const NewClusterRequest& request);
   NodeShares ChooseNodesForRestore(const NewClusterRequest& request) const;
   void PlanRestore(const std::string& source, const std::string& request, bool resumes_source,
                    const ResultCallback<std::string>& done);
-  /// Checks that a snapshot with this name can be taken, before the cluster is closed for it.
-  void CheckFinalSnapshot(const DeleteClusterRequest& request, StatusCallback done);
+  /// Checks that a deletion would remove no snapshot, and that its final snapshot can be taken.
+  void CheckSnapshots(const DeleteClusterRequest& request, StatusCallback done);
   /// Runs a short job with the configuration of a cluster, which need not be running.
   void RunJob(const std::string& id, const std::string& request, ResultCallback<std::string> done);
   std::string SourceOf(const NewClusterRequest& request) const;
@@ -127,6 +125,7 @@ class ClusterLifecycle {
   RuntimeClusters& clusters_;
   Operations& operations_;
   ShortJobs short_jobs_;
+  BlockingCalls mount_checks_{clusters_.loop()};
   std::function<Status(const std::string& id)> check_deletion_ = [](const auto&) {
     return OkStatus();
   };

@@ -156,22 +156,21 @@ void ChangeCluster(RuntimeClusters& clusters, const std::string& id, const SpecC
   });
 }
 
-void ModifyClusterConfig(RuntimeClusters& clusters, const std::string& id, const std::string& patch,
-                         const ChangeCallback& done) {
-  const ClusterPatch json = TryParseJsonText(patch);
-  if (const Status valid = CheckClusterPatch(json); !valid.ok()) return done(valid);
-  if (json.empty()) return done(ChangeSummary());
-  const auto edit = [json, &clusters](ClusterSpec& spec, const ClusterConfig& cluster) {
+void ModifyClusterConfig(RuntimeClusters& clusters, const std::string& id,
+                         const ClusterPatch& patch, const ChangeCallback& done) {
+  if (const Status valid = CheckClusterPatch(patch); !valid.ok()) return done(valid);
+  if (patch.empty()) return done(ChangeSummary());
+  const auto edit = [patch, &clusters](ClusterSpec& spec, const ClusterConfig& cluster) {
     AddressClaims& claims = clusters.RefreshAddressClaims();
-    return ApplyClusterPatch(spec, cluster, json, [&claims](const ListenAddress& address) {
+    return ApplyClusterPatch(spec, cluster, patch, [&claims](const ListenAddress& address) {
       if (claims.Claim(address)) return OkStatus();
       return FailedPrecondition("port: the address {} is not available; choose another port",
                                 address.ToString());
     });
   };
   ChangeCluster(clusters, id, {edit}, [=, &clusters](StatusOr<ChangeSummary> summary) {
-    if (!summary.ok() || !json.contains("master_password")) return done(summary);
-    SetPasswordOf(clusters, id, json["master_password"],
+    if (!summary.ok() || !patch.contains("master_password")) return done(summary);
+    SetPasswordOf(clusters, id, patch["master_password"],
                   [done, summary](const StatusOr<bool>& applied) mutable {
                     if (!applied.ok()) return done(applied.status());
                     (*applied ? summary->applied : summary->pending)

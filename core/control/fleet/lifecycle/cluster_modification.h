@@ -14,10 +14,10 @@ namespace sixfold::control {
 void ChangeCluster(RuntimeClusters& clusters, const std::string& id, const SpecChange& change,
                    const ChangeCallback& done);
 
-/// Applies a patch (store/spec/cluster_patch.h) in JSON text. A new master password that no writer
+/// Applies a patch (store/spec/cluster_patch.h). A new master password that no writer
 /// can store yet is kept until one can.
-void ModifyClusterConfig(RuntimeClusters& clusters, const std::string& id, const std::string& patch,
-                         const ChangeCallback& done);
+void ModifyClusterConfig(RuntimeClusters& clusters, const std::string& id,
+                         const ClusterPatch& patch, const ChangeCallback& done);
 
 struct ApplyRequest {
   std::string cluster;

@@ -1,51 +1,39 @@
 #include "core/control/fleet/lifecycle/cluster_reconciler.h"
 
-#include "core/base/disk/file_system.h"
-#include "core/base/disk/text_file.h"
 #include "core/base/log.h"
-#include "core/control/cluster/encryption/cluster_keys.h"
-#include "core/control/fleet/lifecycle/cluster_directories.h"
-#include "core/control/store/state/master_password_file.h"
+#include "core/control/fleet/lifecycle/cluster_fleet.h"
 
 namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kReconcileRetryMs = 3'000;
 constexpr uint64_t kDirectoriesTimeoutMs = 30'000;
-
-bool CanStartWithoutStore(const ClusterReconciler::Dependencies& parts,
-                          const ClusterRecord& record) {
-  // A file that sixfoldd has not generated from the store has yet to be imported.
-  return record.state == ClusterState::kAvailable &&
-         record.prepared_hosts.contains(parts.owner.this_host) &&
-         ReadTextFile(RuntimeConfigFile(parts.owner, record.id))
-             .value_or("")
-             .starts_with(kGeneratedFileHeader);
-}
+constexpr uint64_t kRemovalTimeoutMs = 1'800'000;  // It can take minutes on a healthy disk.
 
 }  // namespace
 
-ClusterReconciler::ClusterReconciler(const Dependencies& dependencies, const ClusterRecord& record)
-    : dependencies_(dependencies),
+ClusterReconciler::ClusterReconciler(const ClusterFleet& fleet, const ClusterRecord& record,
+                                     std::unique_ptr<LocalCluster> local)
+    : fleet_(fleet),
       volume_(record.volume),
-      processes_(dependencies.owner, record.id, dependencies.start),
-      updater_(dependencies.specs.store()),
+      local_(std::move(local)),
+      updater_(fleet.store()),
       state_(record.state) {}
 
 void ClusterReconciler::Poll(const ClusterRecord& record) {
   if (std::exchange(state_, record.state) != record.state) {
     step_.reset();
-    preparation_.reset();
+    step_outcome_.reset();
     problem_.clear();
-    directories_started_ = unlock_ended_ = false;
+    completed_.clear();
     retry_ms_ = 0;
   }
   settled_ = false;
   if (updater_.busy()) return;
-  const uint64_t now_ms = dependencies_.clock.MonotonicMillis();
-  if (!dependencies_.catalog.known() && !CanStartWithoutStore(dependencies_, record)) return;
+  const uint64_t now_ms = fleet_.clock().MonotonicMillis();
+  if (!fleet_.catalog().known() && !CanStartWithoutStore(record)) return;
   // A new command outdates the report of a failure, and so requests another attempt.
-  if (now_ms < retry_ms_ && record.reports.contains(dependencies_.owner.this_host)) return;
+  if (now_ms < retry_ms_ && record.reports.contains(fleet_.host())) return;
   const StatusOr<bool> reached = Advance(record);
   if (reached.ok()) {
     if (*reached) Report(record, problem_ = "");
@@ -60,162 +48,110 @@ void ClusterReconciler::Poll(const ClusterRecord& record) {
 
 bool ClusterReconciler::PollShutdown() {
   step_.reset();
-  removal_.reset();
   settled_ = false;
-  return processes_.PollStopped().value_or(true);
+  return local_->PollStopped().value_or(true);
+}
+
+bool ClusterReconciler::CanStartWithoutStore(const ClusterRecord& record) const {
+  // A file that sixfoldd has not generated from the store has yet to be imported.
+  return record.state == ClusterState::kAvailable &&
+         record.prepared_hosts.contains(fleet_.host()) && local_->HasConfig();
 }
 
 StatusOr<bool> ClusterReconciler::Advance(const ClusterRecord& record) {
-  const std::string& host = dependencies_.owner.this_host;
-  ASSIGN_OR_RETURN(const bool idle, AwaitDirectories());
+  ASSIGN_OR_RETURN(const bool idle, AwaitWork());
   if (!idle) return false;
   if (record.state == ClusterState::kDeleting) return Remove(record);
   if (record.state == ClusterState::kStopped) {
-    ASSIGN_OR_RETURN(const bool stopped, processes_.PollStopped());
+    ASSIGN_OR_RETURN(const bool stopped, local_->PollStopped());
     if (!stopped) return false;
-    ASSIGN_OR_RETURN(const SpecCatalog::Cluster cluster, EnsureConfigFile(record));
-    mounts_.Poll(*cluster, dependencies_.clock.MonotonicMillis());
-    return TryUnlock(record);
   }
-  const auto origin = dependencies_.origins.find(record.origin);
-  if (origin == dependencies_.origins.end())
+  ASSIGN_OR_RETURN(const bool configured, Configure(record));
+  if (!configured) return false;
+  if (record.state == ClusterState::kStopped) return local_->PollAtRest(*spec_);
+  if (!fleet_.has_origin(record.origin))
     return FailedPrecondition("this release of Sixfold does not support {} volumes", record.origin);
-  if (record.prepared_hosts.contains(host))
-    return record.state == ClusterState::kCreating ? true : Run(record, origin->second);
-  ASSIGN_OR_RETURN(const bool prepared, Prepare(record, origin->second));
-  if (prepared) MarkPrepared();
-  return false;
+  const VolumeOrigin& origin = fleet_.origin(record.origin);
+  if (!record.prepared_hosts.contains(fleet_.host())) {
+    ASSIGN_OR_RETURN(const bool prepared, Prepare(record, origin));
+    if (prepared) MarkPrepared();
+    return false;
+  }
+  if (record.state == ClusterState::kCreating) return true;
+  return local_->PollRunning(
+      *spec_, {.volume = volume_,
+               .format_copies = !origin.has_data() && record.state == ClusterState::kStarting,
+               .accept_clients = record.state != ClusterState::kClosed});
+}
+
+StatusOr<bool> ClusterReconciler::Configure(const ClusterRecord& record) {
+  const auto spec = fleet_.FindSpec(record.id);
+  if (absl::IsNotFound(spec.status()) || (spec.ok() && (*spec)->stored.volume != volume_))
+    return NotFound("the store has no spec for volume {}; start the other hosts", volume_);
+  RETURN_IF_ERROR(spec.status());
+  if (*spec == spec_) return true;
+  ASSIGN_OR_RETURN(const DataDirState data_dir, local_->InspectDataDir());
+  if (data_dir == DataDirState::kAbsent && record.origin != kAdoptedOrigin &&
+      !record.prepared_hosts.contains(fleet_.host())) {
+    ASSIGN_OR_RETURN(const bool checked, Perform(MountWork::kCheck, record));
+    if (!checked) return false;
+  }
+  RETURN_IF_ERROR(local_->WriteConfig(**spec));
+  spec_ = *spec;
+  return true;
 }
 
 StatusOr<bool> ClusterReconciler::Prepare(const ClusterRecord& record, const VolumeOrigin& origin) {
-  if (preparation_) {
-    RETURN_IF_ERROR(*preparation_);
+  if (step_outcome_) {
+    RETURN_IF_ERROR(*step_outcome_);
     return true;
   }
   if (step_ != nullptr) return false;
-  ASSIGN_OR_RETURN(const SpecCatalog::Cluster defined, EnsureConfigFile(record));
-  const ClusterConfig& cluster = defined->config;
-  ASSIGN_OR_RETURN(const bool has_copies, HasCopies(record));
-  if (has_copies) return true;
-  const bool has_step = origin.scope == VolumeOrigin::Scope::kEachHost;
-  const bool missed_creation = record.state != ClusterState::kCreating;
-  if (!std::exchange(directories_started_, false)) {
-    // A host that missed the creation starts without copies, and its storage daemons rebuild them.
-    ASSIGN_OR_RETURN(directories_started_,
-                     StartDirectories(record, cluster, has_step && missed_creation));
-    return false;
-  }
-  RETURN_IF_ERROR(dependencies_.keys.ProtectNewDirectories(cluster));
-  if (!has_step || missed_creation) {
-    preparation_ = OkStatus();
-    return true;
-  }
-  step_ = origin.start({record, cluster, RuntimeConfigFile(dependencies_.owner, record.id),
+  // The store may have forgotten that processes have run here.
+  ASSIGN_OR_RETURN(const DataDirState data_dir, local_->InspectDataDir());
+  if (data_dir == DataDirState::kUsed || record.origin == kAdoptedOrigin) return true;
+  if (origin.scope != VolumeOrigin::Scope::kEachHost) return Perform(MountWork::kCreate, record);
+  // A host that missed the creation starts without copies, and its storage daemons rebuild them.
+  if (record.state != ClusterState::kCreating) return Perform(MountWork::kRecreate, record);
+  ASSIGN_OR_RETURN(const bool created, Perform(MountWork::kCreate, record));
+  if (!created) return false;
+  step_ = origin.start({record, spec_->config,
                         [this](const OperationProgress& progress) { progress_ = progress; },
-                        [this](const Status& status) { preparation_ = status; },
+                        [this](const Status& status) { step_outcome_ = status; },
                         [this](const std::string& warning) { step_warning_ = warning; }});
   return false;
 }
 
-StatusOr<bool> ClusterReconciler::StartDirectories(const ClusterRecord& record,
-                                                   const ClusterConfig& cluster,
-                                                   bool discards_copies) {
-  const bool shares_files = !record.clone_group.empty() && record.state == ClusterState::kCreating;
-  ASSIGN_OR_RETURN(const bool unlocked, dependencies_.keys.PollUnlock(
-                                            cluster, volume_, shares_files ? record.source : ""));
-  if (!unlocked) return false;
-  // Removing copies can take minutes on a healthy disk.
-  directories_deadline_ms_ =
-      discards_copies ? UINT64_MAX : dependencies_.clock.MonotonicMillis() + kDirectoriesTimeoutMs;
-  directories_.Start([cluster, discards_copies] {
-    if (discards_copies) RETURN_IF_ERROR(RemoveCopyDirectories(cluster));
-    return CreateCopyDirectories(cluster);
-  });
-  return true;
-}
-
-StatusOr<bool> ClusterReconciler::AwaitDirectories() {
-  if (!directories_.active()) return true;
-  StatusOr<bool> ended = directories_.Poll();
-  // An error no longer matters if the state has changed.
-  if (!ended.ok()) return std::exchange(directories_started_, false) ? ended : true;
-  if (*ended || dependencies_.clock.MonotonicMillis() < directories_deadline_ms_) return ended;
-  return DeadlineExceeded(
-      "the directories on the mounts were not created within {} s. Check whether a disk hangs",
-      kDirectoriesTimeoutMs / 1000);
-}
-
-StatusOr<bool> ClusterReconciler::Run(const ClusterRecord& record, const VolumeOrigin& origin) {
-  ASSIGN_OR_RETURN(const SpecCatalog::Cluster cluster, EnsureConfigFile(record));
-  if (!processes_.is_open()) {
-    ASSIGN_OR_RETURN(const bool unlocked,
-                     dependencies_.keys.PollUnlock(cluster->config, volume_, ""));
-    if (!unlocked) return false;
-  }
-  const RuntimeStart start{.volume = record.volume,
-                           .format_copies = origin.scope == VolumeOrigin::Scope::kNone &&
-                                            record.state == ClusterState::kStarting,
-                           .accept_clients = record.state != ClusterState::kClosed};
-  return processes_.PollRunning(*cluster, start);
-}
-
 StatusOr<bool> ClusterReconciler::Remove(const ClusterRecord& record) {
-  const auto report = record.reports.find(dependencies_.owner.this_host);
-  if (report != record.reports.end() && report->second.empty()) return true;
-  if (HoldsOtherVolume(dependencies_.owner, record.id, volume_)) return true;
-  ASSIGN_OR_RETURN(const bool stopped, processes_.PollStopped());
-  if (!stopped || !TryUnlock(record)) return false;
-  if (removal_ == nullptr)
-    removal_ = std::make_unique<ClusterRemoval>(dependencies_.loop, dependencies_.owner, record,
-                                                dependencies_.program_dir);
-  return removal_->Poll();
+  if (record.IsRemovedFrom({fleet_.host()})) return true;
+  if (absl::IsAlreadyExists(local_->InspectDataDir().status())) return true;
+  ASSIGN_OR_RETURN(const bool stopped, local_->PollStopped());
+  return stopped ? Perform(MountWork::kRemove, record) : false;
 }
 
-bool ClusterReconciler::TryUnlock(const ClusterRecord& record) {
-  if (unlock_ended_) return true;
-  const auto file = LoadRuntimeConfig(dependencies_.owner, record.id);
-  unlock_ended_ =
-      !file.ok() || dependencies_.keys.PollUnlockIfLocked(file->clusters.front(), volume_);
-  return unlock_ended_;
+StatusOr<bool> ClusterReconciler::Perform(MountWork work, const ClusterRecord& record) {
+  if (completed_.contains(work)) return true;
+  ASSIGN_OR_RETURN(const bool started, local_->StartWork(work, record));
+  if (started) pending_ = {work, state_, fleet_.clock().MonotonicMillis()};
+  return false;
 }
 
-StatusOr<SpecCatalog::Cluster> ClusterReconciler::EnsureConfigFile(const ClusterRecord& record) {
-  const ClusterConfig& owner = dependencies_.owner;
-  const auto cluster = dependencies_.specs.Find(record.id);
-  if (absl::IsNotFound(cluster.status()) || (cluster.ok() && (*cluster)->stored.volume != volume_))
-    return NotFound("the store has no spec for volume {}; start the other hosts", volume_);
-  if (!cluster.ok() || *cluster == written_) return cluster;
-  if (HoldsOtherVolume(owner, record.id, volume_))
-    return AlreadyExists("{} belongs to an earlier cluster with this ID; move it away",
-                         RuntimeDataDir(owner, record.id));
-  const Status present = LoadRuntimeConfig(owner, record.id).status();
-  if (absl::IsFailedPrecondition(present)) return present;
-  RETURN_IF_ERROR(absl::IsNotFound(present)
-                      ? CreateDataDir(record, **cluster)
-                      : UpdateTextFile(RuntimeConfigFile(owner, record.id), (*cluster)->text));
-  return written_ = *cluster;
-}
-
-Status ClusterReconciler::CreateDataDir(const ClusterRecord& record,
-                                        const DefinedCluster& cluster) const {
-  const ClusterConfig& owner = dependencies_.owner;
-  ASSIGN_OR_RETURN(const bool has_begun, PathExists(cluster.config.data_dir));
-  ASSIGN_OR_RETURN(const bool has_copies, HasCopies(record));
-  if (!has_begun && !has_copies) {
-    RETURN_IF_ERROR(CheckDirectoriesAreUnused(cluster.config));
-    // The source may have been deleted while this host was down.
-    const auto source = dependencies_.specs.Find(record.source);
-    RETURN_IF_ERROR(CheckDisksAreMounted(source.ok() ? (*source)->config : owner, cluster.config));
+StatusOr<bool> ClusterReconciler::AwaitWork() {
+  if (!pending_) return true;
+  const auto [work, state, started_ms] = *pending_;
+  const StatusOr<bool> ended = local_->PollWork();
+  if (ended.value_or(true)) {
+    pending_.reset();
+    if (state != state_) return true;  // The outcome no longer matters.
+    if (ended.ok()) completed_.insert(work);
+    return ended;
   }
-  return CreateRuntimeDataDir(owner, cluster.config, volume_, cluster.text);
-}
-
-/// The file `format` shows that processes have run here, even if the store has forgotten that.
-StatusOr<bool> ClusterReconciler::HasCopies(const ClusterRecord& record) const {
-  if (record.origin == kAdoptedOrigin ||
-      record.prepared_hosts.contains(dependencies_.owner.this_host))
-    return true;
-  return PathExists(RuntimeDataDir(dependencies_.owner, record.id) + "/format");
+  const bool removes = work == MountWork::kRecreate || work == MountWork::kRemove;
+  const uint64_t timeout_ms = removes ? kRemovalTimeoutMs : kDirectoriesTimeoutMs;
+  if (fleet_.clock().MonotonicMillis() - started_ms < timeout_ms) return false;
+  return DeadlineExceeded(
+      "the directories on the mounts were not {} within {} s. Check whether a disk hangs",
+      removes ? "removed" : "created", timeout_ms / 1000);
 }
 
 void ClusterReconciler::MarkPrepared() {
@@ -223,21 +159,18 @@ void ClusterReconciler::MarkPrepared() {
     progress.prepared = true;
     progress.origin_warning = warning;
   };
-  updater_.Update(
-      dependencies_.catalog.ChangeProgress(dependencies_.owner.this_host, volume_, mark), nullptr);
+  updater_.Update(fleet_.catalog().ChangeProgress(fleet_.host(), volume_, mark), nullptr);
 }
 
 void ClusterReconciler::Report(const ClusterRecord& record, const std::string& problem) {
-  const ClusterConfig& owner = dependencies_.owner;
-  if (!record.reports.contains(owner.this_host) || record.reports.at(owner.this_host) != problem) {
+  if (!record.reports.contains(fleet_.host()) || record.reports.at(fleet_.host()) != problem) {
     const auto report = [step = StepOf(record), problem](HostProgress& progress) {
       progress.step = step;
       progress.problem = problem;
     };
-    updater_.Update(dependencies_.catalog.ChangeProgress(owner.this_host, volume_, report),
-                    nullptr);
-  } else if (record.IsRemovedFrom(owner)) {
-    updater_.Update(dependencies_.catalog.Erase(record.id, volume_), nullptr);
+    updater_.Update(fleet_.catalog().ChangeProgress(fleet_.host(), volume_, report), nullptr);
+  } else if (record.IsRemovedFrom(fleet_.Hosts())) {
+    updater_.Update(fleet_.catalog().Erase(record.id, volume_), nullptr);
   }
 }
 

@@ -1,5 +1,7 @@
 #include "core/control/fleet/lifecycle/cluster_record.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
@@ -26,16 +28,22 @@ void ClusterRecord::Enter(ClusterState next, const std::string& by_operation) {
   origin_parameters = "{}";
 }
 
-bool ClusterRecord::IsRemovedFrom(const ClusterConfig& owner) const {
+bool ClusterRecord::IsRemovedFrom(const std::vector<std::string>& hosts) const {
   const auto is_done = [this](const std::string& host) {
     return reports.contains(host) && reports.at(host).empty();
   };
-  return state == ClusterState::kDeleting && is_done(owner.this_host) &&
-         std::ranges::all_of(owner.HostNames(), is_done);
+  return state == ClusterState::kDeleting && std::ranges::all_of(hosts, is_done);
 }
 
 std::string StepOf(const ClusterRecord& record) {
   return fmt::format("{} {}", ToString(record.state), record.operation);
+}
+
+std::string ReportedProblems(const ClusterRecord& record) {
+  std::vector<std::string> problems;
+  for (const auto& [host, problem] : record.reports)
+    if (!problem.empty()) problems.push_back(host.empty() ? problem : host + ": " + problem);
+  return fmt::format("{}", fmt::join(problems, "; "));
 }
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ClusterRecord, volume, source, origin,

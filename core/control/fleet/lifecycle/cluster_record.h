@@ -63,9 +63,8 @@ struct ClusterRecord {
 
   /// Changes the state. The hosts must then report again.
   void Enter(ClusterState next, const std::string& by_operation);
-  /// Returns true if every host of `owner` has removed the cluster, so that only the record is
-  /// left.
-  bool IsRemovedFrom(const ClusterConfig& owner) const;
+  /// Returns true if each of the hosts has removed the cluster.
+  bool IsRemovedFrom(const std::vector<std::string>& hosts) const;
 
   bool operator==(const ClusterRecord&) const = default;
 };
@@ -86,6 +85,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HostProgress, prepared, origin_warning, step,
 
 /// Identifies the state of a record together with the operation that has requested it.
 std::string StepOf(const ClusterRecord& record);
+/// Returns the failures that hosts have reported in the record, or an empty string.
+std::string ReportedProblems(const ClusterRecord& record);
 
 std::string EncodeClusterRecord(const ClusterRecord& record);
 /// Parses the result of EncodeClusterRecord(). Returns DataLoss if it is malformed.

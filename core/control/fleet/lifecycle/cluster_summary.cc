@@ -248,11 +248,4 @@ std::string RuntimeClusterMetrics(const RuntimeClusters& clusters) {
   return text.text();
 }
 
-std::string ReportedProblems(const ClusterRecord& record) {
-  std::vector<std::string> problems;
-  for (const auto& [host, problem] : record.reports)
-    if (!problem.empty()) problems.push_back(host.empty() ? problem : host + ": " + problem);
-  return fmt::format("{}", fmt::join(problems, "; "));
-}
-
 }  // namespace sixfold::control

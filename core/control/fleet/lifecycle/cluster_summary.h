@@ -19,7 +19,4 @@ std::string SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecor
 /// Returns the metrics of the run-time clusters in the Prometheus text format.
 std::string RuntimeClusterMetrics(const RuntimeClusters& clusters);
 
-/// Returns the failures that hosts have reported in the record, or an empty string.
-std::string ReportedProblems(const ClusterRecord& record);
-
 }  // namespace sixfold::control

@@ -6,9 +6,6 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
-#include "core/control/cluster/view/cluster_view.h"
-#include "core/control/fleet/lifecycle/cluster_summary.h"
-#include "core/control/host/supervisor/supervisor.h"
 
 namespace sixfold::control {
 namespace {
@@ -19,12 +16,12 @@ constexpr uint64_t kHostConnectionGraceMs = 2'000;
 
 }  // namespace
 
-ClusterTask::ClusterTask(RuntimeClusters& clusters, OperationContext& context)
-    : clusters_(clusters),
+ClusterTask::ClusterTask(ClusterFleet& fleet, OperationContext& context)
+    : fleet_(fleet),
       context_(context),
       volume_(Parameter("volume")),
-      created_ms_(clusters.clock().MonotonicMillis()),
-      updater_(clusters.store()) {
+      created_ms_(fleet.clock().MonotonicMillis()),
+      updater_(fleet.store()) {
   const auto saved = TryParseJsonText(context.record().checkpoint);
   if (!saved.is_object()) return;
   for (const auto& [key, value] : saved.items())
@@ -32,14 +29,14 @@ ClusterTask::ClusterTask(RuntimeClusters& clusters, OperationContext& context)
 }
 
 void ClusterTask::Run() {
-  timer_ = clusters_.loop().Every(kClusterTaskIntervalUs, [this] { Poll(); });
+  timer_ = fleet_.loop().Every(kClusterTaskIntervalUs, [this] { Poll(); });
   Poll();
 }
 
 void ClusterTask::Poll() {
   if (context_.record().finished() || updater_.busy()) return;
-  if (!clusters_.catalog().known()) return ShowPhase("waiting for the records of the clusters");
-  Advance(clusters_.catalog().Find(id(), volume_));
+  if (!fleet_.catalog().known()) return ShowPhase("waiting for the records of the clusters");
+  Advance(fleet_.catalog().Find(id(), volume_));
 }
 
 void ClusterTask::Update(StoreReplica::Change change, StatusCallback refused) {
@@ -58,40 +55,32 @@ void ClusterTask::Enter(ClusterState state, std::function<Status(const ClusterRe
     record.Enter(state, operation);
     return OkStatus();
   };
-  Update(clusters_.catalog().ChangeRecord(id(), volume_, enter), std::move(refused));
+  Update(fleet_.catalog().ChangeRecord(id(), volume_, enter), std::move(refused));
 }
 
 std::set<std::string> ClusterTask::SkippedHosts() const {
-  if (clusters_.clock().MonotonicMillis() - created_ms_ < kHostConnectionGraceMs) return {};
-  return clusters_.UnreachableHosts();
+  if (fleet_.clock().MonotonicMillis() - created_ms_ < kHostConnectionGraceMs) return {};
+  return fleet_.UnreachableHosts();
 }
 
 bool ClusterTask::HostsHaveReported(const ClusterRecord& record, const std::string& phase) {
   const std::set<std::string> skipped = SkippedHosts();
-  std::vector<std::string> pending = clusters_.Hosts();
+  std::vector<std::string> pending = fleet_.Hosts();
   std::erase_if(pending, [&](const std::string& host) {
     return record.reports.contains(host) || skipped.contains(host);
   });
-  if (pending.empty())
-    return !record.IsRemovedFrom(clusters_.owner());  // It is about to be erased.
+  if (pending.empty()) return !record.IsRemovedFrom(fleet_.Hosts());  // It is about to be erased.
   ShowPhase(pending[0].empty() ? phase : fmt::format("{} on {}", phase, fmt::join(pending, ", ")));
   return false;
 }
 
 StatusOr<bool> ClusterTask::IsReady(const ClusterRecord& record) {
-  ManagedCluster* const cluster = clusters_.FindRunning(id());
-  if (cluster == nullptr) return false;
-  if (const auto problem = cluster->supervisor().FatalProblem())
-    return FailedPrecondition("{}", *problem);
-  const Health health = cluster->view().CheckHealth();
-  if (health.missing.empty()) return true;
-  const bool needs_writer = !cluster->config().instances.empty();
-  const bool can_commit = std::ranges::none_of(health.reasons, [&](const HealthReason& reason) {
-    return (needs_writer && reason.kind == ReasonKind::kWriter) ||
-           reason.kind == ReasonKind::kQuorum;
-  });
-  if (can_commit && (record.state == ClusterState::kClosed || !SkippedHosts().empty())) return true;
-  ShowPhase(can_commit ? "waiting for the readers and endpoints" : "waiting for the writer");
+  ASSIGN_OR_RETURN(const ClusterReadiness cluster, fleet_.Readiness(id()));
+  const bool may_be_incomplete = record.state == ClusterState::kClosed || !SkippedHosts().empty();
+  if (cluster.complete || (cluster.can_commit && may_be_incomplete))
+    return cluster.initialized || record.state != ClusterState::kStarting;
+  ShowPhase(cluster.can_commit ? "waiting for the readers and endpoints"
+                               : "waiting for the writer");
   return false;
 }
 
@@ -136,7 +125,7 @@ void ClusterTask::FinishWithSummary(const ClusterRecord& record) {
   std::string details = Parameter("origin_parameters");
   if (!details.empty() && !record.origin_warning.empty())
     details += R"(,"warnings":)" + FormatJsonLossy(nlohmann::json::array({record.origin_warning}));
-  context_.Finish(fmt::format(R"({{"cluster":{}{}}})", SummarizeCluster(clusters_, record),
+  context_.Finish(fmt::format(R"({{"cluster":{}{}}})", fleet_.Summarize(record),
                               details.empty() ? "" : R"(,"origin_parameters":)" + details));
 }
 

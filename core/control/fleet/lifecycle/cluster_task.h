@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "core/control/fleet/lifecycle/runtime_clusters.h"
+#include "core/control/fleet/lifecycle/cluster_fleet.h"
 #include "core/control/store/operations/operations.h"
 
 namespace sixfold::control {
@@ -18,7 +18,7 @@ namespace sixfold::control {
 class ClusterTask : public OperationTask {
  public:
   /// The arguments must outlive the task.
-  ClusterTask(RuntimeClusters& clusters, OperationContext& context);
+  ClusterTask(ClusterFleet& fleet, OperationContext& context);
 
   void Run() final;
   void Cancel() final { Run(); }
@@ -63,7 +63,7 @@ class ClusterTask : public OperationTask {
   const std::string& operation_id() const { return context_.record().id; }
   bool updating() const { return updater_.busy(); }
 
-  RuntimeClusters& clusters_;
+  ClusterFleet& fleet_;
   OperationContext& context_;
   const std::string volume_;
 
@@ -74,7 +74,7 @@ class ClusterTask : public OperationTask {
   const uint64_t created_ms_;
   StoreUpdater updater_;
   Values checkpoint_;
-  EventLoop::Watch timer_;
+  TaskLoop::Timer timer_;
 };
 
 }  // namespace sixfold::control

@@ -5,10 +5,6 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
-#include "core/base/log.h"
-#include "core/control/fleet/lifecycle/cluster_directories.h"
-#include "core/control/fleet/lifecycle/cluster_summary.h"
-#include "core/control/store/state/master_password_file.h"
 
 namespace sixfold::control {
 namespace {
@@ -31,33 +27,24 @@ Status CheckBeingCreated(const ClusterRecord& record) {
 
 }  // namespace
 
-StatusOr<DefinedCluster> PlaceNewCluster(RuntimeClusters& clusters, const ClusterRecord& record,
-                                         const ClusterOverrides& overrides) {
-  const ClusterRecords& records = clusters.catalog().records();
-  if (const auto other = records.find(record.id); other != records.end())
-    return AlreadyExists("cluster {} already exists (its state is {}); choose another ID",
-                         record.id, ToString(other->second.state));
-  if (records.size() >= kMaxRuntimeClusters)
-    return ResourceExhausted("there are already {} run-time clusters; delete one first",
-                             records.size());
-  const auto assign = [&](const AddressRequest& request) {
-    return AssignAddresses(clusters.owner().runtime_clusters, request, UsedPorts(clusters.specs()),
-                           clusters.RefreshAddressClaims());
-  };
-  ASSIGN_OR_RETURN(const SpecCatalog::Cluster source, clusters.specs().Find(record.source));
-  ASSIGN_OR_RETURN(StoredSpec spec, DefineCluster(record, *source, overrides, assign));
-  return clusters.specs().file().Define(record.id, std::move(spec));
+Status CheckCanAdd(const ClusterRecords& records, const std::string& id) {
+  if (records.contains(id))
+    return AlreadyExists("cluster {} already exists (its state is {}); choose another ID", id,
+                         ToString(records.at(id).state));
+  if (records.size() < kMaxRuntimeClusters) return OkStatus();
+  return ResourceExhausted("there are already {} run-time clusters; delete one first",
+                           records.size());
 }
 
 Status CreateClusterTask::CheckCancellable() const {
-  if (!completing_ && !WasCreated(clusters_.catalog().Find(id(), volume_))) return OkStatus();
+  if (!completing_ && !WasCreated(fleet_.catalog().Find(id(), volume_))) return OkStatus();
   return FailedPrecondition("cluster {} is already available; use `sixfoldctl cluster delete`",
                             id());
 }
 
 void CreateClusterTask::Advance(const ClusterRecord* record) {
   if (WasCreated(record)) {
-    RemovePasswordFile();
+    fleet_.ForgetPassword(volume_);
     if (HostsHaveReported(*record, "starting the instances")) FinishWithSummary(*record);
     return;
   }
@@ -87,15 +74,13 @@ void CreateClusterTask::AddRecord() {
                              .node_shares = parameters->node_shares,
                              .operation = operation_id()};
   ClusterOverrides overrides{.inherit_all = parameters->inherit_all,
-                             .has_data = clusters_.origin(record.origin).has_data()};
+                             .has_data = fleet_.origin(record.origin).has_data()};
   overrides.patch = parameters->config;
   overrides.patch.update(parameters->origin_parameters.value("config", ClusterPatch::object()));
-  const auto password = MasterPasswordFile::OfNewVolume(clusters_.owner(), volume_).Read();
-  const auto add = [record, overrides, password,
-                    &clusters = clusters_](StoreTransaction& transaction) {
-    if (clusters.catalog().Find(record.id, record.volume) != nullptr) return OkStatus();
-    ASSIGN_OR_RETURN(DefinedCluster cluster, PlaceNewCluster(clusters, record, overrides));
-    if (password) cluster.stored.master_password = *password;
+  const auto add = [record, overrides, &fleet = fleet_](StoreTransaction& transaction) {
+    if (fleet.catalog().Find(record.id, record.volume) != nullptr) return OkStatus();
+    RETURN_IF_ERROR(CheckCanAdd(fleet.catalog().records(), record.id));
+    ASSIGN_OR_RETURN(const DefinedCluster cluster, fleet.Place(record, overrides));
     PutSpec(transaction, record.id, cluster.stored);
     ClusterCatalog::PutRecord(transaction, record);
     transaction.ClaimCluster(record.id, record.volume);
@@ -105,46 +90,43 @@ void CreateClusterTask::AddRecord() {
 }
 
 void CreateClusterTask::AwaitVolume(const ClusterRecord& record) {
-  const VolumeOrigin& origin = clusters_.origin(record.origin);
-  const OperationProgress progress = clusters_.ProgressOf(id());
-  if (!progress.phase.empty() && !record.reports.contains(clusters_.owner().this_host))
+  const VolumeOrigin& origin = fleet_.origin(record.origin);
+  const OperationProgress progress = fleet_.ProgressOf(id());
+  if (!progress.phase.empty() && !record.reports.contains(fleet_.host()))
     return context_.ReportProgress(progress);
-  if (!HostsHaveReported(record, "creating the volume") || !HasEnoughHosts(record, origin)) return;
-  if (origin.scope == VolumeOrigin::Scope::kOnce && !PollStep(record, origin)) return;
+  if (!HostsHaveReported(record, "creating the volume")) return;
+  const auto spec = fleet_.FindSpec(id());
+  if (!spec.ok()) return RecordFailure(spec.status());
+  if (!HasEnoughHosts(record, (*spec)->config)) return;
+  if (origin.scope == VolumeOrigin::Scope::kOnce && !PollStep(record, (*spec)->config)) return;
   Enter(ClusterState::kStarting, CheckBeingCreated, nullptr);
 }
 
 /// An AZ counts only if the hosts of all its storage nodes are prepared.
-bool CreateClusterTask::HasEnoughHosts(const ClusterRecord& record, const VolumeOrigin& origin) {
-  const std::vector<AzConfig>& azs = clusters_.owner().azs;
+bool CreateClusterTask::HasEnoughHosts(const ClusterRecord& record, const ClusterConfig& cluster) {
   std::set<std::string> missing, incomplete_azs;
-  for (const StorageNodeConfig& node : clusters_.owner().StorageNodes()) {
-    const bool is_used = node.name == node.az || record.node_shares.contains(node.name);
-    if (!is_used || record.prepared_hosts.contains(node.host)) continue;
+  for (const StorageNodeConfig& node : cluster.StorageNodes()) {
+    if (record.prepared_hosts.contains(node.host)) continue;
     missing.insert(node.host);
     incomplete_azs.insert(node.az);
   }
-  const size_t needed =
-      origin.scope == VolumeOrigin::Scope::kNone ? azs.size() : kAzsForWriteQuorum;
-  if (azs.size() - incomplete_azs.size() >= needed) return true;
+  const size_t azs = cluster.azs.size();
+  const size_t needed = fleet_.origin(record.origin).has_data() ? kAzsForWriteQuorum : azs;
+  if (azs - incomplete_azs.size() >= needed) return true;
   ShowPhase(fmt::format("waiting for unreachable hosts: {}", fmt::join(missing, ", ")));
   return false;
 }
 
-bool CreateClusterTask::PollStep(const ClusterRecord& record, const VolumeOrigin& origin) {
+bool CreateClusterTask::PollStep(const ClusterRecord& record, const ClusterConfig& cluster) {
   if (!Saved("seeded").empty()) return true;
   if (step_outcome_) {
     if (!step_outcome_->ok()) RecordFailure(*step_outcome_);
     return step_outcome_->ok() && Save("seeded", "1");
   }
   if (step_ != nullptr) return false;
-  const auto cluster = clusters_.LoadCluster(id());
-  if (!cluster.ok()) {
-    step_outcome_ = cluster.status();
-    return false;
-  }
+  const VolumeOrigin& origin = fleet_.origin(record.origin);
   step_ = origin.start(
-      {record, cluster->config, RuntimeConfigFile(clusters_.owner(), id()),
+      {record, cluster,
        [this](const OperationProgress& progress) { context_.ReportProgress(progress); },
        [this](const Status& status) { step_outcome_ = status; }});
   return false;
@@ -154,24 +136,14 @@ void CreateClusterTask::AwaitStart(const ClusterRecord& record) {
   if (!HostsHaveReported(record, "starting the instances")) return;
   const StatusOr<bool> ready = IsReady(record);
   if (!ready.ok()) return RecordFailure(ready.status());
-  if (!*ready || !IsInitialized()) return;
+  if (!*ready) return;
   completing_ = true;
   Enter(ClusterState::kAvailable, CheckBeingCreated, nullptr);
 }
 
-bool CreateClusterTask::IsInitialized() const {
-  const ClusterConfig& cluster = clusters_.FindRunning(id())->config();
-  return cluster.FindInstance(kBootstrapInstance) == nullptr;
-}
-
-void CreateClusterTask::RemovePasswordFile() const {
-  const Status removed = MasterPasswordFile::OfNewVolume(clusters_.owner(), volume_).Remove();
-  if (!removed.ok()) log::Warning("cluster {}: {}", id(), MessageOf(removed));
-}
-
 void CreateClusterTask::Undo(const ClusterRecord* record) {
   step_.reset();
-  RemovePasswordFile();
+  fleet_.ForgetPassword(volume_);
   if (record != nullptr && record->state != ClusterState::kDeleting)
     return Enter(ClusterState::kDeleting, CheckBeingCreated, nullptr);
   if (record != nullptr && !HostsHaveReported(*record, "removing the unfinished cluster")) return;

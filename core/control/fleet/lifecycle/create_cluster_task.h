@@ -27,10 +27,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(CreationParameters, volume, sour
                                                 origin_parameters, deletion_protection, clone_group,
                                                 node_shares, inherit_all, config)
 
-/// Returns a new cluster with its addresses, which are claimed for the moment. Returns
-/// AlreadyExists or ResourceExhausted if the other clusters leave no room for it.
-StatusOr<DefinedCluster> PlaceNewCluster(RuntimeClusters& clusters, const ClusterRecord& record,
-                                         const ClusterOverrides& overrides);
+/// Returns AlreadyExists or ResourceExhausted if the other clusters leave no room for a new one.
+Status CheckCanAdd(const ClusterRecords& records, const std::string& id);
 
 class CreateClusterTask final : public ClusterTask {
  public:
@@ -42,13 +40,10 @@ class CreateClusterTask final : public ClusterTask {
   void Advance(const ClusterRecord* record) override;
   void AddRecord();
   void AwaitVolume(const ClusterRecord& record);
-  bool HasEnoughHosts(const ClusterRecord& record, const VolumeOrigin& origin);
+  bool HasEnoughHosts(const ClusterRecord& record, const ClusterConfig& cluster);
   /// Runs a step of scope kOnce. Returns true once it has succeeded.
-  bool PollStep(const ClusterRecord& record, const VolumeOrigin& origin);
+  bool PollStep(const ClusterRecord& record, const ClusterConfig& cluster);
   void AwaitStart(const ClusterRecord& record);
-  /// Returns true once the volume has its master account and the cluster only its own instances.
-  bool IsInitialized() const;
-  void RemovePasswordFile() const;
   void Undo(const ClusterRecord* record);
 
   std::unique_ptr<VolumeStep> step_;

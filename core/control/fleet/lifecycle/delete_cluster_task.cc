@@ -3,9 +3,6 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
-#include "core/control/fleet/lifecycle/cluster_directories.h"
-#include "core/control/fleet/lifecycle/cluster_summary.h"
-#include "core/control/store/operations/backup_jobs.h"
 
 namespace sixfold::control {
 namespace {
@@ -37,7 +34,7 @@ Status CheckCanDelete(const ClusterRecord& record, bool with_snapshot) {
 }
 
 Status DeleteClusterTask::CheckCancellable() const {
-  const ClusterRecord* const record = clusters_.catalog().Find(id(), volume_);
+  const ClusterRecord* const record = fleet_.catalog().Find(id(), volume_);
   if (!removing_ && record != nullptr && record->state != ClusterState::kDeleting)
     return OkStatus();
   return FailedPrecondition("cluster {} is already being removed, which cannot be cancelled", id());
@@ -75,19 +72,8 @@ void DeleteClusterTask::TakeSnapshot(const ClusterRecord& record) {
   if (!ready.ok()) return RecordFailure(ready.status());
   if (!*ready) return;
   ShowPhase("taking the final snapshot");
-  const ClusterConfig& cluster = clusters_.FindRunning(id())->config();
-  if (const Status safe = CheckBackupOutlivesCluster(cluster); !safe.ok())
-    return RecordFailure(safe);
-  const nlohmann::json request{{"job", "create_snapshot"},
-                               {"name", snapshot_name_},
-                               {"token", operation_id()},
-                               {"check_objects", true}};
-  snapshot_job_ = std::make_unique<Job>(
-      clusters_.loop(),
-      BackupJobSpec(clusters_.program_dir(), cluster, cluster.AppliedConfigFile(),
-                    FormatJson(request), operation_id()),
-      [this](const OperationProgress& progress) { context_.ReportProgress(progress); },
-      [this](const StatusOr<std::string>& snapshot) {
+  snapshot_job_ = fleet_.StartFinalSnapshot(
+      context_, snapshot_name_, [this](const StatusOr<std::string>& snapshot) {
         if (!snapshot.ok())
           return RecordFailure(WithContext(snapshot.status(), "the final snapshot failed"));
         if (!Save("snapshot", *snapshot)) snapshot_job_.reset();
@@ -113,11 +99,11 @@ void DeleteClusterTask::AwaitRemoval(const ClusterRecord* record) {
     if (const std::string problems = ReportedProblems(*record); !problems.empty())
       return context_.Finish(FailedPrecondition(
           "the removal of cluster {} has failed and is being retried: {}", id(), problems));
-    for (const std::string& host : clusters_.Hosts())
+    for (const std::string& host : fleet_.Hosts())
       if (!record->reports.contains(host)) result["pending_hosts"].push_back(host);
   }
   if (!snapshot_name_.empty()) result["final_snapshot"] = TryParseJsonText(Saved("snapshot"));
-  if (const std::string warning = clusters_.TakeRemovalWarning(volume_); !warning.empty())
+  if (const std::string warning = fleet_.TakeRemovalWarning(volume_); !warning.empty())
     result["warning"] = warning;
   context_.Finish(FormatJsonLossy(result));
 }

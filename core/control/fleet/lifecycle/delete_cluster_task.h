@@ -9,7 +9,6 @@
 #include <memory>
 
 #include "core/control/fleet/lifecycle/cluster_task.h"
-#include "core/control/store/operations/job.h"
 
 namespace sixfold::control {
 
@@ -32,7 +31,7 @@ class DeleteClusterTask final : public ClusterTask {
   bool IsClosedByThis(const ClusterRecord* record) const;
 
   const std::string snapshot_name_ = Parameter("final_snapshot");
-  std::unique_ptr<Job> snapshot_job_;
+  std::unique_ptr<VolumeStep> snapshot_job_;
   bool removing_ = false;  // The change to `deleting` has been sent.
 };
 

@@ -11,6 +11,7 @@
 #include "core/control/cluster/reconfigure/reconfigurer.h"
 #include "core/control/cluster/reconfigure/spec_editor.h"
 #include "core/control/cluster/reconfigure/spec_follower.h"
+#include "core/control/fleet/lifecycle/local_cluster.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/store/spec/spec_catalog.h"
 #include "core/control/store/spec/stored_spec.h"
@@ -80,13 +81,6 @@ class ManagedCluster {
   virtual void DeliverParameters(std::function<void()> done) = 0;
   /// Stops the cluster on this host. `done` runs when all its processes have exited.
   virtual void Stop(std::function<void()> done) = 0;
-};
-
-/// Describes how the start of a run-time cluster differs from that of a file-defined one.
-struct RuntimeStart {
-  std::string volume;          // The volume's UUID.
-  bool format_copies = false;  // True if the storage daemons must create an empty volume.
-  bool accept_clients = true;  // If false, the proxy is not started.
 };
 
 /// Starts a run-time cluster.

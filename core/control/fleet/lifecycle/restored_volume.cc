@@ -16,22 +16,6 @@ namespace {
 // A copy starts with two log segments, and counts as full while it has room for only three more.
 constexpr uint64_t kInitialLogSegments = 6;
 
-class RestoreStep final : public VolumeStep {
- public:
-  RestoreStep(EventLoop& loop, JobSpec spec, const VolumeStepArguments& arguments)
-      : job_(loop, std::move(spec), arguments.on_progress,
-             [done = arguments.done,
-              warn = arguments.on_warning](const StatusOr<std::string>& result) {
-               const auto json = TryParseJsonText(result.value_or(""));
-               if (json.contains("warning") && json["warning"].is_string() && warn != nullptr)
-                 warn(json["warning"].get<std::string>());
-               done(result.status());
-             }) {}
-
- private:
-  Job job_;
-};
-
 bool HasFilesOfEarlierAttempt(const ClusterConfig& cluster) {
   return std::ranges::any_of(cluster.StorageNodes(), [&](const StorageNodeConfig& node) {
     return cluster.IsLocal(node) &&
@@ -39,22 +23,31 @@ bool HasFilesOfEarlierAttempt(const ClusterConfig& cluster) {
   });
 }
 
-/// Returns the request of the job `restore`, after checking that its copies fit on this host.
-StatusOr<std::string> PrepareRestoreJob(const VolumeStepArguments& arguments) {
-  try {
-    auto request = ParseJsonText(arguments.record.origin_parameters);
+std::unique_ptr<VolumeStep> StartRestoreStep(const RuntimeClusters& clusters,
+                                             const VolumeStepArguments& arguments) try {
+  const auto& record = arguments.record;
+  auto request = ParseJsonText(record.origin_parameters);
+  request.update(
+      {{"job", "restore"}, {"volume", record.volume}, {"node_shares", record.node_shares}});
+  const uint64_t bytes = request.at("plan").value("bytes", uint64_t{0});
+  const auto check = [bytes, cluster = arguments.cluster, shares = record.node_shares] {
     // The files of an earlier attempt occupy space that the job frees.
-    if (!HasFilesOfEarlierAttempt(arguments.cluster))
-      RETURN_IF_ERROR(CheckSpaceForCopies(arguments.cluster,
-                                          request.at("plan").value("bytes", uint64_t{0}),
-                                          /*extra_log_bytes=*/0, arguments.record.node_shares));
-    request["job"] = "restore";
-    request["volume"] = arguments.record.volume;
-    request["node_shares"] = arguments.record.node_shares;
-    return FormatJson(request);
-  } catch (const nlohmann::json::exception& error) {
-    return Corrupt("the restore plan is malformed: {}", error.what());
-  }
+    if (HasFilesOfEarlierAttempt(cluster)) return OkStatus();
+    return CheckSpaceForCopies(cluster, bytes, /*extra_log_bytes=*/0, shares);
+  };
+  const auto finish = [arguments](const StatusOr<std::string>& result) {
+    const auto json = TryParseJsonText(result.value_or(""));
+    if (json.contains("warning") && json["warning"].is_string())
+      arguments.on_warning(json["warning"]);
+    arguments.done(result.status());
+  };
+  const JobSpec job =
+      BackupJobSpec(clusters.program_dir(), arguments.cluster, clusters.ConfigFileOf(record.id),
+                    FormatJson(request), "restore");
+  return std::make_unique<JobStep>(clusters.loop(), check, job, arguments.on_progress, finish);
+} catch (const nlohmann::json::exception& error) {
+  arguments.done(Corrupt("the restore plan is malformed: {}", error.what()));
+  return nullptr;
 }
 
 struct SpaceDemand {
@@ -72,20 +65,9 @@ void AddSpaceDemand(std::filesystem::path path, uint64_t bytes,
 
 }  // namespace
 
-VolumeOrigin RestoredVolumeOrigin(EventLoop& loop, const std::string& program_dir) {
-  const auto start =
-      [&loop, program_dir](const VolumeStepArguments& arguments) -> std::unique_ptr<VolumeStep> {
-    const auto request = PrepareRestoreJob(arguments);
-    if (!request.ok()) {
-      arguments.done(request.status());
-      return nullptr;
-    }
-    return std::make_unique<RestoreStep>(
-        loop,
-        BackupJobSpec(program_dir, arguments.cluster, arguments.config_file, *request, "restore"),
-        arguments);
-  };
-  return {kRestoredOrigin, "restore", VolumeOrigin::Scope::kEachHost, start};
+VolumeOrigin RestoredVolumeOrigin(const RuntimeClusters& clusters) {
+  return {kRestoredOrigin, "restore", VolumeOrigin::Scope::kEachHost,
+          std::bind_front(StartRestoreStep, std::cref(clusters))};
 }
 
 Status CheckSpaceForCopies(const ClusterConfig& cluster, uint64_t volume_bytes,

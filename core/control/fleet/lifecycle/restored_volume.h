@@ -5,15 +5,14 @@
 #include <cstdint>
 #include <string>
 
-#include "core/base/runtime/event_loop.h"
-#include "core/control/fleet/lifecycle/volume_origin.h"
+#include "core/control/fleet/lifecycle/runtime_clusters.h"
 
 namespace sixfold::control {
 
 inline constexpr char kRestoredOrigin[] = "restored";
 
-/// `loop` must outlive the result. `program_dir` contains sixfold-backup.
-VolumeOrigin RestoredVolumeOrigin(EventLoop& loop, const std::string& program_dir);
+/// `clusters` must outlive the result.
+VolumeOrigin RestoredVolumeOrigin(const RuntimeClusters& clusters);
 
 /// Returns ResourceExhausted unless the disks of this host have room for its copies of `cluster`,
 /// each with its node's share of `volume_bytes` of rows and a new log. Only the first two mounts of

@@ -2,83 +2,37 @@
 
 #include <algorithm>
 
+#include "core/base/log.h"
 #include "core/control/cluster/view/cluster_view.h"
 #include "core/control/fleet/lifecycle/cluster_directories.h"
+#include "core/control/fleet/lifecycle/cluster_summary.h"
+#include "core/control/fleet/lifecycle/hosted_cluster.h"
 #include "core/control/host/supervisor/endpoint_sockets.h"
+#include "core/control/host/supervisor/supervisor.h"
+#include "core/control/store/operations/backup_jobs.h"
 #include "core/control/store/spec/port_assignment.h"
+#include "core/control/store/state/master_password_file.h"
 
 namespace sixfold::control {
-namespace {
-
-constexpr uint64_t kReconcileIntervalUs = 20'000;
-constexpr uint64_t kSettledIntervalUs =
-    1'000'000;  // A change of the catalog causes a poll at once.
-constexpr size_t kMaxRemovalWarnings = 100;
-
-}  // namespace
 
 RuntimeClusters::RuntimeClusters(const DeploymentContext& context, ManagedCluster& owner,
                                  StartCluster start)
-    : context_(context),
+    : ClusterFleet(context.loop, context.clock, context.specs.store(), owner.config().this_host),
+      context_(context),
       owner_(owner),
-      catalog_(std::make_unique<ClusterCatalog>(store(), [this] { SchedulePoll(0); })),
-      dependencies_{context.loop, context.clock,       owner.config(),   *catalog_,    context.keys,
-                    origins_,     context.program_dir, std::move(start), context.specs} {
-  const auto follow_specs = [this] {
-    RefreshAddressClaims();
-    SchedulePoll(0);
-  };
-  store().Watch(kSpecPrefix, follow_specs);
-  follow_specs();
+      start_(std::move(start)) {
+  store().Watch(kSpecPrefix, [this] { RefreshAddressClaims(); });
+  RefreshAddressClaims();
 }
 
-void RuntimeClusters::SchedulePoll(uint64_t delay_us) {
-  poll_ = loop().After(delay_us, [this] { Poll(); });
-}
-
-void RuntimeClusters::Poll() {
-  RetireReconcilers();
-  for (const auto& [id, record] : catalog_->records()) {
-    if (stopping_) break;
-    auto& reconciler = reconcilers_[id];
-    if (reconciler == nullptr)
-      reconciler = std::make_unique<ClusterReconciler>(dependencies_, record);
-    if (reconciler->volume() != record.volume) continue;  // Its predecessor is still stopping.
-    reconciler->Poll(record);
-    if (const std::string warning = reconciler->removal_warning(); !warning.empty()) {
-      if (removal_warnings_.size() == kMaxRemovalWarnings) removal_warnings_.clear();
-      removal_warnings_[record.volume] = warning;
-    }
-  }
-  const bool settled =
-      std::ranges::all_of(reconcilers_, [](const auto& entry) { return entry.second->settled(); });
-  if (!reconcilers_.empty())
-    return SchedulePoll(settled ? kSettledIntervalUs : kReconcileIntervalUs);
-  if (stopped_) std::exchange(stopped_, nullptr)();
-}
-
-void RuntimeClusters::RetireReconcilers() {
-  std::erase_if(reconcilers_, [this](const auto& entry) {
-    const auto& [id, reconciler] = entry;
-    if (!stopping_ && catalog_->Find(id, reconciler->volume()) != nullptr) return false;
-    return reconciler->PollShutdown();
-  });
-}
-
-void RuntimeClusters::Stop(std::function<void()> done) {
-  stopping_ = true;
-  stopped_ = std::move(done);
-  SchedulePoll(0);
-}
-
-void RuntimeClusters::KillAll() {
-  for (const auto& [id, reconciler] : reconcilers_) reconciler->processes().KillAll();
+std::unique_ptr<LocalCluster> RuntimeClusters::OpenLocal(const ClusterRecord& record) {
+  return std::make_unique<HostedCluster>(context_, owner(), record, start_);
 }
 
 ManagedCluster* RuntimeClusters::FindRunning(const std::string& id) const {
   if (id == owner().id) return &owner_;
-  const auto found = reconcilers_.find(id);
-  return found == reconcilers_.end() ? nullptr : found->second->processes().running();
+  const LocalCluster* const local = FindLocal(id);
+  return local == nullptr ? nullptr : local->running();
 }
 
 std::string RuntimeClusters::ConfigFileOf(const std::string& id) const {
@@ -143,22 +97,12 @@ void RuntimeClusters::CheckParameters(const std::vector<ParameterChange>& change
     return cluster != nullptr && !cluster->view().writer().empty();
   };
   ManagedCluster* cluster = &owner_;
-  for (const auto& [id, reconciler] : reconcilers_)
+  for (const auto& [id, record] : catalog().records())
     if (!has_writer(cluster) && has_writer(FindRunning(id))) cluster = FindRunning(id);
   cluster->CheckParameters(changes, [done](StatusOr<ParameterFindings> findings) {
     if (findings.ok()) findings->warnings.clear();  // They concern the other cluster.
     done(std::move(findings));
   });
-}
-
-OperationProgress RuntimeClusters::ProgressOf(const std::string& id) const {
-  const auto found = reconcilers_.find(id);
-  return found == reconcilers_.end() ? OperationProgress() : found->second->progress();
-}
-
-std::string RuntimeClusters::TakeRemovalWarning(const std::string& volume) {
-  const auto entry = removal_warnings_.extract(volume);
-  return entry.empty() ? "" : entry.mapped();
 }
 
 std::vector<std::string> RuntimeClusters::Hosts() const {
@@ -172,6 +116,57 @@ std::set<std::string> RuntimeClusters::UnreachableHosts() const {
   for (const HostDescription& host : description.hosts)
     if (!host.reachable) names.insert(host.name);
   return names;
+}
+
+StatusOr<DefinedCluster> RuntimeClusters::Place(const ClusterRecord& record,
+                                                const ClusterOverrides& overrides) {
+  const auto assign = [this](const AddressRequest& request) {
+    return AssignAddresses(owner().runtime_clusters, request, UsedPorts(specs()),
+                           RefreshAddressClaims());
+  };
+  ASSIGN_OR_RETURN(const SpecCatalog::Cluster source, specs().Find(record.source));
+  ASSIGN_OR_RETURN(StoredSpec spec, DefineCluster(record, *source, overrides, assign));
+  if (const auto password = MasterPasswordFile::OfNewVolume(owner(), record.volume).Read())
+    spec.master_password = *password;
+  return specs().file().Define(record.id, std::move(spec));
+}
+
+void RuntimeClusters::ForgetPassword(const std::string& volume) {
+  const Status removed = MasterPasswordFile::OfNewVolume(owner(), volume).Remove();
+  if (!removed.ok()) log::Warning("{}", MessageOf(removed));
+}
+
+StatusOr<ClusterReadiness> RuntimeClusters::Readiness(const std::string& id) const {
+  ManagedCluster* const cluster = FindRunning(id);
+  if (cluster == nullptr) return ClusterReadiness();
+  if (const auto problem = cluster->supervisor().FatalProblem())
+    return FailedPrecondition("{}", *problem);
+  const Health health = cluster->view().CheckHealth();
+  const bool needs_writer = !cluster->config().instances.empty();
+  const bool can_commit = std::ranges::none_of(health.reasons, [&](const HealthReason& reason) {
+    return (needs_writer && reason.kind == ReasonKind::kWriter) ||
+           reason.kind == ReasonKind::kQuorum;
+  });
+  return ClusterReadiness{can_commit, health.missing.empty(),
+                          cluster->config().FindInstance(kBootstrapInstance) == nullptr};
+}
+
+std::unique_ptr<VolumeStep> RuntimeClusters::StartFinalSnapshot(OperationContext& operation,
+                                                                const std::string& name,
+                                                                ResultCallback<std::string> done) {
+  const ClusterConfig& cluster = FindRunning(operation.record().cluster)->config();
+  const std::string& token = operation.record().id;
+  const nlohmann::json request{
+      {"job", "create_snapshot"}, {"name", name}, {"token", token}, {"check_objects", true}};
+  return std::make_unique<JobStep>(
+      loop(), std::bind_front(CheckBackupOutlivesCluster, cluster),
+      BackupJobSpec(program_dir(), cluster, cluster.AppliedConfigFile(), FormatJson(request),
+                    token),
+      std::bind_front(&OperationContext::ReportProgress, &operation), std::move(done));
+}
+
+std::string RuntimeClusters::Summarize(const ClusterRecord& record) const {
+  return SummarizeCluster(*this, record);
 }
 
 }  // namespace sixfold::control

@@ -1,7 +1,5 @@
 #include "core/control/fleet/lifecycle/switch_cluster_task.h"
 
-#include "core/control/fleet/lifecycle/cluster_summary.h"
-
 namespace sixfold::control {
 
 Status CheckCanSwitch(const ClusterRecord& record) {

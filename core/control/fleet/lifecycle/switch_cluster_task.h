@@ -13,8 +13,8 @@ Status CheckCanSwitch(const ClusterRecord& record);
 class SwitchClusterTask final : public ClusterTask {
  public:
   /// `target` is kStopped or kAvailable.
-  SwitchClusterTask(RuntimeClusters& clusters, OperationContext& context, ClusterState target)
-      : ClusterTask(clusters, context), target_(target) {}
+  SwitchClusterTask(ClusterFleet& fleet, OperationContext& context, ClusterState target)
+      : ClusterTask(fleet, context), target_(target) {}
 
   Status CheckCancellable() const override;
 

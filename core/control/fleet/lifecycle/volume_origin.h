@@ -13,9 +13,11 @@
 #include <memory>
 #include <string>
 
+#include "core/base/runtime/blocking_calls.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/fleet/lifecycle/cluster_record.h"
 #include "core/control/host/supervisor/callbacks.h"
+#include "core/control/store/operations/job.h"
 #include "core/control/store/operations/operation_record.h"
 
 namespace sixfold::control {
@@ -29,14 +31,34 @@ class VolumeStep {
   virtual ~VolumeStep() = default;
 };
 
+/// The time within which the mounts must answer a check that only reads.
+inline constexpr uint64_t kMountCheckTimeoutMs = 10'000;
+
+/// Runs a check of the mounts in the background and, if that succeeds, a job.
+class JobStep final : public VolumeStep {
+ public:
+  JobStep(EventLoop& loop, std::function<Status()> check, JobSpec spec, Job::OnProgress on_progress,
+          ResultCallback<std::string> done)
+      : check_(loop) {
+    check_.Run("the check of the mounts", kMountCheckTimeoutMs, std::move(check),
+               [=, this, &loop](const Status& checked) {
+                 if (!checked.ok()) return done(checked);
+                 job_.emplace(loop, spec, on_progress, done);
+               });
+  }
+
+ private:
+  BlockingCalls check_;
+  std::optional<Job> job_;
+};
+
 struct VolumeStepArguments {
-  ClusterRecord record;     // `origin_parameters` holds the step's own parameters.
-  ClusterConfig cluster;    // The new cluster as this host sees it.
-  std::string config_file;  // The file that defines the new cluster.
+  ClusterRecord record;   // `origin_parameters` holds the step's own parameters.
+  ClusterConfig cluster;  // The new cluster as this host sees it.
   std::function<void(const OperationProgress& progress)> on_progress;
   /// Receives the outcome, at most once. The step may call it before it has been returned.
   StatusCallback done;
-  /// Receives something that the operator must know about a successful step. It may be null.
+  /// Receives something that the operator must know about a successful step of scope kEachHost.
   std::function<void(const std::string& warning)> on_warning;
 };
 

@@ -233,7 +233,7 @@ NewClusterRequest TableRestoreTask::TemporaryClusterRequest() const {
           .source = id(),
           .deletion_protection = false,
           .inherit_all = false,
-          .config = FormatJson(config)};
+          .config = config};
 }
 
 void TableRestoreTask::AddWarnings(const std::vector<std::string>& added) {

@@ -82,6 +82,7 @@ class TableRestoreTask final : public ClusterTask {
   }
 
   ClusterLifecycle& lifecycle_;
+  RuntimeClusters& clusters_ = lifecycle_.clusters();
   Operations& operations_;
   const TableRestorePlan plan_;
   std::shared_ptr<Step> step_ = std::make_shared<Step>();

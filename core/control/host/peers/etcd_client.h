@@ -24,23 +24,31 @@ struct ClusterConfig;
 
 namespace sixfold::control {
 
-class EtcdClient {
+/// Carries requests to etcd. The simulator has its own implementation.
+class EtcdApi {
  public:
   using Done = std::function<void(StatusOr<std::string> json)>;
 
+  virtual ~EtcdApi() = default;
+  virtual bool busy() const = 0;
+  /// Sends a POST request to `path`, which starts with "/v3/". Must not be called while busy().
+  /// `done` receives the response body, or Unavailable after at most a few seconds. It never
+  /// runs before this function returns.
+  virtual void Post(const std::string& path, const std::string& json, Done done) = 0;
+};
+
+class EtcdClient final : public EtcdApi {
+ public:
   /// Creates a client. `endpoints` must not be empty, and each has the form "host:port" or
   /// "https://host:port".
   EtcdClient(EventLoop& loop, std::vector<std::string> endpoints, const TlsFiles& tls = {});
   /// Creates a client for the cluster's endpoints. It begins with the member on this host, if there
   /// is one.
   EtcdClient(EventLoop& loop, const ClusterConfig& cluster);
-  ~EtcdClient();
+  ~EtcdClient() override;
 
-  bool busy() const { return done_ != nullptr; }
-  /// Sends a POST request to `path`, which starts with "/v3/". Must not be called while busy().
-  /// `done` receives the response body, or Unavailable after at most a few seconds. It never
-  /// runs before this function returns.
-  void Post(const std::string& path, const std::string& json, Done done);
+  bool busy() const override { return done_ != nullptr; }
+  void Post(const std::string& path, const std::string& json, Done done) override;
   const std::string& endpoint() const { return endpoints_[current_]; }
 
  private:

@@ -49,13 +49,14 @@ std::string PutWhere(const Json& compare, const std::string& key, const std::str
 
 }  // namespace
 
-EtcdTopologyStore::EtcdTopologyStore(EventLoop& loop, const Clock& clock,
-                                     const ClusterConfig& config, RecordCallback on_record)
+EtcdTopologyStore::EtcdTopologyStore(TaskLoop& loop, const Clock& clock,
+                                     const ClusterConfig& config, std::unique_ptr<EtcdApi> client,
+                                     RecordCallback on_record)
     : loop_(loop),
       clock_(clock),
       config_(config),
       on_record_(std::move(on_record)),
-      client_(loop, config) {
+      client_(std::move(client)) {
   tick_ = loop_.Every(kTickUs, [this] {
     if (holds_leader_key_ && !is_leader()) SetLeader(false, "its etcd lease expired");
     if (clock_.MonotonicMillis() - read_ms_ >= EtcdReadIntervalMs(config_)) read_due_ = true;
@@ -129,19 +130,19 @@ void EtcdTopologyStore::Resign() {
   SetLeader(false, "sixfoldd is shutting down");
   resigned_ = true;
   tick_.Cancel();
-  if (!client_.busy()) Revoke();
+  if (!client_->busy()) Revoke();
 }
 
 /// Revokes the lease. If the request fails, the lease expires by itself.
 void EtcdTopologyStore::Revoke() {
   if (lease_.empty()) return;
   const std::string lease = std::exchange(lease_, "");
-  client_.Post("/v3/lease/revoke", FormatJson(Json{{"ID", lease}}), [](const auto&) {});
+  client_->Post("/v3/lease/revoke", FormatJson(Json{{"ID", lease}}), [](const auto&) {});
 }
 
 /// Sends the most urgent request that is due, unless one is in progress.
 void EtcdTopologyStore::SendNextRequest() {
-  if (client_.busy() || resigned_) return;
+  if (client_->busy() || resigned_) return;
   const uint64_t now_ms = clock_.MonotonicMillis();
   const uint64_t third_ms = config_.etcd.lease_s * 1000 / 3;
   const bool eligible = IsEligibleAsLeader(config_);
@@ -158,7 +159,7 @@ void EtcdTopologyStore::SendNextRequest() {
 
 void EtcdTopologyStore::Post(const std::string& path, const std::string& json, Handle handle) {
   const uint64_t sent_ms = clock_.MonotonicMillis();
-  client_.Post(path, json, [this, handle, sent_ms](StatusOr<std::string> answer) {
+  client_->Post(path, json, [this, handle, sent_ms](StatusOr<std::string> answer) {
     if (resigned_) return Revoke();
     if (!answer.ok()) return OnRequestFailed(std::string(MessageOf(answer.status())));
     try {

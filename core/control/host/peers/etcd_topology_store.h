@@ -35,8 +35,8 @@ namespace sixfold::control {
 
 class EtcdTopologyStore final : public TopologyStore {
  public:
-  EtcdTopologyStore(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                    RecordCallback on_record);
+  EtcdTopologyStore(TaskLoop& loop, const Clock& clock, const ClusterConfig& config,
+                    std::unique_ptr<EtcdApi> client, RecordCallback on_record);
   ~EtcdTopologyStore() override;
 
   bool is_leader() const override;
@@ -93,12 +93,12 @@ class EtcdTopologyStore final : public TopologyStore {
   std::string Key(const std::string& name) const;
   std::string LeaderValue() const;
 
-  EventLoop& loop_;
+  TaskLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
   const RecordCallback on_record_;
-  EtcdClient client_;
-  EventLoop::Watch tick_;
+  const std::unique_ptr<EtcdApi> client_;
+  TaskLoop::Timer tick_;
   std::string last_error_;
   bool resigned_ = false;
 

@@ -124,7 +124,7 @@ class EtcdTopologyStoreTest : public testing::Test {
   }
   EtcdTopologyStore& Start(Host& host) {
     host.store = std::make_unique<EtcdTopologyStore>(
-        loop_, clock_, host.config,
+        loop_, clock_, host.config, std::make_unique<EtcdClient>(loop_, host.config),
         [&host](const topology::Topology& record) { host.in_force = record; });
     return *host.store;
   }

@@ -19,7 +19,8 @@ TopologyPublisher::TopologyPublisher(EventLoop& loop, const Clock& clock,
     return;
   }
   auto etcd = std::make_unique<EtcdTopologyStore>(
-      loop, clock, config_, [this](const topology::Topology& record) { OnRecord(record); });
+      loop, clock, config_, std::make_unique<EtcdClient>(loop, config_),
+      [this](const topology::Topology& record) { OnRecord(record); });
   etcd_ = etcd.get();
   store_ = std::move(etcd);
 }

@@ -4,7 +4,6 @@
 
 #include "core/base/check.h"
 #include "core/base/log.h"
-#include "core/base/random.h"
 #include "core/base/uuid.h"
 #include "core/control/store/state/control_state.h"
 
@@ -89,16 +88,16 @@ class Operations::Entry final : public OperationContext {
   std::unique_ptr<OperationTask> task_;
 };
 
-Operations::Operations(EventLoop& loop, const Clock& clock, ControlState& state)
-    : loop_(loop), clock_(clock), state_(state) {
+Operations::Operations(TaskLoop& loop, const Clock& clock, ControlState& state, uint64_t seed)
+    : loop_(loop), clock_(clock), state_(state), random_(seed) {
   expiry_ = loop_.Every(kOperationExpiryIntervalUs, [this] { DeleteExpired(); });
 }
 
 Operations::~Operations() = default;
 
-StatusOr<std::unique_ptr<Operations>> Operations::Open(EventLoop& loop, const Clock& clock,
-                                                       ControlState& state) {
-  std::unique_ptr<Operations> operations(new Operations(loop, clock, state));
+StatusOr<std::unique_ptr<Operations>> Operations::Open(TaskLoop& loop, const Clock& clock,
+                                                       ControlState& state, uint64_t seed) {
+  std::unique_ptr<Operations> operations(new Operations(loop, clock, state, seed));
   ASSIGN_OR_RETURN(const auto stored, state.List(kOperationPrefix));
   for (const auto& [id, text] : stored) {
     auto record = ParseOperation(text);
@@ -125,9 +124,8 @@ StatusOr<OperationRecord> Operations::Start(const std::string& kind, const std::
         "{} operations are already running; wait for one or cancel one (`sixfoldctl operation`)",
         kMaxUnfinishedOperations);
   OperationRecord record{.kind = kind, .cluster = cluster, .parameters = parameters};
-  SystemRandom random;
   do {
-    record.id = "op-" + Uuid::Generate(random).ToString().substr(24);
+    record.id = "op-" + Uuid::Generate(random_).ToString().substr(24);
   } while (entries_.contains(record.id));
   record.started_us = clock_.WallMicros();
   RETURN_IF_ERROR(Store(record));

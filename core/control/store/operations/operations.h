@@ -20,7 +20,8 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/base/runtime/event_loop.h"
+#include "core/base/random.h"
+#include "core/base/runtime/task_loop.h"
 #include "core/control/store/operations/operation_record.h"
 
 namespace sixfold::control {
@@ -60,9 +61,10 @@ class Operations {
   /// Creates a task, which must not begin its work before Run() or Cancel().
   using Factory = std::function<std::unique_ptr<OperationTask>(OperationContext& context)>;
 
-  /// Loads the records. The arguments must outlive the result.
-  static StatusOr<std::unique_ptr<Operations>> Open(EventLoop& loop, const Clock& clock,
-                                                    ControlState& state);
+  /// Loads the records. The references must outlive the result. `seed` determines the new IDs.
+  static StatusOr<std::unique_ptr<Operations>> Open(TaskLoop& loop, const Clock& clock,
+                                                    ControlState& state,
+                                                    uint64_t seed = SystemRandom().Next64());
   ~Operations();
 
   /// Registers a kind of operation. Its unfinished operations resume in the loop's next round.
@@ -90,22 +92,23 @@ class Operations {
  private:
   class Entry;
 
-  Operations(EventLoop& loop, const Clock& clock, ControlState& state);
+  Operations(TaskLoop& loop, const Clock& clock, ControlState& state, uint64_t seed);
   Status Store(const OperationRecord& record);
   void ScheduleDispatch();
   /// Creates the tasks that are due, destroys the finished ones, and deletes expired records.
   void Dispatch();
   void DeleteExpired();
 
-  EventLoop& loop_;
+  TaskLoop& loop_;
   const Clock& clock_;
   ControlState& state_;
+  SeededRandom random_;
   std::map<std::string, Factory> factories_;
   std::map<std::string, std::unique_ptr<Entry>> entries_;  // By ID.
   std::function<void(const OperationRecord&)> observer_;
   bool suspended_ = false;
-  EventLoop::Watch dispatch_;
-  EventLoop::Watch expiry_;
+  TaskLoop::Timer dispatch_;
+  TaskLoop::Timer expiry_;
 };
 
 }  // namespace sixfold::control

@@ -1,0 +1,79 @@
+#include "core/control/fleet/lifecycle/cluster_fleet.h"
+
+#include <algorithm>
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kReconcileIntervalUs = 20'000;
+constexpr uint64_t kSettledIntervalUs = 1'000'000;  // A change in the store causes a poll at once.
+constexpr size_t kMaxRemovalWarnings = 100;
+
+}  // namespace
+
+ClusterFleet::ClusterFleet(TaskLoop& loop, const Clock& clock, StoreReplica& store,
+                           std::string host)
+    : loop_(loop), clock_(clock), store_(store), host_(std::move(host)) {
+  store_.Watch(kSpecPrefix, [this] { SchedulePoll(0); });
+  SchedulePoll(0);
+}
+
+void ClusterFleet::SchedulePoll(uint64_t delay_us) {
+  poll_ = loop_.After(delay_us, [this] { Poll(); });
+}
+
+void ClusterFleet::Poll() {
+  RetireReconcilers();
+  for (const auto& [id, record] : catalog_.records()) {
+    if (stopping_) break;
+    auto& reconciler = reconcilers_[id];
+    if (reconciler == nullptr)
+      reconciler = std::make_unique<ClusterReconciler>(*this, record, OpenLocal(record));
+    if (reconciler->volume() != record.volume) continue;  // Its predecessor is still stopping.
+    reconciler->Poll(record);
+    if (const std::string warning = reconciler->local().RemovalWarning(); !warning.empty()) {
+      if (removal_warnings_.size() == kMaxRemovalWarnings) removal_warnings_.clear();
+      removal_warnings_[record.volume] = warning;
+    }
+  }
+  const bool settled =
+      std::ranges::all_of(reconcilers_, [](const auto& entry) { return entry.second->settled(); });
+  if (!reconcilers_.empty())
+    return SchedulePoll(settled ? kSettledIntervalUs : kReconcileIntervalUs);
+  if (stopped_) std::exchange(stopped_, nullptr)();
+}
+
+void ClusterFleet::RetireReconcilers() {
+  std::erase_if(reconcilers_, [this](const auto& entry) {
+    const auto& [id, reconciler] = entry;
+    if (!stopping_ && catalog_.Find(id, reconciler->volume()) != nullptr) return false;
+    return reconciler->PollShutdown();
+  });
+}
+
+void ClusterFleet::Stop(std::function<void()> done) {
+  stopping_ = true;
+  stopped_ = std::move(done);
+  SchedulePoll(0);
+}
+
+void ClusterFleet::KillAll() {
+  for (const auto& [id, reconciler] : reconcilers_) reconciler->local().KillAll();
+}
+
+OperationProgress ClusterFleet::ProgressOf(const std::string& id) const {
+  const auto found = reconcilers_.find(id);
+  return found == reconcilers_.end() ? OperationProgress() : found->second->progress();
+}
+
+std::string ClusterFleet::TakeRemovalWarning(const std::string& volume) {
+  const auto entry = removal_warnings_.extract(volume);
+  return entry.empty() ? "" : entry.mapped();
+}
+
+LocalCluster* ClusterFleet::FindLocal(const std::string& id) const {
+  const auto found = reconcilers_.find(id);
+  return found == reconcilers_.end() ? nullptr : &found->second->local();
+}
+
+}  // namespace sixfold::control

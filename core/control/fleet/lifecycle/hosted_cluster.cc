@@ -1,0 +1,165 @@
+#include "core/control/fleet/lifecycle/hosted_cluster.h"
+
+#include <fmt/ranges.h>
+
+#include "core/base/disk/file_system.h"
+#include "core/base/disk/text_file.h"
+#include "core/base/log.h"
+#include "core/control/cluster/encryption/cluster_keys.h"
+#include "core/control/fleet/lifecycle/cluster_directories.h"
+#include "core/control/host/supervisor/supervisor.h"
+#include "core/control/store/operations/backup_jobs.h"
+#include "core/control/store/state/preflight.h"
+
+namespace sixfold::control {
+
+StatusOr<DataDirState> HostedCluster::InspectDataDir() const {
+  const std::string directory = RuntimeDataDir(owner_, id_);
+  if (HoldsOtherVolume(owner_, id_, volume_))
+    return AlreadyExists("{} belongs to an earlier cluster with this ID; move it away", directory);
+  ASSIGN_OR_RETURN(const bool exists, PathExists(directory));
+  if (!exists) return DataDirState::kAbsent;
+  ASSIGN_OR_RETURN(const bool used, PathExists(directory + "/format"));
+  return used ? DataDirState::kUsed : DataDirState::kNew;
+}
+
+bool HostedCluster::HasConfig() const {
+  return ReadTextFile(RuntimeConfigFile(owner_, id_))
+      .value_or("")
+      .starts_with(kGeneratedFileHeader);
+}
+
+Status HostedCluster::WriteConfig(const DefinedCluster& cluster) {
+  const Status present = LoadRuntimeConfig(owner_, id_).status();
+  if (absl::IsFailedPrecondition(present)) return present;
+  if (absl::IsNotFound(present))
+    return CreateRuntimeDataDir(owner_, cluster.config, volume_, cluster.text);
+  return UpdateTextFile(RuntimeConfigFile(owner_, id_), cluster.text);
+}
+
+StatusOr<bool> HostedCluster::StartWork(MountWork work, const ClusterRecord& record) {
+  if (work == MountWork::kRemove) return StartRemoval(record.has_run);
+  ASSIGN_OR_RETURN(const SpecCatalog::Cluster defined, context_.specs.Find(id_));
+  const ClusterConfig& cluster = defined->config;
+  if (work == MountWork::kCheck) {
+    // The source may have been deleted while this host was down.
+    const auto source = context_.specs.Find(record.source);
+    work_.Start(
+        std::bind_front(CheckNewDirectories, source.ok() ? (*source)->config : owner_, cluster));
+    return true;
+  }
+  const bool shares_files = !record.clone_group.empty() && record.state == ClusterState::kCreating;
+  ASSIGN_OR_RETURN(const bool unlocked,
+                   context_.keys.PollUnlock(cluster, volume_, shares_files ? record.source : ""));
+  if (!unlocked) return false;
+  work_.Start([cluster, work, protect = context_.keys.DirectoryProtection(cluster)] {
+    if (work == MountWork::kRecreate) RETURN_IF_ERROR(RemoveCopyDirectories(cluster));
+    RETURN_IF_ERROR(CreateCopyDirectories(cluster));
+    return protect();
+  });
+  return true;
+}
+
+StatusOr<bool> HostedCluster::StartRemoval(bool has_run) {
+  if (purge_ != nullptr && !purged_) return false;
+  const auto file = LoadRuntimeConfig(owner_, id_);
+  if (absl::IsNotFound(file.status())) {
+    work_.Start(std::bind_front(RemoveRuntimeDataDir, owner_, id_));
+    return true;
+  }
+  RETURN_IF_ERROR(file.status());
+  const ClusterConfig& cluster = file->clusters.front();
+  if (!TryUnlock(cluster, ClusterState::kDeleting)) return false;
+  if (!purged_ && has_run && cluster.backup.enabled()) {
+    StartPurge(cluster);
+    return false;
+  }
+  work_.Start([cluster, owner = owner_, hidden = hidden_] {
+    *hidden = DirectoriesOnEmptyMounts(owner, cluster);
+    RETURN_IF_ERROR(RemoveCopyDirectories(cluster));
+    return RemoveRuntimeDataDir(owner, cluster.id);
+  });
+  return true;
+}
+
+void HostedCluster::StartPurge(const ClusterConfig& cluster) {
+  // An interrupted removal may have deleted the directories for the job's log and lock.
+  CheckDataDir(cluster).IgnoreError();
+  // Naming the volume protects the backups of earlier clusters that had the same ID.
+  const nlohmann::json request{{"job", "purge"}, {"volume", volume_}};
+  purge_ = std::make_unique<Job>(
+      context_.loop,
+      BackupJobSpec(context_.program_dir, cluster, RuntimeConfigFile(owner_, id_),
+                    FormatJson(request), "purge"),
+      nullptr, [this, url = cluster.backup.url](const StatusOr<std::string>& result) {
+        purged_ = true;
+        if (result.ok()) return;
+        warning_ = fmt::format("the continuous backup of volume {} remains in {}: {}", volume_, url,
+                               MessageOf(result.status()));
+        log::Warning("cluster {}: {}", id_, warning_);
+      });
+}
+
+std::string HostedCluster::RemovalWarning() const {
+  if (work_.active() || hidden_->empty()) return warning_;
+  return fmt::format(
+      "{}{}data may remain on disks that are not mounted; after mounting them, remove {}", warning_,
+      warning_.empty() ? "" : "; ", fmt::join(*hidden_, " and "));
+}
+
+StatusOr<bool> HostedCluster::PollRunning(const DefinedCluster& cluster,
+                                          const RuntimeStart& start) {
+  if (phase_ == Phase::kRunning && accepts_clients_ == start.accept_clients) return true;
+  unlock_ended_in_.reset();
+  if (cluster_ == nullptr) {
+    ASSIGN_OR_RETURN(const bool unlocked, context_.keys.PollUnlock(cluster.config, volume_, ""));
+    if (!unlocked) return false;
+  }
+  // Adopted processes may have clients, so they are adopted only if clients are welcome.
+  if (phase_ != Phase::kUnknown || !start.accept_clients) {
+    ASSIGN_OR_RETURN(const bool stopped, PollStopped());
+    if (!stopped) return false;
+  }
+  RETURN_IF_ERROR(LoadRuntimeConfig(owner_, id_, MissingPassword::kRefuse).status());
+  ASSIGN_OR_RETURN(cluster_, start_(cluster, start));
+  accepts_clients_ = start.accept_clients;
+  phase_ = Phase::kRunning;
+  return true;
+}
+
+StatusOr<bool> HostedCluster::PollStopped() {
+  if (phase_ == Phase::kRunning) {
+    phase_ = Phase::kStopping;
+    cluster_->Stop([this] { phase_ = Phase::kExited; });
+  } else if (phase_ == Phase::kExited) {
+    // A cluster that stops during its start has not adopted all processes, so they are checked.
+    cluster_.reset();
+    phase_ = Phase::kUnknown;
+  }
+  if (phase_ != Phase::kUnknown) return phase_ == Phase::kStopped;
+  const auto file = LoadRuntimeConfig(owner_, id_);
+  if (!absl::IsNotFound(file.status())) {
+    RETURN_IF_ERROR(file.status());
+    ASSIGN_OR_RETURN(const bool ended, KillLeftoverProcesses(file->clusters.front()));
+    if (!ended) return false;
+  }
+  phase_ = Phase::kStopped;
+  return true;
+}
+
+void HostedCluster::KillAll() {
+  if (cluster_ != nullptr) cluster_->supervisor().processes().KillAll();
+}
+
+bool HostedCluster::PollAtRest(const DefinedCluster& cluster) {
+  mounts_.Poll(cluster, context_.clock.MonotonicMillis());
+  return TryUnlock(cluster.config, ClusterState::kStopped);
+}
+
+bool HostedCluster::TryUnlock(const ClusterConfig& cluster, ClusterState state) {
+  if (unlock_ended_in_ != state && context_.keys.PollUnlockIfLocked(cluster, volume_))
+    unlock_ended_in_ = state;
+  return unlock_ended_in_ == state;
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,84 @@
+// HostedCluster implements LocalCluster with the directories of cluster_directories.h and a
+// ManagedCluster. Every step can be repeated after a crash.
+//
+// A removal keeps the snapshots. A backup location that cannot be reached, or a disk that is not
+// mounted, does not prevent it, but causes a warning.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/runtime/blocking_call.h"
+#include "core/base/status.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/control/fleet/lifecycle/cluster_record.h"
+#include "core/control/fleet/lifecycle/local_cluster.h"
+#include "core/control/fleet/lifecycle/managed_cluster.h"
+#include "core/control/store/operations/job.h"
+#include "core/control/store/spec/mount_specs.h"
+#include "core/control/store/spec/stored_spec.h"
+
+namespace sixfold::control {
+
+class HostedCluster final : public LocalCluster {
+ public:
+  /// `owner` is the file-defined cluster. It and `context` must outlive the object.
+  HostedCluster(const DeploymentContext& context, const ClusterConfig& owner,
+                const ClusterRecord& record, StartCluster start)
+      : context_(context),
+        owner_(owner),
+        id_(record.id),
+        volume_(record.volume),
+        start_(std::move(start)) {}
+
+  StatusOr<DataDirState> InspectDataDir() const override;
+  bool HasConfig() const override;
+  Status WriteConfig(const DefinedCluster& cluster) override;
+  StatusOr<bool> StartWork(MountWork work, const ClusterRecord& record) override;
+  StatusOr<bool> PollWork() override { return work_.Poll(); }
+  std::string RemovalWarning() const override;
+  StatusOr<bool> PollRunning(const DefinedCluster& cluster, const RuntimeStart& start) override;
+  StatusOr<bool> PollStopped() override;
+  bool PollAtRest(const DefinedCluster& cluster) override;
+  void KillAll() override;
+  ManagedCluster* running() const override {
+    return phase_ == Phase::kRunning ? cluster_.get() : nullptr;
+  }
+
+ private:
+  enum class Phase {
+    kUnknown,  // Processes of an earlier sixfoldd may be running.
+    kRunning,
+    kStopping,
+    kExited,  // The processes have exited, but callbacks may still refer to the cluster.
+    kStopped,
+  };
+  using Paths = std::vector<std::string>;
+
+  StatusOr<bool> StartRemoval(bool has_run);
+  void StartPurge(const ClusterConfig& cluster);
+  /// Tries once in each state to unlock the directories of a cluster that does not run, which its
+  /// backup jobs and its logs need. Returns true once the attempt has ended, even if it has failed.
+  bool TryUnlock(const ClusterConfig& cluster, ClusterState state);
+
+  const DeploymentContext& context_;
+  const ClusterConfig& owner_;
+  const std::string id_;
+  const std::string volume_;
+  const StartCluster start_;
+  Phase phase_ = Phase::kUnknown;
+  bool accepts_clients_ = false;
+  std::unique_ptr<ManagedCluster> cluster_;
+  MountKeeper mounts_{owner_};  // A running cluster has its own.
+  std::optional<ClusterState> unlock_ended_in_;
+  BlockingCall work_;
+  std::unique_ptr<Job> purge_;
+  bool purged_ = false;
+  std::string warning_;  // The reason why the backup remains.
+  /// The directories on disks that are not mounted. They belong to `work_` while it is active.
+  const std::shared_ptr<Paths> hidden_ = std::make_shared<Paths>();
+};
+
+}  // namespace sixfold::control
