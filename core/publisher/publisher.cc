@@ -78,9 +78,7 @@ void Publisher::WriteStatus() {
   if (statuses == written_) return;
   // A failed write is repeated by the next call. The channels log it, because they cannot save
   // their cursors either.
-  if (ReplaceFile(control::PublishingStatusFile(context_.config),
-                  control::EncodeChannelStatuses(statuses))
-          .ok())
+  if (ReplaceFile(control::PublishingStatusFile(context_.config), EncodeStruct(statuses)).ok())
     written_ = std::move(statuses);
 }
 

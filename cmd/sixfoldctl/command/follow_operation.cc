@@ -92,7 +92,7 @@ StatusOr<OperationRecord> FollowOperation(const ClusterConfig& cluster, Operatio
 
 int ReportOperation(const OperationRecord& operation, bool as_json,
                     const DescribeResult& describe) {
-  if (as_json) PrintJson(ParseJsonText<nlohmann::ordered_json>(EncodeOperation(operation)));
+  if (as_json) PrintJson(nlohmann::ordered_json(operation));
   if (!operation.error.ok()) return ReportFailure(MessageOf(operation.error));
   if (!as_json) fmt::print("{}\n", describe(operation.result));
   return 0;
@@ -103,9 +103,7 @@ int RunOperation(const ClusterConfig& cluster, const ApiRequest& request,
   const auto started = RequestOperation(cluster, request);
   if (!started.ok()) return ReportFailure(MessageOf(started.status()));
   if (options.no_wait)
-    return ReportSuccess(options.as_json,
-                         ParseJsonText<nlohmann::ordered_json>(EncodeOperation(*started)),
-                         started->id);
+    return ReportSuccess(options.as_json, nlohmann::ordered_json(*started), started->id);
   const auto finished = FollowOperation(cluster, *started);
   if (!finished.ok()) return ReportFailure(MessageOf(finished.status()));
   return ReportOperation(*finished, options.as_json, describe);

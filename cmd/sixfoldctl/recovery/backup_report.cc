@@ -13,7 +13,8 @@ namespace {
 using ReportRows = std::vector<std::vector<std::string>>;
 
 StatusOr<BackupStatus> BackupStatusIn(const std::string& response) {
-  return ParseBackupStatus(FormatJson(ParseJsonText(response)["backup"]));
+  return ParseStruct<BackupStatus>(FormatJson(ParseJsonText(response)["backup"]),
+                                   "the status of the backup");
 }
 
 std::string RestorableTimesText(const BackupStatus& status) {

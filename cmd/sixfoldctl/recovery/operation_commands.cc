@@ -72,8 +72,7 @@ int CancelAndFollow(const ClusterConfig& cluster, const std::string& id,
   if (record->finished() && record->state != OperationState::kCancelled)
     return ReportFailure(
         fmt::format("operation {} {} before it could be cancelled", id, ToString(record->state)));
-  return ReportSuccess(options.as_json,
-                       ParseJsonText<nlohmann::ordered_json>(EncodeOperation(*record)),
+  return ReportSuccess(options.as_json, nlohmann::ordered_json(*record),
                        fmt::format("operation {} is {}", id, ToString(record->state)));
 }
 

@@ -1,6 +1,7 @@
 #include "core/control/api/api_exchange.h"
 
 #include "core/base/json_text.h"
+#include "core/control/cluster/pause/pause_controller.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"
 
 namespace sixfold::control {
@@ -15,9 +16,16 @@ void SendError(const ApiReply& reply, const Status& status) {
   SendError(reply, HttpStatusOf(status), MessageOf(status));
 }
 
-void SendOperation(const ApiReply& reply, const StatusOr<OperationRecord>& operation) {
-  if (!operation.ok()) return SendError(reply, operation.status());
-  reply(200, fmt::format(R"({{"ok":true,"operation":{}}})", EncodeOperation(*operation)));
+void SendOk(const ApiReply& reply, const OrderedJson& members) {
+  OrderedJson json{{"ok", true}};
+  json.update(members);
+  reply(200, Serialize(json));
+}
+
+ResultCallback<std::string> DocumentReply(const Exchange& call, const char* key) {
+  return RenderedReply(call, [key](const std::string& text) {
+    return OrderedJson{{key, ParseJsonText<OrderedJson>(text)}};
+  });
 }
 
 ResultCallback<std::string> DocumentReply(const Exchange& call) {
@@ -48,16 +56,12 @@ OrderedJson ChangeSummaryJson(const ChangeSummary& summary) {
 }
 
 ResultCallback<ChangeSummary> ChangeReply(const Exchange& call) {
-  return [reply = call.reply](const StatusOr<ChangeSummary>& summary) {
-    if (!summary.ok()) return SendError(reply, summary.status());
-    reply(200, Serialize(ChangeSummaryJson(*summary)));
-  };
+  return RenderedReply(call, ChangeSummaryJson);
 }
 
-StatusCallback StatusReply(const Exchange& call) {
-  return [reply = call.reply](const Status& status) {
-    if (!status.ok()) return SendError(reply, status);
-    reply(200, Serialize({{"ok", true}}));
+StatusCallback StatusReply(const Exchange& call, OrderedJson members) {
+  return [reply = call.reply, members](const Status& status) {
+    status.ok() ? SendOk(reply, members) : SendError(reply, status);
   };
 }
 
@@ -65,6 +69,26 @@ std::optional<std::string> QueryText(const Exchange& call, std::string_view key)
   const auto found = call.request.query.find(std::string(key));
   if (found == call.request.query.end()) return std::nullopt;
   return found->second;
+}
+
+bool HasFlag(const Exchange& call, const char* key) {
+  return call.body.value(key, QueryText(call, key) == "true");
+}
+
+void HandleWhenRunning(Exchange& call, void (*handle)(Exchange& call)) {
+  PauseController& pause = *call.features.pause;
+  const auto hold = std::make_shared<PauseController::Hold>(pause.KeepRunning());
+  const ApiReply reply = [hold, reply = call.reply](int http_status, const std::string& body) {
+    hold->reset();
+    reply(http_status, body);
+  };
+  pause.WhenRunning(fmt::format("the request {} {}", call.request.method, call.request.path),
+                    [call, request = call.request, reply, handle](const Status& resumed) {
+                      if (!resumed.ok()) return SendError(reply, resumed);
+                      Exchange later{call.service, call.features, call.tokens, call.clock,
+                                     request,      reply,         call.name,   call.body};
+                      CallHandler(later, handle);
+                    });
 }
 
 }  // namespace sixfold::control

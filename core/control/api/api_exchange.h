@@ -1,18 +1,17 @@
 // Declares what the files that implement NativeApi's routes share. A feature puts its handlers and
 // its table of routes into a file in routes/, declares the table here, and lists it in
-// native_api.cc. A route is refused until permissions.cc declares its role. Only the source files
+// native_api.cc. Only the source files
 // here and in routes/ include this header.
 //
 // A handler may let nlohmann::json throw for a member of the wrong type, which NativeApi reports as
 // status 400. A callback that runs later must not throw, and must copy `reply`.
 #pragma once
 
-#include <nlohmann/json.hpp>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 
+#include "core/base/json_struct.h"
 #include "core/control/api/native_api.h"
 #include "core/control/host/supervisor/callbacks.h"
 #include "core/control/store/operations/operation_record.h"
@@ -35,8 +34,17 @@ struct Exchange {
   OrderedJson body;
 };
 
+/// What a handler needs in addition to the caller's role.
+enum class RouteNeed {
+  kNothing,
+  kProcesses,    // A paused cluster resumes. For changes of the spec, Reconfigurer decides that.
+  kDeployment,   // The features that a run-time cluster lacks.
+  kCredentials,  // The access keys and secrets, to which other clusters' tokens give no access.
+};
+
 struct RouteHandler : ApiRoute {
   void (*handle)(Exchange& call);
+  RouteNeed need = RouteNeed::kNothing;
 };
 
 /// Serializes JSON. Invalid UTF-8, which the configuration file or a client can supply, is
@@ -44,42 +52,45 @@ struct RouteHandler : ApiRoute {
 std::string Serialize(const OrderedJson& json);
 void SendError(const ApiReply& reply, int http_status, std::string_view text);
 void SendError(const ApiReply& reply, const Status& status);
-/// Sends {"ok": true, "operation": ...}, the response to a request that starts an operation.
-void SendOperation(const ApiReply& reply, const StatusOr<OperationRecord>& operation);
+/// Sends {"ok": true} with additional members.
+void SendOk(const ApiReply& reply, const OrderedJson& members = OrderedJson::object());
+/// Returns a callback that takes a StatusOr. It sends the error, or the members that `render` makes
+/// of the value.
+auto RenderedReply(const Exchange& call, auto render) {
+  return [reply = call.reply, render](const auto& result) {
+    result.ok() ? SendOk(reply, render(*result)) : SendError(reply, result.status());
+  };
+}
+/// Returns a callback that takes a StatusOr. It sends the error, or the value as the member `key`.
+inline auto MemberReply(const Exchange& call, const char* key) {
+  return RenderedReply(call, [key](const auto& value) { return OrderedJson{{key, value}}; });
+}
+/// Does the same for a value that is the text of a JSON document.
+ResultCallback<std::string> DocumentReply(const Exchange& call, const char* key);
+inline auto OperationReply(const Exchange& call) { return MemberReply(call, "operation"); }
 /// Returns a callback that sends a JSON document or an error.
 ResultCallback<std::string> DocumentReply(const Exchange& call);
 OrderedJson ChangeSummaryJson(const ChangeSummary& summary);
 /// Returns a callback that sends the outcome of a configuration change.
 ResultCallback<ChangeSummary> ChangeReply(const Exchange& call);
-/// Returns a callback that sends {"ok": true} or an error.
-StatusCallback StatusReply(const Exchange& call);
+/// Returns a callback that sends {"ok": true} with `members`, or an error.
+StatusCallback StatusReply(const Exchange& call, OrderedJson members = OrderedJson::object());
 /// Returns a query parameter.
 std::optional<std::string> QueryText(const Exchange& call, std::string_view key);
+/// Returns a flag of the body or the query, because many clients cannot send a body with DELETE.
+bool HasFlag(const Exchange& call, const char* key);
 
 /// Calls a handler, and sends status 400 if a member of the body has the wrong type.
 void CallHandler(Exchange& call, void (*handle)(Exchange& call));
-/// Returns true if a paused cluster must resume before the route's handler is called.
-bool NeedsRunningCluster(const ApiRoute& route);
 /// Resumes the cluster if it is paused, calls the handler, and prevents a pause until its response.
 void HandleWhenRunning(Exchange& call, void (*handle)(Exchange& call));
 
-std::span<const RouteHandler> PauseRoutes();
-std::span<const RouteHandler> PublishingRoutes();
-std::span<const RouteHandler> AnnotationRoutes();
-std::span<const RouteHandler> BacktrackRoutes();
-std::span<const RouteHandler> ReferenceRoutes();
-std::span<const RouteHandler> ClusterRoutes();
-std::span<const RouteHandler> ConfigurationRoutes();
-std::span<const RouteHandler> BackupRoutes();
-std::span<const RouteHandler> CredentialRoutes();
-std::span<const RouteHandler> DiskRoutes();
-std::span<const RouteHandler> EncryptionRoutes();
-std::span<const RouteHandler> GlobalRoutes();
-std::span<const RouteHandler> HostRoutes();
-std::span<const RouteHandler> MeteringRoutes();
-std::span<const RouteHandler> EventRoutes();
-std::span<const RouteHandler> OperationRoutes();
-std::span<const RouteHandler> UpgradeRoutes();
-std::span<const RouteHandler> ParameterGroupRoutes();
+std::vector<RouteHandler> MonitoringRoutes();
+std::vector<RouteHandler> CredentialRoutes();
+std::vector<RouteHandler> ConfigurationRoutes();
+std::vector<RouteHandler> ResourceRoutes();
+std::vector<RouteHandler> BackupRoutes();
+std::vector<RouteHandler> ClusterRoutes();
+std::vector<RouteHandler> HostRoutes();
 
 }  // namespace sixfold::control

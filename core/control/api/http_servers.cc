@@ -7,6 +7,7 @@
 #include "core/control/api/api_exchange.h"
 #include "core/control/api/console/console_files.h"
 #include "core/control/host/access/admin_audit_log.h"
+#include "core/control/store/state/control_state.h"
 #include "core/protocol/key_pair.h"
 
 namespace sixfold::control {
@@ -135,21 +136,18 @@ void HttpServers::Dispatch(const ApiRequest& request, const ApiReply& reply) con
 void HttpServers::OnConsole(ApiRequest request, const ApiReply& reply) {
   if (request.method == "GET")
     if (const auto file = ConsoleFile(request.path)) return reply(200, std::string(*file));
-  const auto refuse = [&reply](int http_status, std::string_view text) {
-    reply(http_status, FormatJson(nlohmann::json{{"ok", false}, {"error", text}}));
-  };
   request.role = tokens_->Check(request.token, clock_.WallMicros() / 1'000'000);
   if (request.role != ApiRole::kUnauthenticated) {
     request.caller = fmt::format("token {} ({})", TokenIdOf(request.token), NameOf(request.role));
     return Dispatch(request, reply);
   }
   if (invalid_tokens_.Exceeded(request.address, clock_.MonotonicMillis()))
-    return refuse(429,
-                  "too many invalid tokens from this address; `sixfoldctl console` issues one");
+    return SendError(reply, 429,
+                     "too many invalid tokens from this address; `sixfoldctl console` issues one");
   if (!request.token.empty()) invalid_tokens_.Count(request.address);
-  refuse(401,
-         "expected a valid token in the header \"Authorization: Bearer <token>\"; `sixfoldctl "
-         "console` issues one");
+  SendError(reply, 401,
+            "expected a valid token in the header \"Authorization: Bearer <token>\"; `sixfoldctl "
+            "console` issues one");
 }
 
 }  // namespace sixfold::control

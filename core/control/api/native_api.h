@@ -81,7 +81,7 @@ class NativeApi {
   /// Handles a request whose role is already established. `reply` runs once, possibly later.
   void Handle(const ApiRequest& request, const ApiReply& reply);
 
-  /// Returns all routes, which permissions.cc must declare and docs/openapi.yaml must describe.
+  /// Returns all routes, which docs/openapi.yaml must describe.
   static std::vector<ApiRoute> Routes();
 
  private:

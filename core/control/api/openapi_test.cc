@@ -6,6 +6,7 @@
 
 #include "core/cluster/config/serverless_config.h"
 #include "core/cluster/config/size_class.h"
+#include "core/control/api/native_api.h"
 #include "core/control/api/openapi_text.h"
 #include "core/control/api/permissions.h"
 
@@ -30,6 +31,8 @@ void AddDescribedRoles(const std::string& route, const YAML::Node& operation,
 
 TEST(OpenApi, DescribesExactlyTheDeclaredPermissions) {
   std::set<std::string> declared, described;
+  for (const ApiRoute& route : NativeApi::Routes())
+    declared.insert(fmt::format("{} {} for {}s", route.method, route.path, NameOf(route.role)));
   for (const Permission& row : Permissions()) {
     const std::string_view condition = row.query.empty() ? row.command : row.query;
     if (row.role == kNoRole) continue;

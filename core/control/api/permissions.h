@@ -1,12 +1,12 @@
-// Declares the role that each request of the native API requires. One table, in permissions.cc, has
-// every route and every command that a route forwards to another process. NativeApi consults it
-// before it calls a handler, and the actions of the RDS API call NativeApi with the role of their
-// access key.
+// Checks the role that each request of the native API requires. Each route declares a role. The
+// table in permissions.cc adds those of query parameters, and of the commands that a route forwards
+// to another process. NativeApi checks both before it calls a handler, and the actions of the RDS
+// API call NativeApi with the role of their access key.
 //
 // Invariants:
-//  1. A route, a forwarded command or an argument of such a command that the table does not list is
-//     refused, whatever the caller's role.
-//  2. A request needs the roles of all rows that apply to it.
+//  1. A route without a role is refused, whatever the caller's role. So is a forwarded command, or
+//     an argument of one, that the table does not list.
+//  2. A request needs the role of its route and those of all rows that apply to it.
 //  3. Handlers do not examine the caller's role.
 #pragma once
 
@@ -20,15 +20,18 @@
 
 namespace sixfold::control {
 
-struct ApiRoute {
-  std::string_view method;
-  std::string_view path;  // A "*" matches one path segment.
-
-  bool operator==(const ApiRoute&) const = default;
-};
-
 /// As a requirement, this value admits no caller. A role that is left unset has this value.
 inline constexpr ApiRole kNoRole = ApiRole::kUnauthenticated;
+
+struct ApiRoute {
+  std::string_view method;
+  std::string_view path;   // A "*" matches one path segment.
+  ApiRole role = kNoRole;  // The lowest role that may make the request.
+
+  bool operator==(const ApiRoute& other) const {
+    return method == other.method && path == other.path;
+  }
+};
 
 /// Is one row of the table.
 struct Permission {

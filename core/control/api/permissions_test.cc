@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <set>
 
 #include "core/cluster/topology/storage_commands.h"
@@ -19,15 +20,15 @@ bool MaySendToStorage(ApiRole role, std::string_view command,
 }
 
 TEST(Permissions, EveryRouteDeclaresOneRole) {
-  std::multiset<std::string> served, declared;
-  for (const ApiRoute& route : NativeApi::Routes())
-    served.insert(fmt::format("{} {}", route.method, route.path));
-  for (const Permission& row : Permissions()) {
-    const std::string route = fmt::format("{} {}", row.method, row.path);
-    EXPECT_EQ(served.count(route), 1u) << route;
-    if (row.query.empty() && row.command.empty() && row.role != kNoRole) declared.insert(route);
+  const std::vector<ApiRoute> routes = NativeApi::Routes();
+  for (const ApiRoute& route : routes) {
+    EXPECT_NE(route.role, kNoRole) << route.path;
+    EXPECT_EQ(std::ranges::count(routes, route), 1) << route.path;
   }
-  EXPECT_THAT(declared, testing::ContainerEq(served));
+  for (const Permission& row : Permissions()) {
+    EXPECT_EQ(std::ranges::count(routes, row.route()), 1) << row.path;
+    EXPECT_NE(row.query.empty(), row.command.empty()) << row.path;
+  }
 }
 
 TEST(Permissions, EveryCommandOfTheStorageDaemonIsDeclaredOnce) {
@@ -40,7 +41,7 @@ TEST(Permissions, EveryCommandOfTheStorageDaemonIsDeclaredOnce) {
 }
 
 TEST(Permissions, AnythingUndeclaredIsRefusedEvenToAnAdministrator) {
-  EXPECT_TRUE(AuthorizeRoute(ApiRole::kAdmin, {"GET", "/v1/status"}, {}).ok());
+  EXPECT_TRUE(AuthorizeRoute(ApiRole::kAdmin, {"GET", "/v1/status", ApiRole::kViewer}, {}).ok());
   EXPECT_FALSE(AuthorizeRoute(ApiRole::kAdmin, {"PUT", "/v1/status"}, {}).ok());
   EXPECT_FALSE(AuthorizeRoute(ApiRole::kAdmin, {"GET", "/v1/new"}, {}).ok());
   EXPECT_TRUE(MaySendToStorage(ApiRole::kAdmin, "checkpoint"));
@@ -57,7 +58,7 @@ TEST(Permissions, ARequestHasNoRoleUntilOneIsEstablished) {
 }
 
 TEST(Permissions, AParameterOrACommandCanRequireAHigherRole) {
-  constexpr ApiRoute kLoad{"GET", "/v1/load"};
+  constexpr ApiRoute kLoad{"GET", "/v1/load", ApiRole::kViewer};
   EXPECT_TRUE(AuthorizeRoute(ApiRole::kViewer, kLoad, {{"by", "user"}, {"user", "text"}}).ok());
   EXPECT_FALSE(AuthorizeRoute(ApiRole::kViewer, kLoad, {{"by", "text"}}).ok());
   EXPECT_FALSE(AuthorizeRoute(ApiRole::kViewer, kLoad, {{"text", ""}}).ok());

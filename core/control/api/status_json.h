@@ -1,15 +1,14 @@
 // Renders a cluster's description for the native API.
 #pragma once
 
-#include <string>
-
+#include "core/base/json_struct.h"
 #include "core/control/cluster/view/cluster_description.h"
 
 namespace sixfold::control {
 
 /// Returns the response to `GET /v1/status` (docs/openapi.yaml).
-std::string StatusJson(const ClusterDescription& cluster);
+nlohmann::ordered_json StatusJson(const ClusterDescription& cluster);
 /// Renders the capacity range and the resources of each instance, for GET /v1/serverless.
-std::string ServerlessJson(const ClusterDescription& cluster);
+nlohmann::ordered_json ServerlessJson(const ClusterDescription& cluster);
 
 }  // namespace sixfold::control

@@ -1,25 +1,59 @@
-// The routes for the continuous backup and for snapshots.
-#include "core/base/json_text.h"
+// The routes of the continuous backup, snapshots and backtracks.
+#include "core/base/utc_time.h"
 #include "core/control/api/api_exchange.h"
+#include "core/control/cluster/backtrack/backtracks.h"
 #include "core/control/cluster/backup/backup_service.h"
-#include "core/control/cluster/service/unfinished_snapshots.h"
+#include "core/control/cluster/pause/pause_controller.h"
 #include "core/control/fleet/lifecycle/cluster_lifecycle.h"
 
 namespace sixfold::control {
 namespace {
 
 void ShowBackup(Exchange& call) {
-  call.reply(200, fmt::format(R"({{"ok":true,"backup":{}}})",
-                              EncodeBackupStatus(call.features.backup->DescribeBackup())));
+  SendOk(call.reply, {{"backup", call.features.backup->DescribeBackup()}});
 }
 
-void VerifyBackup(Exchange& call) {
-  SendOperation(call.reply, call.features.backup->VerifyBackup());
-}
+void VerifyBackup(Exchange& call) { OperationReply(call)(call.features.backup->VerifyBackup()); }
 
 void ClaimBackup(Exchange& call) {
-  SendOperation(call.reply,
-                call.features.backup->ClaimBackup(QueryText(call, "from").value_or("")));
+  OperationReply(call)(call.features.backup->ClaimBackup(QueryText(call, "from").value_or("")));
+}
+
+/// Describes a kind of operation that creates a snapshot.
+struct SnapshotOperation {
+  const char* kind;
+  const char* name_parameter;
+  const char* state;
+};
+
+constexpr SnapshotOperation kSnapshotOperations[] = {
+    {kCreateSnapshotKind, "name", "creating"},
+    {kCopySnapshotKind, "new_name", "copying"},
+    {kDeleteClusterKind, "final_snapshot", "creating"}};
+
+void AppendUnfinishedSnapshots(const ManagedCluster* cluster, nlohmann::json& list) {
+  if (cluster == nullptr) return;
+  for (const SnapshotOperation& each : kSnapshotOperations) {
+    for (const OperationRecord& operation : cluster->operations().Unfinished(each.kind)) {
+      const auto parameters = ParseJsonText(operation.parameters);
+      const std::string name = parameters.value(each.name_parameter, "");
+      if (name.empty()) continue;
+      list.push_back({{"name", name},
+                      {"cluster", operation.cluster},
+                      {"state", each.state},
+                      {"created_us", operation.started_us},
+                      {"tags", parameters.value("tags", nlohmann::json::object())}});
+    }
+  }
+}
+
+/// Lists the snapshots that operations on this host are still creating, for all clusters.
+nlohmann::json ListUnfinishedSnapshots(const RuntimeClusters& clusters) {
+  auto list = nlohmann::json::array();
+  AppendUnfinishedSnapshots(clusters.FindRunning(clusters.owner().id), list);
+  for (const auto& [id, record] : clusters.catalog().records())
+    AppendUnfinishedSnapshots(clusters.FindRunning(id), list);
+  return list;
 }
 
 /// Lists a location. Without `with_volumes`, the response has only the snapshots.
@@ -27,37 +61,32 @@ void SendBackupListing(Exchange& call, bool with_volumes) {
   const std::string url = QueryText(call, "from").value_or("");
   // These are listed first, so that a snapshot that is finished meanwhile is in at least one list.
   ClusterLifecycle* const lifecycle = url.empty() ? call.features.lifecycle : nullptr;
-  const std::string unfinished =
-      lifecycle != nullptr ? ListUnfinishedSnapshots(lifecycle->clusters()) : "[]";
-  call.features.backup->ListBackups(
-      url, [reply = call.reply, with_volumes, unfinished](const StatusOr<std::string>& listing) {
-        if (!listing.ok()) return SendError(reply, listing.status());
-        OrderedJson json{{"ok", true}};
-        json.update(ParseJsonText<OrderedJson>(*listing));
-        json["unfinished"] = ParseJsonText<OrderedJson>(unfinished);
-        if (!with_volumes) json.erase("volumes");
-        reply(200, Serialize(json));
-      });
+  const auto unfinished =
+      lifecycle ? ListUnfinishedSnapshots(lifecycle->clusters()) : nlohmann::json::array();
+  const auto render = [with_volumes, unfinished](OrderedJson listing) {
+    listing["unfinished"] = unfinished;
+    if (!with_volumes) listing.erase("volumes");
+    return listing;
+  };
+  call.features.backup->ListBackups(url, RenderedReply(call, render));
 }
 
 void ListBackups(Exchange& call) { SendBackupListing(call, /*with_volumes=*/true); }
 void ListSnapshots(Exchange& call) { SendBackupListing(call, /*with_volumes=*/false); }
 
 void ShowSnapshot(Exchange& call) {
-  const auto send = [reply = call.reply, name = call.name](const StatusOr<std::string>& listing) {
+  const auto send = [reply = call.reply, name = call.name](StatusOr<OrderedJson> listing) {
     if (!listing.ok()) return SendError(reply, listing.status());
-    OrderedJson json = ParseJsonText<OrderedJson>(*listing);
-    for (OrderedJson& snapshot : json["snapshots"])
-      if (snapshot["name"] == name)
-        return reply(200, Serialize({{"ok", true}, {"snapshot", snapshot}}));
+    for (OrderedJson& snapshot : (*listing)["snapshots"])
+      if (snapshot["name"] == name) return SendOk(reply, {{"snapshot", snapshot}});
     SendError(reply, NotFound("snapshot {} does not exist; see `sixfoldctl snapshot list`", name));
   };
   call.features.backup->ListBackups("", send);
 }
 
 void CreateSnapshot(Exchange& call) {
-  SendOperation(call.reply, call.features.backup->CreateSnapshot(
-                                call.body.value("name", ""), call.body.value("tags", TextMap())));
+  OperationReply(call)(call.features.backup->CreateSnapshot(call.body.value("name", ""),
+                                                            call.body.value("tags", TextMap())));
 }
 
 void TagSnapshot(Exchange& call) {
@@ -69,11 +98,7 @@ void TagSnapshot(Exchange& call) {
     else
       set[name] = value.get<std::string>();
   }
-  call.features.backup->TagSnapshot(
-      call.name, set, remove, [reply = call.reply](const StatusOr<std::string>& snapshot) {
-        if (!snapshot.ok()) return SendError(reply, snapshot.status());
-        reply(200, fmt::format(R"({{"ok":true,"snapshot":{}}})", *snapshot));
-      });
+  call.features.backup->TagSnapshot(call.name, set, remove, DocumentReply(call, "snapshot"));
 }
 
 void CopySnapshot(Exchange& call) {
@@ -82,41 +107,77 @@ void CopySnapshot(Exchange& call) {
                                     .url = call.body.value("from", ""),
                                     .to_url = call.body.value("to", ""),
                                     .tags = call.body.value("tags", TextMap())};
-  SendOperation(call.reply, call.features.backup->CopySnapshot(request));
+  OperationReply(call)(call.features.backup->CopySnapshot(request));
 }
 
 void ExportSnapshot(Exchange& call) {
-  ExportSnapshotRequest request{
-      .name = call.name, .url = call.body.value("from", ""), .to_url = call.body.value("to", "")};
-  request.only = call.body.value("only", request.only);
-  request.compression = call.body.value("compression", request.compression);
-  request.null_text = call.body.value("null", request.null_text);
-  request.file_mib = call.body.value("file_mib", request.file_mib);
-  request.annotations = call.body.value("annotations", request.annotations);
-  SendOperation(call.reply, call.features.backup->ExportSnapshot(request));
+  auto request = call.body.get<ExportSnapshotRequest>();
+  request.name = call.name;
+  request.url = call.body.value("from", "");
+  OperationReply(call)(call.features.backup->ExportSnapshot(request));
 }
 
 void DeleteSnapshot(Exchange& call) {
   const std::string url = QueryText(call, "from").value_or("");
-  SendOperation(call.reply, call.features.backup->DeleteSnapshot(call.name, url));
+  OperationReply(call)(call.features.backup->DeleteSnapshot(call.name, url));
 }
 
-constexpr RouteHandler kBackupRoutes[] = {
-    {{"GET", "/v1/backup"}, ShowBackup},
-    {{"GET", "/v1/backup/contents"}, ListBackups},
-    {{"POST", "/v1/backup/verify"}, VerifyBackup},
-    {{"POST", "/v1/backup/claim"}, ClaimBackup},
-    {{"GET", "/v1/snapshots"}, ListSnapshots},
-    {{"POST", "/v1/snapshots"}, CreateSnapshot},
-    {{"GET", "/v1/snapshots/*"}, ShowSnapshot},
-    {{"PUT", "/v1/snapshots/*/tags"}, TagSnapshot},
-    {{"POST", "/v1/snapshots/*/copy"}, CopySnapshot},
-    {{"POST", "/v1/snapshots/*/export"}, ExportSnapshot},
-    {{"DELETE", "/v1/snapshots/*"}, DeleteSnapshot},
-};
+// Backtracks.
+
+ResultCallback<BacktrackStatus> BacktrackReply(const Exchange& call) {
+  return RenderedReply(call, [window_s = call.features.backtracks->window_s()](const auto& status) {
+    return OrderedJson{{"backtrack", BacktrackStatusJson(status, window_s, /*with_history=*/true)}};
+  });
+}
+
+void RequestBacktracks(Exchange& call) {
+  std::optional<int64_t> target_us;
+  if (const auto to = QueryText(call, "to")) {
+    const StatusOr<int64_t> parsed = ParseAbsoluteOrRelativeTime(*to, call.clock.WallMicros());
+    if (!parsed.ok()) return SendError(call.reply, parsed.status());
+    target_us = *parsed;
+  }
+  call.features.backtracks->Describe(target_us, BacktrackReply(call));
+}
+
+/// A paused cluster answers with the writer's last report if that is enough.
+void ListBacktracks(Exchange& call) {
+  if (call.features.pause->state() == PauseState::kRunning) return RequestBacktracks(call);
+  const Backtracks& backtracks = *call.features.backtracks;
+  if (QueryText(call, "to") || (!backtracks.latest() && backtracks.window_s() != 0))
+    return HandleWhenRunning(call, RequestBacktracks);
+  BacktrackReply(call)(backtracks.latest().value_or(BacktrackStatus()));
+}
+
+void StartBacktrack(Exchange& call) {
+  if (!call.body.contains("to"))
+    return SendError(call.reply, InvalidArgument("\"to\", the time to backtrack to, is required"));
+  const StatusOr<int64_t> target_us =
+      ParseAbsoluteOrRelativeTime(call.body["to"].get<std::string>(), call.clock.WallMicros());
+  if (!target_us.ok()) return SendError(call.reply, target_us.status());
+  call.features.backtracks->Start(*target_us, OperationReply(call));
+}
 
 }  // namespace
 
-std::span<const RouteHandler> BackupRoutes() { return kBackupRoutes; }
+std::vector<RouteHandler> BackupRoutes() {
+  using enum ApiRole;
+  using enum RouteNeed;
+  return {
+      {{"GET", "/v1/backup", kViewer}, ShowBackup},
+      {{"GET", "/v1/backup/contents", kViewer}, ListBackups},
+      {{"POST", "/v1/backup/verify", kOperator}, VerifyBackup, kProcesses},
+      {{"POST", "/v1/backup/claim", kAdmin}, ClaimBackup},
+      {{"GET", "/v1/snapshots", kViewer}, ListSnapshots},
+      {{"POST", "/v1/snapshots", kOperator}, CreateSnapshot, kProcesses},
+      {{"GET", "/v1/snapshots/*", kViewer}, ShowSnapshot},
+      {{"PUT", "/v1/snapshots/*/tags", kAdmin}, TagSnapshot},
+      {{"POST", "/v1/snapshots/*/copy", kAdmin}, CopySnapshot},
+      {{"POST", "/v1/snapshots/*/export", kAdmin}, ExportSnapshot},
+      {{"DELETE", "/v1/snapshots/*", kAdmin}, DeleteSnapshot},
+      {{"GET", "/v1/backtracks", kViewer}, ListBacktracks},
+      {{"POST", "/v1/backtracks", kAdmin}, StartBacktrack, kProcesses},
+  };
+}
 
 }  // namespace sixfold::control

@@ -1,39 +1,40 @@
-// The routes that create, restore, clone, stop, start and delete run-time clusters, and the one
-// that restores a table through such a cluster.
-#include "core/control/api/routes/cluster_routes.h"
-
-#include "core/base/json_text.h"
+// The routes that create, restore, clone, stop, start and delete clusters, and those of global
+// clusters and of long operations.
 #include "core/base/utc_time.h"
 #include "core/control/api/api_exchange.h"
+#include "core/control/fleet/global/global_description.h"
+#include "core/control/fleet/global/global_service.h"
 #include "core/control/fleet/lifecycle/cloned_volume.h"
 #include "core/control/fleet/table_restore/table_restores.h"
 #include "core/control/fleet/takeover/adoptions.h"
 #include "core/control/fleet/takeover/endpoint_swap.h"
+#include "core/control/store/operations/operations.h"
 
 namespace sixfold::control {
 namespace {
 
-ResultCallback<std::string> MemberReply(const Exchange& call, const char* key) {
-  return [reply = call.reply, key](const StatusOr<std::string>& value) {
-    if (!value.ok()) return SendError(reply, value.status());
-    reply(200, fmt::format(R"({{"ok":true,"{}":{}}})", key, *value));
-  };
+/// Reads the members that the requests for a new cluster share.
+NewClusterRequest NewClusterOf(const Exchange& call) {
+  NewClusterRequest request{call.body.value("id", ""), call.body.value("source", "")};
+  if (call.body.contains("deletion_protection"))
+    request.deletion_protection = call.body["deletion_protection"].get<bool>();
+  request.inherit_all = call.body.value("inherit", "all") == "all";
+  if (call.body.contains("config")) request.config = call.body["config"];
+  return request;
 }
 
 void ListClusters(Exchange& call) {
-  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
-    lifecycle->List(MemberReply(call, "clusters"));
+  call.features.lifecycle->List(DocumentReply(call, "clusters"));
 }
 
 void ShowCluster(Exchange& call) {
-  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
-    lifecycle->Describe(call.name, MemberReply(call, "cluster"));
+  call.features.lifecycle->Describe(call.name, DocumentReply(call, "cluster"));
 }
 
 /// Returns the service for a request that creates a cluster, or sends an error and returns null.
 ClusterLifecycle* LifecycleForCreation(const Exchange& call) {
   const std::string inherit = call.body.value("inherit", "all");
-  if (inherit == "all" || inherit == "storage") return LifecycleOrError(call);
+  if (inherit == "all" || inherit == "storage") return call.features.lifecycle;
   SendError(call.reply, 400, R"("inherit" must be "all" or "storage")");
   return nullptr;
 }
@@ -75,8 +76,7 @@ void RestoreTable(Exchange& call) {
                               .point = *point};
   if (call.body.contains("master_password"))
     request.master_password = call.body.value("master_password", "");
-  if (LifecycleOrError(call) != nullptr)
-    call.features.table_restores->Start(request, OperationReply(call));
+  call.features.table_restores->Start(request, OperationReply(call));
 }
 
 void CloneCluster(Exchange& call) {
@@ -87,8 +87,7 @@ void CloneCluster(Exchange& call) {
 void AdoptCluster(Exchange& call) {
   const AdoptRequest request{call.name, call.body.value("confirm", false),
                              call.body.value("without_quorum", false)};
-  if (LifecycleOrError(call) != nullptr)
-    call.features.adoptions->Adopt(request, OperationReply(call));
+  call.features.adoptions->Adopt(request, OperationReply(call));
 }
 
 void SwapClusterEndpoints(Exchange& call) {
@@ -96,13 +95,11 @@ void SwapClusterEndpoints(Exchange& call) {
 }
 
 void StopRuntimeCluster(Exchange& call) {
-  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
-    lifecycle->Stop(call.name, OperationReply(call));
+  call.features.lifecycle->Stop(call.name, OperationReply(call));
 }
 
 void StartRuntimeCluster(Exchange& call) {
-  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
-    lifecycle->Start(call.name, OperationReply(call));
+  call.features.lifecycle->Start(call.name, OperationReply(call));
 }
 
 void ModifyCluster(Exchange& call) {
@@ -111,66 +108,121 @@ void ModifyCluster(Exchange& call) {
     return SendError(call.reply, 400,
                      R"(expected {"deletion_protection": true or false, "config": {...}})");
   const NewClusterRequest values = NewClusterOf(call);
-  const auto send = [reply = call.reply](const StatusOr<ModifiedCluster>& result) {
-    if (!result.ok()) return SendError(reply, result.status());
-    OrderedJson json = ChangeSummaryJson(result->changes);
-    json["warnings"] = result->changes.warnings;
-    json["cluster"] = ParseJsonText<OrderedJson>(result->cluster);
-    reply(200, Serialize(json));
-  };
-  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
-    lifecycle->Modify({call.name, values.deletion_protection, values.config}, send);
+  const auto send = RenderedReply(call, [](const ModifiedCluster& result) {
+    OrderedJson json = ChangeSummaryJson(result.changes);
+    json["warnings"] = result.changes.warnings;
+    json["cluster"] = ParseJsonText<OrderedJson>(result.cluster);
+    return json;
+  });
+  call.features.lifecycle->Modify({call.name, values.deletion_protection, values.config}, send);
 }
 
 /// Many HTTP clients cannot send a body with DELETE, so the arguments may also be in the query.
 void DeleteCluster(Exchange& call) {
   const DeleteClusterRequest request{
       call.name, call.body.value("final_snapshot", QueryText(call, "final_snapshot").value_or("")),
-      call.body.value("skip_final_snapshot", QueryText(call, "skip_final_snapshot") == "true")};
-  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
-    lifecycle->Delete(request, OperationReply(call));
+      HasFlag(call, "skip_final_snapshot")};
+  call.features.lifecycle->Delete(request, OperationReply(call));
 }
 
-constexpr RouteHandler kClusterRoutes[] = {
-    {{"GET", "/v1/clusters"}, ListClusters},
-    {{"POST", "/v1/clusters"}, CreateCluster},
-    {{"GET", "/v1/clusters/*"}, ShowCluster},
-    {{"PUT", "/v1/clusters/*"}, ModifyCluster},
-    {{"DELETE", "/v1/clusters/*"}, DeleteCluster},
-    {{"POST", "/v1/clusters/*/stop"}, StopRuntimeCluster},
-    {{"POST", "/v1/clusters/*/start"}, StartRuntimeCluster},
-    {{"POST", "/v1/clusters/*/adopt"}, AdoptCluster},
-    {{"POST", "/v1/clusters/*/swap_endpoints"}, SwapClusterEndpoints},
-    {{"POST", "/v1/restore"}, RestoreCluster},
-    {{"POST", "/v1/restore_table"}, RestoreTable},
-    {{"POST", "/v1/clones"}, CloneCluster},
-};
+// Global clusters.
+
+MemberRequest GlobalMemberOf(const Exchange& call) {
+  return {call.name, call.body.value("cluster", ""), call.body.value("region", "")};
+}
+
+void ListGlobalClusters(Exchange& call) {
+  SendOk(call.reply, DescribeGlobalClusters(call.features.global->clusters()));
+}
+
+void ShowGlobalCluster(Exchange& call) {
+  MemberReply(call, "global_cluster")(call.features.global->Describe(call.name));
+}
+
+void CreateGlobalCluster(Exchange& call) {
+  call.features.global->Create(call.body.get<GlobalClusterChanges>(), call.body.value("source", ""),
+                               MemberReply(call, "global_cluster"));
+}
+
+void ModifyGlobalCluster(Exchange& call) {
+  call.features.global->Modify(call.name, call.body.get<GlobalClusterChanges>(),
+                               MemberReply(call, "global_cluster"));
+}
+
+void DeleteGlobalCluster(Exchange& call) {
+  call.features.global->Delete(call.name, StatusReply(call));
+}
+
+void AddClusterToGlobal(Exchange& call) {
+  if (LifecycleForCreation(call) == nullptr) return;
+  call.features.global->AddMember(
+      {call.name, NewClusterOf(call), call.body.value("existing", false),
+       call.body.value("replace_data", false), call.body.value("annotations", TextMap())},
+      OperationReply(call));
+}
+
+void DetachFromGlobal(Exchange& call) {
+  call.features.global->Detach(GlobalMemberOf(call), call.body.value("force", false),
+                               OperationReply(call));
+}
+
+void SwitchOverGlobal(Exchange& call) {
+  call.features.global->ChangePrimary(GlobalMemberOf(call), PrimaryChange::kSwitchover,
+                                      OperationReply(call));
+}
+
+void FailOverGlobal(Exchange& call) {
+  call.features.global->ChangePrimary(GlobalMemberOf(call), PrimaryChange::kFailover,
+                                      OperationReply(call));
+}
+
+// Operations.
+
+void ListOperations(Exchange& call) {
+  SendOk(call.reply, {{"operations", call.features.operations->List()}});
+}
+
+void ShowOperation(Exchange& call) {
+  OperationReply(call)(call.features.operations->Find(call.name));
+}
+
+void CancelOperation(Exchange& call) {
+  if (const Status requested = call.features.operations->Cancel(call.name); !requested.ok())
+    return SendError(call.reply, requested);
+  ShowOperation(call);
+}
 
 }  // namespace
 
-ClusterLifecycle* LifecycleOrError(const Exchange& call) {
-  if (call.features.lifecycle == nullptr)
-    SendError(call.reply, 409,
-              "send this request to the cluster of the configuration file, which manages the "
-              "run-time clusters");
-  return call.features.lifecycle;
-}
-
-NewClusterRequest NewClusterOf(const Exchange& call) {
-  NewClusterRequest request{call.body.value("id", ""), call.body.value("source", "")};
-  if (call.body.contains("deletion_protection"))
-    request.deletion_protection = call.body["deletion_protection"].get<bool>();
-  request.inherit_all = call.body.value("inherit", "all") == "all";
-  if (call.body.contains("config")) request.config = call.body["config"];
-  return request;
-}
-
-ClusterLifecycle::Started OperationReply(const Exchange& call) {
-  return [reply = call.reply](const StatusOr<OperationRecord>& operation) {
-    SendOperation(reply, operation);
+std::vector<RouteHandler> ClusterRoutes() {
+  using enum ApiRole;
+  using enum RouteNeed;
+  return {
+      {{"GET", "/v1/clusters", kViewer}, ListClusters, kDeployment},
+      {{"POST", "/v1/clusters", kAdmin}, CreateCluster, kDeployment},
+      {{"GET", "/v1/clusters/*", kViewer}, ShowCluster, kDeployment},
+      {{"PUT", "/v1/clusters/*", kAdmin}, ModifyCluster, kDeployment},
+      {{"DELETE", "/v1/clusters/*", kAdmin}, DeleteCluster, kDeployment},
+      {{"POST", "/v1/clusters/*/stop", kAdmin}, StopRuntimeCluster, kDeployment},
+      {{"POST", "/v1/clusters/*/start", kAdmin}, StartRuntimeCluster, kDeployment},
+      {{"POST", "/v1/clusters/*/adopt", kAdmin}, AdoptCluster, kDeployment},
+      {{"POST", "/v1/clusters/*/swap_endpoints", kAdmin}, SwapClusterEndpoints},
+      {{"POST", "/v1/restore", kAdmin}, RestoreCluster, kDeployment},
+      {{"POST", "/v1/restore_table", kAdmin}, RestoreTable, kDeployment},
+      {{"POST", "/v1/clones", kAdmin}, CloneCluster, kDeployment},
+      {{"GET", "/v1/global_clusters", kViewer}, ListGlobalClusters, kDeployment},
+      {{"POST", "/v1/global_clusters", kAdmin}, CreateGlobalCluster, kDeployment},
+      {{"GET", "/v1/global_clusters/*", kViewer}, ShowGlobalCluster, kDeployment},
+      {{"PUT", "/v1/global_clusters/*", kAdmin}, ModifyGlobalCluster, kDeployment},
+      {{"DELETE", "/v1/global_clusters/*", kAdmin}, DeleteGlobalCluster, kDeployment},
+      {{"POST", "/v1/global_clusters/*/members", kAdmin}, AddClusterToGlobal, kDeployment},
+      {{"POST", "/v1/global_clusters/*/detach", kAdmin}, DetachFromGlobal, kDeployment},
+      {{"POST", "/v1/global_clusters/*/switchover", kOperator}, SwitchOverGlobal, kDeployment},
+      {{"POST", "/v1/global_clusters/*/failover", kAdmin}, FailOverGlobal, kDeployment},
+      {{"GET", "/v1/operations", kViewer}, ListOperations},
+      {{"GET", "/v1/operations/*", kViewer}, ShowOperation},
+      {{"POST", "/v1/operations/*/cancel", kAdmin}, CancelOperation},
   };
 }
-
-std::span<const RouteHandler> ClusterRoutes() { return kClusterRoutes; }
 
 }  // namespace sixfold::control

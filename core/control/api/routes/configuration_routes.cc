@@ -1,11 +1,151 @@
-// The routes that apply a configuration file and export a spec. The parameter "cluster" selects
-// another cluster of the deployment, which need not be running.
+// The routes that change the instances, endpoints and settings of a cluster.
+#include <algorithm>
+
 #include "core/control/api/api_exchange.h"
+#include "core/control/api/status_json.h"
+#include "core/control/cluster/pause/pause_controller.h"
 #include "core/control/cluster/service/cluster_service.h"
+#include "core/control/cluster/service/membership.h"
 #include "core/control/fleet/lifecycle/cluster_modification.h"
 
 namespace sixfold::control {
 namespace {
+
+/// Returns `drain_timeout_s`. Anything but an unsigned integer is mapped to a value that is out of
+/// range, so that the service reports the valid range.
+std::optional<uint64_t> DrainTimeoutSeconds(const Exchange& call) {
+  const auto found = call.body.find("drain_timeout_s");
+  if (found == call.body.end()) return std::nullopt;
+  return found->is_number_unsigned() ? found->get<uint64_t>() : UINT64_MAX;
+}
+
+/// Applies `patch`, which contains the body. The members of the body must be scalars.
+void ModifyWithBody(const Exchange& call, const OrderedJson& patch) {
+  for (const auto& [key, value] : call.body.items())
+    if (value.is_structured())
+      return SendError(
+          call.reply, InvalidArgument("{}: expected a string, a number, true, false or null", key));
+  call.service.Modify(patch, ChangeReply(call));
+}
+
+// Failover and reboot.
+
+void FailOver(Exchange& call) {
+  if (call.body.contains("to") && !call.body["to"].is_string())
+    return SendError(call.reply, 400, R"(expected {"to": "<instance>"} or {})");
+  const FailoverRequest request{call.body.value("to", ""), DrainTimeoutSeconds(call)};
+  const auto render = [](const FailoverResult& result) {
+    return JSON_MEMBERS(result, epoch, writer);
+  };
+  call.service.Failover(request, RenderedReply(call, render));
+}
+
+void RebootInstance(Exchange& call) {
+  const RebootRequest request{call.name, DrainTimeoutSeconds(call)};
+  call.service.RebootInstance(request, StatusReply(call, {{"instance", call.name}}));
+}
+
+void PauseCluster(Exchange& call) {
+  call.features.pause->Pause(StatusReply(call, {{"state", "paused"}}));
+}
+
+void ResumeCluster(Exchange& call) {
+  call.features.pause->WhenRunning("a request to resume",
+                                   StatusReply(call, {{"state", "running"}}));
+}
+
+// Configuration.
+
+/// Calls an operation on an instance or an endpoint, whose name is the body's member `name_key` in
+/// a POST request and a part of the path otherwise.
+template <typename Service>
+void ChangeResource(Exchange& call, const char* name_key, Service& service,
+                    void (Service::*operation)(const ResourceChange&, const ChangeCallback&)) {
+  ResourceChange change{call.name};
+  if (call.request.method == "POST") {
+    if (!call.body.contains(name_key) || !call.body[name_key].is_string())
+      return SendError(call.reply, 400,
+                       fmt::format("the request body must contain the string \"{}\"", name_key));
+    change.name = call.body[name_key].get<std::string>();
+  }
+  for (const auto& [key, value] : call.body.items())
+    if (key != name_key && key != "force") change.values[key] = value;
+  change.force = HasFlag(call, "force");
+  (service.*operation)(change, ChangeReply(call));
+}
+
+void AddInstance(Exchange& call) {
+  ChangeResource(call, "id", *call.features.membership, &Membership::AddInstance);
+}
+void ChangeInstance(Exchange& call) {
+  ChangeResource(call, "id", call.service, &ClusterService::ModifyInstance);
+}
+void RemoveInstance(Exchange& call) {
+  if (HasFlag(call, "cascade"))
+    return call.features.membership->RemoveInstance(call.name, ChangeReply(call));
+  ChangeResource(call, "id", call.service, &ClusterService::DeleteInstance);
+}
+void AddEndpoint(Exchange& call) {
+  ChangeResource(call, "name", *call.features.membership, &Membership::AddEndpoint);
+}
+void ChangeEndpoint(Exchange& call) {
+  ChangeResource(call, "name", call.service, &ClusterService::ModifyEndpoint);
+}
+void RemoveEndpoint(Exchange& call) {
+  ChangeResource(call, "name", call.service, &ClusterService::DeleteEndpoint);
+}
+
+void ShowParameters(Exchange& call) {
+  SendOk(call.reply, {{"parameters", call.service.GetClusterParameters()}});
+}
+
+void ShowInstanceParameters(Exchange& call) {
+  call.service.GetInstanceParameters(call.name, DocumentReply(call));
+}
+
+void ChangeParameters(Exchange& call) { ModifyWithBody(call, {{"parameters", call.body}}); }
+
+void ChangeInstanceParameters(Exchange& call) {
+  ModifyWithBody(call, {{"instances", {{call.name, {{"parameters", call.body}}}}}});
+}
+
+void ChangeTags(Exchange& call) { ModifyWithBody(call, {{"tags", call.body}}); }
+
+void ChangeAutoScaling(Exchange& call) { ModifyWithBody(call, {{"auto_scaling", call.body}}); }
+
+void DisableAutoScaling(Exchange& call) {
+  call.service.Modify({{"auto_scaling", nullptr}}, ChangeReply(call));
+}
+
+void ShowServerless(Exchange& call) {
+  call.service.DescribeCluster([reply = call.reply](const ClusterDescription& cluster) {
+    SendOk(reply, ServerlessJson(cluster));
+  });
+}
+
+void ChangeServerless(Exchange& call) {
+  if (call.body.empty())
+    return SendError(call.reply, 400, "expected min_acu, max_acu or pause_after_s");
+  ModifyWithBody(call, {{"serverless", call.body}});
+}
+
+void DisableServerless(Exchange& call) {
+  call.service.Modify({{"serverless", nullptr}}, ChangeReply(call));
+}
+
+void ChangeWindow(Exchange& call) {
+  const OrderedJson& window = call.body["window"];
+  if (!window.is_string())
+    return SendError(call.reply, 400, R"(expected {"window": "sun:03:00-sun:04:00"})");
+  call.service.Modify({{"maintenance_window", window.get<std::string>()}}, ChangeReply(call));
+}
+
+void RemoveWindow(Exchange& call) {
+  call.service.Modify({{"maintenance_window", nullptr}}, ChangeReply(call));
+}
+
+// The routes that apply a configuration file and export a spec. The parameter "cluster" selects
+// another cluster of the deployment, which need not be running.
 
 /// A file contains secrets, and can name any path on the host. A token must not be enough for that.
 bool RefuseIfRemote(const Exchange& call) {
@@ -17,13 +157,12 @@ bool RefuseIfRemote(const Exchange& call) {
 }
 
 void ApplyConfiguration(Exchange& call) {
-  const ApplyRequest request{
-      .cluster = call.body.value("cluster", call.service.id()),
-      .path = call.body.value("config", ""),
-      .text = call.body.value("yaml", ""),
-      .permissions = {.force = call.body.value("force", QueryText(call, "force") == "true"),
-                      .overwrite = call.body.value("overwrite", false)},
-      .dry_run = call.body.value("check", false)};
+  const ApplyRequest request{.cluster = call.body.value("cluster", call.service.id()),
+                             .path = call.body.value("config", ""),
+                             .text = call.body.value("yaml", ""),
+                             .permissions = {.force = HasFlag(call, "force"),
+                                             .overwrite = call.body.value("overwrite", false)},
+                             .dry_run = call.body.value("check", false)};
   if (!request.text.empty() && !request.dry_run && RefuseIfRemote(call)) return;
   ApplyFileToCluster(*call.features.clusters, request, ChangeReply(call));
 }
@@ -45,13 +184,37 @@ void ExportConfiguration(Exchange& call) {
   });
 }
 
-constexpr RouteHandler kConfigurationRoutes[] = {
-    {{"POST", "/v1/apply"}, ApplyConfiguration},
-    {{"GET", "/v1/configuration"}, ExportConfiguration},
-};
-
 }  // namespace
 
-std::span<const RouteHandler> ConfigurationRoutes() { return kConfigurationRoutes; }
+std::vector<RouteHandler> ConfigurationRoutes() {
+  using enum ApiRole;
+  using enum RouteNeed;
+  return {
+      {{"POST", "/v1/failover", kOperator}, FailOver, kProcesses},
+      {{"POST", "/v1/instances", kAdmin}, AddInstance, kProcesses},
+      {{"PUT", "/v1/instances/*", kAdmin}, ChangeInstance},
+      {{"DELETE", "/v1/instances/*", kAdmin}, RemoveInstance, kProcesses},
+      {{"POST", "/v1/instances/*/reboot", kOperator}, RebootInstance, kProcesses},
+      {{"GET", "/v1/instances/*/parameters", kViewer}, ShowInstanceParameters, kProcesses},
+      {{"PUT", "/v1/instances/*/parameters", kAdmin}, ChangeInstanceParameters},
+      {{"GET", "/v1/parameters", kViewer}, ShowParameters},
+      {{"PUT", "/v1/parameters", kAdmin}, ChangeParameters},
+      {{"PUT", "/v1/tags", kAdmin}, ChangeTags},
+      {{"PUT", "/v1/auto_scaling", kAdmin}, ChangeAutoScaling},
+      {{"DELETE", "/v1/auto_scaling", kAdmin}, DisableAutoScaling},
+      {{"GET", "/v1/serverless", kViewer}, ShowServerless},
+      {{"PUT", "/v1/serverless", kAdmin}, ChangeServerless},
+      {{"DELETE", "/v1/serverless", kAdmin}, DisableServerless},
+      {{"PUT", "/v1/maintenance_window", kAdmin}, ChangeWindow},
+      {{"DELETE", "/v1/maintenance_window", kAdmin}, RemoveWindow},
+      {{"POST", "/v1/endpoints", kAdmin}, AddEndpoint},
+      {{"PUT", "/v1/endpoints/*", kAdmin}, ChangeEndpoint},
+      {{"DELETE", "/v1/endpoints/*", kAdmin}, RemoveEndpoint},
+      {{"POST", "/v1/pause", kOperator}, PauseCluster},
+      {{"POST", "/v1/resume", kOperator}, ResumeCluster},
+      {{"POST", "/v1/apply", kAdmin}, ApplyConfiguration},
+      {{"GET", "/v1/configuration", kAdmin}, ExportConfiguration},
+  };
+}
 
 }  // namespace sixfold::control

@@ -1,21 +1,19 @@
-// The routes of access keys and secrets. Both apply to all clusters, so only the API of the first
-// cluster in the configuration file serves them. A token of another cluster gives no access.
+// The routes of access keys, secrets, tokens, sessions and the master account.
+#include <absl/strings/numbers.h>
+
 #include "core/base/random.h"
 #include "core/base/uuid.h"
 #include "core/control/api/api_exchange.h"
+#include "core/control/cluster/service/cluster_service.h"
+#include "core/control/cluster/service/pending_password.h"
 #include "core/control/fleet/credentials/access_keys.h"
 #include "core/control/fleet/credentials/secrets.h"
 
 namespace sixfold::control {
 namespace {
 
-template <void (*Handler)(Exchange&)>
-void InFirstCluster(Exchange& call) {
-  if (call.features.access_keys != nullptr) return Handler(call);
-  SendError(call.reply, 409,
-            "access keys and secrets belong to the first cluster in the configuration file; send "
-            "the request to that cluster");
-}
+constexpr int64_t kTokenHours = 24;
+constexpr int64_t kTokenHoursMax = 24 * 366;
 
 /// Sends an error and returns false if the body has a member that is not in `known`.
 bool HasOnlyMembers(const Exchange& call, std::initializer_list<std::string_view> known) {
@@ -43,15 +41,13 @@ OrderedJson AccessKeyJson(const AccessKeyEntry& entry) {
 void ListAccessKeys(Exchange& call) {
   const auto entries = call.features.access_keys->List();
   if (!entries.ok()) return SendError(call.reply, entries.status());
-  OrderedJson keys = OrderedJson::array();
-  for (const AccessKeyEntry& entry : *entries) keys.push_back(AccessKeyJson(entry));
-  call.reply(200, Serialize({{"ok", true}, {"keys", std::move(keys)}}));
+  SendOk(call.reply, {{"keys", JsonArray(*entries, AccessKeyJson)}});
 }
 
 void ShowAccessKey(Exchange& call) {
   const auto entry = call.features.access_keys->Find(call.name);
   if (!entry.ok()) return SendError(call.reply, entry.status());
-  call.reply(200, Serialize({{"ok", true}, {"key", AccessKeyJson(*entry)}}));
+  SendOk(call.reply, {{"key", AccessKeyJson(*entry)}});
 }
 
 void CreateAccessKey(Exchange& call) {
@@ -59,20 +55,16 @@ void CreateAccessKey(Exchange& call) {
   std::optional<std::vector<std::string>> db_users;
   if (!call.body["db_users"].is_null())
     db_users = call.body["db_users"].get<std::vector<std::string>>();
-  const auto created = [reply = call.reply](const StatusOr<AccessKeyEntry>& entry) {
-    if (!entry.ok()) return SendError(reply, entry.status());
-    OrderedJson key = AccessKeyJson(*entry);
-    key["secret_key"] = entry->key.secret_key;
-    reply(200, Serialize({{"ok", true}, {"key", std::move(key)}}));
-  };
+  const auto created = RenderedReply(call, [](const AccessKeyEntry& entry) {
+    OrderedJson json{{"key", AccessKeyJson(entry)}};
+    json["key"]["secret_key"] = entry.key.secret_key;
+    return json;
+  });
   call.features.access_keys->Create(call.body.value("role", "viewer"), db_users, created);
 }
 
 void RevokeAccessKey(Exchange& call) {
-  call.features.access_keys->Revoke(call.name, [reply = call.reply](const Status& status) {
-    if (!status.ok()) return SendError(reply, status);
-    reply(200, Serialize({{"ok", true}}));
-  });
+  call.features.access_keys->Revoke(call.name, StatusReply(call));
 }
 
 // Secrets.
@@ -80,7 +72,7 @@ void RevokeAccessKey(Exchange& call) {
 ResultCallback<Secret> SecretReply(const Exchange& call, bool with_values = false) {
   return [reply = call.reply, with_values](const StatusOr<Secret>& secret) {
     if (!secret.ok()) return SendError(reply, secret.status());
-    reply(200, Serialize({{"ok", true}, {"secret", SecretJson(*secret, with_values)}}));
+    SendOk(reply, {{"secret", SecretJson(*secret, with_values)}});
   };
 }
 
@@ -110,7 +102,7 @@ void ListSecrets(Exchange& call) {
   if (!secrets.ok()) return SendError(call.reply, secrets.status());
   OrderedJson list = OrderedJson::array();
   for (const Secret& secret : *secrets) list.push_back(SecretJson(secret, /*with_values=*/false));
-  call.reply(200, Serialize({{"ok", true}, {"secrets", std::move(list)}}));
+  SendOk(call.reply, {{"secrets", std::move(list)}});
 }
 
 void ShowSecret(Exchange& call) { SecretReply(call)(call.features.secrets->Find(call.name)); }
@@ -147,22 +139,97 @@ void DeleteSecret(Exchange& call) {
 
 void RestoreSecret(Exchange& call) { call.features.secrets->Restore(call.name, SecretReply(call)); }
 
-constexpr RouteHandler kCredentialRoutes[] = {
-    {{"GET", "/v1/keys"}, InFirstCluster<ListAccessKeys>},
-    {{"POST", "/v1/keys"}, InFirstCluster<CreateAccessKey>},
-    {{"GET", "/v1/keys/*"}, InFirstCluster<ShowAccessKey>},
-    {{"DELETE", "/v1/keys/*"}, InFirstCluster<RevokeAccessKey>},
-    {{"GET", "/v1/secrets"}, InFirstCluster<ListSecrets>},
-    {{"POST", "/v1/secrets"}, InFirstCluster<CreateSecret>},
-    {{"GET", "/v1/secrets/*"}, InFirstCluster<ShowSecret>},
-    {{"PUT", "/v1/secrets/*"}, InFirstCluster<ModifySecret>},
-    {{"DELETE", "/v1/secrets/*"}, InFirstCluster<DeleteSecret>},
-    {{"GET", "/v1/secrets/*/values"}, InFirstCluster<ShowSecretValues>},
-    {{"POST", "/v1/secrets/*/restore"}, InFirstCluster<RestoreSecret>},
-};
+// Tokens.
+
+int64_t NowSeconds(const Exchange& call) { return call.clock.WallMicros() / 1'000'000; }
+
+void IssueToken(Exchange& call) {
+  const auto role = ParseApiRole(call.body.value("role", "viewer"));
+  const int64_t hours = call.body.value("hours", kTokenHours);
+  if (!role || hours < 1 || hours > kTokenHoursMax)
+    return SendError(
+        call.reply, 400,
+        fmt::format(
+            "\"role\" must be viewer, operator or admin, and \"hours\" must be from 1 to {}",
+            kTokenHoursMax));
+  const int64_t until_s = NowSeconds(call) + hours * 3600;
+  const auto issued = call.tokens.Issue(*role, until_s, NowSeconds(call));
+  if (!issued.ok()) return SendError(call.reply, issued.status());
+  SendOk(call.reply, {{"id", issued->id}, {"token", issued->token}, {"until", until_s}});
+}
+
+void ListTokens(Exchange& call) {
+  OrderedJson tokens = OrderedJson::array();
+  for (const ApiTokens::Entry& token : call.tokens.List(NowSeconds(call)))
+    tokens.push_back({{"id", token.id}, {"role", NameOf(token.role)}, {"until", token.until_s}});
+  SendOk(call.reply, {{"tokens", std::move(tokens)}});
+}
+
+/// Revokes the token that the path names, or all tokens if it names none.
+void RevokeTokens(Exchange& call) {
+  const std::string& id = call.name;
+  const Status revoked =
+      id.empty() ? call.tokens.RevokeAll() : call.tokens.Revoke(id, NowSeconds(call));
+  if (!revoked.ok()) return SendError(call.reply, revoked);
+  log::Info("revoked {}", id.empty() ? "all API tokens" : "API token " + id);
+  SendOk(call.reply);
+}
+
+// Sessions and accounts.
+
+void ListSessions(Exchange& call) {
+  uint64_t after = 0;
+  if (const auto text = QueryText(call, "after"); text && !absl::SimpleAtoi(*text, &after))
+    return SendError(call.reply, 400, "the parameter \"after\" must be a session id");
+  call.service.ListSessions(QueryText(call, "instance").value_or(""), after, DocumentReply(call));
+}
+
+void KillSession(Exchange& call) {
+  KillSessionRequest request;
+  if (!absl::SimpleAtoi(call.name, &request.session))
+    return SendError(call.reply, 400, "expected a numeric session id");
+  request.query_only = call.body.value("query_only", false);
+  request.instance = call.body.value("instance", "");
+  call.service.KillSession(request, DocumentReply(call));
+}
+
+void ResetMasterPassword(Exchange& call) {
+  const OrderedJson& password = call.body["password"];
+  if (!password.is_string())
+    return SendError(call.reply, 400, R"(expected {"password": "<string>"})");
+  if (!call.features.pending_password->must_wait())
+    return call.service.ResetMasterPassword(password.get<std::string>(), DocumentReply(call));
+  call.features.pending_password->Set(password, [reply = call.reply](const StatusOr<bool>& set) {
+    if (!set.ok()) return SendError(reply, set.status());
+    SendOk(reply, {{"pending", !*set}});
+  });
+}
 
 }  // namespace
 
-std::span<const RouteHandler> CredentialRoutes() { return kCredentialRoutes; }
+std::vector<RouteHandler> CredentialRoutes() {
+  using enum ApiRole;
+  using enum RouteNeed;
+  return {
+      {{"POST", "/v1/tokens", kAdmin}, IssueToken},
+      {{"GET", "/v1/tokens", kAdmin}, ListTokens},
+      {{"DELETE", "/v1/tokens", kAdmin}, RevokeTokens},
+      {{"DELETE", "/v1/tokens/*", kAdmin}, RevokeTokens},
+      {{"GET", "/v1/sessions", kOperator}, ListSessions},
+      {{"POST", "/v1/sessions/*/kill", kOperator}, KillSession},
+      {{"PUT", "/v1/master_password", kAdmin}, ResetMasterPassword, kProcesses},
+      {{"GET", "/v1/keys", kAdmin}, ListAccessKeys, kCredentials},
+      {{"POST", "/v1/keys", kAdmin}, CreateAccessKey, kCredentials},
+      {{"GET", "/v1/keys/*", kAdmin}, ShowAccessKey, kCredentials},
+      {{"DELETE", "/v1/keys/*", kAdmin}, RevokeAccessKey, kCredentials},
+      {{"GET", "/v1/secrets", kViewer}, ListSecrets, kCredentials},
+      {{"POST", "/v1/secrets", kAdmin}, CreateSecret, kCredentials},
+      {{"GET", "/v1/secrets/*", kViewer}, ShowSecret, kCredentials},
+      {{"PUT", "/v1/secrets/*", kAdmin}, ModifySecret, kCredentials},
+      {{"DELETE", "/v1/secrets/*", kAdmin}, DeleteSecret, kCredentials},
+      {{"GET", "/v1/secrets/*/values", kAdmin}, ShowSecretValues, kCredentials},
+      {{"POST", "/v1/secrets/*/restore", kAdmin}, RestoreSecret, kCredentials},
+  };
+}
 
 }  // namespace sixfold::control

@@ -1,7 +1,12 @@
-// The routes that list, add and remove hosts.
-
+// The routes of hosts, upgrades, copies, disks, storage nodes and their encryption.
 #include "core/control/api/api_exchange.h"
+#include "core/control/cluster/encryption/encryption_service.h"
+#include "core/control/cluster/service/cluster_service.h"
+#include "core/control/host/disks/disk_service.h"
 #include "core/control/host/enrollment/host_service.h"
+#include "core/control/host/nodes/node_service.h"
+#include "core/control/host/upgrade/cluster_upgrade.h"
+#include "core/control/host/upgrade/host_upgrade.h"
 
 namespace sixfold::control {
 namespace {
@@ -21,20 +26,14 @@ OrderedJson HostEntryJson(const HostEntry& host) {
   OrderedJson json{{"name", host.config.name},
                    {"address", HostAddress(host.config)},
                    {"az", host.config.az},
-                   {"state", host.state},
-                   {"self", host.self},
-                   {"leader", host.report.is_leader},
-                   {"storage_nodes", host.storage_nodes},
-                   {"instances", host.instances}};
+                   {"leader", host.report.is_leader}};
+  json.update(JSON_MEMBERS(host, state, self, storage_nodes, instances));
   if (host.state != "up") return json;
   const HostReport& report = host.report;
   json.update({{"revision", report.revision.applied},
                {"problem", report.revision.problem},
-               {"has_ca_key", report.has_ca_key},
-               {"memory_bytes", report.resources.memory_bytes},
-               {"available_memory_bytes", report.resources.available_memory_bytes},
-               {"cpus", report.resources.cpus},
-               {"load", report.resources.load}});
+               {"has_ca_key", report.has_ca_key}});
+  json.update(JSON_MEMBERS(report.resources, memory_bytes, available_memory_bytes, cpus, load));
   return json;
 }
 
@@ -68,14 +67,156 @@ void RemoveHost(Exchange& call) {
   if (HostService* const hosts = HostServiceOf(call)) hosts->Remove(call.name, ChangeReply(call));
 }
 
-constexpr RouteHandler kHostRoutes[] = {
-    {{"GET", "/v1/hosts"}, ListHosts},
-    {{"POST", "/v1/hosts"}, AddHost},
-    {{"DELETE", "/v1/hosts/*"}, RemoveHost},
-};
+// The upgrade of this host's processes.
+
+OrderedJson ReleaseJson(const Release& release) {
+  return {{"version", release.version},
+          {"min_feature_level", release.min_level},
+          {"max_feature_level", release.max_level}};
+}
+
+OrderedJson UpgradeSummaryJson(const UpgradeStatus& status) {
+  OrderedJson json = JSON_MEMBERS(status, cluster, feature_level);
+  json.update({{"state", NameOf(status.state)}, {"policy", ToString(status.policy)}});
+  return json;
+}
+
+OrderedJson UpgradeJson(const UpgradeStatus& status) {
+  OrderedJson processes = OrderedJson::array();
+  for (const auto& [process, release] : status.processes) {
+    processes.push_back(JSON_MEMBERS(process, name, pid, outdated));
+    processes.back().update(ReleaseJson(release));
+  }
+  return {{"installed", status.installed ? ReleaseJson(*status.installed) : OrderedJson()},
+          {"step", status.step},
+          {"problem", status.problem},
+          {"done", status.processes.size() - status.CountOutdated()},
+          {"total", status.processes.size()},
+          {"sessions_kept", status.sessions.kept},
+          {"sessions_closed", status.sessions.closed},
+          {"processes", std::move(processes)}};
+}
+
+void ShowUpgrade(Exchange& call) {
+  ClusterUpgrade& upgrade = *call.features.upgrade;
+  const UpgradeStatus status = upgrade.Describe();
+  OrderedJson json = UpgradeSummaryJson(status);
+  json.update(UpgradeJson(status));
+  json["other_clusters"] = OrderedJson::array();
+  // The tokens of a run-time cluster give no access to other clusters.
+  for (const ClusterUpgrade* const other : upgrade.host().clusters()) {
+    if (other == &upgrade || call.features.lifecycle == nullptr) continue;
+    json["other_clusters"].push_back(UpgradeSummaryJson(other->Describe()));
+  }
+  SendOk(call.reply, json);
+}
+
+void StartUpgrade(Exchange& call) {
+  ClusterUpgrade& upgrade = *call.features.upgrade;
+  const bool all = call.body.value("all", false);
+  if (all && call.features.lifecycle == nullptr)
+    return SendError(call.reply, 400,
+                     "only a cluster of the configuration file can upgrade all clusters");
+  for (ClusterUpgrade* const cluster : upgrade.host().clusters()) {
+    if (cluster != &upgrade && !all) continue;
+    if (const Status started = cluster->Start(); !started.ok())
+      return SendError(call.reply, started);
+  }
+  ShowUpgrade(call);
+}
+
+// Storage. An unknown AZ is reported before any error in the body.
+
+void SendStorageCommand(Exchange& call) {
+  if (const auto az = call.service.FindAz(call.name); !az.ok())
+    return SendError(call.reply, az.status());
+  const std::string command = call.body.value("cmd", "");
+  // The command may refer to a disk that was mounted a moment ago.
+  if (call.features.encryption != nullptr) call.features.encryption->UnlockDisks();
+  if (command != "detach" || HasFlag(call, "force"))
+    return call.service.SendStorageCommand(call.name, Serialize(call.body), DocumentReply(call));
+  const OrderedJson& copy = call.body["copy"];
+  if (!copy.is_number_unsigned())
+    return SendError(call.reply, 400, R"("copy" must be the numeric id of a copy)");
+  call.service.DetachCopy(call.name, copy.get<uint64_t>(), DocumentReply(call));
+}
+
+void DeclareLost(Exchange& call) {
+  if (const auto az = call.service.FindAz(call.name); !az.ok())
+    return SendError(call.reply, az.status());
+  DeclareLostRequest request;
+  request.az = call.name;
+  request.copies = call.body.value("copies", std::vector<uint64_t>());
+  request.confirm = call.body.value("confirm", false);
+  call.service.DeclareCopiesLost(request, DocumentReply(call));
+}
+
+void ListDisks(Exchange& call) {
+  call.features.disks->List([reply = call.reply](const auto& disks) {
+    SendOk(reply, {{"disks", disks}});
+  });
+}
+
+void AddDisk(Exchange& call) {
+  OperationReply(call)(
+      call.features.disks->Add(call.body.value("az", ""), call.body.value("path", "")));
+}
+
+void RemoveDisk(Exchange& call) {
+  OperationReply(call)(call.features.disks->Remove(
+      call.body.value("az", ""), call.body.value("path", ""), call.body.value("force", false)));
+}
+
+void ListStorageNodes(Exchange& call) { call.features.nodes->List(MemberReply(call, "nodes")); }
+
+void AddStorageNode(Exchange& call) {
+  for (const char* port : {"port", "read_port"}) {
+    if (call.body.value(port, uint64_t{0}) > UINT16_MAX)
+      return SendError(call.reply, InvalidArgument("{} must be at most {}", port, UINT16_MAX));
+  }
+  OperationReply(call)(call.features.nodes->Add(call.body.get<StorageNodeConfig>()));
+}
+
+void RemoveStorageNode(Exchange& call) {
+  OperationReply(call)(
+      call.features.nodes->Remove(call.body.value("name", ""), call.body.value("lost", false)));
+}
+
+void GetEncryption(Exchange& call) {
+  SendOk(call.reply, {{"encryption", call.features.encryption->Describe()}});
+}
+
+void RotateMasterKey(Exchange& call) {
+  EncryptionService* const service = call.features.encryption;
+  service->Rotate(RenderedReply(call, [service](const RotationResult& result) {
+    OrderedJson json = JSON_MEMBERS(result, backup_rotated, needed_keys);
+    json["encryption"] = service->Describe();
+    return json;
+  }));
+}
 
 }  // namespace
 
-std::span<const RouteHandler> HostRoutes() { return kHostRoutes; }
+std::vector<RouteHandler> HostRoutes() {
+  using enum ApiRole;
+  using enum RouteNeed;
+  return {
+      {{"POST", "/v1/storage/*", kOperator}, SendStorageCommand, kProcesses},
+      {{"POST", "/v1/storage/*/declare-lost", kAdmin}, DeclareLost, kProcesses},
+      {{"GET", "/v1/hosts", kViewer}, ListHosts},
+      {{"POST", "/v1/hosts", kAdmin}, AddHost},
+      {{"DELETE", "/v1/hosts/*", kAdmin}, RemoveHost},
+      {{"GET", "/v1/upgrade", kViewer}, ShowUpgrade},
+      {{"POST", "/v1/upgrade", kAdmin}, StartUpgrade},
+      {{"GET", "/v1/disks", kViewer}, ListDisks},
+      {{"POST", "/v1/disks", kAdmin}, AddDisk, kProcesses},
+      {{"POST", "/v1/disks/remove", kAdmin}, RemoveDisk, kProcesses},
+      {{"GET", "/v1/nodes", kViewer}, ListStorageNodes},
+      {{"POST", "/v1/nodes", kAdmin}, AddStorageNode, kProcesses},
+      {{"POST", "/v1/nodes/remove", kAdmin}, RemoveStorageNode, kProcesses},
+      {{"GET", "/v1/encryption", kViewer}, GetEncryption},
+      {{"POST", "/v1/encryption/rotate", kAdmin}, RotateMasterKey},
+  };
+}
 
 }  // namespace sixfold::control

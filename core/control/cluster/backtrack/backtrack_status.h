@@ -8,17 +8,17 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/json_struct.h"
 #include "core/base/status.h"
 
 namespace sixfold::control {
-
-class MetricsText;
 
 struct BacktrackWindow {
   int64_t earliest_us = 0;
   uint64_t bytes = 0;      // The size of its row versions in one copy.
   bool shortened = false;  // It is shorter than configured, for lack of space.
 };
+JSON_STRUCT(BacktrackWindow) { JSON_REQUIRED(earliest_us, bytes, shortened); }
 
 struct BacktrackEntry {
   std::string id;  // The id of its operation.
@@ -28,6 +28,10 @@ struct BacktrackEntry {
   uint64_t keys = 0;        // The number of keys that it has changed.
   bool cancelled = false;
 };
+JSON_STRUCT(BacktrackEntry) {
+  JSON_REQUIRED(id, target_us, started_us, finished_us, keys);
+  json.Required("canceled", value.cancelled);
+}
 
 struct BacktrackStatus {
   std::optional<BacktrackWindow> window;
@@ -42,15 +46,16 @@ struct BacktrackStatus {
   /// Returns the finished backtrack with this id, or null.
   const BacktrackEntry* FindFinished(std::string_view id) const;
 };
+JSON_STRUCT(BacktrackStatus) {
+  JSON_REQUIRED(serving, window, running, history);
+  JSON_OPTIONAL(error, window_s, clock_us);
+}
 
-/// Parses an instance's reply to the request "backtracks". Returns DataLoss if it is malformed.
-StatusOr<BacktrackStatus> ParseBacktrackStatus(std::string_view reply);
 /// Returns the object `Backtrack` of docs/openapi.yaml.
-std::string BacktrackEntryJson(const BacktrackEntry& entry);
+nlohmann::ordered_json BacktrackEntryJson(const BacktrackEntry& entry);
 /// Returns the object `BacktrackStatus` of docs/openapi.yaml. `window_s` is the configured length,
 /// which is shown only if the instance has not reported its own.
-std::string BacktrackStatusJson(const BacktrackStatus& status, uint64_t window_s,
-                                bool with_history);
-void AddBacktrackMetrics(const BacktrackStatus& status, MetricsText* text);
+nlohmann::ordered_json BacktrackStatusJson(const BacktrackStatus& status, uint64_t window_s,
+                                           bool with_history);
 
 }  // namespace sixfold::control

@@ -121,7 +121,7 @@ void BacktrackTask::AwaitReaders() {
   if (waits && election_.topology().writer.empty()) return StepLater();
   if (unconfirmed_.empty() || !waits) {
     if (outcome_->cancelled) return context_.Finish(OperationCancelled());
-    return context_.Finish(BacktrackEntryJson(*outcome_));
+    return context_.Finish(FormatJson(BacktrackEntryJson(*outcome_)));
   }
   AskForStatus(unconfirmed_.back(), [this](const StatusOr<BacktrackStatus>& status) {
     const Instance* const instance = instances_.Find(unconfirmed_.back());
@@ -138,7 +138,7 @@ void BacktrackTask::AwaitReaders() {
 void BacktrackTask::AskForStatus(const std::string& instance_id,
                                  std::function<void(const StatusOr<BacktrackStatus>&)> done) {
   Send(instance_id, R"({"cmd":"backtracks"})", [done = std::move(done)](const auto& reply) {
-    done(reply.ok() ? ParseBacktrackStatus(*reply) : reply.status());
+    done(ParseReply<BacktrackStatus>(reply, "the description of the backtracks"));
   });
 }
 

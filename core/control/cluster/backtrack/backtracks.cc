@@ -118,7 +118,7 @@ void Backtracks::Describe(std::optional<int64_t> target_us, ResultCallback<Backt
       },
       [this, target_us, sent_us = parts_.clock.WallMicros(),
        done = std::move(done)](const StatusOr<std::string>& reply) {
-        const auto status = reply.ok() ? ParseBacktrackStatus(*reply) : reply.status();
+        const auto status = ParseReply<BacktrackStatus>(reply, "the description of the backtracks");
         if (status.ok()) Remember(*status);
         if (!status.ok() || !target_us) return done(status);
         const Status clocks =

@@ -4,6 +4,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/control/cluster/backup/backup_settings.h"
 #include "core/control/host/peers/peer_hosts.h"
@@ -34,7 +35,8 @@ BackupMonitor::BackupMonitor(const Dependencies& dependencies)
       started_with_(state_.Get(kBackupSettingsKey).value_or(std::nullopt).value_or("")) {
   process_.AdoptIfRunning();
   if (const auto stored = state_.Get(kVerificationKey); stored.ok() && stored->has_value()) {
-    if (auto parsed = ParseVerification(**stored); parsed.ok()) verification_ = *std::move(parsed);
+    if (auto parsed = ParseStruct<BackupVerification>(**stored, ""); parsed.ok())
+      verification_ = *std::move(parsed);
   }
   Refresh(clock_.MonotonicMillis());
 }
@@ -93,8 +95,7 @@ void BackupMonitor::ReadLocalStatus(uint64_t now_ms) {
     heard_ms_ = now_ms;
   }
   local_since_us_ = std::min(local_since_us_, clock_.WallMicros());  // The clock may go back.
-  std::ifstream file(config_.BackupStatusFile());
-  auto read = ParseBackupStatus(std::string(std::istreambuf_iterator<char>(file), {}));
+  auto read = ParseReply<BackupStatus>(ReadTextFile(config_.BackupStatusFile()), "");
   // An earlier process on this host may have left a file that is older than another host's report.
   if (read.ok() && read->url == status_.url && read->updated_us != status_.updated_us &&
       read->updated_us >= std::min(local_since_us_, status_.updated_us)) {
@@ -120,7 +121,7 @@ void BackupMonitor::ReadPeerReports(uint64_t now_ms) {
   for (const HostConfig& host : config_.hosts) {
     const HostReport* report = host.name == config_.this_host ? nullptr : peers_.report(host.name);
     if (report == nullptr) continue;
-    auto status = ParseBackupStatus(report->backup);
+    auto status = ParseStruct<BackupStatus>(report->backup, "");
     if (!status.ok()) continue;
     if (status->verification) RecordVerification(*status->verification);
     if (status->url == status_.url && (!found || report->is_leader)) found = *std::move(status);
@@ -159,14 +160,13 @@ BackupStatus BackupMonitor::Describe() const {
 std::string BackupMonitor::EncodeReport() const {
   BackupStatus report = runs_here() ? status_ : BackupStatus();
   report.verification = verification_;
-  return EncodeBackupStatus(report);
+  return EncodeStruct(report);
 }
 
 void BackupMonitor::RecordVerification(const BackupVerification& verification) {
   if (verification_ && verification_->finished_us >= verification.finished_us) return;
   verification_ = verification;
-  if (const Status stored = state_.Put(kVerificationKey, EncodeVerification(verification));
-      !stored.ok())
+  if (const Status stored = state_.Put(kVerificationKey, EncodeStruct(verification)); !stored.ok())
     log::Warning("cannot store the result of the backup's verification: {}", MessageOf(stored));
 }
 

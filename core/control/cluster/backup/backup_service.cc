@@ -122,7 +122,8 @@ Status BackupService::CheckSnapshotIsIdle(const std::string& name, const std::st
   return OkStatus();
 }
 
-void BackupService::ListBackups(const std::string& url, const ResultCallback<std::string>& done) {
+void BackupService::ListBackups(const std::string& url,
+                                const ResultCallback<nlohmann::ordered_json>& done) {
   const StatusOr<std::string> location = ResolveLocation(url);
   if (!location.ok()) return done(location.status());
   jobs_.RunShort(FormatJsonLossy(JobRequest{{"job", "list"}, {"url", *location}}),
@@ -131,7 +132,7 @@ void BackupService::ListBackups(const std::string& url, const ResultCallback<std
                    if (!result.ok()) return done(result.status());
                    JobRequest listing = ParseJsonText<JobRequest>(*result);
                    listing["url"] = url;
-                   done(FormatJsonLossy(listing));
+                   done(listing);
                  });
 }
 
@@ -167,12 +168,9 @@ StatusOr<OperationRecord> BackupService::CopySnapshot(const CopySnapshotRequest&
   ASSIGN_OR_RETURN(const std::string to_url, ResolveLocation(request.to_url));
   RETURN_IF_ERROR(CheckSnapshotIsIdle(request.name, url));
   RETURN_IF_ERROR(CheckSnapshotIsIdle(request.new_name, to_url));
-  return operations_.Start(kCopySnapshotKind, config_.id,
-                           FormatJsonLossy(JobRequest{{"name", request.name},
-                                                      {"url", url},
-                                                      {"new_name", request.new_name},
-                                                      {"to_url", to_url},
-                                                      {"tags", request.tags}}));
+  return operations_.Start(
+      kCopySnapshotKind, config_.id,
+      EncodeStruct(CopySnapshotRequest{request.name, request.new_name, url, to_url, request.tags}));
 }
 
 StatusOr<OperationRecord> BackupService::ExportSnapshot(ExportSnapshotRequest request) {

@@ -13,6 +13,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/json_struct.h"
 #include "core/control/cluster/backup/backup_monitor.h"
 #include "core/control/cluster/backup/export_task.h"
 #include "core/control/store/operations/backup_jobs.h"
@@ -29,6 +30,7 @@ struct CopySnapshotRequest {
   std::string to_url;  // The location of the copy. Empty means the cluster's backup location.
   TextMap tags = {};   // The tags of the copy.
 };
+JSON_STRUCT(CopySnapshotRequest) { JSON_REQUIRED(name, url, new_name, to_url, tags); }
 
 /// Returns InvalidArgument unless `name` is allowed as the name of a snapshot.
 Status ValidateSnapshotName(std::string_view name);
@@ -53,7 +55,7 @@ class BackupService {
   BackupStatus DescribeBackup() const { return monitor_.Describe(); }
   /// Lists the backups and snapshots of all clusters in a location. `done` receives the result of
   /// the `list` job (docs/internals/formats/backup-jobs.md), with the key `url` added.
-  void ListBackups(const std::string& url, const ResultCallback<std::string>& done);
+  void ListBackups(const std::string& url, const ResultCallback<nlohmann::ordered_json>& done);
 
   StatusOr<OperationRecord> CreateSnapshot(const std::string& name, const TextMap& tags = {});
   /// Sets the tags in `set` and removes those in `remove`. `done` receives the snapshot.

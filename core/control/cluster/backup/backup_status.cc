@@ -2,34 +2,11 @@
 
 #include <algorithm>
 
+#include "core/base/json_struct.h"
 #include "core/base/utc_time.h"
 #include "core/control/host/peers/clock_skew.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
-
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RestorableInterval, from_us, to_us)
-
-JSON_STRUCT(BackupVerification) {
-  JSON_REQUIRED(url, finished_us, error, lsn, bytes);
-  if constexpr (!Mapper::kReads) json.Required("ok", value.error.empty());
-}
-
-JSON_STRUCT(BackupStatus) {
-  JSON_REQUIRED(url, intervals);
-  JSON_OPTIONAL(retention_days, verify_interval_s, pid, restarts, updated_us, stored_bytes,
-                uploaded_lsn, exporting, exceeds_share, low_on_space, shortened, lost_old_point,
-                shares_disk, foreign, gap_us, confirmed_us, repeats_us, skew_us, scrubbed_us,
-                damage, error, lag_us, ahead_us, verification);
-  if (Mapper::kReads || !value.host.empty()) json.Optional("host", value.host);
-  if constexpr (Mapper::kReads) {
-    value.lagging = json.object.value("state", "") == "lagging";
-  } else {
-    json.Required("state", value.state());
-    json.Required("earliest_restorable_us", value.earliest_restorable_us());
-    json.Required("latest_restorable_us", value.latest_restorable_us());
-  }
-}
 
 void BackupStatus::MeasureLag(int64_t now_us) {
   lag_us = ahead_us = 0;
@@ -100,20 +77,6 @@ std::vector<std::pair<std::string, std::string>> BackupStatus::Warnings() const 
         fmt::format("the verification of the backup failed at {}: {}",
                     FormatUtcSeconds(verification->finished_us), verification->error));
   return warnings;
-}
-
-std::string EncodeBackupStatus(const BackupStatus& status) { return EncodeStruct(status); }
-
-StatusOr<BackupStatus> ParseBackupStatus(std::string_view text) {
-  return ParseStruct<BackupStatus>(text, "the status of the backup");
-}
-
-std::string EncodeVerification(const BackupVerification& verification) {
-  return EncodeStruct(verification);
-}
-
-StatusOr<BackupVerification> ParseVerification(std::string_view text) {
-  return ParseStruct<BackupVerification>(text, "the result of the last verification");
 }
 
 std::string FormatUtcSeconds(int64_t unix_us) {

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/json_struct.h"
 #include "core/base/status.h"
 
 namespace sixfold::control {
@@ -22,6 +23,7 @@ struct RestorableInterval {
   int64_t from_us = 0;
   int64_t to_us = 0;
 };
+JSON_STRUCT(RestorableInterval) { JSON_REQUIRED(from_us, to_us); }
 
 /// Describes the outcome of `sixfoldctl backup verify` or of a scheduled verification.
 struct BackupVerification {
@@ -31,6 +33,10 @@ struct BackupVerification {
   uint64_t lsn = 0;
   uint64_t bytes = 0;
 };
+JSON_STRUCT(BackupVerification) {
+  JSON_REQUIRED(url, finished_us, error, lsn, bytes);
+  json.Computed("ok", value.error.empty());
+}
 
 struct BackupStatus {
   std::string url;  // It is empty if the cluster has no backup.
@@ -75,15 +81,18 @@ struct BackupStatus {
   /// Returns the problems that need an operator's attention, by a name that identifies their kind.
   std::vector<std::pair<std::string, std::string>> Warnings() const;
 };
-
-std::string EncodeBackupStatus(const BackupStatus& status);
-/// Parses the result of EncodeBackupStatus() or the status file of the backup process, whose keys
-/// are a subset. Returns DataLoss if the text is malformed.
-StatusOr<BackupStatus> ParseBackupStatus(std::string_view text);
-
-std::string EncodeVerification(const BackupVerification& verification);
-/// Parses the result of EncodeVerification(). Returns DataLoss if the text is malformed.
-StatusOr<BackupVerification> ParseVerification(std::string_view text);
+JSON_STRUCT(BackupStatus) {
+  JSON_REQUIRED(url, intervals);
+  JSON_OPTIONAL(retention_days, verify_interval_s, pid, restarts, updated_us, stored_bytes,
+                uploaded_lsn, exporting, exceeds_share, low_on_space, shortened, lost_old_point,
+                shares_disk, foreign, gap_us, confirmed_us, repeats_us, skew_us, scrubbed_us,
+                damage, error, lag_us, ahead_us, verification);
+  if (Mapper::kReads || !value.host.empty()) json.Optional("host", value.host);
+  if constexpr (Mapper::kReads) value.lagging = json.object.value("state", "") == "lagging";
+  json.Computed("state", value.state());
+  json.Computed("earliest_restorable_us", value.earliest_restorable_us());
+  json.Computed("latest_restorable_us", value.latest_restorable_us());
+}
 
 /// Formats a time in UTC without its fraction of a second.
 std::string FormatUtcSeconds(int64_t unix_us);

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "core/control/cluster/backup/backup_metrics.h"
 #include "core/control/cluster/backup/backup_service.h"
+#include "core/control/cluster/view/feature_metrics.h"
 
 namespace sixfold::control {
 namespace {
@@ -21,10 +21,10 @@ TEST(BackupStatus, SurvivesEncoding) {
   status.gap_us = 3;
   status.shortened = status.lagging = true;
   status.verification = {"s3://b/p", 9, "object x is damaged", 4, 5};
-  const std::string text = EncodeBackupStatus(status);
-  const auto parsed = ParseBackupStatus(text);
+  const std::string text = EncodeStruct(status);
+  const auto parsed = ParseStruct<BackupStatus>(text, "the status");
   ASSERT_TRUE(parsed.ok());
-  EXPECT_EQ(EncodeBackupStatus(*parsed), text);
+  EXPECT_EQ(EncodeStruct(*parsed), text);
   EXPECT_EQ(parsed->earliest_restorable_us(), 1'000'000);
   EXPECT_EQ(parsed->latest_restorable_us(), 7'500'000);
   EXPECT_THAT(parsed->Warnings(),
@@ -60,13 +60,13 @@ TEST(BackupStatus, RejectsMalformedText) {
   for (const char* text :
        {"", "[]", "{}", R"({"url":1,"intervals":[]})", R"({"url":"","intervals":[{}]})",
         R"({"url":"","intervals":[],"pid":""})"})
-    EXPECT_TRUE(absl::IsDataLoss(ParseBackupStatus(text).status())) << text;
+    EXPECT_TRUE(absl::IsDataLoss(ParseStruct<BackupStatus>(text, "the status").status())) << text;
 }
 
 TEST(BackupStatus, MetricsOmitUnknownTimes) {
   MetricsText starting("c"), running("c");
-  AddBackupMetrics({.url = "s3://b/p"}, &starting);
-  AddBackupMetrics(RestorableBackup(), &running);
+  AddMetrics({.url = "s3://b/p"}, &starting);
+  AddMetrics(RestorableBackup(), &running);
   EXPECT_THAT(starting.text(), testing::HasSubstr("sixfold_backup_restorable{cluster=\"c\"} 0\n"));
   EXPECT_THAT(starting.text(), testing::Not(testing::HasSubstr("_seconds{")));
   EXPECT_THAT(running.text(),

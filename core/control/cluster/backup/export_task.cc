@@ -46,12 +46,7 @@ StatusOr<std::string> EncodeExportRequest(const ExportSnapshotRequest& request) 
                            kMaxNullTextBytes);
   if (request.file_mib < 1 || request.file_mib > kMaxExportFileMib)
     return InvalidArgument("the size of a file must be between 1 and {} MiB", kMaxExportFileMib);
-  const nlohmann::ordered_json json{
-      {"name", request.name},         {"url", request.url},
-      {"to", request.to_url},         {"only", request.only},
-      {"compression", compression},   {"null", request.null_text},
-      {"file_mib", request.file_mib}, {"annotations", request.annotations}};
-  std::string text = FormatJsonLossy(json);
+  std::string text = EncodeStruct(request);
   if (text.size() <= kMaxExportRequestBytes) return text;
   return InvalidArgument("the request is larger than {} KiB; name databases instead of tables",
                          kMaxExportRequestBytes >> 10);

@@ -17,6 +17,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/json_struct.h"
 #include "core/base/runtime/worker_thread.h"
 #include "core/control/host/supervisor/lifetime.h"
 #include "core/control/store/operations/backup_jobs.h"
@@ -35,6 +36,11 @@ struct ExportSnapshotRequest {
   int64_t file_mib = 64;     // A new file starts once the current one has this size.
   TextMap annotations = {};  // They are only stored, for other APIs.
 };
+JSON_STRUCT(ExportSnapshotRequest) {
+  JSON_OPTIONAL(name, url, only, compression, file_mib, annotations);
+  json.Optional("to", value.to_url);
+  json.Optional("null", value.null_text);
+}
 
 /// Returns the parameters of the operation as a JSON object, or InvalidArgument.
 StatusOr<std::string> EncodeExportRequest(const ExportSnapshotRequest& request);

@@ -6,9 +6,9 @@
 #include "core/aws/encryption/directory_locking.h"
 #include "core/base/disk/fscrypt.h"
 #include "core/base/disk/text_file.h"
+#include "core/base/json_struct.h"
 #include "core/base/log.h"
 #include "core/control/cluster/encryption/memory_exposure.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(EncryptionConfig, key_file, kms_key, vault_key, vault_address,

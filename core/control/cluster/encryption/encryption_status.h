@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-namespace sixfold::control {
+#include "core/base/json_struct.h"
 
-class MetricsText;
+namespace sixfold::control {
 
 struct EncryptionStatus {
   bool enabled = false;
@@ -21,9 +21,11 @@ struct EncryptionStatus {
   std::string problem;        // The reason why a directory or a copy of the key is not in order.
   std::vector<std::string> warnings;
 };
-
-/// Returns the schema Encryption of docs/openapi.yaml.
-std::string EncryptionJson(const EncryptionStatus& status);
-void AddEncryptionMetrics(const EncryptionStatus& status, MetricsText* text);
+JSON_STRUCT(EncryptionStatus) {
+  JSON_REQUIRED(enabled);
+  if (!value.enabled) return;
+  JSON_REQUIRED(data_key_id, uses_owner_key, master_key_id, wrapped_us, key_copies, problem,
+                warnings);
+}
 
 }  // namespace sixfold::control

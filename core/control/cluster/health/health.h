@@ -2,9 +2,12 @@
 // (docs/concepts/health.md).
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "core/base/json_struct.h"
 
 namespace sixfold::control {
 
@@ -33,6 +36,7 @@ struct HealthReason {
   std::string text;
   std::string state = {};  // The state of the subject. Each change is logged as an event.
 };
+void to_json(auto& json, const HealthReason& reason) { json = reason.text; }
 
 /// Holds the result of one health check.
 struct Health {
@@ -50,12 +54,20 @@ struct Health {
 
   bool degraded() const { return !reasons.empty(); }
   /// Adds a reason, keeping the list ordered by kind.
-  void Add(HealthReason reason);
+  void Add(const HealthReason& reason) {
+    reasons.insert(std::ranges::upper_bound(reasons, reason.kind, {}, &HealthReason::kind), reason);
+  }
   /// Adds a reason that is listed in `missing` as well.
-  void AddMissing(HealthReason reason);
-  /// Returns the object `Health` of docs/openapi.yaml.
-  std::string ToJson() const;
+  void AddMissing(const HealthReason& reason) {
+    missing.push_back(reason.text);
+    Add(reason);
+  }
 };
+JSON_STRUCT(Health) {
+  json.Computed("ok", !value.degraded());
+  json.Computed("state", value.degraded() ? "degraded" : "ok");
+  JSON_REQUIRED(writable, reasons, missing, warnings, paused, secondary);
+}
 
 /// Returns the warning about a cluster whose ClusterConfig::side_effects is false.
 inline std::string PausedSideEffectsText(const std::string& cluster) {

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/json_struct.h"
 #include "core/base/status.h"
 
 namespace sixfold::control {
@@ -33,5 +34,9 @@ struct PauseStatus {
   /// That ends if a resume takes unusually long.
   bool explains_missing_processes = false;
 };
+JSON_STRUCT(PauseStatus) {
+  json.Computed("state", ToString(value.state));
+  JSON_REQUIRED(enabled, paused_us, resume_at_us, obstacle);
+}
 
 }  // namespace sixfold::control

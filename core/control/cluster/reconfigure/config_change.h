@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/json_struct.h"
 #include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::control {
@@ -27,6 +28,10 @@ struct ParameterFindings {
   std::vector<std::string> static_names = {};  // Parameters that need a restart.
   std::vector<std::string> warnings = {};  // Warnings about parameters that will have no effect.
 };
+JSON_STRUCT(ParameterFindings) {
+  JSON_OPTIONAL(warnings);
+  json.Optional("static", value.static_names);
+}
 
 /// Lists the differences between the running configuration and a new one.
 struct ConfigChange {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/json_struct.h"
 #include "core/base/json_text.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -17,6 +17,17 @@
 #include "core/control/host/nodes/node_description.h"
 #include "core/control/host/supervisor/storage_status.h"
 
+namespace sixfold {
+
+JSON_STRUCT(ServerlessConfig) { JSON_REQUIRED(min_acu, max_acu, pause_after_s); }
+JSON_STRUCT(AutoScalingConfig) {
+  JSON_REQUIRED(min, max, target, scale_out_cooldown_s, scale_in_cooldown_s);
+  json.Computed("metric", ToString(value.metric));
+  json.Required("class", value.size_class);
+}
+
+}  // namespace sixfold
+
 namespace sixfold::control {
 
 struct EndpointDescription {

@@ -4,9 +4,8 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
-#include "core/control/cluster/backup/backup_metrics.h"
-#include "core/control/cluster/pause/pause_metrics.h"
 #include "core/control/cluster/view/cluster_view.h"
+#include "core/control/cluster/view/feature_metrics.h"
 #include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/supervisor/process_usage.h"
 #include "core/control/host/supervisor/supervisor.h"
@@ -20,9 +19,9 @@ using nlohmann::json;
 
 constexpr uint64_t kMetricsRequestTimeoutMs = 2'000;
 
-/// A metric that exports one of an instance's counters, under its CloudWatch name if it has one.
+/// A metric that exports a counter of a process, under its CloudWatch name if it has one.
 struct CounterMetric {
-  const char* counter;  // The key in the instance's reply.
+  const char* counter;  // The key in the reply of the process.
   const char* name;
   const char* help;
 };
@@ -132,12 +131,7 @@ constexpr GroupedMetric kGroupedInstanceMetrics[] = {
      "Number of sessions that are waiting for an external service."},
 };
 
-struct EndpointMetric {
-  const char* key;  // The key in the proxy's status.
-  const char* name;
-  const char* help;
-};
-constexpr EndpointMetric kEndpointMetrics[] = {
+constexpr CounterMetric kEndpointMetrics[] = {
     {"accepted", "sixfold_endpoint_accepted_total", "Number of connections accepted."},
     {"handed_over", "sixfold_endpoint_handed_over_total",
      "Number of connections whose socket was handed off to an instance."},
@@ -205,21 +199,21 @@ void MetricsExporter::Collect(const std::function<void(const std::string& text)>
 std::string MetricsExporter::Format(const Replies& replies) const {
   MetricsText text(config_.id);
   AddHealthMetrics(&text);
-  AddPauseMetrics(view_.DescribePause(), &text);
-  AddEncryptionMetrics(view_.DescribeEncryption(), &text);
+  AddMetrics(view_.DescribePause(), &text);
+  AddMetrics(view_.DescribeEncryption(), &text);
   AddInstanceMetrics(replies, &text);
   AddCapacityMetrics(&text);
   AddRemoteReadMetrics(&text);
-  if (view_.backtrack()) AddBacktrackMetrics(*view_.backtrack(), &text);
+  if (view_.backtrack()) AddMetrics(*view_.backtrack(), &text);
   AddVolumeMetrics(&text);
-  AddBackupMetrics(view_.DescribeBackup(), &text);
+  AddMetrics(view_.DescribeBackup(), &text);
   AddDiskMetrics(&text);
-  if (config_.HasAdditionalNodes()) AddNodeMetrics(view_.DescribeNodes(), &text);
-  for (const EndpointMetric& metric : kEndpointMetrics) {
+  if (config_.HasAdditionalNodes()) AddMetrics(view_.DescribeNodes(), &text);
+  for (const CounterMetric& metric : kEndpointMetrics) {
     if (!replies.proxy.is_object() || !replies.proxy.contains("endpoints")) break;
     text.Begin(metric.name, metric.help);
     for (const json& endpoint : replies.proxy["endpoints"])
-      text.Add({{"endpoint", endpoint.value("name", "")}}, endpoint.value(metric.key, 0.0));
+      text.Add({{"endpoint", endpoint.value("name", "")}}, endpoint.value(metric.counter, 0.0));
   }
   AddProcessMetrics(&text);
   AddOsMetrics(&text);
@@ -228,19 +222,18 @@ std::string MetricsExporter::Format(const Replies& replies) const {
 
 void MetricsExporter::AddHealthMetrics(MetricsText* text) const {
   const Health health = view_.CheckHealth();
-  text->Begin("sixfold_healthy", "1 if the cluster is healthy, 0 if it is degraded.");
-  text->Add({}, health.degraded() ? 0 : 1);
-  text->Begin("sixfold_writable", "1 if a commit would currently succeed, otherwise 0.");
-  text->Add({}, health.writable ? 1 : 0);
-  text->Begin("sixfold_secondary",
-              "1 if the cluster is a secondary of a global cluster, otherwise 0.");
-  text->Add({}, health.secondary ? 1 : 0);
+  text->Set("sixfold_healthy", "1 if the cluster is healthy, 0 if it is degraded.",
+            !health.degraded());
+  text->Set("sixfold_writable", "1 if a commit would currently succeed, otherwise 0.",
+            health.writable);
+  text->Set("sixfold_secondary",
+            "1 if the cluster is a secondary of a global cluster, otherwise 0.", health.secondary);
   text->Begin("sixfold_degraded",
               "1 if the cluster is degraded for this kind of reason, otherwise 0.");
   for (size_t i = 0; i < std::size(kReasonKindNames); ++i) {
     const auto count =
         std::ranges::count(health.reasons, static_cast<ReasonKind>(i), &HealthReason::kind);
-    text->Add({{"reason", kReasonKindNames[i]}}, count > 0 ? 1 : 0);
+    text->Add({{"reason", std::string(kReasonKindNames[i])}}, count > 0);
   }
   text->Begin("sixfold_apply_lag_seconds",
               "Age of the oldest durable log batch that the AZ has not applied, in seconds.");
@@ -257,12 +250,11 @@ void MetricsExporter::AddReplicaLagRange(MetricsText* text) const {
       lags_us.push_back(instance->page()->replica_lag_us);
   if (lags_us.empty()) return;
   const auto [lowest, highest] = std::minmax_element(lags_us.begin(), lags_us.end());
-  text->Begin("sixfold_AuroraReplicaLagMinimum",
-              "Lowest replica lag of any reader, in milliseconds.");
-  text->Add({}, static_cast<double>(*lowest) / 1000);
-  text->Begin("sixfold_AuroraReplicaLagMaximum",
-              "Highest replica lag of any reader, in milliseconds.");
-  text->Add({}, static_cast<double>(*highest) / 1000);
+  text->Set("sixfold_AuroraReplicaLagMinimum", "Lowest replica lag of any reader, in milliseconds.",
+            static_cast<double>(*lowest) / 1000);
+  text->Set("sixfold_AuroraReplicaLagMaximum",
+            "Highest replica lag of any reader, in milliseconds.",
+            static_cast<double>(*highest) / 1000);
 }
 
 void MetricsExporter::AddCapacityMetrics(MetricsText* text) const {
@@ -289,7 +281,7 @@ void MetricsExporter::AddRemoteReadMetrics(MetricsText* text) const {
   const auto add_counter = [&](const char* name, const char* help, uint64_t RemoteReads::*value) {
     text->Begin(name, help);
     for_each_remote([&](const std::string& id, const RemoteReads& reads) {
-      text->Add({{"instance", id}}, static_cast<double>(reads.*value));
+      text->Add({{"instance", id}}, reads.*value);
     });
   };
   add_counter("sixfold_remote_cache_hits_total",
@@ -303,8 +295,7 @@ void MetricsExporter::AddRemoteReadMetrics(MetricsText* text) const {
               "1 if the remote instance uses the read server of this AZ, otherwise 0.");
   for_each_remote([&](const std::string& id, const RemoteReads& reads) {
     for (size_t i = 0; i < config_.azs.size(); ++i)
-      text->Add({{"instance", id}, {"az", config_.azs[i].name}},
-                reads.read_server == i + 1 ? 1 : 0);
+      text->Add({{"instance", id}, {"az", config_.azs[i].name}}, reads.read_server == i + 1);
   });
 }
 
@@ -314,11 +305,11 @@ void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* te
               "1 if the instance is ready to serve clients, otherwise 0.");
   for (const auto& instance : instances_)
     text->Add({{"instance", instance->id()}, {"az", instance->config().az}},
-              paused || instance->ready() ? 1 : 0);
+              paused || instance->ready());
   text->Begin("sixfold_instance_writer", "1 if the instance is the writer, otherwise 0.");
   for (const auto& instance : instances_)
     text->Add({{"instance", instance->id()}},
-              (paused ? instance->id() == view_.writer() : instance->writer()) ? 1 : 0);
+              (paused ? instance->id() == view_.writer() : instance->writer()));
   if (config_.engine_mode == EngineMode::kMultimaster) {
     text->Begin("sixfold_instance_attached",
                 "1 if the instance is a writer that is connected to the coordinator, otherwise 0.");
@@ -327,8 +318,7 @@ void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* te
   }
   text->Begin("sixfold_DatabaseConnections", "Number of open client connections.");
   for (const auto& instance : instances_)
-    if (instance->page())
-      text->Add({{"instance", instance->id()}}, static_cast<double>(instance->page()->sessions));
+    if (instance->page()) text->Add({{"instance", instance->id()}}, instance->page()->sessions);
   text->Begin("sixfold_AuroraReplicaLag",
               "Time by which the reader lags behind the writer, in milliseconds.");
   for (const auto& instance : instances_)
@@ -354,10 +344,9 @@ void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* te
 
 void MetricsExporter::AddVolumeMetrics(MetricsText* text) const {
   if (const StorageStatus* sized = storage_.monitor().Newest()) {
-    text->Begin("sixfold_VolumeBytesUsed", "Disk space used by one copy of the volume, in bytes.");
-    text->Add({}, static_cast<double>(sized->bytes));
-    text->Begin("sixfold_volume_groups", "Number of protection groups in the volume.");
-    text->Add({}, static_cast<double>(sized->groups));
+    text->Set("sixfold_VolumeBytesUsed", "Disk space used by one copy of the volume, in bytes.",
+              sized->bytes);
+    text->Set("sixfold_volume_groups", "Number of protection groups in the volume.", sized->groups);
   }
   // A cluster pauses only while all its copies are healthy.
   const bool paused = view_.DescribePause().explains_missing_processes;
@@ -366,51 +355,40 @@ void MetricsExporter::AddVolumeMetrics(MetricsText* text) const {
     const auto& last = storage_.monitor().last(i);
     for (size_t slot = 0; last && slot < last->copies.size(); ++slot)
       text->Add({{"az", config_.azs[i].name}, {"copy", fmt::format("{}", last->copies[slot].id)}},
-                paused || storage_.health().CanAcknowledge(i, slot) ? 1 : 0);
+                paused || storage_.health().CanAcknowledge(i, slot));
   }
-  struct CopyMetric {
-    const char* name;
-    const char* help;
-    double (*of)(const CopyStatus& copy);
-  };
-  constexpr CopyMetric kMetrics[] = {
-      {"sixfold_copy_durable_lsn", "LSN up to which the copy's log is durable.",
-       [](const CopyStatus& copy) { return static_cast<double>(copy.durable_lsn); }},
-      {"sixfold_copy_shared_bytes", "Size of the files that the copy shares with other clusters.",
-       [](const CopyStatus& copy) { return static_cast<double>(copy.shared_bytes); }},
-      {"sixfold_copy_private_bytes",
-       "Size of the part of the copy's base store that is not shared.",
-       [](const CopyStatus& copy) { return static_cast<double>(copy.private_bytes); }},
-      {"sixfold_copy_corruptions_found_total",
-       "Number of corrupt log batches and rows found in the copy.",
-       [](const CopyStatus& copy) { return static_cast<double>(copy.corruptions_found); }},
-      {"sixfold_copy_corruptions_repaired_total",
-       "Number of corrupt log batches and rows repaired from other copies.",
-       [](const CopyStatus& copy) { return static_cast<double>(copy.corruptions_repaired); }}};
-  for (const CopyMetric& metric : kMetrics) {
-    text->Begin(metric.name, metric.help);
-    for (size_t i = 0; i < config_.azs.size(); ++i) {
-      const auto& last = storage_.monitor().last(i);
-      if (!last) continue;
-      for (const CopyStatus& copy : last->copies) {
-        text->Add({{"az", config_.azs[i].name}, {"copy", fmt::format("{}", copy.id)}},
-                  metric.of(copy));
-      }
-    }
-  }
+  std::vector<CopyStatus> copies;
+  for (size_t i = 0; i < config_.azs.size(); ++i)
+    if (const auto& last = storage_.monitor().last(i))
+      copies.insert(copies.end(), last->copies.begin(), last->copies.end());
+  const auto add = text->ForEach(copies, [](const CopyStatus& copy) {
+    return MetricsText::Labels{{"az", copy.az}, {"copy", std::to_string(copy.id)}};
+  });
+  add("sixfold_copy_durable_lsn", "LSN up to which the copy's log is durable.",
+      &CopyStatus::durable_lsn);
+  add("sixfold_copy_shared_bytes", "Size of the files that the copy shares with other clusters.",
+      &CopyStatus::shared_bytes);
+  add("sixfold_copy_private_bytes", "Size of the part of the copy's base store that is not shared.",
+      &CopyStatus::private_bytes);
+  add("sixfold_copy_corruptions_found_total",
+      "Number of corrupt log batches and rows found in the copy.", &CopyStatus::corruptions_found);
+  add("sixfold_copy_corruptions_repaired_total",
+      "Number of corrupt log batches and rows repaired from other copies.",
+      &CopyStatus::corruptions_repaired);
 }
 
 void MetricsExporter::AddDiskMetrics(MetricsText* text) const {
-  const auto each_az = [&](std::string_view name, std::string_view help, const auto& add) {
-    text->Begin(name, help);
-    for (size_t i = 0; i < config_.azs.size(); ++i)
-      if (const auto& last = storage_.monitor().last(i)) add(config_.azs[i].name, *last);
-  };
+  std::vector<StorageStatus> azs;
+  for (size_t i = 0; i < config_.azs.size(); ++i)
+    if (const auto& last = storage_.monitor().last(i)) azs.push_back(*last);
+  const auto each_az = text->ForEach(azs, [](const auto& az) {
+    return MetricsText::Labels{{"az", az.az}};
+  });
   const auto each_mount = [&](std::string_view name, std::string_view help, const auto& value) {
-    each_az(name, help, [&](const std::string& az, const StorageStatus& status) {
-      for (const DiskStatus& disk : status.disks)
-        text->Add({{"az", az}, {"path", disk.path}}, static_cast<double>(std::invoke(value, disk)));
-    });
+    text->Begin(name, help);
+    for (const StorageStatus& az : azs)
+      for (const DiskStatus& disk : az.disks)
+        text->Add({{"az", az.az}, {"path", disk.path}}, std::invoke(value, disk));
   };
   each_mount(
       "sixfold_mount_up", "1 if the mount is present, and 0 if it is missing or empty.",
@@ -420,13 +398,9 @@ void MetricsExporter::AddDiskMetrics(MetricsText* text) const {
   each_mount("sixfold_mount_data_bytes", "Size of the protection groups on the mount.",
              &DiskStatus::bytes);
   each_az("sixfold_moved_groups_total", "Number of protection groups moved between mounts.",
-          [&](const std::string& az, const StorageStatus& status) {
-            text->Add({{"az", az}}, static_cast<double>(status.moved_groups));
-          });
+          &StorageStatus::moved_groups);
   each_az("sixfold_moved_bytes_total", "Bytes that moves of protection groups copied or verified.",
-          [&](const std::string& az, const StorageStatus& status) {
-            text->Add({{"az", az}}, static_cast<double>(status.moved_bytes));
-          });
+          &StorageStatus::moved_bytes);
 }
 
 void MetricsExporter::AddProcessMetrics(MetricsText* text) const {
@@ -439,8 +413,7 @@ void MetricsExporter::AddProcessMetrics(MetricsText* text) const {
     text->Add({{"process", name}}, static_cast<double>(usage.cpu_ms) / 1000);
   text->Begin("sixfold_process_resident_bytes",
               "Resident memory of the process, including shared memory, in bytes.");
-  for (const auto& [name, usage] : processes)
-    text->Add({{"process", name}}, static_cast<double>(usage.resident_bytes));
+  for (const auto& [name, usage] : processes) text->Add({{"process", name}}, usage.resident_bytes);
 }
 
 void MetricsExporter::AddOsMetrics(MetricsText* text) const {
@@ -451,26 +424,25 @@ void MetricsExporter::AddOsMetrics(MetricsText* text) const {
     return found == sample->memory.end() ? 0.0 : 1024 * static_cast<double>(found->second);
   };
   if (const auto percent = os_metrics_.used_cpu_percent()) {
-    text->Begin("sixfold_CPUUtilization", "Utilization of all CPUs of the host, in percent.");
-    text->Add({}, *percent);
+    text->Set("sixfold_CPUUtilization", "Utilization of all CPUs of the host, in percent.",
+              *percent);
   }
-  text->Begin("sixfold_FreeableMemory", "Available memory of the host, in bytes.");
-  text->Add({}, memory_bytes("MemAvailable"));
-  text->Begin("sixfold_SwapUsage", "Swap space in use, in bytes.");
-  text->Add({}, memory_bytes("SwapTotal") - memory_bytes("SwapFree"));
+  text->Set("sixfold_FreeableMemory", "Available memory of the host, in bytes.",
+            memory_bytes("MemAvailable"));
+  text->Set("sixfold_SwapUsage", "Swap space in use, in bytes.",
+            memory_bytes("SwapTotal") - memory_bytes("SwapFree"));
   std::optional<uint64_t> lowest;
   for (const FileSystemUsage& file_system : sample->file_systems) {
     if (file_system.path != config_.data_dir) {
       lowest = std::min(lowest.value_or(file_system.free_bytes), file_system.free_bytes);
       continue;
     }
-    text->Begin("sixfold_FreeLocalStorage", "Free space for logs and temporary files, in bytes.");
-    text->Add({}, static_cast<double>(file_system.free_bytes));
+    text->Set("sixfold_FreeLocalStorage", "Free space for logs and temporary files, in bytes.",
+              file_system.free_bytes);
   }
   if (!lowest) return;
-  text->Begin("sixfold_AuroraVolumeBytesLeftTotal",
-              "Free space on the fullest disk that holds a copy, in bytes.");
-  text->Add({}, static_cast<double>(*lowest));
+  text->Set("sixfold_AuroraVolumeBytesLeftTotal",
+            "Free space on the fullest disk that holds a copy, in bytes.", *lowest);
 }
 
 }  // namespace sixfold::control

@@ -39,8 +39,8 @@ class MetricsExporter {
   void AddCapacityMetrics(MetricsText* text) const;
   void AddRemoteReadMetrics(MetricsText* text) const;
   void AddVolumeMetrics(MetricsText* text) const;
-  /// Adds the CPU time and memory of this host's processes. Each host exports only its own.
   void AddDiskMetrics(MetricsText* text) const;
+  /// Adds the CPU time and memory of this host's processes. Each host exports only its own.
   void AddProcessMetrics(MetricsText* text) const;
   void AddOsMetrics(MetricsText* text) const;
 

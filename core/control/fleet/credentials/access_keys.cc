@@ -6,9 +6,9 @@
 
 #include "core/aws/signature/credential_text.h"
 #include "core/aws/signature/signature_v4.h"
+#include "core/base/json_struct.h"
 #include "core/base/log.h"
 #include "core/control/store/resources/resource_store.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

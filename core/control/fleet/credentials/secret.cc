@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "core/control/store/state/json_struct.h"
+#include "core/base/json_struct.h"
 
 namespace sixfold::control {
 

@@ -48,12 +48,10 @@ std::string_view GlobalStateName(const GlobalRecord& record) {
 
 GlobalJson DivergentCommitsJson(const DivergentCommits& saved) {
   if (saved.generation == 0) return nullptr;
-  return {{"generation", saved.generation},
-          {"snapshot", saved.snapshot},
-          {"commits", saved.commits < 0 ? GlobalJson() : GlobalJson(saved.commits)},
-          {"bytes", saved.bytes},
-          {"first_commit_time_us", saved.first_commit_time_us},
-          {"last_commit_time_us", saved.last_commit_time_us}};
+  GlobalJson json = JSON_MEMBERS(saved, generation, snapshot, commits, bytes, first_commit_time_us,
+                                 last_commit_time_us);
+  if (saved.commits < 0) json["commits"] = nullptr;
+  return json;
 }
 
 GlobalJson GlobalInstancesJson(const MemberReport* report) {
@@ -104,27 +102,6 @@ GlobalJson LastPrimaryChangeJson(const GlobalRecord& record, const MemberReports
           {"last_contact_us", primary.last_contact_us}};
 }
 
-GlobalJson GlobalClusterJson(GlobalClusters& global, const GlobalRecord& record) {
-  GlobalJson members = GlobalJson::array();
-  for (const auto& [key, member] : record.members)
-    if (member.live())
-      members.insert(key == record.primary.member ? members.begin() : members.end(),
-                     GlobalMemberJson(global, record, key));
-  const std::string endpoint = global.catalog().EndpointOf(record.uuid);
-  return {{"id", record.settings.id},
-          {"uuid", record.uuid},
-          {"state", GlobalStateName(record)},
-          {"generation", record.primary.generation},
-          {"deletion_protection", record.settings.deletion_protection},
-          {"tags", record.settings.tags},
-          {"annotations", record.settings.annotations},
-          {"created_us", record.created_us},
-          {"endpoint", endpoint},
-          {"endpoint_problem", global.routes().ProblemOf(endpoint)},
-          {"last_change", LastPrimaryChangeJson(record, global.reports())},
-          {"members", std::move(members)}};
-}
-
 /// Adds one sample for each member for which `value` returns one.
 void AddGlobalMemberMetric(
     GlobalClusters& global, MetricsText& text, std::string_view name, std::string_view help,
@@ -151,11 +128,28 @@ void AddPeerRegionMetrics(const PeerRegions& peers, MetricsText& text) {
 
 }  // namespace
 
-std::string DescribeGlobalCluster(GlobalClusters& global, const GlobalRecord& record) {
-  return FormatJsonLossy(GlobalClusterJson(global, record));
+GlobalJson DescribeGlobalCluster(GlobalClusters& global, const GlobalRecord& record) {
+  GlobalJson members = GlobalJson::array();
+  for (const auto& [key, member] : record.members)
+    if (member.live())
+      members.insert(key == record.primary.member ? members.begin() : members.end(),
+                     GlobalMemberJson(global, record, key));
+  const std::string endpoint = global.catalog().EndpointOf(record.uuid);
+  return {{"id", record.settings.id},
+          {"uuid", record.uuid},
+          {"state", GlobalStateName(record)},
+          {"generation", record.primary.generation},
+          {"deletion_protection", record.settings.deletion_protection},
+          {"tags", record.settings.tags},
+          {"annotations", record.settings.annotations},
+          {"created_us", record.created_us},
+          {"endpoint", endpoint},
+          {"endpoint_problem", global.routes().ProblemOf(endpoint)},
+          {"last_change", LastPrimaryChangeJson(record, global.reports())},
+          {"members", std::move(members)}};
 }
 
-std::string DescribeGlobalClusters(GlobalClusters& global) {
+GlobalJson DescribeGlobalClusters(GlobalClusters& global) {
   GlobalJson regions = GlobalJson::array(), clusters = GlobalJson::array();
   for (const auto& [region, peer] : global.peers().peers())
     regions.push_back({{"name", region},
@@ -163,11 +157,8 @@ std::string DescribeGlobalClusters(GlobalClusters& global) {
                        {"round_trip_ms", static_cast<double>(peer.round_trip_us) / 1000},
                        {"problem", peer.outcome ? MessageOf(*peer.outcome) : ""}});
   for (const auto& [uuid, record] : global.catalog().records())
-    if (record.exists()) clusters.push_back(GlobalClusterJson(global, record));
-  return FormatJsonLossy(GlobalJson{{"ok", true},
-                                    {"region", global.region()},
-                                    {"regions", std::move(regions)},
-                                    {"global_clusters", std::move(clusters)}});
+    if (record.exists()) clusters.push_back(DescribeGlobalCluster(global, record));
+  return {{"region", global.region()}, {"regions", regions}, {"global_clusters", clusters}};
 }
 
 std::string DescribeGlobalMembership(const GlobalRecords& records, const std::string& volume) {

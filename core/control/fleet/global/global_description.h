@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "core/base/json_struct.h"
 #include "core/cluster/topology/global_status.h"
 #include "core/control/fleet/global/global_catalog.h"
 #include "core/control/fleet/global/member_reports.h"
@@ -12,9 +13,9 @@ namespace sixfold::control {
 class GlobalClusters;
 
 /// Returns the object `GlobalCluster` of docs/openapi.yaml.
-std::string DescribeGlobalCluster(GlobalClusters& global, const GlobalRecord& record);
+nlohmann::ordered_json DescribeGlobalCluster(GlobalClusters& global, const GlobalRecord& record);
 /// Returns the response to GET /v1/global_clusters.
-std::string DescribeGlobalClusters(GlobalClusters& global);
+nlohmann::ordered_json DescribeGlobalClusters(GlobalClusters& global);
 /// Returns the "id" of the global cluster of a volume and its "role" there as JSON, or null.
 std::string DescribeGlobalMembership(const GlobalRecords& records, const std::string& volume);
 /// Returns the contents of run/global.json for the member `key`, which is `cluster`.

@@ -24,14 +24,10 @@ GlobalService::GlobalService(GlobalClusters& global, ClusterLifecycle& lifecycle
   lifecycle_.set_check_deletion(std::bind_front(&GlobalService::CheckIsNoMember, this));
 }
 
-std::string GlobalService::List() const { return DescribeGlobalClusters(global_); }
-
-StatusOr<std::string> GlobalService::Describe(const std::string& id) const {
+StatusOr<nlohmann::ordered_json> GlobalService::Describe(const std::string& id) const {
   ASSIGN_OR_RETURN(const GlobalRecord* const record, global_.catalog().Find(id));
   return DescribeGlobalCluster(global_, *record);
 }
-
-std::string GlobalService::Metrics() const { return GlobalClusterMetrics(global_); }
 
 Status GlobalService::CheckIsNoMember(const std::string& cluster) const {
   return CheckVolumeIsNoMember(global_.catalog().records(), global_.VolumeOf(cluster).value_or(""));
@@ -179,17 +175,10 @@ void GlobalService::Detach(const MemberRequest& request, bool force, const Start
       ThenFollow(kGlobalDetachKind, (*record)->uuid, *key, done));
 }
 
-void GlobalService::Switchover(const MemberRequest& request, const Started& done) {
-  if (request.cluster.empty()) return done(InvalidArgument("a switchover needs a target cluster"));
-  ChangePrimary(request, PrimaryChange::kSwitchover, done);
-}
-
-void GlobalService::Failover(const MemberRequest& request, const Started& done) {
-  ChangePrimary(request, PrimaryChange::kFailover, done);
-}
-
 void GlobalService::ChangePrimary(const MemberRequest& request, PrimaryChange change,
                                   const Started& done) {
+  if (change == PrimaryChange::kSwitchover && request.cluster.empty())
+    return done(InvalidArgument("a switchover needs a target cluster"));
   const auto found = global_.catalog().Find(request.global_cluster);
   if (!found.ok()) return done(found.status());
   const GlobalRecord& record = **found;

@@ -33,15 +33,13 @@ class GlobalService {
  public:
   using Started = ResultCallback<OperationRecord>;
   /// Receives the object `GlobalCluster` of docs/openapi.yaml.
-  using Described = ResultCallback<std::string>;
+  using Described = ResultCallback<nlohmann::ordered_json>;
 
   /// Registers the kinds of operations. The arguments must outlive the object.
   GlobalService(GlobalClusters& global, ClusterLifecycle& lifecycle, Operations& operations);
 
-  /// Returns a JSON object that describes the regions and all global clusters.
-  std::string List() const;
-  StatusOr<std::string> Describe(const std::string& id) const;
-  std::string Metrics() const;
+  GlobalClusters& clusters() const { return global_; }
+  StatusOr<nlohmann::ordered_json> Describe(const std::string& id) const;
 
   /// Creates a global cluster, whose ID is required. The cluster `source` of this region becomes
   /// its primary, unless `source` is empty.
@@ -57,10 +55,9 @@ class GlobalService {
   /// Makes a member a standalone, writable cluster. The primary must be the last one. With `force`,
   /// the member is removed at once, and is promoted whenever its region learns of that.
   void Detach(const MemberRequest& request, bool force, const Started& done);
-  /// Exchanges the roles of the primary and a secondary, without losing a commit.
-  void Switchover(const MemberRequest& request, const Started& done);
-  /// Promotes a secondary without the primary. The commits that it has not received are lost.
-  void Failover(const MemberRequest& request, const Started& done);
+  /// Makes a secondary the primary. A switchover exchanges the roles without losing a commit. A
+  /// failover needs no primary, and loses the commits that the secondary has not received.
+  void ChangePrimary(const MemberRequest& request, PrimaryChange change, const Started& done);
 
  private:
   /// Returns the member entry for a cluster of this region that can join a global cluster.
@@ -70,7 +67,6 @@ class GlobalService {
   /// Returns FailedPrecondition if it is known that the primary cannot seed a secondary now.
   Status CheckPrimaryCanSeed(const GlobalRecord& record) const;
   void RecordMember(const std::string& uuid, const AddMemberRequest& request, const Started& done);
-  void ChangePrimary(const MemberRequest& request, PrimaryChange change, const Started& done);
   /// Records the switchover or failover that this or another region has asked for.
   void RecordPrimaryChange(const std::string& request, const StatusCallback& done);
   /// Returns a callback that stores the address of an endpoint and then describes the result.

@@ -144,9 +144,8 @@ bool GlobalTask::MayWaitLonger() {
 }
 
 void GlobalTask::Succeed(const GlobalRecord& record, const std::vector<std::string>& warnings) {
-  context_.Finish(fmt::format(R"({{"global_cluster":{},"warnings":{}}})",
-                              DescribeGlobalCluster(global_, record),
-                              FormatJsonLossy(nlohmann::json(warnings))));
+  context_.Finish(FormatJsonLossy(nlohmann::ordered_json{
+      {"global_cluster", DescribeGlobalCluster(global_, record)}, {"warnings", warnings}}));
 }
 
 }  // namespace sixfold::control

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "core/base/json_struct.h"
 #include "core/control/fleet/global/global_catalog.h"
 
 namespace sixfold::control {
@@ -17,6 +18,9 @@ struct GlobalClusterChanges {
   std::optional<TextMap> annotations;
   std::optional<std::string> listen;  // The "host:port" of this region's global writer endpoint.
 };
+JSON_STRUCT(GlobalClusterChanges) {
+  JSON_OPTIONAL(id, deletion_protection, tags, annotations, listen);
+}
 
 /// Changes the settings of the record `uuid`. Returns AlreadyExists if another one has the ID.
 Status ChangeGlobalSettings(GlobalRecords& records, const std::string& uuid,

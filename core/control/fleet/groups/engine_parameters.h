@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "core/base/json_struct.h"
+#include "core/control/cluster/reconfigure/config_change.h"
 #include "core/control/store/operations/backup_jobs.h"
 
 namespace sixfold::control {
@@ -15,7 +17,7 @@ namespace sixfold::control {
 class EngineParameters {
  public:
   struct Description {
-    std::string json;                     // The array that GET /v1/engine_parameters returns.
+    nlohmann::json parameters;            // The array that GET /v1/engine_parameters returns.
     std::map<std::string, bool> dynamic;  // Tells for each name whether a change applies at once.
   };
 
@@ -26,7 +28,7 @@ class EngineParameters {
   void Describe(const ResultCallback<const Description*>& done);
   /// Validates values. `done` receives the warnings about those that will have no effect, or
   /// InvalidArgument.
-  void Check(const TextMap& values, const ResultCallback<std::vector<std::string>>& done);
+  void Check(const TextMap& values, const ResultCallback<ParameterFindings>& done);
 
  private:
   void Run(const std::string& argument, ResultCallback<std::string> done);

@@ -99,9 +99,9 @@ void ParameterGroups::Modify(const ParameterGroupId& id, const GroupChange& chan
 
 void ParameterGroups::Validate(const std::shared_ptr<Request>& request) {
   if (const Status sizes = request->change.CheckSizes(); !sizes.ok()) return request->done(sizes);
-  const auto on_checked = [this, request](const StatusOr<std::vector<std::string>>& warnings) {
-    if (!warnings.ok()) return request->done(warnings.status());
-    request->warnings = *warnings;
+  const auto on_checked = [this, request](const StatusOr<ParameterFindings>& findings) {
+    if (!findings.ok()) return request->done(findings.status());
+    request->warnings = findings->warnings;
     store_.Update(
         request->id.Kind(),
         [this, request](Resources& records) { return Apply(*request, records); },
@@ -126,7 +126,7 @@ Status ParameterGroups::Apply(Request& request, Resources& records) const {
     group.tags.clear();
   }
   request.changed = request.change.ApplyTo(group);
-  records[id.name] = EncodeParameterGroup(group);
+  records[id.name] = EncodeStruct(group);
   return OkStatus();
 }
 

@@ -1,10 +1,10 @@
 #include "core/control/fleet/lifecycle/cluster_catalog.h"
 
 #include "core/base/check.h"
+#include "core/base/json_struct.h"
 #include "core/base/log.h"
 #include "core/control/store/spec/host_record.h"
 #include "core/control/store/spec/stored_spec.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 namespace {

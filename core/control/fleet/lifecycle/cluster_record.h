@@ -21,9 +21,9 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/json_struct.h"
 #include "core/base/status.h"
 #include "core/control/fleet/lifecycle/node_shares.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -240,7 +240,8 @@ std::string RuntimeClusterMetrics(const RuntimeClusters& clusters) {
   MetricsText text(clusters.owner().id);
   text.Begin("sixfold_runtime_cluster_info", "Always 1. The labels describe a run-time cluster.");
   for (const auto& [id, record] : clusters.catalog().records())
-    text.Add({{"id", id}, {"origin", record.origin}, {"state", ToString(record.state)}}, 1);
+    text.Add(
+        {{"id", id}, {"origin", record.origin}, {"state", std::string(ToString(record.state))}}, 1);
   text.Begin("sixfold_runtime_cluster_failing",
              "1 if a run-time cluster cannot reach its state or cannot commit, otherwise 0.");
   for (const auto& [id, record] : clusters.catalog().records())

@@ -6,8 +6,8 @@
 #include <memory>
 #include <optional>
 
+#include "core/base/json_struct.h"
 #include "core/control/fleet/lifecycle/cluster_task.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_struct.h"
 #include "core/base/json_text.h"
 #include "core/control/cluster/view/cluster_view.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

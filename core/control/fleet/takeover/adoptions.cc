@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
+#include "core/base/json_struct.h"
 #include "core/base/json_text.h"
 #include "core/base/uuid.h"
 #include "core/cluster/config/runtime_mounts.h"
 #include "core/control/fleet/lifecycle/cluster_modification.h"
 #include "core/control/store/spec/host_edits.h"
 #include "core/control/store/spec/port_assignment.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 namespace {

@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "core/base/json_struct.h"
 #include "core/base/runtime/blocking_call.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/store/spec/mount_specs.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

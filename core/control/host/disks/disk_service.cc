@@ -20,17 +20,10 @@ bool ListsMount(const AzConfig& az, const std::string& path) {
 }
 
 nlohmann::ordered_json DiskJson(const AzConfig& az, const DiskStatus& disk) {
-  return {{"az", az.name},
-          {"path", disk.path},
-          {"state", disk.state},
-          {"reason", disk.reason},
-          {"holds_log", disk.holds_log},
-          {"copies", disk.copies},
-          {"rebalancing", !disk.settled},
-          {"groups", disk.groups},
-          {"bytes", disk.bytes},
-          {"available_bytes", disk.available_bytes},
-          {"total_bytes", disk.total_bytes}};
+  auto json = JSON_MEMBERS(disk, path, state, reason, holds_log, copies, groups, bytes,
+                           available_bytes, total_bytes);
+  json.update({{"az", az.name}, {"rebalancing", !disk.settled}});
+  return json;
 }
 
 }  // namespace
@@ -48,7 +41,7 @@ DiskService::DiskService(const DiskTask::Dependencies& dependencies, Operations&
       });
 }
 
-void DiskService::List(const ResultCallback<std::string>& done) {
+void DiskService::List(const std::function<void(const nlohmann::ordered_json&)>& done) {
   StorageMonitor& monitor = dependencies_.storage.monitor();
   monitor.Refresh([this, &monitor, done] {
     auto disks = nlohmann::ordered_json::array();
@@ -65,8 +58,7 @@ void DiskService::List(const ResultCallback<std::string>& done) {
                                       .holds_log = n < kMountsWithLogs}));
       }
     }
-    const nlohmann::ordered_json document = {{"ok", true}, {"disks", std::move(disks)}};
-    done(FormatJsonLossy(document));
+    done(disks);
   });
 }
 
@@ -80,7 +72,7 @@ StatusOr<size_t> DiskService::CheckRequest(const std::string& az, const std::str
     return InvalidArgument("\"{}\" is not an absolute path in its normal form", path);
   for (const char* kind : {kAddDiskKind, kRemoveDiskKind}) {
     for (const OperationRecord& other : operations_.Unfinished(kind)) {
-      const DiskRequest request = DiskRequest::Parse(other.parameters);
+      const DiskRequest request = other.ParametersAs<DiskRequest>();
       if (request.az != az || request.path != path) continue;
       return FailedPrecondition("operation {} is changing mount {}; wait for it, or cancel it",
                                 other.id, path);
@@ -104,7 +96,7 @@ StatusOr<OperationRecord> DiskService::Add(const std::string& az, const std::str
   if (!listed) wanted.mounts.push_back(path);
   RETURN_IF_ERROR(CheckMountsWithLogsRemain(running, wanted));
   RETURN_IF_ERROR(CheckChange(running, wanted));
-  return operations_.Start(kAddDiskKind, config_.id, DiskRequest{az, path, listed}.Encode());
+  return operations_.Start(kAddDiskKind, config_.id, EncodeStruct(DiskRequest{az, path, listed}));
 }
 
 StatusOr<OperationRecord> DiskService::Remove(const std::string& az, const std::string& path,
@@ -125,7 +117,7 @@ StatusOr<OperationRecord> DiskService::Remove(const std::string& az, const std::
         path);
   }
   return operations_.Start(kRemoveDiskKind, config_.id,
-                           DiskRequest{az, path, /*was_listed=*/true, force}.Encode());
+                           EncodeStruct(DiskRequest{az, path, /*was_listed=*/true, force}));
 }
 
 Status DiskService::CheckChange(const AzConfig& running, const AzConfig& wanted) const {

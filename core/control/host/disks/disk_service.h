@@ -23,8 +23,8 @@ class DiskService {
   /// object.
   DiskService(const DiskTask::Dependencies& dependencies, Operations& operations);
 
-  /// Describes all mounts as a JSON document, after refreshing the status of the storage daemons.
-  void List(const ResultCallback<std::string>& done);
+  /// Describes all mounts as a JSON array, after refreshing the status of the storage daemons.
+  void List(const std::function<void(const nlohmann::ordered_json&)>& done);
   /// Starts to add a mount. The operation ends when the AZ's groups are spread evenly again.
   StatusOr<OperationRecord> Add(const std::string& az, const std::string& path);
   /// Starts to move the groups off a mount and to remove it. With `force`, a disk that is missing

@@ -38,18 +38,6 @@ std::vector<std::string> OtherClustersOn(const std::string& path) {
 
 }  // namespace
 
-std::string DiskRequest::Encode() const {
-  return FormatJsonLossy(nlohmann::ordered_json{
-      {"az", az}, {"path", path}, {"was_listed", was_listed}, {"force", force}});
-}
-
-DiskRequest DiskRequest::Parse(const std::string& text) {
-  const auto json = TryParseJsonText(text);
-  if (!json.is_object()) return {};
-  return {json.value("az", ""), json.value("path", ""), json.value("was_listed", false),
-          json.value("force", false)};
-}
-
 std::string DiskCommand(std::string_view action, const std::string& path) {
   return FormatJsonLossy(
       nlohmann::ordered_json{{"cmd", "disk"}, {"action", action}, {"mount", path}});
@@ -60,7 +48,7 @@ DiskTask::DiskTask(const Dependencies& dependencies, const Operations& operation
     : dependencies_(dependencies),
       operations_(operations),
       context_(context),
-      request_(DiskRequest::Parse(context.record().parameters)),
+      request_(context.record().ParametersAs<DiskRequest>()),
       adding_(adding) {
   const std::vector<AzConfig>& azs = dependencies.config.azs;
   az_index_ =

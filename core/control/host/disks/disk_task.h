@@ -13,6 +13,7 @@
 
 #include <string>
 
+#include "core/base/json_struct.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"
 #include "core/control/cluster/reconfigure/spec_editor.h"
 #include "core/control/host/peers/storage_daemons.h"
@@ -27,10 +28,8 @@ struct DiskRequest {
   std::string path;
   bool was_listed = false;  // The configuration had the mount when the operation began.
   bool force = false;
-
-  std::string Encode() const;
-  static DiskRequest Parse(const std::string& text);
 };
+JSON_STRUCT(DiskRequest) { JSON_OPTIONAL(az, path, was_listed, force); }
 
 /// Returns the command that makes a storage daemon run `action` on a mount.
 std::string DiskCommand(std::string_view action, const std::string& path);

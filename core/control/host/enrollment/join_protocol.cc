@@ -6,9 +6,9 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
+#include "core/base/json_struct.h"
 #include "core/base/json_text.h"
 #include "core/control/host/peers/etcd_client.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-namespace sixfold::control {
+#include "core/base/json_struct.h"
 
-class MetricsText;
+namespace sixfold::control {
 
 struct NodeDescription {
   std::string name;
@@ -29,9 +29,9 @@ struct NodeDescription {
   /// The nodes of other AZs that use one of its devices, and may hold copies of the same rows.
   std::vector<std::string> shares_device_with;
 };
-
-/// Returns a JSON array of the objects `StorageNode` of docs/openapi.yaml.
-std::string NodesJson(const std::vector<NodeDescription>& nodes);
-void AddNodeMetrics(const std::vector<NodeDescription>& nodes, MetricsText* text);
+JSON_STRUCT(NodeDescription) {
+  JSON_REQUIRED(name, az, host, first, mounts, state, reason, pid, rebalancing, ranges, groups,
+                bytes, available_bytes, lag_bytes, shares_device_with);
+}
 
 }  // namespace sixfold::control

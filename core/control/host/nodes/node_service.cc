@@ -69,15 +69,13 @@ void NodeService::Poll(uint64_t now_ms) {
   roster_.Poll(now_ms);
 }
 
-void NodeService::List(const ResultCallback<std::string>& done) {
-  parts_.storage.monitor().Refresh([this, done] {
-    done(fmt::format(R"({{"ok":true,"nodes":{}}})", NodesJson(monitor_.Describe())));
-  });
+void NodeService::List(const ResultCallback<std::vector<NodeDescription>>& done) {
+  parts_.storage.monitor().Refresh([this, done] { done(monitor_.Describe()); });
 }
 
 Status NodeService::CheckIsNotBeingRemoved(const std::string& name) const {
   for (const OperationRecord& other : parts_.operations.Unfinished(kRemoveNodeKind)) {
-    if (ParseNodeParameters(other.parameters).name != name) continue;
+    if (other.ParametersAs<StorageNodeConfig>().name != name) continue;
     return FailedPrecondition("operation {} is removing storage node {}; wait for it, or cancel it",
                               other.id, name);
   }
@@ -88,10 +86,10 @@ StatusOr<OperationRecord> NodeService::Add(const StorageNodeConfig& node) {
   RETURN_IF_ERROR(CheckNodeRequest(config_, node));
   RETURN_IF_ERROR(CheckIsNotBeingRemoved(node.name));
   for (const OperationRecord& other : parts_.operations.Unfinished(kAddNodeKind))
-    if (ParseNodeParameters(other.parameters).name == node.name)
+    if (other.ParametersAs<StorageNodeConfig>().name == node.name)
       return AlreadyExists("operation {} is already adding storage node {}", other.id, node.name);
   RETURN_IF_ERROR(CheckNewNode(config_, node));
-  return parts_.operations.Start(kAddNodeKind, config_.id, EncodeNodeParameters(node));
+  return parts_.operations.Start(kAddNodeKind, config_.id, EncodeStruct(node));
 }
 
 StatusOr<OperationRecord> NodeService::Remove(const std::string& name, bool lost) {
@@ -115,7 +113,7 @@ StatusOr<OperationRecord> NodeService::Remove(const std::string& name, bool lost
           name);
     }
   }
-  return parts_.operations.Start(kRemoveNodeKind, config_.id, EncodeNodeParameters(*node));
+  return parts_.operations.Start(kRemoveNodeKind, config_.id, EncodeStruct(*node));
 }
 
 Status NodeService::CheckCanRebuild(const StorageNodeConfig& node) const {

@@ -37,8 +37,8 @@ class NodeService {
   /// object.
   explicit NodeService(Dependencies dependencies);
 
-  /// Describes all nodes as a JSON document, after refreshing the status of the first nodes.
-  void List(const ResultCallback<std::string>& done);
+  /// Describes all nodes, after refreshing the status of the first nodes.
+  void List(const ResultCallback<std::vector<NodeDescription>>& done);
   /// Starts to add a node. The operation ends when the ranges of its AZ are spread evenly.
   StatusOr<OperationRecord> Add(const StorageNodeConfig& node);
   /// Starts to move the ranges off a node and to remove it. A node that is unreachable is removed

@@ -17,26 +17,6 @@ constexpr uint64_t kObstacleMs = 15'000;
 
 }  // namespace
 
-std::string EncodeNodeParameters(const StorageNodeConfig& node) {
-  return FormatJsonLossy(nlohmann::ordered_json{{"name", node.name},
-                                                {"az", node.az},
-                                                {"mounts", node.mounts},
-                                                {"host", node.host},
-                                                {"port", node.port},
-                                                {"read_port", node.read_port}});
-}
-
-StorageNodeConfig ParseNodeParameters(const std::string& parameters) {
-  const auto json = TryParseJsonText(parameters);
-  if (!json.is_object()) return {};
-  return {json.value("name", ""),
-          json.value("az", ""),
-          json.value("mounts", std::vector<std::string>()),
-          json.value("host", ""),
-          json.value("port", uint16_t{0}),
-          json.value("read_port", uint16_t{0})};
-}
-
 void NodeTask::Wait(const std::string& phase, uint64_t done, uint64_t total) {
   if (!phase.empty()) context_.ReportProgress({phase, done, total});
   timer_ = parts_.loop.After(kNodeStepUs, [this] {

@@ -19,11 +19,12 @@
 #include "core/control/host/supervisor/lifetime.h"
 #include "core/control/store/operations/operations.h"
 
-namespace sixfold::control {
+namespace sixfold {
+/// A node is the parameters of an operation on it.
+JSON_STRUCT(StorageNodeConfig) { JSON_OPTIONAL(name, az, mounts, host, port, read_port); }
+}  // namespace sixfold
 
-/// Converts between a node and the parameters of an operation on it.
-std::string EncodeNodeParameters(const StorageNodeConfig& node);
-StorageNodeConfig ParseNodeParameters(const std::string& parameters);
+namespace sixfold::control {
 
 /// Runs Step() several times a second, with a fresh status of the first nodes.
 class NodeTask : public OperationTask {
@@ -42,7 +43,7 @@ class NodeTask : public OperationTask {
   NodeTask(const Dependencies& dependencies, OperationContext& context)
       : parts_(dependencies),
         context_(context),
-        node_(ParseNodeParameters(context.record().parameters)) {}
+        node_(context.record().ParametersAs<StorageNodeConfig>()) {}
 
   void Run() override { Wait(""); }
 

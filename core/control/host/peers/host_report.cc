@@ -1,6 +1,6 @@
 #include "core/control/host/peers/host_report.h"
 
-#include "core/control/store/state/json_struct.h"
+#include "core/base/json_struct.h"
 
 namespace sixfold::topology {
 

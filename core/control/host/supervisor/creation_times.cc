@@ -2,9 +2,9 @@
 
 #include "core/base/disk/replace_file.h"
 #include "core/base/disk/text_file.h"
+#include "core/base/json_struct.h"
 #include "core/base/log.h"
 #include "core/control/host/supervisor/instance_list.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -4,8 +4,8 @@
 #include <nlohmann/json.hpp>
 #include <tuple>
 
+#include "core/base/json_struct.h"
 #include "core/base/json_text.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

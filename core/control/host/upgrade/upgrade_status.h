@@ -1,6 +1,7 @@
 // UpgradeStatus describes the upgrade of one cluster on this host, for the API and the metrics.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,7 +18,10 @@ enum class UpgradeState {
   kRunning,
   kFailed,  // An upgrade has stopped, and does not continue by itself.
 };
-std::string_view NameOf(UpgradeState state);
+inline std::string_view NameOf(UpgradeState state) {
+  constexpr std::string_view kNames[] = {"current", "pending", "running", "failed"};
+  return kNames[static_cast<size_t>(state)];
+}
 
 struct UpgradeStatus {
   struct ProcessRelease {
@@ -35,10 +39,9 @@ struct UpgradeStatus {
   std::vector<ProcessRelease> processes;
   SessionCounts sessions;  // The totals since sixfoldd started.
 
-  size_t CountOutdated() const;
+  size_t CountOutdated() const {
+    return std::ranges::count_if(processes, [](const auto& each) { return each.process.outdated; });
+  }
 };
-
-/// Returns the status in the Prometheus text format.
-std::string UpgradeMetrics(const UpgradeStatus& status);
 
 }  // namespace sixfold::control

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/json_struct.h"
 #include "core/cluster/config/services/event_categories.h"
 
 namespace sixfold::control {
@@ -45,5 +46,9 @@ struct Event {
   std::string message;
   bool host_only = false;  // True if its scope is EventScope::kThisHost.
 };
+JSON_STRUCT(Event) {
+  JSON_REQUIRED(time_us, cluster, source_type, source_id, category, message);
+  JSON_OPTIONAL(host_only);
+}
 
 }  // namespace sixfold::control

@@ -2,15 +2,10 @@
 
 #include <algorithm>
 
+#include "core/base/json_struct.h"
 #include "core/base/log.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
-
-JSON_STRUCT(Event) {
-  JSON_REQUIRED(time_us, cluster, source_type, source_id, category, message);
-  JSON_OPTIONAL(host_only);
-}
 
 namespace {
 

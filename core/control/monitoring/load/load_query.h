@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "core/base/json_struct.h"
+
 namespace sixfold::control {
 
 /// A dimension by which load can be grouped. The values are also indexes into a stored row.
@@ -32,5 +34,6 @@ struct LoadSeries {
   double average = 0;          // Average active sessions over the whole period.
   std::vector<double> values;  // Average active sessions in each step.
 };
+JSON_STRUCT(LoadSeries) { JSON_REQUIRED(name, average, values); }
 
 }  // namespace sixfold::control

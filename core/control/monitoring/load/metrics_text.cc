@@ -22,11 +22,12 @@ void MetricsText::Begin(std::string_view name, std::string_view help) {
                        name.ends_with("_total") ? "counter" : "gauge");
 }
 
-void MetricsText::Add(Labels labels, double value) {
+void MetricsText::Add(const Labels& labels, std::optional<double> value) {
+  if (!value) return;
   text_ += fmt::format("{}{{cluster={}", name_, Quoted(cluster_));
   for (const auto& [label, label_value] : labels)
     text_ += fmt::format(",{}={}", label, Quoted(label_value));
-  text_ += fmt::format("}} {}\n", value);
+  text_ += fmt::format("}} {}\n", *value);
 }
 
 }  // namespace sixfold::control

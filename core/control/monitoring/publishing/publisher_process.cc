@@ -6,7 +6,6 @@
 #include "core/base/log.h"
 #include "core/control/host/peers/topology_store.h"
 #include "core/control/monitoring/events/event_history.h"
-#include "core/control/monitoring/load/metrics_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -84,33 +83,9 @@ PublishingReport PublisherProcess::Describe() const {
     } else if (!has_run_ && status->state != "starting") {
       status->state = "paused";
     }
-    report.channels.emplace_back(std::move(spec), std::move(*status++));
+    report.channels.push_back({*status++, spec.destination, spec.unit});
   }
   return report;
-}
-
-std::string PublishingMetrics(const std::string& cluster, const PublishingReport& report) {
-  MetricsText text(cluster);
-  const auto add = [&](std::string_view name, std::string_view help,
-                       double (*value)(const ChannelStatus&)) {
-    text.Begin(name, help);
-    for (const auto& [spec, status] : report.channels)
-      text.Add({{"channel", spec.name}}, value(status));
-  };
-  add("sixfold_publishing_failing", "1 if the last attempt to publish failed, otherwise 0.",
-      [](const ChannelStatus& status) { return status.state == "failing" ? 1.0 : 0.0; });
-  add("sixfold_publishing_backlog", "Bytes, samples, minutes or events that wait to be published.",
-      [](const ChannelStatus& status) { return static_cast<double>(status.backlog); });
-  add("sixfold_publishing_records_total", "Records that the destination has accepted.",
-      [](const ChannelStatus& status) { return static_cast<double>(status.published); });
-  add("sixfold_publishing_gaps_total", "Times that data could no longer be published.",
-      [](const ChannelStatus& status) { return static_cast<double>(status.gaps); });
-  add("sixfold_publishing_last_success_timestamp_seconds",
-      "Last time that the destination accepted a record, as Unix time, or 0.",
-      [](const ChannelStatus& status) {
-        return static_cast<double>(status.last_success_us) / 1e6;
-      });
-  return text.text();
 }
 
 }  // namespace sixfold::control

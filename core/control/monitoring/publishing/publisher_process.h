@@ -20,11 +20,20 @@ namespace sixfold::control {
 class TopologyStore;
 class EventHistory;
 
+struct ChannelReport : ChannelStatus {
+  std::string destination;
+  std::string backlog_unit;
+};
+JSON_STRUCT(ChannelReport) {
+  json.object = ChannelStatus(value);
+  JSON_REQUIRED(destination, backlog_unit);
+}
+
 struct PublishingReport {
   bool leader = false;      // True if this host publishes the data that all hosts have.
   bool has_leader = false;  // True if this host or another one is known to do that.
   uint64_t pid = 0;         // 0 if the process is not running.
-  std::vector<std::pair<ChannelSpec, ChannelStatus>> channels;
+  std::vector<ChannelReport> channels;
 };
 
 class PublisherProcess {
@@ -73,8 +82,5 @@ class PublisherProcess {
   bool settings_pending_ = false;  // True if changed settings wait for `child_` to exit.
   bool cursors_removed_ = false;
 };
-
-/// Returns the metrics of the channels in the Prometheus text format.
-std::string PublishingMetrics(const std::string& cluster, const PublishingReport& report);
 
 }  // namespace sixfold::control

@@ -3,12 +3,9 @@
 #include <algorithm>
 
 #include "core/base/disk/text_file.h"
-#include "core/control/store/state/json_struct.h"
+#include "core/base/json_struct.h"
 
 namespace sixfold::control {
-
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ChannelStatus, name, state, backlog, published, last_success_us,
-                                   last_error, last_error_us, gaps, last_gap)
 
 std::vector<ChannelSpec> ConfiguredChannels(const ClusterConfig& config) {
   std::vector<ChannelSpec> channels;
@@ -34,10 +31,6 @@ std::string PublishingDirectory(const ClusterConfig& config) {
 
 std::string PublishingStatusFile(const ClusterConfig& config) {
   return PublishingDirectory(config) + "/status.json";
-}
-
-std::string EncodeChannelStatuses(const std::vector<ChannelStatus>& statuses) {
-  return EncodeStruct(statuses);
 }
 
 std::vector<ChannelStatus> ReadChannelStatuses(const ClusterConfig& config) {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/json_struct.h"
 #include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::control {
@@ -39,12 +40,15 @@ struct ChannelStatus {
 
   bool operator==(const ChannelStatus&) const = default;
 };
+JSON_STRUCT(ChannelStatus) {
+  JSON_REQUIRED(name, state, backlog, published, last_success_us, last_error, last_error_us, gaps,
+                last_gap);
+}
 
 /// Returns the directory that holds the cursors of the channels.
 std::string PublishingDirectory(const ClusterConfig& config);
 std::string PublishingStatusFile(const ClusterConfig& config);
 
-std::string EncodeChannelStatuses(const std::vector<ChannelStatus>& statuses);
 /// Returns a status for each configured channel, in the order of ConfiguredChannels(). A channel
 /// has the state "starting" if the status file lacks it or cannot be read.
 std::vector<ChannelStatus> ReadChannelStatuses(const ClusterConfig& config);

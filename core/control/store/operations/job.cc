@@ -134,9 +134,7 @@ void Job::ReadOutput() {
 void Job::HandleLine(const std::string& line) {
   try {
     const auto json = ParseJsonText<nlohmann::ordered_json>(line);
-    if (const auto at = json.find("progress"); at != json.end() && on_progress_)
-      on_progress_({at->value("phase", ""), at->value("done", uint64_t{0}),
-                    at->value("total", uint64_t{0})});
+    if (json.contains("progress") && on_progress_) on_progress_(json["progress"]);
     if (json.contains("result")) outcome_ = FormatJson(json["result"]);
     if (const auto at = json.find("error"); at != json.end()) {
       const int code = at->value("code", 0);

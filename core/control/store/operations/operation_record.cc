@@ -26,8 +26,7 @@ StatusOr<OperationRecord> OperationFromJson(const nlohmann::ordered_json& json) 
   record.parameters = FormatJson(json.at("parameters"));
   record.checkpoint = json.value("checkpoint", "");
   record.state = static_cast<OperationState>(state - std::begin(kOperationStateNames));
-  const auto& progress = json.at("progress");
-  record.progress = {progress.at("phase"), progress.at("done"), progress.at("total")};
+  record.progress = json.at("progress");
   record.started_us = json.at("started_us");
   record.finished_us = json.value("finished_us", int64_t{0});
   if (json.contains("result")) record.result = FormatJson(json["result"]);
@@ -43,20 +42,18 @@ std::string_view ToString(OperationState state) {
   return kOperationStateNames[static_cast<size_t>(state)];
 }
 
-std::string EncodeOperation(const OperationRecord& record, bool with_checkpoint) {
-  const OperationProgress& progress = record.progress;
-  nlohmann::ordered_json json{
-      {"id", record.id},
-      {"kind", record.kind},
-      {"cluster", record.cluster},
-      {"parameters", ObjectOrEmpty(record.parameters)},
-      {"state", ToString(record.state)},
-      {"progress", {{"phase", progress.phase}, {"done", progress.done}, {"total", progress.total}}},
-      {"started_us", record.started_us}};
+void to_json(nlohmann::ordered_json& json, const OperationRecord& record) {
+  json = JSON_MEMBERS(record, id, kind, cluster, progress, started_us);
+  json["parameters"] = ObjectOrEmpty(record.parameters);
+  json["state"] = ToString(record.state);
   if (record.finished()) json["finished_us"] = record.finished_us;
   if (record.state == OperationState::kSucceeded) json["result"] = ObjectOrEmpty(record.result);
   if (!record.error.ok())
     json["error"] = {{"code", record.error.raw_code()}, {"message", MessageOf(record.error)}};
+}
+
+std::string EncodeOperation(const OperationRecord& record, bool with_checkpoint) {
+  nlohmann::ordered_json json = record;
   if (with_checkpoint) json["checkpoint"] = record.checkpoint;
   return FormatJsonLossy(json);
 }

@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/json_struct.h"
 #include "core/base/status.h"
 
 namespace sixfold::control {
@@ -24,6 +25,7 @@ struct OperationProgress {
   uint64_t done = 0;
   uint64_t total = 0;  // In the same unit as `done`; 0 if the amount of work is unknown.
 };
+JSON_STRUCT(OperationProgress) { JSON_OPTIONAL(phase, done, total); }
 
 struct OperationRecord {
   std::string id;
@@ -38,12 +40,18 @@ struct OperationRecord {
   int64_t started_us = 0;     // Unix time.
   int64_t finished_us = 0;    // Unix time, or 0.
 
+  /// Returns the parameters, or a struct with its defaults if they are malformed.
+  template <typename Struct>
+  Struct ParametersAs() const {
+    return ParseStruct<Struct>(parameters, "").value_or(Struct());
+  }
   bool finished() const {
     return state != OperationState::kRunning && state != OperationState::kCancelling;
   }
 };
 
-/// Returns the record as a JSON object. The API leaves out the checkpoint.
+/// Converts a record without its checkpoint, as the API shows it.
+void to_json(nlohmann::ordered_json& json, const OperationRecord& record);
 std::string EncodeOperation(const OperationRecord& record, bool with_checkpoint = false);
 /// Parses the result of EncodeOperation(). Returns DataLoss if it is malformed.
 StatusOr<OperationRecord> ParseOperation(std::string_view text);

@@ -1,18 +1,14 @@
 #include "core/control/store/resources/parameter_group.h"
 
-#include "core/control/store/state/json_struct.h"
+#include "core/base/json_struct.h"
 
 namespace sixfold::control {
-
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ParameterGroup, description, parameters, apply_methods, tags)
 
 std::string_view ParameterGroupId::TypeName() const {
   return type == ParameterGroupType::kCluster ? "cluster" : "instance";
 }
 
 std::string ParameterGroupId::Kind() const { return fmt::format("{} parameter group", TypeName()); }
-
-std::string EncodeParameterGroup(const ParameterGroup& group) { return EncodeStruct(group); }
 
 StatusOr<ParameterGroup> FindParameterGroup(const ResourceStore& store,
                                             const ParameterGroupId& id) {

@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/json_struct.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/store/resources/resource_store.h"
 
 namespace sixfold::control {
@@ -35,8 +37,8 @@ struct ParameterGroup {
   TextMap apply_methods;
   TextMap tags;
 };
+JSON_STRUCT(ParameterGroup) { JSON_REQUIRED(description, parameters, apply_methods, tags); }
 
-std::string EncodeParameterGroup(const ParameterGroup& group);
 /// Returns a group as the store last read it. Returns NotFound if there is none, and Unavailable if
 /// the store has not been read yet.
 StatusOr<ParameterGroup> FindParameterGroup(const ResourceStore& store, const ParameterGroupId& id);

@@ -2,9 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_struct.h"
 #include "core/base/net/trusted_hosts.h"
 #include "core/cluster/config/host_list.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
+#include "core/base/json_struct.h"
 #include "core/base/runtime/blocking_call.h"
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/store/spec/stored_spec.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -1,7 +1,7 @@
 #include "core/control/store/spec/spec_catalog.h"
 
+#include "core/base/json_struct.h"
 #include "core/base/log.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 namespace {

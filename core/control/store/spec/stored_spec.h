@@ -4,9 +4,9 @@
 
 #include <string>
 
+#include "core/base/json_struct.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/store/spec/cluster_spec.h"
-#include "core/control/store/state/json_struct.h"
 
 namespace sixfold::control {
 

@@ -1,4 +1,4 @@
-#include "core/control/store/state/json_struct.h"
+#include "core/base/json_struct.h"
 
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
-// The routes that list, create, change and delete parameter groups.
+// The routes of the records that belong to no cluster: parameter groups and annotations.
 #include <absl/strings/ascii.h>
 
-#include "core/base/json_text.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/fleet/groups/parameter_groups.h"
+#include "core/control/store/resources/resource_store.h"
 
 namespace sixfold::control {
 namespace {
@@ -13,10 +13,6 @@ using GroupHandler = void (*)(Exchange& call, ParameterGroups& groups, const Par
 /// Calls `Handle` with the service, and with the group that the request names.
 template <GroupHandler Handle>
 void WithGroupId(Exchange& call) {
-  if (call.features.parameter_groups == nullptr)
-    return SendError(call.reply, 409,
-                     "send this request to the cluster of the configuration file, which keeps the "
-                     "parameter groups");
   const std::string type = call.body.value("type", QueryText(call, "type").value_or("cluster"));
   if (type != "cluster" && type != "instance")
     return SendError(call.reply, 400, R"("type" must be "cluster" or "instance")");
@@ -54,29 +50,24 @@ StatusOr<GroupChange> GroupChangeOf(const Exchange& call) {
 }
 
 OrderedJson JsonOfGroup(const ParameterGroupDescription& description) {
-  const ParameterGroup& group = description.group;
-  return {{"name", description.id.name},
-          {"type", description.id.TypeName()},
-          {"description", group.description},
-          {"used_by", description.used_by},
-          {"parameters", group.parameters},
-          {"apply_methods", group.apply_methods},
-          {"tags", group.tags}};
+  OrderedJson json{{"name", description.id.name},
+                   {"type", description.id.TypeName()},
+                   {"used_by", description.used_by}};
+  json.update(description.group);
+  return json;
 }
 
 void ListGroups(Exchange& call, ParameterGroups& groups, const ParameterGroupId&) {
-  groups.Describe(std::nullopt, [reply = call.reply](const auto& descriptions) {
-    if (!descriptions.ok()) return SendError(reply, descriptions.status());
-    OrderedJson list = OrderedJson::array();
-    for (const auto& description : *descriptions) list.push_back(JsonOfGroup(description));
-    reply(200, Serialize({{"ok", true}, {"groups", std::move(list)}}));
-  });
+  const auto render = [](const auto& all) {
+    return OrderedJson{{"groups", JsonArray(all, JsonOfGroup)}};
+  };
+  groups.Describe(std::nullopt, RenderedReply(call, render));
 }
 
 void ShowGroup(Exchange& call, ParameterGroups& groups, const ParameterGroupId& id) {
   groups.Describe(id, [reply = call.reply](const auto& descriptions) {
     if (!descriptions.ok()) return SendError(reply, descriptions.status());
-    reply(200, Serialize({{"ok", true}, {"group", JsonOfGroup(descriptions->front())}}));
+    SendOk(reply, {{"group", JsonOfGroup(descriptions->front())}});
   });
 }
 
@@ -99,21 +90,59 @@ void DeleteGroup(Exchange& call, ParameterGroups& groups, const ParameterGroupId
 void ListEngineParameters(Exchange& call, ParameterGroups& groups, const ParameterGroupId&) {
   groups.engine().Describe([reply = call.reply](const auto& engine) {
     if (!engine.ok()) return SendError(reply, engine.status());
-    reply(200, fmt::format(R"({{"ok":true,"parameters":{}}})", (*engine)->json));
+    SendOk(reply, {{"parameters", (*engine)->parameters}});
   });
 }
 
-constexpr RouteHandler kParameterGroupRoutes[] = {
-    {{"GET", "/v1/parameter_groups"}, WithGroupId<ListGroups>},
-    {{"POST", "/v1/parameter_groups"}, WithGroupId<CreateGroup>},
-    {{"GET", "/v1/parameter_groups/*"}, WithGroupId<ShowGroup>},
-    {{"PUT", "/v1/parameter_groups/*"}, WithGroupId<ModifyGroup>},
-    {{"DELETE", "/v1/parameter_groups/*"}, WithGroupId<DeleteGroup>},
-    {{"GET", "/v1/engine_parameters"}, WithGroupId<ListEngineParameters>},
-};
+// The routes of annotations: JSON objects that an API front end stores about things that have no
+// configuration of their own, such as the tags of a snapshot. sixfoldd does not interpret them.
+
+/// The prefix keeps these routes away from the other records of the store, such as secrets.
+std::string AnnotationKind(const Exchange& call) { return "annotation/" + call.name; }
+
+void ListAnnotations(Exchange& call) {
+  ResourceStore& store = *call.features.resources;
+  store.Refresh([&store, kind = AnnotationKind(call), reply = call.reply](const Status& status) {
+    if (!status.ok()) return SendError(reply, status);
+    OrderedJson annotations = OrderedJson::object();
+    for (const auto& [name, record] : store.List(kind))
+      annotations[name] = TryParseJsonText<OrderedJson>(record);
+    SendOk(reply, {{"annotations", std::move(annotations)}});
+  });
+}
+
+void PutAnnotation(Exchange& call) {
+  const std::string name = call.body.value("name", "");
+  if (name.empty() || !call.body["value"].is_object())
+    return SendError(call.reply, 400, R"(expected {"name": "<name>", "value": {...}})");
+  const auto write =
+      call.body.value("if_absent", false) ? &ResourceStore::Create : &ResourceStore::Put;
+  (call.features.resources->*write)(AnnotationKind(call), name, Serialize(call.body["value"]),
+                                    StatusReply(call));
+}
+
+void DeleteAnnotation(Exchange& call) {
+  const auto name = QueryText(call, "name");
+  if (!name) return SendError(call.reply, 400, "expected the query parameter \"name\"");
+  call.features.resources->Delete(AnnotationKind(call), *name, StatusReply(call));
+}
 
 }  // namespace
 
-std::span<const RouteHandler> ParameterGroupRoutes() { return kParameterGroupRoutes; }
+std::vector<RouteHandler> ResourceRoutes() {
+  using enum ApiRole;
+  using enum RouteNeed;
+  return {
+      {{"GET", "/v1/parameter_groups", kViewer}, WithGroupId<ListGroups>, kDeployment},
+      {{"POST", "/v1/parameter_groups", kAdmin}, WithGroupId<CreateGroup>, kDeployment},
+      {{"GET", "/v1/parameter_groups/*", kViewer}, WithGroupId<ShowGroup>, kDeployment},
+      {{"PUT", "/v1/parameter_groups/*", kAdmin}, WithGroupId<ModifyGroup>, kDeployment},
+      {{"DELETE", "/v1/parameter_groups/*", kAdmin}, WithGroupId<DeleteGroup>, kDeployment},
+      {{"GET", "/v1/engine_parameters", kViewer}, WithGroupId<ListEngineParameters>, kDeployment},
+      {{"GET", "/v1/annotations/*", kViewer}, ListAnnotations},
+      {{"PUT", "/v1/annotations/*", kOperator}, PutAnnotation},
+      {{"DELETE", "/v1/annotations/*", kOperator}, DeleteAnnotation},
+  };
+}
 
 }  // namespace sixfold::control
