@@ -7,6 +7,7 @@
 #include "core/base/log.h"
 #include "core/base/net/tls_identity.h"
 #include "core/base/runtime/worker_thread.h"
+#include "core/cluster/messages/backup_progress.h"
 #include "storage/backup/jobs/backup_disk.h"
 #include "storage/backup/jobs/backup_location.h"
 #include "storage/backup/jobs/job_json.h"
@@ -43,7 +44,7 @@ BackupOptions BackupOptionsOf(const ClusterConfig& cluster) {
   return options;
 }
 
-Json StatusJson(BackupStatus status, const std::string& url, int64_t now_us) {
+messages::BackupProgress ProgressOf(BackupStatus status, const std::string& url, int64_t now_us) {
   if (status.stands_by) {  // The other process may be backing up a duplicate of this cluster.
     status.intervals.clear();
     status.uploaded_lsn = Lsn();
@@ -54,27 +55,25 @@ Json StatusJson(BackupStatus status, const std::string& url, int64_t now_us) {
         "of this cluster, stop the duplicate or give it another backup.url",
         url);
   }
-  const auto& intervals = status.intervals;
-  return {{"updated_us", now_us},
-          {"url", url},
-          {"intervals", IntervalsJson(intervals)},
-          {"earliest_restorable_us", intervals.empty() ? 0 : intervals.front().from_us},
-          {"latest_restorable_us", intervals.empty() ? 0 : intervals.back().to_us},
-          {"stored_bytes", status.stored_bytes},
-          {"uploaded_lsn", status.uploaded_lsn.value()},
-          {"exporting", status.exporting},
-          {"exceeds_share", status.exceeds_share},
-          {"low_on_space", status.low_on_space},
-          {"shortened", status.shortened},
-          {"lost_old_point", status.lost_old_point},
-          {"scrubbed_us", status.scrubbed_us},
-          {"damage", MessageOf(status.damage)},
-          {"gap_us", status.gap_us},
-          {"confirmed_us", status.confirmed_us},
-          {"repeats_us", status.repeats_us},
-          {"skew_us", status.skew_us},
-          {"displaced", status.displaced},
-          {"error", MessageOf(status.error)}};
+  std::vector<messages::RestorableInterval> intervals;
+  for (const auto& period : status.intervals) intervals.push_back({period.from_us, period.to_us});
+  return {.url = url,
+          .updated_us = now_us,
+          .intervals = intervals,
+          .stored_bytes = status.stored_bytes,
+          .uploaded_lsn = status.uploaded_lsn.value(),
+          .exporting = status.exporting,
+          .exceeds_share = status.exceeds_share,
+          .low_on_space = status.low_on_space,
+          .shortened = status.shortened,
+          .lost_old_point = status.lost_old_point,
+          .gap_us = status.gap_us,
+          .confirmed_us = status.confirmed_us,
+          .repeats_us = status.repeats_us,
+          .skew_us = status.skew_us,
+          .scrubbed_us = status.scrubbed_us,
+          .damage = std::string(MessageOf(status.damage)),
+          .error = std::string(MessageOf(status.error))};
 }
 
 /// Replaces the file without syncing it. If that fails, its age shows that it is out of date.
@@ -109,9 +108,11 @@ Status RunBackupProcess(const ClusterConfig& cluster) {
     const BackupStatus status = backup.status();
     // The directory's disk may not have been mounted at the start.
     if (status.intervals.empty()) shares_disk = SharesDiskWithData(cluster, cluster.backup.url);
-    Json json = StatusJson(status, cluster.backup.url, clock.WallMicros());
-    json["shares_disk"] = shares_disk;
-    json["foreign"] = location.ownership().refused();
+    auto progress = ProgressOf(status, cluster.backup.url, clock.WallMicros());
+    progress.shares_disk = shares_disk;
+    progress.foreign = location.ownership().refused();
+    Json json = progress;
+    json["displaced"] = status.displaced;
     if (status.uploader != 0) uploader = status.uploader;
     json["uploader"] = uploader;
     PublishStatus(cluster.BackupStatusFile(), json);

@@ -76,6 +76,7 @@ struct JsonMemberWriter {
   }                                                                                  \
   template <typename Mapper>                                                         \
   void MapJsonMembers(std::type_identity<Type>, Mapper json, auto& value)
+#define JSON_BASE(Type) MapJsonMembers(std::type_identity<Type>(), json, value)
 #define JSON_REQUIRED(...) NLOHMANN_JSON_PASTE(JSON_REQUIRED_MEMBER, __VA_ARGS__)
 #define JSON_OPTIONAL(...) NLOHMANN_JSON_PASTE(JSON_OPTIONAL_MEMBER, __VA_ARGS__)
 #define JSON_REQUIRED_MEMBER(name) json.Required(#name, value.name);

@@ -251,10 +251,10 @@ void ClusterControl::CreateControllers(RuntimeClusters& clusters) {
       loop_, config_, context_.keys, *reconfigurer_, *backup_jobs_, context_.events});
   capacity_ = std::make_unique<CapacityControl>(config_, *supervisor_);
   scaling_ = std::make_unique<ReaderScaling>(
-      clock_, config_, supervisor_->instances(), failover_->election(), calls_,
-      [this] { return storage_->UnreachableAzs(); },
-      std::bind_front(&PeerHosts::ResourcesOf, peers_.get()),
-      std::bind_front(&ClusterControl::ScaleReaders, this));
+      ReaderScaling::Dependencies{clock_, config_, supervisor_->instances(), failover_->election(),
+                                  calls_, [this] { return storage_->UnreachableAzs(); },
+                                  std::bind_front(&PeerHosts::ResourcesOf, peers_.get()),
+                                  std::bind_front(&ClusterControl::ScaleReaders, this)});
 }
 
 void ClusterControl::ScaleReaders(const std::vector<InstanceConfig>& readers,
@@ -365,7 +365,7 @@ void ClusterControl::CreateServices() {
                              std::bind_front(&SpecEditor::AnswerFollow, editor_.get()));
   service_ = std::make_unique<ClusterService>(
       ClusterService::Dependencies{loop_, clock_, config_, *supervisor_, *storage_, *failover_,
-                                   *editor_, *monitoring_, *view_, calls_, context_.events});
+                                   *editor_, *monitoring_, *view_, context_.events});
   api_ = std::make_unique<NativeApi>(clock_, *service_, http_->tokens());
   api_->features().backtracks = backtracks_.get();
   api_->features().backup = backup_service_.get();

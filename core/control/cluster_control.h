@@ -23,8 +23,8 @@
 #include "core/cluster/topology/listeners.h"
 #include "core/control/cluster/pause/pause_record.h"
 #include "core/control/fleet/lifecycle/managed_cluster.h"
+#include "core/control/host/supervisor/call.h"
 #include "core/control/host/supervisor/creation_times.h"
-#include "core/control/host/supervisor/open_calls.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/poll_timer.h"
 

@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include "core/control/cluster/reconfigure/maintenance.h"
-#include "core/control/cluster/reconfigure/maintenance_turn.h"
 #include "core/control/cluster/scaling/scaling_policy.h"
 #include "core/control/store/spec/scaled_readers.h"
 

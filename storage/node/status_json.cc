@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/cluster/messages/storage_status.h"
 #include "storage/node/disk/disk_space_monitor.h"
 #include "storage/node/state/mounts.h"
 
@@ -45,46 +46,46 @@ std::string ReasonOf(const CopySlot& slot) {
 }
 
 /// Describes the newest membership record that a copy of the AZ knows.
-nlohmann::json NewestMembershipJson(const NodeStatus& status) {
+messages::MembershipStatus NewestMembershipOf(const NodeStatus& status) {
   Membership newest;
   for (const CopySlot* slot : status.slots) {
     if (slot->host != nullptr && slot->host->state().membership().NewerThan(newest))
       newest = slot->host->state().membership();
   }
   const auto ids = [](const std::vector<CopyId>& places) {
-    nlohmann::json list = nlohmann::json::array();
+    std::vector<uint64_t> list;
     for (const CopyId copy : places) list.push_back(copy.value());
     return list;
   };
-  return {{"epoch", newest.epoch.value()},
-          {"version", newest.version},
-          {"members", ids(newest.members)},
-          {"next", ids(newest.next)},
-          {"write_quorum", WriteQuorumOf(newest.members)}};
+  return {.epoch = newest.epoch.value(),
+          .version = newest.version,
+          .members = ids(newest.members),
+          .next = ids(newest.next),
+          .write_quorum = WriteQuorumOf(newest.members)};
 }
 
-/// Describes the origin of a restored or cloned volume. Returns null for any other volume.
-nlohmann::json LineageJson(const Lineage& lineage) {
-  if (lineage == Lineage()) return nullptr;
-  return {{"parent_volume_id", lineage.parent.ToString()},
-          {"fork_lsn", lineage.fork_lsn.value()},
-          {"fork_epoch", lineage.fork_epoch.value()},
-          {"fork_time_us", lineage.fork_time_us}};
+/// Describes the origin of a restored or cloned volume. Returns nothing for any other volume.
+std::optional<messages::LineageStatus> DescribeLineage(const Lineage& lineage) {
+  if (lineage == Lineage()) return std::nullopt;
+  return messages::LineageStatus{.parent_volume_id = lineage.parent.ToString(),
+                                 .fork_lsn = lineage.fork_lsn.value(),
+                                 .fork_epoch = lineage.fork_epoch.value(),
+                                 .fork_time_us = lineage.fork_time_us};
 }
 
-nlohmann::json DisksJson(const std::vector<DiskStatus>& disks) {
-  nlohmann::json list = nlohmann::json::array();
+std::vector<messages::DiskStatus> DescribeDisks(const std::vector<DiskStatus>& disks) {
+  std::vector<messages::DiskStatus> list;
   for (const DiskStatus& disk : disks) {
-    list.push_back({{"path", disk.path},
-                    {"state", disk.state},
-                    {"reason", disk.reason},
-                    {"holds_log", disk.holds_log},
-                    {"copies", disk.copies},
-                    {"settled", disk.settled},
-                    {"groups", disk.usage.groups},
-                    {"bytes", disk.usage.bytes},
-                    {"available_bytes", disk.space.available_bytes},
-                    {"total_bytes", disk.space.total_bytes}});
+    list.push_back({.path = disk.path,
+                    .state = disk.state,
+                    .reason = disk.reason,
+                    .holds_log = disk.holds_log,
+                    .copies = disk.copies,
+                    .settled = disk.settled,
+                    .groups = disk.usage.groups,
+                    .bytes = disk.usage.bytes,
+                    .available_bytes = disk.space.available_bytes,
+                    .total_bytes = disk.space.total_bytes});
   }
   return list;
 }
@@ -100,41 +101,38 @@ std::string TextOfRequest(const std::string& request, const char* key) {
 }  // namespace
 
 std::string EncodeNodeStatus(const NodeStatus& status) {
-  nlohmann::json copies = nlohmann::json::array();
+  std::vector<messages::CopyStatus> copies;
   // These totals come from the copy that has completed the most splits and merges.
   uint64_t bytes = 0, group_changes = 0;
   size_t groups = 0;
   for (const CopySlot* slot : status.slots) {
-    nlohmann::json copy = {{"az", status.az},
-                           {"path", slot->directory},
-                           {"state", std::string(status.StateOf(*slot))},
-                           {"reason", ReasonOf(*slot)},
-                           {"id", slot->id().value()},
-                           {"durable_lsn", 0},
-                           {"applied_lsn", 0},
-                           {"base_lsn", 0},
-                           {"corruptions_found", slot->corruptions_found},
-                           {"corruptions_repaired", slot->corruptions_repaired}};
+    messages::CopyStatus copy{.id = slot->id().value(),
+                              .az = status.az,
+                              .path = slot->directory,
+                              .state = std::string(status.StateOf(*slot)),
+                              .reason = ReasonOf(*slot),
+                              .corruptions_found = slot->corruptions_found,
+                              .corruptions_repaired = slot->corruptions_repaired};
     if (slot->host != nullptr) {
       const CopyState& state = slot->host->state();
-      copy["durable_lsn"] = state.acknowledged().value();
-      copy["applied_lsn"] = std::min(state.applicable(), status.recent_applied).value();
-      copy["base_lsn"] = slot->host->base_applied().value();
-      copy["log_only"] = slot->log_only();
-      copy["log_start_lsn"] = slot->host->log().start().value();
-      copy["log_bytes"] = slot->host->log().bytes_on_disk();
-      copy["epoch"] = state.promised().value();
-      copy["members"] = state.membership().version;
-      copy["member"] = state.membership().Contains(state.copy());
-      copy["log_full"] = !slot->host->log().room().ok() && slot->host->log().writes_waiting() > 0;
+      copy.durable_lsn = state.acknowledged().value();
+      copy.applied_lsn = std::min(state.applicable(), status.recent_applied).value();
+      copy.base_lsn = slot->host->base_applied().value();
+      copy.log_only = slot->log_only();
+      copy.log_start_lsn = slot->host->log().start().value();
+      copy.log_bytes = slot->host->log().bytes_on_disk();
+      copy.epoch = state.promised().value();
+      copy.members = state.membership().version;
+      copy.member = state.membership().Contains(state.copy());
+      copy.log_full = !slot->host->log().room().ok() && slot->host->log().writes_waiting() > 0;
     }
     if (slot->serves()) {
       const GroupMap& map = slot->base->map();
-      copy["groups"] = map.size();
-      copy["layers"] = slot->layers.layers;
-      copy["shared_bytes"] = slot->layers.shared_bytes;
-      copy["private_bytes"] = slot->layers.private_bytes;
-      copy["splitting"] = slot->base->has_pending_splits();
+      copy.groups = map.size();
+      copy.layers = slot->layers.layers;
+      copy.shared_bytes = slot->layers.shared_bytes;
+      copy.private_bytes = slot->layers.private_bytes;
+      copy.splitting = slot->base->has_pending_splits();
       const auto size = slot->base->Bytes();
       if (size.ok() && (groups == 0 || map.changes() > group_changes)) {
         bytes = *size;
@@ -144,34 +142,33 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
     }
     copies.push_back(std::move(copy));
   }
-  const nlohmann::json json = {{"az", status.az},
-                               {"volume_id", status.volume.ToString()},
-                               {"lineage", LineageJson(status.lineage)},
-                               {"epoch", status.epoch.value()},
-                               {"vdl", status.vdl.value()},
-                               {"applied_lsn", status.recent_applied.value()},
-                               {"apply_lag_ms", status.apply.lag_ms},
-                               {"apply_stalled_ms", status.apply.stalled_ms},
-                               {"apply_error", status.apply.error},
-                               {"backpressure_ms", status.apply.backpressure_ms},
-                               {"readable", status.readable},
-                               {"archived_lsn", status.archived.value()},
-                               {"recent_bytes", status.recent_bytes},
-                               {"recent_limit_bytes", status.recent_limit_bytes},
-                               {"recent_on_disk", status.recent_on_disk},
-                               {"warnings", status.warnings},
-                               {"bytes", bytes},
-                               {"groups", groups},
-                               {"group_changes", group_changes},
-                               {"log_checks", status.log_checks},
-                               {"row_checks", status.row_checks},
-                               {"membership", NewestMembershipJson(status)},
-                               {"disks", DisksJson(status.disks)},
-                               {"moved_bytes", status.moved_bytes},
-                               {"moved_groups", status.moved_groups},
-                               {"placement", ParseJsonText(status.placement_json)},
-                               {"copies", std::move(copies)}};
-  return FormatJson(json);
+  return EncodeStruct(messages::StorageStatus{.az = status.az,
+                                              .volume_id = status.volume.ToString(),
+                                              .epoch = status.epoch.value(),
+                                              .vdl = status.vdl.value(),
+                                              .bytes = bytes,
+                                              .groups = groups,
+                                              .group_changes = group_changes,
+                                              .readable = status.readable,
+                                              .apply_lag_ms = status.apply.lag_ms,
+                                              .apply_stalled_ms = status.apply.stalled_ms,
+                                              .backpressure_ms = status.apply.backpressure_ms,
+                                              .apply_error = status.apply.error,
+                                              .membership = NewestMembershipOf(status),
+                                              .warnings = status.warnings,
+                                              .copies = std::move(copies),
+                                              .disks = DescribeDisks(status.disks),
+                                              .moved_bytes = status.moved_bytes,
+                                              .moved_groups = status.moved_groups,
+                                              .placement = ParseJsonText(status.placement_json),
+                                              .lineage = DescribeLineage(status.lineage),
+                                              .applied_lsn = status.recent_applied.value(),
+                                              .archived_lsn = status.archived.value(),
+                                              .recent_bytes = status.recent_bytes,
+                                              .recent_limit_bytes = status.recent_limit_bytes,
+                                              .recent_on_disk = status.recent_on_disk,
+                                              .log_checks = status.log_checks,
+                                              .row_checks = status.row_checks});
 }
 
 std::string EncodeCopyHashes(const std::vector<CopyHash>& hashes, bool has_log_only) {

@@ -18,7 +18,7 @@ def group(directory, names):
 DEFINITIONS = ["core/base", "core/protocol", *group("core/engine", "types sql catalog binlog")]
 ENGINE = DEFINITIONS + group("core/engine", "txn plan exec")
 MIGRATION = DEFINITIONS + ["core/engine/replication", "core/migrate"]
-CLUSTER = ["core/base", *group("core/cluster", "release config topology")]
+CLUSTER = ["core/base", *group("core/cluster", "messages release config topology")]
 AWS = ["core/base", "core/cluster/config", *group("core/aws", "signature cloud encryption")]
 STORAGE_LIBRARIES = ["core/base", *group("storage", "log quorum lmdb recent copy placement stream")]
 
@@ -30,7 +30,7 @@ MODULES["core/server"] = [*ENGINE, "core/engine/replication", *CLUSTER, *group("
 MODULES["proxy"] = CLUSTER + ["core/protocol"]
 MODULES["core/control"] = CLUSTER + ["core/protocol", *group("core/aws", "signature cloud encryption")]
 MODULES["core/rds"] = MODULES["core/publisher"] = MODULES["core/control"] + ["core/control"]
-MODULES["storage/node"] = MODULES["storage/client"] = STORAGE_LIBRARIES + ["core/cluster/topology"]
+MODULES["storage/node"] = MODULES["storage/client"] = STORAGE_LIBRARIES + group("core/cluster", "messages topology")
 MODULES["storage/backtrack"] = MODULES["storage/remote"] = STORAGE_LIBRARIES + ["storage/client"]
 MODULES["storage/global"] = MODULES["storage/node"] + group("storage", "node client backtrack")
 MODULES["storage/routing"] = STORAGE_LIBRARIES + group("storage", "client remote")

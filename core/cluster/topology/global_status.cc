@@ -6,11 +6,10 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/cluster/topology/replication_json.h"
 
 namespace sixfold::topology {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(GlobalInstanceStatus, id, writer, durable_lsn,
-                                                applied_lsn, replica_lag_us)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(GlobalMemberStatus, region, cluster, primary, state,
                                                 position, lag_us, measured_us, instances)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(GlobalStatus, id, region, primary, generation,

@@ -4,19 +4,11 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/cluster/topology/replication_json.h"
 
 namespace sixfold::topology {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReplicatorPeer, name, addresses)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReplicationPosition, generation, lsn, commit_time_us)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedingProgress, copied_bytes, total_bytes)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(LostCommits, fork, bytes, commits, first_commit_time_us,
-                                   last_commit_time_us)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SecondaryStatus, name, connected, seeding, applied_lsn, lag_us,
-                                   round_trip_us, log_bytes, sent_bytes, last_contact_us)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReplicatorStatus, role, state, generation, source, successor,
-                                   error, durable_lsn, connected, position, source_lsn,
-                                   last_contact_us, lag_us, received_bytes, secondaries)
 
 std::string ReplicatorSettingsFile(const std::string& data_dir) {
   return data_dir + "/replicator.json";
@@ -56,9 +48,6 @@ StatusOr<ReplicatorSettings> ReplicatorSettings::FromJson(std::string_view text)
 std::string ReplicatorStatus::ToJson() const {
   nlohmann::json json = *this;
   json["ok"] = true;
-  if (seeding) json["seeding"] = *seeding;
-  if (fork) json["fork"] = *fork;
-  if (loss) json["loss"] = *loss;
   return FormatJsonLossy(json);
 }
 
@@ -69,11 +58,7 @@ StatusOr<ReplicatorStatus> ReplicatorStatus::FromJson(std::string_view reply) tr
     return Status(code == 0 ? StatusCode::kUnknown : static_cast<StatusCode>(code),
                   json.at("error").get<std::string>());
   }
-  auto status = json.get<ReplicatorStatus>();
-  if (json.contains("seeding")) status.seeding = json["seeding"].get<SeedingProgress>();
-  if (json.contains("fork")) status.fork = json["fork"].get<ReplicationPosition>();
-  if (json.contains("loss")) status.loss = json["loss"].get<LostCommits>();
-  return status;
+  return json.get<ReplicatorStatus>();
 } catch (const nlohmann::json::exception& error) {
   return InvalidArgument("invalid reply from the replicator: {}", error.what());
 }

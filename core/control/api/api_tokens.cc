@@ -41,7 +41,7 @@ std::string_view NameOf(ApiRole role) {
 
 std::string TokenIdOf(std::string_view token) {
   const std::vector<std::string> fields = absl::StrSplit(std::string(token), '-');
-  return fields.size() == 5 ? fields[3] : "without an id";
+  return fields.size() == 5 ? fields[3] : "";
 }
 
 std::optional<ApiRole> ParseApiRole(std::string_view name) {
@@ -133,17 +133,9 @@ ApiRole ApiTokens::Check(std::string_view token, int64_t now_s) const {
   if (signature.size() != expected.size() ||
       CRYPTO_memcmp(signature.data(), expected.data(), expected.size()) != 0)
     return ApiRole::kUnauthenticated;
-  std::string_view rest = signed_text.substr(kPrefix.size());
-  const std::string_view role = rest.substr(0, rest.find('-'));
-  rest.remove_prefix(std::min(rest.size(), role.size() + 1));
-  int64_t until_s = 0;
-  std::from_chars(rest.data(), rest.data() + rest.size(), until_s);
-  rest.remove_prefix(rest.find('-') + 1);
-  const std::string_view id = rest.substr(0, rest.find('-'));
-  if (!id.empty() && std::ranges::find(entries_, id, &Entry::id) == entries_.end())
-    return ApiRole::kUnauthenticated;
-  return until_s > now_s ? ParseApiRole(role).value_or(ApiRole::kUnauthenticated)
-                         : ApiRole::kUnauthenticated;
+  const auto entry = std::ranges::find(entries_, TokenIdOf(token), &Entry::id);
+  return entry != entries_.end() && entry->until_s > now_s ? entry->role
+                                                           : ApiRole::kUnauthenticated;
 }
 
 bool InvalidTokenLimiter::Exceeded(const std::string& address, uint64_t now_ms) {

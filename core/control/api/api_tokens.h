@@ -4,8 +4,7 @@
 //   sixfold-<role>-<expiry, seconds since 1970>-<id, 16 hex digits>-<HMAC-SHA-256, 64 hex digits>
 //
 // A token is valid while its id is in the list of issued tokens. The control state holds the key
-// (`api/key`) and the list (`api/tokens`), but not the tokens themselves. Tokens of release 0.1.0
-// have no id; they are valid until they expire or RevokeAll() replaces the key.
+// (`api/key`) and the list (`api/tokens`), but not the tokens themselves.
 //
 // Changes are durable when a call returns. All methods run on the loop's thread.
 #pragma once
@@ -31,7 +30,7 @@ std::string_view NameOf(ApiRole role);
 /// Parses "viewer", "operator" or "admin". Returns nothing for any other name.
 std::optional<ApiRole> ParseApiRole(std::string_view name);
 
-/// Returns the id in a valid token, or "without an id" for a token of release 0.1.0.
+/// Returns the id in a valid token.
 std::string TokenIdOf(std::string_view token);
 
 /// Issues, verifies and revokes tokens.

@@ -1,6 +1,6 @@
 #include "core/control/store/etcd_store.h"
 
-#include "core/control/store/etcd_transaction.h"
+#include "core/control/host/peers/etcd_client.h"
 
 namespace sixfold::control {
 namespace {

@@ -6,6 +6,7 @@
 
 #include "core/base/json_text.h"
 #include "core/cluster/config/feature_conflicts.h"
+#include "core/cluster/messages/backtrack_status.h"
 #include "core/cluster/topology/replicator.h"
 #include "core/engine/txn/binlog/binary_log.h"
 #include "core/engine/txn/transaction_manager.h"
@@ -42,28 +43,27 @@ BacktrackThread::Done ReplyWithoutResult(BacktrackReply reply) {
   };
 }
 
-nlohmann::json BacktrackJson(const storage::BacktrackRecord& record) {
-  return {{"id", record.id},
-          {"target_us", record.target_us},
-          {"started_us", record.started_us},
-          {"finished_us", record.finished_us},
-          {"keys", record.keys},
-          {"canceled", record.canceled}};
+messages::BacktrackEntry BacktrackEntryOf(const storage::BacktrackRecord& record) {
+  return {.id = record.id,
+          .target_us = record.target_us,
+          .started_us = record.started_us,
+          .finished_us = record.finished_us,
+          .keys = record.keys,
+          .cancelled = record.canceled};
 }
 
-/// Returns null if the volume has no window.
-StatusOr<nlohmann::json> BacktrackWindowJson(storage::VolumeHistory* history,
-                                             storage::ReadView& view, int64_t now_us,
-                                             int64_t window_us) {
-  if (history == nullptr) return nlohmann::json();
+/// Returns nothing if the volume has no window.
+StatusOr<std::optional<messages::BacktrackWindow>> BacktrackWindowOf(
+    storage::VolumeHistory* history, storage::ReadView& view, int64_t now_us, int64_t window_us) {
+  if (history == nullptr) return std::nullopt;
   const StatusOr<int64_t> earliest = storage::EarliestClockTime(*history, view, now_us);
-  if (absl::IsFailedPrecondition(earliest.status())) return nlohmann::json();
+  if (absl::IsFailedPrecondition(earliest.status())) return std::nullopt;
   RETURN_IF_ERROR(earliest.status());
   ASSIGN_OR_RETURN(const uint64_t bytes, history->Bytes());
   ASSIGN_OR_RETURN(const bool shortened, storage::WasWindowShortened(view));
-  return nlohmann::json{{"earliest_us", *earliest},
-                        {"bytes", bytes},
-                        {"shortened", shortened && *earliest > now_us - window_us}};
+  return messages::BacktrackWindow{.earliest_us = *earliest,
+                                   .bytes = bytes,
+                                   .shortened = shortened && *earliest > now_us - window_us};
 }
 
 }  // namespace
@@ -102,19 +102,17 @@ StatusOr<std::string> DescribeBacktracks(Instance& instance, const Clock& clock,
   }
   const auto window_us =
       static_cast<int64_t>(instance.cluster().settings.backtrack_window_s) * 1'000'000;
-  nlohmann::json reply{{"ok", true},
-                       {"window_s", instance.cluster().settings.backtrack_window_s},
-                       {"clock_us", clock.WallMicros()},
-                       {"serving", !guard.Poll().refuses_views()},
-                       {"running", marker.has_value() ? BacktrackJson(*marker) : nullptr},
-                       {"history", nlohmann::json::array()}};
-  ASSIGN_OR_RETURN(reply["window"],
-                   BacktrackWindowJson(reader.history(), *view, clock.WallMicros(), window_us));
+  messages::BacktrackStatus reply{.window_s = instance.cluster().settings.backtrack_window_s,
+                                  .clock_us = clock.WallMicros(),
+                                  .serving = !guard.Poll().refuses_views()};
+  if (marker.has_value()) reply.running = BacktrackEntryOf(*marker);
+  ASSIGN_OR_RETURN(reply.window,
+                   BacktrackWindowOf(reader.history(), *view, clock.WallMicros(), window_us));
   for (const storage::BacktrackRecord& record : history.records)
-    reply["history"].push_back(BacktrackJson(record));
+    reply.history.push_back(BacktrackEntryOf(record));
   if (const BacktrackThread* const thread = instance.backtrack_thread())
-    reply["error"] = MessageOf(thread->error());
-  return FormatJsonLossy(reply);
+    reply.error = MessageOf(thread->error());
+  return EncodeStruct(reply);
 }
 
 }  // namespace sixfold::server

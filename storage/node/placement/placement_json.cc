@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/cluster/messages/storage_status.h"
 
 namespace sixfold::storage {
 namespace {
@@ -29,20 +30,21 @@ const char* StateOfNode(const Placement& placement, const PlacedNode& node,
   return empty ? "drained" : "draining";
 }
 
-nlohmann::json PlacedNodeJson(const PlacementStatus& status, const PlacedNode& node) {
+messages::PlacedNodeStatus DescribePlacedNode(const PlacementStatus& status,
+                                              const PlacedNode& node) {
   const Placement& placement = status.placement;
   const auto observed = status.observations.find(node.id.name);
   const bool known = observed != status.observations.end();
   const NodeObservation seen = known ? observed->second : NodeObservation();
-  return {{"name", node.id.name},
-          {"az", placement.RangeOf(node.id.az, "").owner},
-          {"first", node.id.first},
-          {"state", StateOfNode(placement, node, known ? &seen : nullptr)},
-          {"ranges", placement.OwnedBy(node.id.name).spans().size()},
-          {"bytes", seen.report.bytes},
-          {"available_bytes", seen.report.available_bytes},
-          {"lag_bytes", seen.lag_bytes},
-          {"device", fmt::format("{}", fmt::join(seen.report.devices, ","))}};
+  return {.name = node.id.name,
+          .az = placement.RangeOf(node.id.az, "").owner,
+          .state = StateOfNode(placement, node, known ? &seen : nullptr),
+          .ranges = placement.OwnedBy(node.id.name).spans().size(),
+          .bytes = seen.report.bytes,
+          .available_bytes = seen.report.available_bytes,
+          .lag_bytes = seen.lag_bytes,
+          .first = node.id.first,
+          .device = fmt::format("{}", fmt::join(seen.report.devices, ","))};
 }
 
 /// A node that owns nothing does not count once it is absent, and neither does one that is lost.
@@ -65,16 +67,16 @@ bool IsAzSettled(const PlacementStatus& status) {
 
 std::string EncodePlacementStatus(const PlacementStatus& status) {
   if (status.placement.version == 0) return "null";
-  nlohmann::json nodes = nlohmann::json::array();
+  std::vector<messages::PlacedNodeStatus> nodes;
   for (const PlacedNode& node : status.placement.nodes)
-    nodes.push_back(PlacedNodeJson(status, node));
-  const nlohmann::json json = {{"version", status.placement.version},
-                               {"settled", IsAzSettled(status)},
-                               {"reason", status.outlook.obstacle},
-                               {"moved_bytes", status.moved_bytes},
-                               {"pending_bytes", status.outlook.pending_bytes},
-                               {"nodes", std::move(nodes)}};
-  return FormatJsonLossy(json);
+    nodes.push_back(DescribePlacedNode(status, node));
+  const messages::PlacementStatus message{.version = status.placement.version,
+                                          .settled = IsAzSettled(status),
+                                          .obstacle = status.outlook.obstacle,
+                                          .moved_bytes = status.moved_bytes,
+                                          .pending_bytes = status.outlook.pending_bytes,
+                                          .nodes = std::move(nodes)};
+  return EncodeStruct(message);
 }
 
 StatusOr<NodeRoster> ParseNodeRoster(const std::string& request) {

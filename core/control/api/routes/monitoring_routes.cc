@@ -104,7 +104,7 @@ void ShowOsMetrics(Exchange& call) {
 void ShowEvents(Exchange& call) {
   constexpr std::string_view kLevels[] = {"debug", "info", "warning", "error"};
   OrderedJson events = OrderedJson::array();
-  for (const log::Line& line : call.service.ListEvents())
+  for (const log::Line& line : log::Recent())
     events.push_back(OrderedJson{{"at_ms", line.at_ms},
                                  {"level", kLevels[static_cast<size_t>(line.level)]},
                                  {"text", line.text}});

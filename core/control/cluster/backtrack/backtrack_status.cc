@@ -23,11 +23,6 @@ nlohmann::ordered_json BacktrackEntryJson(const BacktrackEntry& entry) {
   return json;
 }
 
-const BacktrackEntry* BacktrackStatus::FindFinished(std::string_view id) const {
-  const auto found = std::ranges::find(history, id, &BacktrackEntry::id);
-  return found == history.end() ? nullptr : &*found;
-}
-
 nlohmann::ordered_json BacktrackStatusJson(const BacktrackStatus& status, uint64_t window_s,
                                            bool with_history) {
   nlohmann::ordered_json json{{"window_s", status.window_s.value_or(window_s)}};

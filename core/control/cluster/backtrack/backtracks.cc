@@ -21,19 +21,6 @@ constexpr uint64_t kBacktrackPollMs = 2'000;
 constexpr uint64_t kBacktrackPollRetryMs = 200;
 constexpr uint64_t kBacktrackStatusAgeMaxMs = 15'000;
 
-StatusOr<std::string> DecodeBacktrackReply(const std::string& instance_id,
-                                           StatusOr<std::string> reply) {
-  if (!reply.ok())
-    return Unavailable("instance {} is unreachable: {}", instance_id, MessageOf(reply.status()));
-  auto json = TryParseJsonText(*reply);
-  if (!json.is_object()) return Internal("instance {} sent a malformed reply", instance_id);
-  if (json["ok"] == true) return reply;
-  const bool has_code = json["code"].is_number_unsigned() && json["code"] != 0;
-  return MakeStatus(
-      has_code ? static_cast<StatusCode>(json["code"].get<int>()) : StatusCode::kInternal, "{}",
-      json["error"].is_string() ? json["error"].get<std::string>() : *reply);
-}
-
 /// Refuses a target that the user and the writer would take for different moments. The writer read
 /// its clock while this host's went from `sent_us` to `received_us`.
 Status CheckClocksAgree(const BacktrackStatus& status, int64_t target_us, int64_t sent_us,
@@ -55,20 +42,11 @@ Status CheckClocksAgree(const BacktrackStatus& status, int64_t target_us, int64_
 Call SendBacktrackRequest(EventLoop& loop, const InstanceList& instances,
                           const std::string& instance_id, const std::string& request,
                           Call::Done done) {
-  if (Instance* const instance = instances.Find(instance_id)) {
-    return instance->SendRequest(
-        request, kBacktrackRequestTimeoutMs,
-        [instance_id, done = std::move(done)](StatusOr<std::string> reply) {
-          done(DecodeBacktrackReply(instance_id, std::move(reply)));
-        });
-  }
-  const auto state = std::make_shared<Call::State>();
-  state->done = std::move(done);
-  state->limit = loop.After(0, [weak = std::weak_ptr(state)] {
-    if (const auto self = weak.lock())
-      self->Finish(Unavailable("the cluster currently has no writer; see `sixfoldctl status`"));
+  Instance* const instance = instances.Find(instance_id);
+  if (instance == nullptr) return Call::Expiring(loop, 0, NoWriterError(), done);
+  return instance->SendRequest(request, kBacktrackRequestTimeoutMs, [=](const auto& reply) {
+    done(CheckInstanceReply(instance_id, reply));
   });
-  return Call(state);
 }
 
 Backtracks::Backtracks(const Dependencies& dependencies) : parts_(dependencies) {
@@ -110,21 +88,16 @@ void Backtracks::Describe(std::optional<int64_t> target_us, ResultCallback<Backt
     return done(FailedPrecondition("a secondary of a global cluster cannot be backtracked"));
   nlohmann::json request{{"cmd", "backtracks"}};
   if (target_us) request["target_us"] = *target_us;
-  calls_.Keep(
-      [&](Call::Done answered) {
-        return SendBacktrackRequest(parts_.loop, parts_.instances,
-                                    parts_.election.topology().writer, FormatJson(request),
-                                    std::move(answered));
-      },
-      [this, target_us, sent_us = parts_.clock.WallMicros(),
-       done = std::move(done)](const StatusOr<std::string>& reply) {
-        const auto status = ParseReply<BacktrackStatus>(reply, "the description of the backtracks");
-        if (status.ok()) Remember(*status);
-        if (!status.ok() || !target_us) return done(status);
-        const Status clocks =
-            CheckClocksAgree(*status, *target_us, sent_us, parts_.clock.WallMicros());
-        clocks.ok() ? done(status) : done(clocks);
-      });
+  const auto answered = [this, target_us, sent_us = parts_.clock.WallMicros(),
+                         done = std::move(done)](const StatusOr<std::string>& reply) {
+    const auto status = ParseReply<BacktrackStatus>(reply, "the description of the backtracks");
+    if (status.ok()) Remember(*status);
+    if (!status.ok() || !target_us) return done(status);
+    const Status clocks = CheckClocksAgree(*status, *target_us, sent_us, parts_.clock.WallMicros());
+    clocks.ok() ? done(status) : done(clocks);
+  };
+  calls_.Keep(SendBacktrackRequest(parts_.loop, parts_.instances, parts_.election.topology().writer,
+                                   FormatJson(request), answered));
 }
 
 void Backtracks::Start(int64_t target_us, ResultCallback<OperationRecord> done) {

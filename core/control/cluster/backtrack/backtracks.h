@@ -14,8 +14,8 @@
 #include "core/base/clock.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/cluster/backtrack/backtrack_status.h"
+#include "core/control/host/supervisor/call.h"
 #include "core/control/host/supervisor/callbacks.h"
-#include "core/control/host/supervisor/open_calls.h"
 #include "core/control/store/operations/operation_record.h"
 
 namespace sixfold::control {

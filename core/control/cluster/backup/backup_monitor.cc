@@ -4,9 +4,10 @@
 #include <fstream>
 #include <iterator>
 
+#include "core/base/checksum.h"
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
-#include "core/control/cluster/backup/backup_settings.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/peers/topology_store.h"
 #include "core/control/host/supervisor/process_table.h"
@@ -19,6 +20,31 @@ constexpr std::string_view kVerificationKey = "backup/verification";
 constexpr std::string_view kBackupSettingsKey = "backup/settings";
 constexpr uint64_t kBackupRefreshMs = 100;
 constexpr uint64_t kBackupSilenceLimitMs = 15'000;
+
+/// Returns the settings that lead to the master key, or an empty string if there is none.
+std::string MasterKeySettings(const ClusterConfig& config) {
+  const EncryptionConfig& key = config.encryption;
+  if (!key.enabled()) return "";
+  const auto kms = config.aws.endpoints.find("kms");
+  return fmt::format("\n{}\n{}\n{}\n{}\n{}\n{}\n{}", key.key_file, key.kms_key, key.vault_key,
+                     key.vault_address, key.vault_token_file, key.vault_mount,
+                     kms == config.aws.endpoints.end() ? config.aws.endpoint : kms->second);
+}
+
+/// Returns a checksum of everything in the configuration that the continuous backup depends on.
+std::string BackupSettingsChecksum(const ClusterConfig& config) {
+  const AwsConfig& aws = config.aws;
+  const std::string& endpoint =
+      aws.endpoints.contains("s3") ? aws.endpoints.at("s3") : aws.endpoint;
+  return std::to_string(Checksum64(
+      fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}", config.backup.url,
+                  config.backup.retention_days, config.backup.max_disk_percent,
+                  config.settings.backup_interval_ms, config.settings.backup_export_interval_s,
+                  endpoint, aws.region, aws.access_key, aws.secret_key) +
+      fmt::format("\n{}\n{}", config.settings.scrub_interval_ms,
+                  config.settings.scrub_bytes_per_s) +
+      MasterKeySettings(config)));
+}
 
 }  // namespace
 
@@ -81,7 +107,7 @@ void BackupMonitor::SetPaused(bool paused) {
 
 void BackupMonitor::Refresh(uint64_t now_ms) {
   if (status_.url != config_.backup.url) {
-    status_ = {.url = config_.backup.url};
+    status_ = {{config_.backup.url}};
     heard_ms_ = now_ms;
   }
   if (!status_.enabled()) return;
@@ -143,7 +169,7 @@ void BackupMonitor::ReadPeerReports(uint64_t now_ms) {
 BackupStatus BackupMonitor::Describe() const {
   if (!config_.backup.enabled()) return {};
   BackupStatus status =
-      status_.url == config_.backup.url ? status_ : BackupStatus{config_.backup.url};
+      status_.url == config_.backup.url ? status_ : BackupStatus{{config_.backup.url}};
   status.retention_days = config_.backup.retention_days;
   status.verify_interval_s = config_.backup.verify_interval_s;
   if (!status.intervals.empty() && status.repeats_us == 0)

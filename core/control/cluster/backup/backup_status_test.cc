@@ -12,7 +12,7 @@ namespace {
 constexpr int64_t kTestSecondUs = 1'000'000;
 
 BackupStatus RestorableBackup() {
-  return {.url = "s3://b/p", .intervals = {{1'000'000, 2'000'000}, {5'000'000, 7'500'000}}};
+  return {{.url = "s3://b/p", .intervals = {{1'000'000, 2'000'000}, {5'000'000, 7'500'000}}}};
 }
 
 TEST(BackupStatus, SurvivesEncoding) {
@@ -33,8 +33,8 @@ TEST(BackupStatus, SurvivesEncoding) {
 }
 
 TEST(BackupStatus, ATimeInTheFutureWarnsAndDoesNotHideTheLag) {
-  BackupStatus status{
-      .url = "s3://b/p", .host = "host-a", .intervals = {{1, 1000 * kTestSecondUs}}};
+  BackupStatus status{{.url = "s3://b/p", .intervals = {{1, 1000 * kTestSecondUs}}}};
+  status.host = "host-a";
   status.confirmed_us = 100 * kTestSecondUs;
   status.MeasureLag(400 * kTestSecondUs);
   EXPECT_EQ(status.lag_us, 300 * kTestSecondUs);
@@ -65,7 +65,7 @@ TEST(BackupStatus, RejectsMalformedText) {
 
 TEST(BackupStatus, MetricsOmitUnknownTimes) {
   MetricsText starting("c"), running("c");
-  AddMetrics({.url = "s3://b/p"}, &starting);
+  AddMetrics(BackupStatus{{.url = "s3://b/p"}}, &starting);
   AddMetrics(RestorableBackup(), &running);
   EXPECT_THAT(starting.text(), testing::HasSubstr("sixfold_backup_restorable{cluster=\"c\"} 0\n"));
   EXPECT_THAT(starting.text(), testing::Not(testing::HasSubstr("_seconds{")));

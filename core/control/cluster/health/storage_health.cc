@@ -89,11 +89,12 @@ size_t StorageHealth::WriteQuorum() const {
   const StorageStatus* newest = &unknown;
   // A declaration of lost copies keeps the epoch and version of its record and lowers the quorum.
   const auto order = [](const StorageStatus& status) {
-    return std::tuple(status.membership_epoch, status.membership_version, ~status.write_quorum);
+    return std::tuple(status.membership.epoch, status.membership.version,
+                      ~status.membership.write_quorum);
   };
   for (const Az& az : azs_)
     if (az.status && order(*az.status) > order(*newest)) newest = &*az.status;
-  return newest->write_quorum;
+  return newest->membership.write_quorum;
 }
 
 bool StorageHealth::HasWriteQuorum() const { return CountAcknowledging() >= WriteQuorum(); }

@@ -128,15 +128,15 @@ TEST_F(StorageHealthTest, CopyErrorDegradesTheClusterButWarningDoesNot) {
 }
 
 TEST_F(StorageHealthTest, ThreeCopiesAreAQuorumOnlyAfterTheOthersWereDeclaredLost) {
-  for (StorageStatus& az : azs_) az.membership_version = 1;
+  for (StorageStatus& az : azs_) az.membership.version = 1;
   Copy(4).state = Copy(5).state = Copy(6).state = "failed";
   Observe();
   EXPECT_FALSE(health_.HasWriteQuorum());
-  azs_[1].write_quorum = 3;
+  azs_[1].membership.write_quorum = 3;
   Observe();
   EXPECT_TRUE(health_.HasWriteQuorum());
   EXPECT_FALSE(health_.BeginDetach(0, 1).ok());
-  azs_[0].membership_version = 4;  // A fourth member was admitted.
+  azs_[0].membership.version = 4;  // A fourth member was admitted.
   Observe();
   EXPECT_FALSE(health_.HasWriteQuorum());
 }

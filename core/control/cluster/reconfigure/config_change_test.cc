@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "core/control/cluster/reconfigure/parameter_requests.h"
+#include "core/control/cluster/reconfigure/instance_parameters.h"
 
 namespace sixfold::control {
 namespace {

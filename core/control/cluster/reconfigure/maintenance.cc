@@ -4,7 +4,6 @@
 
 #include "core/base/log.h"
 #include "core/control/cluster/failover/election.h"
-#include "core/control/cluster/reconfigure/maintenance_turn.h"
 
 namespace sixfold::control {
 namespace {
@@ -90,6 +89,18 @@ void Maintenance::Poll(uint64_t now_ms) {
         if (!answer.ok())
           log::Warning("maintenance: the restart of {} failed: {}", id, MessageOf(answer.status()));
       });
+}
+
+std::optional<std::string> NextTurn(const std::vector<MaintainedInstance>& instances) {
+  std::optional<std::string> writer;
+  std::optional<std::string> reader;
+  for (const MaintainedInstance& instance : instances) {
+    if (!instance.ready) return std::nullopt;
+    if (!instance.needs_restart || instance.had_turn) continue;
+    std::optional<std::string>& next = instance.writer ? writer : reader;
+    if (!next) next = instance.id;
+  }
+  return reader ? reader : writer;
 }
 
 }  // namespace sixfold::control

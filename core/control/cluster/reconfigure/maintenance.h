@@ -1,9 +1,10 @@
 // Maintenance restarts the instances that have pending changes during the maintenance window, one
-// at a time (maintenance_turn.h). All methods run on the event loop's thread.
+// at a time. All methods run on the event loop's thread.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,20 @@
 namespace sixfold::control {
 
 class Election;
+
+/// Describes an instance for NextTurn().
+struct MaintainedInstance {
+  std::string id;
+  bool writer = false;
+  bool ready = false;
+  bool needs_restart = false;  // It has changes that take effect at its next restart.
+  bool had_turn = false;       // It has already been restarted in this window.
+};
+
+/// Returns the id of the next instance to restart, or nullopt if there is none. Readers come first
+/// and the writer last, and no instance is restarted twice. Returns nullopt while any instance is
+/// not ready, because the change itself may be keeping it from starting.
+std::optional<std::string> NextTurn(const std::vector<MaintainedInstance>& instances);
 
 class Maintenance {
  public:

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/control/host/peers/host_resources.h"
+#include "core/control/host/peers/host_report.h"
 
 namespace sixfold::control {
 

@@ -11,12 +11,15 @@
 
 #include "core/base/clock.h"
 #include "core/control/cluster/scaling/auto_scaling.h"
-#include "core/control/cluster/scaling/reader_hosts.h"
+#include "core/control/host/peers/host_report.h"
 #include "core/control/host/supervisor/instance_list.h"
 
 namespace sixfold::control {
 
 class Election;
+
+/// Returns the resources of a host, or nothing if it is unreachable.
+using FindHostResources = std::function<std::optional<HostResources>(const std::string& host)>;
 
 class ReaderScaling {
  public:
@@ -28,10 +31,19 @@ class ReaderScaling {
   /// Returns the names of the AZs whose storage daemons are unreachable.
   using DownAzs = std::function<std::set<std::string>()>;
 
-  /// The arguments must outlive the object.
-  ReaderScaling(const Clock& clock, const ClusterConfig& config, const InstanceList& instances,
-                const Election& election, OpenCalls& calls, DownAzs down_azs,
-                FindHostResources find_resources, SetReaders set_readers);
+  struct Dependencies {
+    const Clock& clock;
+    const ClusterConfig& config;
+    const InstanceList& instances;
+    const Election& election;
+    OpenCalls& calls;
+    DownAzs down_azs;
+    FindHostResources find_resources;
+    SetReaders set_readers;
+  };
+
+  /// The dependencies must outlive the object.
+  explicit ReaderScaling(Dependencies dependencies) : parts_(std::move(dependencies)) {}
 
   /// Evaluates the load and, if `is_leader` is true, adds or removes readers. Does nothing while
   /// the cluster has no writer.
@@ -46,14 +58,7 @@ class ReaderScaling {
   /// Logs a failure, and delays the next evaluation after a change.
   void FinishChange(const Status& status);
 
-  const Clock& clock_;
-  const ClusterConfig& config_;
-  const InstanceList& instances_;
-  const Election& election_;
-  OpenCalls& calls_;
-  const DownAzs down_azs_;
-  const FindHostResources find_resources_;
-  const SetReaders set_readers_;
+  const Dependencies parts_;
   bool was_leader_ = false;  // As of the previous poll.
   AutoScaling scaling_;
 };

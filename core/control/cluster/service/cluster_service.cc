@@ -7,6 +7,7 @@
 
 #include "core/base/check.h"
 #include "core/base/json_text.h"
+#include "core/control/cluster/service/pending_password.h"
 #include "core/control/cluster/view/cluster_view.h"
 #include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/supervisor/supervisor.h"
@@ -19,6 +20,7 @@ namespace {
 
 constexpr uint64_t kDefaultDrainTimeoutSeconds = 5;
 constexpr uint64_t kMaxDrainTimeoutSeconds = 600;
+constexpr uint64_t kSessionRequestTimeoutMs = 15'000;
 constexpr int64_t kMaxLogBytes = 1 << 20;  // The limit for one reply.
 constexpr int64_t kMinutesPerDay = 1440;
 
@@ -47,7 +49,6 @@ ClusterService::ClusterService(const Dependencies& dependencies)
       monitoring_(dependencies.monitoring),
       view_(dependencies.view),
       events_(dependencies.events),
-      admin_(supervisor_.instances(), dependencies.calls),
       metrics_(dependencies.loop, config_, supervisor_, storage_, monitoring_.os_metrics(), view_) {
 }
 
@@ -102,8 +103,6 @@ OsMetricsReport ClusterService::GetOsMetrics(const OsMetricsRequest& request) co
               : metrics.Newest()};
 }
 
-std::vector<log::Line> ClusterService::ListEvents() const { return log::Recent(); }
-
 std::vector<LogFileInfo> ClusterService::ListLogs() const { return ListLogFiles(config_.LogDir()); }
 
 StatusOr<std::string> ClusterService::ReadLog(const ReadLogRequest& request) const {
@@ -142,22 +141,32 @@ void ClusterService::ListSessions(const std::string& instance, uint64_t after,
   if (supervisor_.suspended() && config_.FindInstance(id) != nullptr)
     return done(FormatJson(nlohmann::json{
         {"ok", true}, {"instance", id}, {"sessions", nlohmann::json::array()}, {"more", false}}));
-  admin_.ListSessions(id, after, done);
+  supervisor_.instances().SendCommand(id, {{"cmd", "sessions"}, {"after", after}},
+                                      kSessionRequestTimeoutMs, done);
 }
 
 void ClusterService::KillSession(const KillSessionRequest& request,
                                  const ResultCallback<JsonDocument>& done) {
-  admin_.KillSession(InstanceOrWriter(request.instance), request.session, request.query_only, done);
+  const std::string id = InstanceOrWriter(request.instance);
+  nlohmann::json command = JSON_MEMBERS(request, session, query_only);
+  command["cmd"] = "kill";
+  supervisor_.instances().SendCommand(id, command, kSessionRequestTimeoutMs, [=](auto reply) {
+    if (reply.ok())
+      log::Info("{}: killed {}session {} at an operator's request", id,
+                request.query_only ? "the statement of " : "", request.session);
+    done(reply);
+  });
 }
 
 void ClusterService::ResetMasterPassword(const std::string& password,
                                          const ResultCallback<JsonDocument>& done) {
-  admin_.ResetMasterPassword(view_.writer(), password, [this, done](const auto& reply) {
-    if (reply.ok())
-      events_.RecordCluster(config_.id, EventCategory::kConfigurationChange,
-                            "The master password was reset.", EventScope::kThisHost);
-    done(reply);
-  });
+  SendMasterPassword(
+      supervisor_.instances(), view_.writer(), password, [this, done](const auto& reply) {
+        if (reply.ok())
+          events_.RecordCluster(config_.id, EventCategory::kConfigurationChange,
+                                "The master password was reset.", EventScope::kThisHost);
+        done(reply);
+      });
 }
 
 void ClusterService::ModifyMember(const std::string& list, const ResourceChange& change,

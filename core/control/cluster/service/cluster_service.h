@@ -22,7 +22,6 @@
 #include "core/control/cluster/failover/failover_coordinator.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"
 #include "core/control/cluster/reconfigure/spec_editor.h"
-#include "core/control/cluster/service/admin_requests.h"
 #include "core/control/cluster/service/cluster_requests.h"
 #include "core/control/cluster/view/cluster_description.h"
 #include "core/control/cluster/view/metrics_exporter.h"
@@ -45,7 +44,6 @@ class ClusterService {
     SpecEditor& editor;
     const Monitoring& monitoring;
     const ClusterView& view;
-    OpenCalls& calls;
     EventHistory& events;
   };
 
@@ -67,8 +65,6 @@ class ClusterService {
   StatusOr<LoadReport> GetLoad(const LoadRequest& request) const;
   /// Returns operating system metrics of this host.
   OsMetricsReport GetOsMetrics(const OsMetricsRequest& request) const;
-  /// Returns the most recent lines of sixfoldd's log.
-  std::vector<log::Line> ListEvents() const;
   /// Returns the cluster's log files on this host, sorted by name.
   std::vector<LogFileInfo> ListLogs() const;
   /// Returns a part of a log file.
@@ -93,8 +89,6 @@ class ClusterService {
   void KillSession(const KillSessionRequest& request, const ResultCallback<JsonDocument>& done);
   /// Sets the password of the master account. `password` must be valid UTF-8.
   void ResetMasterPassword(const std::string& password, const ResultCallback<JsonDocument>& done);
-
-  // The configuration file as a whole.
 
   // Each of these changes the spec and applies the result.
   // Deleting a resource that does not exist succeeds without a change. Membership adds resources.
@@ -140,7 +134,6 @@ class ClusterService {
   const Monitoring& monitoring_;
   const ClusterView& view_;
   EventHistory& events_;
-  const AdminRequests admin_;
   MetricsExporter metrics_;
 };
 

@@ -73,8 +73,8 @@ class ClusterServiceTest : public testing::Test {
       {clock_, config_, *state_, sockets_, supervisor_, failover_, resources_, events_}};
   SpecFollower follower_{{config_, specs_, reconfigurer_, *peers_, events_}, ""};
   SpecEditor editor_{{loop_, clock_, config_, specs_, follower_, reconfigurer_, *peers_}};
-  ReaderScaling scaling_{clock_, config_, supervisor_.instances(), failover_.election(), calls_, {},
-                         {},     {}};
+  ReaderScaling scaling_{
+      {clock_, config_, supervisor_.instances(), failover_.election(), calls_, {}, {}, {}}};
   BackupMonitor backup_{
       {clock_, config_, *state_, supervisor_.processes(), topology_.store(), *peers_, events_}};
   std::unique_ptr<Operations> operations_ = Operations::Open(loop_, clock_, *state_).value();
@@ -85,7 +85,7 @@ class ClusterServiceTest : public testing::Test {
                      topology_.store(), failover_.election(), backtracks_,
                      reconfigurer_.maintenance(), scaling_, backup_, "", "", rds_api_url_}};
   ClusterService service_{{loop_, clock_, config_, supervisor_, storage_, failover_, editor_,
-                           *monitoring_, view_, calls_, events_}};
+                           *monitoring_, view_, events_}};
 };
 
 TEST_F(ClusterServiceTest, RejectsDrainTimeoutsAboveTenMinutes) {

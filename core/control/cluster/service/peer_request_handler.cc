@@ -40,11 +40,7 @@ void PeerRequestHandler::Handle(const std::string& to, const std::string& reques
                         : std::nullopt;
   if (node && config_.IsLocal(*node)) socket = config_.StorageControlSocket(node->name);
   if (socket.empty()) return answer(NotFound("there is no {} on {}", to, config_.this_host));
-  calls_.Keep(
-      [&](Call::Done done) {
-        return Call::OnSocket(loop_, socket, request, kRelayTimeoutMs, std::move(done));
-      },
-      answer);
+  calls_.Keep(Call::OnSocket(loop_, socket, request, kRelayTimeoutMs, answer));
 }
 
 void PeerRequestHandler::HandleCommand(const std::string& request, const Call::Done& answer) {

@@ -14,7 +14,7 @@
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/host/peers/host_report.h"
-#include "core/control/host/supervisor/open_calls.h"
+#include "core/control/host/supervisor/call.h"
 
 namespace sixfold::control {
 

@@ -7,6 +7,7 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kPasswordRetryMs = 2'000;
+constexpr uint64_t kPasswordResetTimeoutMs = 60'000;  // Allows for a lock wait and a commit.
 
 }  // namespace
 
@@ -39,7 +40,16 @@ void PendingPassword::Deliver(const ResultCallback<bool>& done) {
     password_.reset();
     done(true);
   };
-  admin_.ResetMasterPassword(election_.topology().writer, *password_, answered);
+  SendMasterPassword(instances_, election_.topology().writer, *password_, answered);
+}
+
+void SendMasterPassword(const InstanceList& instances, const std::string& writer,
+                        const std::string& password, const Call::Done& answer) {
+  const nlohmann::json command{{"cmd", "reset_password"}, {"password", password}};
+  instances.SendCommand(writer, command, kPasswordResetTimeoutMs, [answer](const auto& reply) {
+    if (reply.ok()) log::Warning("the master password was reset at an administrator's request");
+    answer(reply);
+  });
 }
 
 }  // namespace sixfold::control

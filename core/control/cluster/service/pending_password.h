@@ -6,13 +6,17 @@
 #include <optional>
 #include <string>
 
-#include "core/control/cluster/service/admin_requests.h"
 #include "core/control/host/supervisor/callbacks.h"
+#include "core/control/host/supervisor/instance_list.h"
 #include "core/control/store/state/master_password_file.h"
 
 namespace sixfold::control {
 
 class Election;
+
+/// Has the writer set the password of the master account. `password` must be valid UTF-8.
+void SendMasterPassword(const InstanceList& instances, const std::string& writer,
+                        const std::string& password, const Call::Done& answer);
 
 class PendingPassword {
  public:
@@ -22,7 +26,6 @@ class PendingPassword {
       : clock_(clock),
         election_(election),
         instances_(instances),
-        admin_(instances, calls_),
         file_(MasterPasswordFile::PendingIn(config)),
         password_(file_.Read()) {}
 
@@ -41,8 +44,6 @@ class PendingPassword {
   const Clock& clock_;
   const Election& election_;
   const InstanceList& instances_;
-  OpenCalls calls_;
-  const AdminRequests admin_;
   const MasterPasswordFile file_;
   std::optional<std::string> password_;
   bool delivering_ = false;

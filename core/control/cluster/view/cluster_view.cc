@@ -5,19 +5,22 @@
 #include <algorithm>
 
 #include "core/base/uuid.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/cluster/topology/endpoint_rule.h"
 #include "core/control/cluster/backtrack/backtracks.h"
 #include "core/control/cluster/backup/backup_monitor.h"
 #include "core/control/cluster/failover/election.h"
+#include "core/control/cluster/health/health.h"
+#include "core/control/cluster/health/storage_health.h"
 #include "core/control/cluster/reconfigure/maintenance.h"
 #include "core/control/cluster/scaling/reader_scaling.h"
-#include "core/control/cluster/view/health_check.h"
 #include "core/control/host/nodes/node_monitor.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/peers/volume_creation.h"
 #include "core/control/host/supervisor/control_groups.h"
 #include "core/control/host/supervisor/endpoint_sockets.h"
+#include "core/control/host/supervisor/instance.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/store/spec/scaled_readers.h"
 
@@ -67,28 +70,118 @@ ProcessReport RemoteStorageProcess(const PeerHosts& peers, const AzConfig& az) {
   return found == report->storage.end() ? ProcessReport() : found->second;
 }
 
-}  // namespace
-
-const std::string& ClusterView::writer() const { return sources_.election.topology().writer; }
-
-const std::optional<BacktrackStatus>& ClusterView::backtrack() const {
-  return sources_.backtracks.latest();
-}
-
-std::vector<std::string> ClusterView::TargetsOf(const EndpointConfig& endpoint) const {
-  const topology::Topology& topology = sources_.election.topology();
+std::vector<std::string> TargetsOf(const ClusterView::Sources& sources,
+                                   const EndpointConfig& endpoint) {
+  const topology::Topology& topology = sources.election.topology();
   std::vector<topology::InstanceHealth> health(topology.members.size());
   for (size_t i = 0; i < health.size(); ++i) {
-    const Instance* const instance = sources_.supervisor.instances().Find(topology.members[i].id);
+    const Instance* const instance = sources.supervisor.instances().Find(topology.members[i].id);
     if (instance == nullptr) continue;
     health[i].ready = instance->ready();
     health[i].lag_ms = instance->page() ? instance->page()->replica_lag_us / 1000 : 0;
   }
   std::vector<std::string> targets;
   for (const auto* member :
-       topology::EligibleTargets(endpoint, sources_.config.settings, topology, health))
+       topology::EligibleTargets(endpoint, sources.config.settings, topology, health))
     targets.push_back(member->id);
   return targets;
+}
+
+/// Returns why the writer could not commit although the copies may be healthy; empty if it could.
+std::string WriterProblem(const ClusterView::Sources& sources) {
+  const std::string& id = sources.election.topology().writer;
+  const Instance* const found = sources.supervisor.instances().Find(id);
+  if (found == nullptr) return "is not in the configuration of this host";
+  const Instance& writer = *found;
+  // Only the writer's sixfoldd is unreachable. The election replaces the writer if the readers lose
+  // contact with it too.
+  if (writer.unknown()) return "";
+  if (writer.backtracking()) return "serves no clients because a backtrack is in progress";
+  if (!writer.page()) return "is not running";
+  if (writer.hung()) return "is not responding";
+  if (writer.fenced()) return "was fenced by a newer epoch";
+  if (!sources.storage.health().CanRead(writer.config()))
+    return "cannot run statements: no AZ on its host applies the log";
+  if (writer.without_quorum_ms() >= sources.config.settings.quorum_loss_timeout_ms)
+    return "gets acknowledgements from fewer than 4 copies";
+  if (writer.super_read_only()) return "refuses all changes because super_read_only is ON";
+  return "";
+}
+
+/// Adds the writer's problems to `health`. Returns true if there is a writer that could commit,
+/// given a write quorum.
+bool ReportWriter(const ClusterView::Sources& sources, Health* health) {
+  if (sources.election.read_only()) return false;
+  if (sources.supervisor.instances().size() == 0) {
+    health->Add({ReasonKind::kWriter, "the writer",
+                 "there is no writer: the cluster has no instances; add one with `sixfoldctl "
+                 "instance add`"});
+    return false;
+  }
+  if (!sources.election.steady()) {
+    health->AddMissing({ReasonKind::kWriter, "the writer",
+                        "there is no writer: " + sources.election.NoWriterReason()});
+    return false;
+  }
+  const std::string problem = WriterProblem(sources);
+  if (problem.empty()) return true;
+  health->Add({ReasonKind::kWriter, "the writer",
+               fmt::format("writer {} {}", sources.election.topology().writer, problem)});
+  return false;
+}
+
+void ReportInstance(const ClusterView::Sources& sources, const Instance& instance, Health* health) {
+  const std::string subject = "instance " + instance.id();
+  if (!instance.ready()) {
+    const bool scaling_in = IsScaledReader(sources.config, instance.id()) &&
+                            instance.member_state() == topology::MemberState::kDraining;
+    if (!scaling_in)
+      health->AddMissing({ReasonKind::kInstance, subject, subject + " is not ready"});
+    return;
+  }
+  if (!instance.serves_clients() && !instance.writer())
+    return health->AddMissing(
+        {ReasonKind::kInstance, subject,
+         subject + " is waiting to restart after a backtrack or after the copy from the primary"});
+  const topology::Topology& record = sources.election.topology();
+  const topology::Member* const member = record.Find(instance.id());
+  if (member != nullptr && member->accepts_writes && sources.election.steady() &&
+      instance.id() != record.writer && !instance.page()->attached)
+    health->AddMissing({ReasonKind::kInstance, subject,
+                        fmt::format("writer {} is not connected to the coordinator {}",
+                                    instance.id(), record.writer)});
+  const uint64_t lag_ms = instance.page()->replica_lag_us / 1000;
+  if (sources.election.settled() && lag_ms > sources.config.settings.max_replica_lag_ms)
+    health->Add({ReasonKind::kInstance, subject,
+                 fmt::format("reader {} lags by {} ms, which exceeds max_replica_lag_ms",
+                             instance.id(), lag_ms),
+                 "lagging"});
+}
+
+void ReportEndpoints(const ClusterView::Sources& sources, Health* health) {
+  if (!sources.supervisor.proxy().running())
+    health->AddMissing({ReasonKind::kEndpoint, "the proxy", "the proxy is not running"});
+  for (const EndpointConfig& endpoint : sources.config.endpoints) {
+    const bool needs_target =
+        sources.supervisor.instances().size() != 0 &&
+        !(endpoint.type == EndpointType::kCluster && sources.election.read_only()) &&
+        !topology::WaitsForReader(endpoint, sources.election.topology());
+    if (needs_target && TargetsOf(sources, endpoint).empty())
+      health->AddMissing({ReasonKind::kEndpoint, "endpoint " + endpoint.name,
+                          fmt::format("endpoint {} has no available target", endpoint.name)});
+  }
+  if (std::ranges::count(sources.config.endpoints, EndpointType::kCluster, &EndpointConfig::type) ==
+      0)
+    health->Add({ReasonKind::kEndpoint, "the cluster endpoint",
+                 "there is no cluster endpoint, so no address follows the writer"});
+}
+
+}  // namespace
+
+const std::string& ClusterView::writer() const { return sources_.election.topology().writer; }
+
+const std::optional<BacktrackStatus>& ClusterView::backtrack() const {
+  return sources_.backtracks.latest();
 }
 
 Health ClusterView::CheckHealth() const {
@@ -99,20 +192,16 @@ Health ClusterView::CheckHealth() const {
 }
 
 Health ClusterView::CheckProcesses() const {
-  std::vector<std::string> without_target;
-  for (const EndpointConfig& endpoint : sources_.config.endpoints)
-    if (TargetsOf(endpoint).empty() &&
-        !(endpoint.type == EndpointType::kCluster && sources_.election.read_only()) &&
-        !topology::WaitsForReader(endpoint, sources_.election.topology()))
-      without_target.push_back(endpoint.name);
-  Health health = EvaluateHealth(
-      {.config = sources_.config,
-       .storage = sources_.storage.health(),
-       .election = sources_.election,
-       .instances = sources_.supervisor.instances().Pointers(),
-       .endpoints_without_target = std::move(without_target),
-       .proxy_running = sources_.supervisor.proxy().running(),
-       .has_leader = sources_.store.is_leader() || !sources_.store.leader().empty()});
+  Health health{.secondary = sources_.election.read_only()};
+  sources_.storage.health().Report(&health);
+  for (const auto& instance : sources_.supervisor.instances())
+    ReportInstance(sources_, *instance, &health);
+  const bool has_writer = ReportWriter(sources_, &health);
+  if (!sources_.store.is_leader() && sources_.store.leader().empty())
+    health.AddMissing({ReasonKind::kControl, "the control plane", "no host is the leader"});
+  ReportEndpoints(sources_, &health);
+  health.writable = has_writer && sources_.storage.health().HasWriteQuorum() &&
+                    sources_.supervisor.proxy().running();
   if (sources_.nodes != nullptr) sources_.nodes->Report(&health);
   ReportReplication(sources_.supervisor.replicator().health(), &health);
   sources_.supervisor.AddWarnings(&health.warnings);
@@ -140,7 +229,7 @@ ClusterDescription ClusterView::Describe() const {
   cluster.tags = config.tags;
   for (const EndpointConfig& endpoint : config.endpoints)
     cluster.endpoints.push_back(
-        {endpoint, sources_.sockets.Address(endpoint), TargetsOf(endpoint)});
+        {endpoint, sources_.sockets.Address(endpoint), TargetsOf(sources_, endpoint)});
   cluster.metrics_address = sources_.metrics_address;
   cluster.console_address = sources_.console_address;
   cluster.rds_api_url = sources_.rds_api_url;

@@ -74,7 +74,6 @@ class ClusterView {
   const std::string& writer() const;
 
  private:
-  std::vector<std::string> TargetsOf(const EndpointConfig& endpoint) const;
   InstanceDescription DescribeInstance(const Instance& instance) const;
   StorageDescription DescribeStorage(size_t az_index) const;
   VolumeDescription DescribeVolume() const;

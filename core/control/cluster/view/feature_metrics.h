@@ -6,12 +6,12 @@
 
 #include "core/control/cluster/backtrack/backtrack_status.h"
 #include "core/control/cluster/backup/backup_status.h"
-#include "core/control/cluster/encryption/encryption_status.h"
+#include "core/control/cluster/encryption/encryption_service.h"
 #include "core/control/cluster/pause/pause_status.h"
 #include "core/control/fleet/credentials/access_keys.h"
 #include "core/control/fleet/credentials/secrets.h"
-#include "core/control/host/nodes/node_description.h"
-#include "core/control/host/upgrade/upgrade_status.h"
+#include "core/control/host/nodes/node_monitor.h"
+#include "core/control/host/upgrade/cluster_upgrade.h"
 #include "core/control/monitoring/load/metrics_text.h"
 #include "core/control/monitoring/publishing/publisher_process.h"
 

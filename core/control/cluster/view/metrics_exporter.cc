@@ -170,30 +170,18 @@ void MetricsExporter::Collect(const std::function<void(const std::string& text)>
   const auto settle = [this, replies, done] {
     if (--replies->outstanding == 0) done(Format(*replies));
   };
-  const auto parsed = [](const StatusOr<std::string>& answer) {
-    return TryParseJsonText(answer.ok() ? *answer : "");
+  const auto store_in = [settle](json* target) {
+    return [settle, target](const StatusOr<std::string>& answer) {
+      *target = TryParseJsonText(answer.value_or(""));
+      settle();
+    };
   };
   storage_.monitor().Refresh(settle);
-  for (const auto& instance : instances_) {
-    calls_.Keep(
-        [&](Call::Done answered) {
-          return instance->SendRequest(R"({"cmd":"counters"})", kMetricsRequestTimeoutMs,
-                                       std::move(answered));
-        },
-        [replies, settle, parsed, id = instance->id()](const StatusOr<std::string>& answer) {
-          replies->instances[id] = parsed(answer);
-          settle();
-        });
-  }
-  calls_.Keep(
-      [&](Call::Done answered) {
-        return Call::OnSocket(loop_, config_.ProxyControlSocket(), R"({"cmd":"status"})",
-                              kMetricsRequestTimeoutMs, std::move(answered));
-      },
-      [replies, settle, parsed](const StatusOr<std::string>& answer) {
-        replies->proxy = parsed(answer);
-        settle();
-      });
+  for (const auto& instance : instances_)
+    calls_.Keep(instance->SendRequest(R"({"cmd":"counters"})", kMetricsRequestTimeoutMs,
+                                      store_in(&replies->instances[instance->id()])));
+  calls_.Keep(Call::OnSocket(loop_, config_.ProxyControlSocket(), R"({"cmd":"status"})",
+                             kMetricsRequestTimeoutMs, store_in(&replies->proxy)));
 }
 
 std::string MetricsExporter::Format(const Replies& replies) const {

@@ -9,7 +9,7 @@
 
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/host/supervisor/open_calls.h"
+#include "core/control/host/supervisor/call.h"
 
 namespace sixfold::control {
 

@@ -89,11 +89,9 @@ Status Gateway::Check(const RegionConfig& region) {
 
 Status Gateway::Start(const ClusterConfig& cluster) {
   ASSIGN_OR_RETURN(tls_, LoadRegionIdentity(cluster.region));
-  const auto on_request = [&loop = loop_, weak = std::weak_ptr(self_)](uint64_t connection,
-                                                                       std::string message) {
-    loop.Post([weak, connection, message = std::move(message)] {
-      if (const auto self = weak.lock()) (*self)->Handle(connection, message);
-    });
+  const auto handle = lifetime_.Guard(std::bind_front(&Gateway::Handle, this));
+  const auto on_request = [&loop = loop_, handle](uint64_t connection, std::string message) {
+    loop.Post([=] { handle(connection, message); });
   };
   tunnels_ = std::make_unique<TunnelThread>(tls_.get(), AddressesOfRegions(cluster), on_request);
   RETURN_IF_ERROR(tunnels_->Listen(GatewaySocketAddress(cluster)));
@@ -106,17 +104,13 @@ Status Gateway::Start(const ClusterConfig& cluster) {
 }
 
 void Gateway::Handle(uint64_t connection, const std::string& message) {
-  const auto request = ParseRegionRequest(message);
+  const auto request = ParseStruct<RegionRequest>(message, "the request");
   if (!request.ok()) return;
-  handler_(request->second, [weak = std::weak_ptr(self_), connection,
-                             tag = request->first](const StatusOr<std::string>& outcome) {
-    const auto self = weak.lock();
-    if (self == nullptr) return;
-    TunnelThread* const tunnels = (*self)->tunnels_.get();
-    tunnels->loop.Post([tunnels, connection, reply = EncodeRegionReply(tag, outcome)] {
-      tunnels->targets.Reply(connection, reply);
-    });
-  });
+  const auto answer = [this, connection, tag = request->tag](const StatusOr<std::string>& outcome) {
+    tunnels_->loop.Post(std::bind_front(&TunnelTargets::Reply, &tunnels_->targets, connection,
+                                        EncodeRegionReply(tag, outcome)));
+  };
+  handler_(request->request, lifetime_.Guard(answer));
 }
 
 void Gateway::SetRoutes(const GatewayRoutes& routes) {

@@ -17,6 +17,7 @@
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/fleet/gateway/gateway_routes.h"
 #include "core/control/host/supervisor/call.h"
+#include "core/control/host/supervisor/lifetime.h"
 
 namespace sixfold {
 class Network;
@@ -63,7 +64,7 @@ class Gateway {
   std::map<std::string, std::unique_ptr<RegionLink>> links_;  // By region.
   std::unique_ptr<Network> network_;
   std::unique_ptr<TunnelThread> tunnels_;
-  const std::shared_ptr<Gateway*> self_ = std::make_shared<Gateway*>(this);  // For late callbacks.
+  Lifetime lifetime_;
 };
 
 }  // namespace sixfold::control

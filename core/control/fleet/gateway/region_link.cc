@@ -20,18 +20,7 @@ StatusOr<std::string> OutcomeOfRegionReply(nlohmann::json& json) {
   return Status(json["code"].get<StatusCode>(), json["error"].get<std::string>());
 }
 
-void FinishRegionCall(const std::weak_ptr<Call::State>& call, StatusOr<std::string> outcome) {
-  if (const auto state = call.lock()) state->Finish(std::move(outcome));
-}
-
 }  // namespace
-
-StatusOr<std::pair<uint64_t, std::string>> ParseRegionRequest(std::string_view message) {
-  auto json = TryParseJsonText(message);
-  if (!json.is_object() || !json["tag"].is_number_unsigned() || !json["request"].is_string())
-    return InvalidArgument("the request is malformed");
-  return std::pair(json["tag"].get<uint64_t>(), json["request"].get<std::string>());
-}
 
 std::string EncodeRegionReply(uint64_t tag, const StatusOr<std::string>& reply) {
   if (reply.ok()) return FormatJsonLossy(nlohmann::json{{"tag", tag}, {"reply", *reply}});
@@ -44,22 +33,19 @@ RegionLink::~RegionLink() {
   for (const auto& [tag, call] : pending_)
     if (const auto state = call.lock(); state != nullptr && state->done)
       state->limit = loop_.After(0, [call = call] {
-        FinishRegionCall(call, Unavailable("the settings of the region have changed"));
+        Call::Finish(call, Unavailable("the settings of the region have changed"));
       });
 }
 
 Call RegionLink::Send(std::string_view request, uint64_t timeout_ms, Call::Done done) {
-  auto state = std::make_shared<Call::State>();
-  state->done = std::move(done);
-  state->limit = loop_.After(timeout_ms * 1000, [call = std::weak_ptr(state), timeout_ms] {
-    FinishRegionCall(call, DeadlineExceeded("no reply within {} ms", timeout_ms));
-  });
+  Call call = Call::Expiring(loop_, timeout_ms,
+                             DeadlineExceeded("no reply within {} ms", timeout_ms), done);
   std::erase_if(pending_, [](const auto& entry) { return entry.second.expired(); });
   const uint64_t tag = next_tag_++;
-  pending_[tag] = state;
-  unsent_[tag] = FormatJsonLossy(nlohmann::json{{"tag", tag}, {"request", request}});
+  pending_[tag] = call.state();
+  unsent_[tag] = EncodeStruct(RegionRequest{tag, std::string(request)});
   connection_ != nullptr ? SendUnsent() : Connect();
-  return Call(std::move(state));
+  return call;
 }
 
 void RegionLink::Connect() {
@@ -90,7 +76,7 @@ void RegionLink::OnReply(std::string_view message) {
   auto json = TryParseJsonText(message);
   if (!json.is_object() || !json["tag"].is_number_unsigned()) return;
   if (const auto call = pending_.extract(json["tag"].get<uint64_t>()))
-    FinishRegionCall(call.mapped(), OutcomeOfRegionReply(json));
+    Call::Finish(call.mapped(), OutcomeOfRegionReply(json));
 }
 
 void RegionLink::Drop(const Status& why) {
@@ -99,7 +85,7 @@ void RegionLink::Drop(const Status& why) {
   silence_.Cancel();
   unsent_.clear();
   ++turn_;
-  for (const auto& [tag, call] : std::exchange(pending_, {})) FinishRegionCall(call, failure);
+  for (const auto& [tag, call] : std::exchange(pending_, {})) Call::Finish(call, failure);
 }
 
 }  // namespace sixfold::control

@@ -9,13 +9,18 @@
 #include <string>
 #include <vector>
 
+#include "core/base/json_struct.h"
 #include "core/base/net/network.h"
 #include "core/control/host/supervisor/call.h"
 
 namespace sixfold::control {
 
-/// Returns the tag and the text of a request, or InvalidArgument.
-StatusOr<std::pair<uint64_t, std::string>> ParseRegionRequest(std::string_view message);
+struct RegionRequest {
+  uint64_t tag = 0;
+  std::string request;
+};
+JSON_STRUCT(RegionRequest) { JSON_REQUIRED(tag, request); }
+
 std::string EncodeRegionReply(uint64_t tag, const StatusOr<std::string>& reply);
 
 class RegionLink {

@@ -4,12 +4,15 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <optional>
 
+#include "core/base/status.h"
+#include "core/control/cluster/backup/backup_service.h"
 #include "core/control/cluster/pause/pause_controller.h"
-#include "core/control/fleet/global/divergence_snapshot.h"
 #include "core/control/fleet/global/member_step.h"
 #include "core/control/fleet/global/primary_change.h"
 #include "core/control/fleet/lifecycle/cluster_definition.h"
+#include "core/control/fleet/lifecycle/managed_cluster.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/monitoring/events/event_history.h"
 #include "core/control/store/resources/parameter_group.h"
@@ -60,6 +63,38 @@ StatusCallback ThenRecordEvent(ManagedCluster& cluster, const std::string& messa
     if (!status.ok()) return LogGlobalChange(status);
     events.RecordCluster(id, EventCategory::kFailover, message, EventScope::kThisHost);
   };
+}
+
+constexpr int64_t kDivergenceSnapshotRetryUs = 10'000'000;
+
+std::optional<OperationRecord> LastSnapshotOperation(const Operations& operations,
+                                                     const std::string& name) {
+  std::optional<OperationRecord> last;
+  for (const OperationRecord& operation : operations.List())
+    if (operation.kind == kCreateSnapshotKind &&
+        operation.parameters.find('"' + name + '"') != std::string::npos)
+      last = operation;
+  return last;
+}
+
+/// Names the snapshot of the divergent commits of a former primary. The name follows from the
+/// member and its position, so a new sixfoldd finds the operation that its predecessor has started.
+std::string DivergenceSnapshotName(const std::string& member_key, uint64_t generation,
+                                   uint64_t position_lsn) {
+  return fmt::format("unplanned-global-failover-{}-{}-{}", member_key, generation, position_lsn);
+}
+
+/// Starts the snapshot if necessary. Returns true once it is complete, and false while it is being
+/// taken. After an error, a later call tries again. `now_us` is the Unix time.
+StatusOr<bool> PollDivergenceSnapshot(ManagedCluster& cluster, const std::string& name,
+                                      int64_t now_us) {
+  if (const auto last = LastSnapshotOperation(cluster.operations(), name)) {
+    if (!last->finished()) return false;
+    if (last->state == OperationState::kSucceeded) return true;
+    if (now_us < last->finished_us + kDivergenceSnapshotRetryUs) return last->error;
+  }
+  RETURN_IF_ERROR(cluster.backup_service().CreateSnapshot(name).status());
+  return false;
 }
 
 }  // namespace

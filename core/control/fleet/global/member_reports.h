@@ -10,7 +10,9 @@
 #include <vector>
 
 #include "core/base/clock.h"
+#include "core/base/json_struct.h"
 #include "core/cluster/topology/global_status.h"
+#include "core/cluster/topology/replication_json.h"
 #include "core/cluster/topology/replicator.h"
 
 namespace sixfold::control {
@@ -24,6 +26,10 @@ struct MemberReport {
   std::vector<topology::GlobalInstanceStatus> instances;
   bool binary_log = false;  // True if its parameters turn the binary log on.
 };
+JSON_STRUCT(MemberReport) {
+  JSON_REQUIRED(measured_us, state, problem, has_ready_instance, replication, instances,
+                binary_log);
+}
 
 class MemberReports {
  public:
@@ -41,10 +47,10 @@ class MemberReports {
   /// Returns the state of a member, which is "unreachable" without a fresh report.
   std::string StateOf(const std::string& key) const;
 
-  /// Returns the fresh reports as a JSON object.
-  std::string Encode() const;
-  /// Stores the reports in a result of Encode() that are newer than the known ones.
-  Status Merge(std::string_view text);
+  using ByKey = std::map<std::string, MemberReport>;
+  ByKey AllFresh() const;
+  /// Stores the reports that are newer than the known ones.
+  void Merge(const ByKey& reports);
 
  private:
   struct Entry {

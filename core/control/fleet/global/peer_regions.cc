@@ -21,6 +21,13 @@ void LogReachability(const std::string& region, const std::optional<Status>& bef
   log::Warning("region {} is unreachable: {}", region, MessageOf(now));
 }
 
+struct RegionMessage {
+  std::vector<std::string> records;  // In their stored form.
+  MemberReports::ByKey reports;
+  std::string request;
+};
+JSON_STRUCT(RegionMessage) { JSON_REQUIRED(records, reports, request); }
+
 }  // namespace
 
 Status PeerRegions::OpenGateway() {
@@ -80,15 +87,12 @@ void PeerRegions::Send(const std::string& region, const std::string& request,
   if (!problem_.ok()) return done(problem_);
   if (gateway_ == nullptr || !gateway_->HasPeer(region))
     return done(FailedPrecondition("region {} is not listed under region.peers", region));
-  const auto start = [&](Call::Done answered) {
-    return gateway_->Send(region, EncodeMessage(request), kRegionRequestTimeoutMs,
-                          std::move(answered));
-  };
-  calls_.Keep(start, [this, region, done](const StatusOr<std::string>& reply) {
+  const auto answered = [this, region, done](const StatusOr<std::string>& reply) {
     const Status merged = MergeMessage(reply).status();
     if (!merged.ok()) return done(WithContext(merged, "region " + region));
     catalog_.Update([](GlobalRecords&) { return OkStatus(); }, done);  // It follows the merge.
-  });
+  };
+  calls_.Keep(gateway_->Send(region, EncodeMessage(request), kRegionRequestTimeoutMs, answered));
 }
 
 void PeerRegions::Handle(const std::string& message, const Call::Done& answer) {
@@ -105,25 +109,19 @@ std::string PeerRegions::EncodeMessage(const std::string& request) const {
   std::vector<std::string> records;
   for (const auto& [uuid, record] : catalog_.records())
     records.push_back(EncodeGlobalRecord(record));
-  return FormatJson(
-      nlohmann::json{{"records", records}, {"reports", reports_.Encode()}, {"request", request}});
+  return EncodeStruct(RegionMessage{records, reports_.AllFresh(), request});
 }
 
 StatusOr<std::string> PeerRegions::MergeMessage(const StatusOr<std::string>& message) {
-  RETURN_IF_ERROR(message.status());
-  try {
-    const auto json = ParseJsonText(*message);
-    GlobalRecords records;
-    for (const nlohmann::json& text : json.at("records")) {
-      ASSIGN_OR_RETURN(const GlobalRecord record, ParseGlobalRecord(text.get<std::string>()));
-      records[record.uuid] = record;
-    }
-    catalog_.Merge(records);
-    RETURN_IF_ERROR(reports_.Merge(json.at("reports").get<std::string>()));
-    return json.at("request").get<std::string>();
-  } catch (const nlohmann::json::exception& error) {
-    return InvalidArgument("the message is malformed: {}", error.what());
+  ASSIGN_OR_RETURN(const auto received, ParseReply<RegionMessage>(message, "the message"));
+  GlobalRecords records;
+  for (const std::string& text : received.records) {
+    ASSIGN_OR_RETURN(const GlobalRecord record, ParseGlobalRecord(text));
+    records[record.uuid] = record;
   }
+  catalog_.Merge(records);
+  reports_.Merge(received.reports);
+  return received.request;
 }
 
 }  // namespace sixfold::control

@@ -14,7 +14,7 @@
 #include "core/control/fleet/gateway/gateway.h"
 #include "core/control/fleet/global/global_catalog.h"
 #include "core/control/fleet/global/member_reports.h"
-#include "core/control/host/supervisor/open_calls.h"
+#include "core/control/host/supervisor/call.h"
 
 namespace sixfold::control {
 

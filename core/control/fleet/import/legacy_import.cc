@@ -9,7 +9,7 @@
 #include "core/control/fleet/lifecycle/cluster_catalog.h"
 #include "core/control/fleet/lifecycle/cluster_directories.h"
 #include "core/control/fleet/lifecycle/cluster_record.h"
-#include "core/control/store/etcd_transaction.h"
+#include "core/control/host/peers/etcd_client.h"
 #include "core/control/store/resources/resource_store.h"
 #include "core/control/store/spec/host_record.h"
 #include "core/control/store/spec/spec_merge.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/host/nodes/node_description.h"
+#include "core/control/host/nodes/node_monitor.h"
 
 namespace sixfold::control {
 

@@ -43,14 +43,12 @@ TEST_F(ApiTokensTest, RevokesOneOfTwoTokensWithTheSameRoleAndExpiry) {
   EXPECT_TRUE(reopened->List(100).empty());
 }
 
-TEST_F(ApiTokensTest, AcceptsTokensWithoutAnIdUntilAllAreRevoked) {
+TEST_F(ApiTokensTest, RefusesSignedTokensWithoutAnId) {
   const std::string key = **state_->Get("api/key"), text = "sixfold-viewer-100-";
   unsigned char digest[32];
   HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
        reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest, nullptr);
   const std::string token = text + ToHex({reinterpret_cast<const char*>(digest), sizeof(digest)});
-  EXPECT_EQ(tokens_->Check(token, 1), ApiRole::kViewer);
-  ASSERT_TRUE(tokens_->RevokeAll().ok());
   EXPECT_EQ(tokens_->Check(token, 1), ApiRole::kUnauthenticated);
 }
 

@@ -1,5 +1,7 @@
 #include "core/control/host/nodes/node_monitor.h"
 
+#include <absl/strings/str_split.h>
+
 #include <algorithm>
 
 namespace sixfold::control {
@@ -22,10 +24,13 @@ std::string ProblemOfDaemon(const StorageStatus& status) {
 
 std::vector<std::string> NodesSharingADevice(const PlacementStatus& placement,
                                              const PlacedNodeStatus& node) {
+  const auto devices_of = [](const PlacedNodeStatus& each) -> std::vector<std::string> {
+    return absl::StrSplit(each.device, ',', absl::SkipEmpty());
+  };
   std::vector<std::string> names;
   for (const PlacedNodeStatus& other : placement.nodes) {
-    const bool shares =
-        std::ranges::find_first_of(other.devices, node.devices) != other.devices.end();
+    const auto devices = devices_of(other);
+    const bool shares = std::ranges::find_first_of(devices, devices_of(node)) != devices.end();
     if (shares && other.az != node.az) names.push_back(other.name);
   }
   return names;
@@ -54,8 +59,7 @@ void NodeMonitor::RequestStatus(const StorageNodeConfig& node) {
                       [this, node](const StatusOr<std::string>& reply) {
                         const auto polled = polled_.find(node.name);
                         if (polled == polled_.end()) return;
-                        const auto status =
-                            reply.ok() ? ParseStorageStatus(*reply) : reply.status();
+                        const auto status = ParseStorageStatus(reply);
                         polled->second.pending = false;
                         polled->second.status = status.ok() ? std::optional(*status) : std::nullopt;
                         if (status.ok() && status->readable && config_.IsLocal(node) &&

@@ -3,9 +3,11 @@
 #include <absl/strings/escaping.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "core/base/check.h"
 #include "core/base/clock.h"
+#include "core/base/json_text.h"
 #include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::control {
@@ -25,6 +27,28 @@ std::string HostOfEndpoint(const std::string& endpoint) {
   const size_t start = UsesHttps(endpoint) ? kHttpsPrefix.size() : 0;
   const std::string host = endpoint.substr(start, endpoint.rfind(':') - start);
   return host.starts_with('[') ? host.substr(1, host.size() - 2) : host;
+}
+
+nlohmann::json EtcdCondition(const std::string& key, const std::string& value) {
+  if (value.empty()) return {{"key", EncodeBase64(key)}, {"target", "MOD"}, {"mod_revision", "0"}};
+  return {{"key", EncodeBase64(key)}, {"target", "VALUE"}, {"value", EncodeBase64(value)}};
+}
+
+StatusOr<EtcdResult> ParseEtcdResult(const std::string& response) try {
+  nlohmann::json json = ParseJsonText(response);
+  if (!json.contains("header")) return Unavailable("etcd sent a response without a header");
+  EtcdResult result{.succeeded = json.value("succeeded", false)};
+  for (nlohmann::json& part : json["responses"]) {
+    for (const nlohmann::json& entry : part["response_range"]["kvs"]) {
+      const auto key = DecodeBase64(entry.value("key", ""));
+      const auto value = DecodeBase64(entry.value("value", ""));
+      if (!key.ok() || !value.ok()) return Unavailable("etcd sent malformed base64");
+      result.values[*key] = *value;
+    }
+  }
+  return result;
+} catch (const nlohmann::json::exception& error) {
+  return Unavailable("etcd sent a malformed response: {}", error.what());
 }
 
 }  // namespace
@@ -104,6 +128,42 @@ StatusOr<std::string> DecodeBase64(std::string_view text) {
   if (!absl::Base64Unescape({text.data(), text.size()}, &bytes))
     return InvalidArgument("invalid base64: \"{}\"", text);
   return bytes;
+}
+
+void RunEtcdTransaction(EtcdApi& client, const EtcdTransaction& transaction,
+                        ResultCallback<EtcdResult> done) {
+  client.Post("/v3/kv/txn", FormatJson(EtcdRequest(transaction)),
+              [done](const StatusOr<std::string>& response) {
+                done(response.ok() ? ParseEtcdResult(*response) : response.status());
+              });
+}
+
+nlohmann::json EtcdRange(std::string key) {
+  nlohmann::json range{{"key", EncodeBase64(key)}};
+  if (key.ends_with('/')) {
+    ++key.back();
+    range["range_end"] = EncodeBase64(key);
+  }
+  return range;
+}
+
+nlohmann::json EtcdRequest(const EtcdTransaction& transaction) {
+  auto json = nlohmann::json::object();
+  for (const auto& [key, value] : transaction.expected)
+    json["compare"].push_back(EtcdCondition(key, value));
+  for (const auto& [key, revision] : transaction.revisions)
+    json["compare"].push_back(
+        {{"key", EncodeBase64(key)}, {"target", "MOD"}, {"mod_revision", revision}});
+  for (const auto& [key, value] : transaction.puts) {
+    nlohmann::json put{{"key", EncodeBase64(key)}, {"value", EncodeBase64(value)}};
+    if (!transaction.lease.empty()) put["lease"] = transaction.lease;
+    json["success"].push_back({{"request_put", put}});
+  }
+  for (const std::string& key : transaction.deletes)
+    json["success"].push_back({{"request_delete_range", EtcdRange(key)}});
+  for (const std::string& key : transaction.otherwise_read)
+    json["failure"].push_back({{"request_range", EtcdRange(key)}});
+  return json;
 }
 
 }  // namespace sixfold::control

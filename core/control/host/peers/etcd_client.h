@@ -7,16 +7,19 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/aws/cloud/http_client.h"
+#include "core/base/json_struct.h"
 #include "core/base/net/tls_identity.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/runtime/worker_thread.h"
 #include "core/base/status.h"
+#include "core/control/host/supervisor/callbacks.h"
 
 namespace sixfold {
 struct ClusterConfig;
@@ -75,5 +78,31 @@ uint64_t EtcdReadIntervalMs(const ClusterConfig& cluster);
 std::string EncodeBase64(std::string_view bytes);
 /// Decodes base64. Returns InvalidArgument if the text is malformed.
 StatusOr<std::string> DecodeBase64(std::string_view text);
+
+/// In `deletes` and `otherwise_read`, a key that ends with a slash selects all keys below it.
+struct EtcdTransaction {
+  /// The conditions. An empty value requires that the key does not exist.
+  std::map<std::string, std::string> expected = {};
+  std::map<std::string, std::string> puts = {};
+  std::vector<std::string> deletes = {};
+  std::vector<std::string> otherwise_read = {};  // The keys to return if a condition fails.
+  /// Further conditions: the revision of the last change of each key, or "0" if it is absent.
+  std::map<std::string, std::string> revisions = {};
+  std::string lease = {};  // The lease to which `puts` are attached, if any.
+};
+
+struct EtcdResult {
+  bool succeeded = false;
+  std::map<std::string, std::string> values;
+};
+
+/// Returns the request for the method KV.Txn.
+nlohmann::json EtcdRequest(const EtcdTransaction& transaction);
+/// Returns the request for the method KV.Range.
+nlohmann::json EtcdRange(std::string key);
+
+/// Sends a transaction. `client` must not be busy. The only error is Unavailable.
+void RunEtcdTransaction(EtcdApi& client, const EtcdTransaction& transaction,
+                        ResultCallback<EtcdResult> done);
 
 }  // namespace sixfold::control

@@ -22,31 +22,6 @@ bool IsEligibleAsLeader(const ClusterConfig& config) {
          std::ranges::any_of(config.azs, [&](const AzConfig& az) { return config.IsLocal(az); });
 }
 
-/// Returns the string field `key`, or `otherwise` if it is missing. etcd's JSON omits empty and
-/// zero values, and encodes integers as strings.
-std::string TextOf(const Json& json, const char* key, const std::string& otherwise) {
-  const auto found = json.find(key);
-  return found != json.end() && found->is_string() ? found->get<std::string>() : otherwise;
-}
-
-Json CompareTo(const std::string& key, const char* target, const char* field,
-               const std::string& value) {
-  return Json{{"key", EncodeBase64(key)}, {"target", target}, {"result", "EQUAL"}, {field, value}};
-}
-
-Json Holds(const std::string& key, const std::string& value) {
-  return CompareTo(key, "VALUE", "value", EncodeBase64(value));
-}
-
-/// Returns a transaction that stores the key if all conditions in `compare` hold.
-std::string PutWhere(const Json& compare, const std::string& key, const std::string& value,
-                     const std::string& lease = "") {
-  Json put{{"key", EncodeBase64(key)}, {"value", EncodeBase64(value)}};
-  if (!lease.empty()) put["lease"] = lease;
-  return FormatJson(
-      Json{{"compare", compare}, {"success", Json::array({Json{{"request_put", put}}})}});
-}
-
 }  // namespace
 
 EtcdTopologyStore::EtcdTopologyStore(TaskLoop& loop, const Clock& clock,
@@ -63,8 +38,6 @@ EtcdTopologyStore::EtcdTopologyStore(TaskLoop& loop, const Clock& clock,
     SendNextRequest();
   });
 }
-
-EtcdTopologyStore::~EtcdTopologyStore() = default;
 
 std::string EtcdTopologyStore::Key(const std::string& name) const {
   return "/sixfold/" + config_.id + "/" + name;
@@ -90,11 +63,6 @@ void EtcdTopologyStore::SetLeader(bool is_leader, std::string_view why) {
   log::Info("cluster {}: this host {}{}{}", config_.id,
             is_leader ? "is now the leader" : "is no longer the leader",
             is_leader || why.empty() ? "" : ": ", is_leader ? "" : why);
-}
-
-void EtcdTopologyStore::LoseLease(std::string_view why) {
-  lease_.clear();
-  SetLeader(false, why);
 }
 
 void EtcdTopologyStore::RecordError(const std::string& last_error) {
@@ -146,24 +114,27 @@ void EtcdTopologyStore::SendNextRequest() {
   const uint64_t now_ms = clock_.MonotonicMillis();
   const uint64_t third_ms = config_.etcd.lease_s * 1000 / 3;
   const bool eligible = IsEligibleAsLeader(config_);
-  if (eligible && lease_.empty()) return GrantLease();
-  if (eligible && now_ms - renewed_ms_ >= third_ms) return KeepAlive();
+  if (eligible && lease_.empty())
+    return Post("/v3/lease/grant", {{"TTL", config_.etcd.lease_s}, {"ID", 0}},
+                &EtcdTopologyStore::OnGranted);
+  if (eligible && now_ms - renewed_ms_ >= third_ms)
+    return Post("/v3/lease/keepalive", {{"ID", lease_}}, &EtcdTopologyStore::OnLeaseRenewed);
   if (pending_record_ && is_leader()) return StoreRecord();
   if (read_due_) return ReadKeys();
   if (!known_) return;
-  if (eligible && leader_.empty()) return ClaimLeadership();
+  if (eligible && leader_.empty()) return CreateKey("leader", LeaderValue(), lease_);
   if (volume_id_.empty() && !proposed_volume_.empty())
     return CreateKey("volume", proposed_volume_, "");
   if (!created_ && record_created_) return CreateKey("created", "1", "");
 }
 
-void EtcdTopologyStore::Post(const std::string& path, const std::string& json, Handle handle) {
+void EtcdTopologyStore::Post(const std::string& path, const Json& json, Handle handle) {
   const uint64_t sent_ms = clock_.MonotonicMillis();
-  client_->Post(path, json, [this, handle, sent_ms](StatusOr<std::string> answer) {
+  client_->Post(path, FormatJson(json), [this, handle, sent_ms](StatusOr<std::string> answer) {
     if (resigned_) return Revoke();
     if (!answer.ok()) return OnRequestFailed(std::string(MessageOf(answer.status())));
     try {
-      (this->*handle)(*answer, sent_ms);
+      (this->*handle)(ParseJsonText(*answer), sent_ms);
     } catch (const Json::exception& error) {
       return OnRequestFailed(fmt::format("etcd sent a malformed response: {}", error.what()));
     }
@@ -180,25 +151,18 @@ void EtcdTopologyStore::OnRequestFailed(const std::string& last_error) {
   RecordError(last_error);
 }
 
-void EtcdTopologyStore::GrantLease() {
-  Post("/v3/lease/grant", FormatJson(Json{{"TTL", config_.etcd.lease_s}, {"ID", 0}}),
-       &EtcdTopologyStore::OnGranted);
-}
-
-void EtcdTopologyStore::OnGranted(const std::string& json, uint64_t sent_ms) {
-  lease_ = ParseJsonText(json).at("ID").get<std::string>();
+void EtcdTopologyStore::OnGranted(const Json& json, uint64_t sent_ms) {
+  lease_ = json.at("ID").get<std::string>();
   renewed_ms_ = sent_ms;
   lease_until_ms_ = sent_ms + config_.etcd.lease_s * 900;
 }
 
-void EtcdTopologyStore::KeepAlive() {
-  Post("/v3/lease/keepalive", FormatJson(Json{{"ID", lease_}}), &EtcdTopologyStore::OnLeaseRenewed);
-}
-
-void EtcdTopologyStore::OnLeaseRenewed(const std::string& json, uint64_t sent_ms) {
-  const Json result = ParseJsonText(json).at("result");
-  if (TextOf(result, "TTL", "0") == "0")
-    return LoseLease("etcd reports that its lease has expired");
+void EtcdTopologyStore::OnLeaseRenewed(const Json& json, uint64_t sent_ms) {
+  // etcd omits empty and zero values, and encodes integers as strings.
+  if (json.at("result").value("TTL", "0") == "0") {
+    lease_.clear();
+    return SetLeader(false, "etcd reports that its lease has expired");
+  }
   renewed_ms_ = sent_ms;
   lease_until_ms_ = sent_ms + config_.etcd.lease_s * 900;
 }
@@ -206,26 +170,21 @@ void EtcdTopologyStore::OnLeaseRenewed(const std::string& json, uint64_t sent_ms
 void EtcdTopologyStore::ReadKeys() {
   read_due_ = false;
   read_ms_ = clock_.MonotonicMillis();
-  std::string end = Key("");
-  ++end.back();  // The end of the prefix range: "0" follows "/" in ASCII.
-  Post("/v3/kv/range",
-       FormatJson(Json{{"key", EncodeBase64(Key(""))}, {"range_end", EncodeBase64(end)}}),
-       &EtcdTopologyStore::OnRead);
+  Post("/v3/kv/range", EtcdRange(Key("")), &EtcdTopologyStore::OnRead);
 }
 
-void EtcdTopologyStore::OnRead(const std::string& json, uint64_t) {
+void EtcdTopologyStore::OnRead(const Json& json, uint64_t) {
   std::string leader, record, revision = "0", volume;
   bool created = false;
-  const Json answer = ParseJsonText(json);
-  for (const Json& entry : answer.value("kvs", Json::array())) {
+  for (const Json& entry : json.value("kvs", Json::array())) {
     const std::string key = DecodeBase64(entry.at("key").get<std::string>()).value_or("");
-    const std::string value = DecodeBase64(TextOf(entry, "value", "")).value_or("");
+    const std::string value = DecodeBase64(entry.value("value", "")).value_or("");
     if (key == Key("leader")) leader = value;
     if (key == Key("volume")) volume = value;
     if (key == Key("created")) created = true;
     if (key != Key("topology")) continue;
     record = value;
-    revision = TextOf(entry, "mod_revision", "0");
+    revision = entry.value("mod_revision", "0");
   }
   volume_id_ = volume;
   created_ = created;
@@ -248,32 +207,29 @@ void EtcdTopologyStore::OnRead(const std::string& json, uint64_t) {
 
 void EtcdTopologyStore::CreateKey(const std::string& name, const std::string& value,
                                   const std::string& lease) {
-  const Json absent = Json::array({CompareTo(Key(name), "CREATE", "create_revision", "0")});
-  Post("/v3/kv/txn", PutWhere(absent, Key(name), value, lease), &EtcdTopologyStore::OnWritten);
+  const EtcdTransaction create{
+      .expected = {{Key(name), ""}}, .puts = {{Key(name), value}}, .lease = lease};
+  Post("/v3/kv/txn", EtcdRequest(create), &EtcdTopologyStore::OnWritten);
 }
 
-void EtcdTopologyStore::ClaimLeadership() { CreateKey("leader", LeaderValue(), lease_); }
-
 /// Schedules a read of the keys, which shows whether this host's write succeeded.
-void EtcdTopologyStore::OnWritten(const std::string&, uint64_t) { read_due_ = true; }
+void EtcdTopologyStore::OnWritten(const Json&, uint64_t) { read_due_ = true; }
 
 void EtcdTopologyStore::StoreRecord() {
   storing_ = std::exchange(pending_record_, std::nullopt);
-  const Json as_read = CompareTo(Key("topology"), "MOD", "mod_revision", record_revision_);
-  Post("/v3/kv/txn",
-       PutWhere(Json::array({Holds(Key("leader"), LeaderValue()), as_read}), Key("topology"),
-                topology::EncodeTopology(*storing_)),
-       &EtcdTopologyStore::OnRecordStored);
+  const EtcdTransaction store{.expected = {{Key("leader"), LeaderValue()}},
+                              .puts = {{Key("topology"), topology::EncodeTopology(*storing_)}},
+                              .revisions = {{Key("topology"), record_revision_}}};
+  Post("/v3/kv/txn", EtcdRequest(store), &EtcdTopologyStore::OnRecordStored);
 }
 
-void EtcdTopologyStore::OnRecordStored(const std::string& json, uint64_t) {
-  const Json answer = ParseJsonText(json);
-  if (!answer.value("succeeded", false)) {
+void EtcdTopologyStore::OnRecordStored(const Json& json, uint64_t) {
+  if (!json.value("succeeded", false)) {
     storing_.reset();
     read_due_ = true;
     return SetLeader(false, "the leader key or the topology record in etcd changed concurrently");
   }
-  record_revision_ = answer.at("header").at("revision").get<std::string>();
+  record_revision_ = json.at("header").at("revision").get<std::string>();
   UseStoredRecord(*std::exchange(storing_, std::nullopt));
 }
 

@@ -37,7 +37,6 @@ class EtcdTopologyStore final : public TopologyStore {
  public:
   EtcdTopologyStore(TaskLoop& loop, const Clock& clock, const ClusterConfig& config,
                     std::unique_ptr<EtcdApi> client, RecordCallback on_record);
-  ~EtcdTopologyStore() override;
 
   bool is_leader() const override;
   bool has_leader() const override;
@@ -66,28 +65,24 @@ class EtcdTopologyStore final : public TopologyStore {
   const std::string& last_error() const { return last_error_; }
 
  private:
-  using Handle = void (EtcdTopologyStore::*)(const std::string& json, uint64_t sent_ms);
+  using Handle = void (EtcdTopologyStore::*)(const nlohmann::json& json, uint64_t sent_ms);
 
   void SendNextRequest();
-  void Post(const std::string& path, const std::string& json, Handle handle);
+  void Post(const std::string& path, const nlohmann::json& json, Handle handle);
   void OnRequestFailed(const std::string& last_error);
-  void OnGranted(const std::string& json, uint64_t sent_ms);
-  void OnLeaseRenewed(const std::string& json, uint64_t sent_ms);
-  void OnRead(const std::string& json, uint64_t sent_ms);
+  void OnGranted(const nlohmann::json& json, uint64_t sent_ms);
+  void OnLeaseRenewed(const nlohmann::json& json, uint64_t sent_ms);
+  void OnRead(const nlohmann::json& json, uint64_t sent_ms);
   /// Handles the reply to a write whose result is learned by reading the keys again.
-  void OnWritten(const std::string& json, uint64_t sent_ms);
+  void OnWritten(const nlohmann::json& json, uint64_t sent_ms);
   /// Handles the reply to StoreRecord(), and gives up leadership if its conditions failed.
-  void OnRecordStored(const std::string& json, uint64_t sent_ms);
+  void OnRecordStored(const nlohmann::json& json, uint64_t sent_ms);
   /// Puts a stored record into effect, unless a provisional one has a newer epoch.
   void UseStoredRecord(topology::Topology record);
-  void GrantLease();
-  void KeepAlive();
   void ReadKeys();
-  void ClaimLeadership();
   void StoreRecord();
   void CreateKey(const std::string& name, const std::string& value, const std::string& lease);
   void Revoke();
-  void LoseLease(std::string_view why);
   void SetLeader(bool is_leader, std::string_view why);
   void RecordError(const std::string& last_error);
   std::string Key(const std::string& name) const;

@@ -1,5 +1,6 @@
 #include "core/control/host/peers/host_links.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "core/base/check.h"
@@ -114,39 +115,29 @@ void HostLinks::Drop(Peer& peer, const Status& why) {
   peer.retry_ms = clock_.MonotonicMillis() + kReconnectMs * (1 + peers_.size() / 8);
   peer.sent_ms = 0;
   for (const auto& [tag, pending] : std::exchange(peer.pending, {}))
-    if (const auto state = pending.lock())
-      state->Finish(Unavailable("host {}: {}", peer.host.name, MessageOf(why)));
+    Call::Finish(pending, Unavailable("host {}: {}", peer.host.name, MessageOf(why)));
 }
 
 Call HostLinks::SendRequest(const std::string& host, const std::string& to,
                             std::string_view request, uint64_t timeout_ms, Call::Done done) {
-  auto state = std::make_shared<Call::State>();
-  state->done = std::move(done);
-  const std::weak_ptr<Call::State> weak = state;
   const auto found = std::find_if(peers_.begin(), peers_.end(),
                                   [&](const auto& peer) { return peer->host.name == host; });
   if (found == peers_.end() || (*found)->connection == nullptr) {
     const Status why =
         found == peers_.end() ? Unavailable("it is not in the cluster") : (*found)->last_error;
-    state->limit = loop_.After(0, [weak, host, why] {
-      if (const auto self = weak.lock())
-        self->Finish(Unavailable("host {}: {}", host, MessageOf(why)));
-    });
-    return Call(std::move(state));
+    return Call::Expiring(loop_, 0, Unavailable("host {}: {}", host, MessageOf(why)), done);
   }
   Peer& peer = **found;
   const uint64_t tag = next_++;
-  peer.pending[tag] = weak;
   if (peer.sent_ms == 0) peer.sent_ms = clock_.MonotonicMillis();
   const Json message{
       {"cluster", config_.id}, {"tag", tag}, {"to", to}, {"request", std::string(request)}};
   peer.connection->Send(kRequest, FormatJson(message));
-  state->limit = loop_.After(timeout_ms * 1000, [weak, host, to, timeout_ms] {
-    if (const auto self = weak.lock())
-      self->Finish(
-          DeadlineExceeded("{} on host {} did not reply within {} ms", to, host, timeout_ms));
-  });
-  return Call(std::move(state));
+  Call call = Call::Expiring(
+      loop_, timeout_ms,
+      DeadlineExceeded("{} on host {} did not reply within {} ms", to, host, timeout_ms), done);
+  peer.pending[tag] = call.state();
+  return call;
 }
 
 void HostLinks::OnReply(Peer& peer, std::string_view body) {

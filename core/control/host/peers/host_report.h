@@ -11,10 +11,20 @@
 
 #include "core/base/status.h"
 #include "core/cluster/topology/instance_status.h"
-#include "core/control/host/peers/host_resources.h"
 #include "core/control/host/supervisor/instance.h"
 
 namespace sixfold::control {
+
+/// All members are 0 if they are unknown.
+struct HostResources {
+  uint64_t memory_bytes = 0;
+  uint64_t available_memory_bytes = 0;  // The kernel's estimate, which includes the page cache.
+  uint64_t cpus = 0;
+  double load = 0;  // The load average over one minute.
+};
+
+/// Measures the resources of this host.
+HostResources MeasureHostResources();
 
 /// Identifies a supervised process.
 struct ProcessReport {

@@ -43,12 +43,7 @@ std::optional<HostResources> PeerHosts::ResourcesOf(const std::string& host) con
 
 void PeerHosts::CallHost(const std::string& host, std::string_view request, uint64_t timeout_ms,
                          Call::Done done) {
-  calls_.Keep(
-      [&](Call::Done answered) {
-        return links_->SendRequest(host, kSixfolddRecipient, request, timeout_ms,
-                                   std::move(answered));
-      },
-      std::move(done));
+  calls_.Keep(links_->SendRequest(host, kSixfolddRecipient, request, timeout_ms, std::move(done)));
 }
 
 Call PeerHosts::CallStorage(const StorageNodeConfig& node, const std::string& request,

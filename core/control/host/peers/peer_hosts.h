@@ -14,8 +14,8 @@
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/host/peers/host_links.h"
 #include "core/control/host/peers/host_watch.h"
+#include "core/control/host/supervisor/call.h"
 #include "core/control/host/supervisor/instance.h"
-#include "core/control/host/supervisor/open_calls.h"
 
 namespace sixfold::control {
 

@@ -55,11 +55,7 @@ void StorageDaemons::Send(size_t az_index, const std::string& command, uint64_t 
 
 void StorageDaemons::SendToNode(const StorageNodeConfig& node, const std::string& command,
                                 uint64_t timeout_ms, Call::Done done) {
-  calls_.Keep(
-      [&](Call::Done answered) {
-        return peers_.CallStorage(node, command, timeout_ms, std::move(answered));
-      },
-      std::move(done));
+  calls_.Keep(peers_.CallStorage(node, command, timeout_ms, std::move(done)));
 }
 
 void StorageDaemons::DetachIfSafe(size_t az_index, uint64_t copy_id, Call::Done done) {

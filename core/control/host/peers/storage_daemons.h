@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "core/control/cluster/health/storage_health.h"
-#include "core/control/host/supervisor/open_calls.h"
+#include "core/control/host/supervisor/call.h"
 #include "core/control/host/supervisor/storage_status.h"
 
 namespace sixfold::control {

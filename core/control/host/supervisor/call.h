@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
@@ -54,9 +55,21 @@ class Call {
     state->local = topology::ControlCallAsync(
         loop, path, request, timeout_ms,
         [weak = std::weak_ptr<State>(state)](StatusOr<std::string> reply) {
-          if (const auto self = weak.lock()) self->Finish(std::move(reply));
+          Finish(weak, std::move(reply));
         });
     return Call(std::move(state));
+  }
+  /// Returns a call that fails with `error` after `timeout_ms`, unless a transport finishes it.
+  static Call Expiring(EventLoop& loop, uint64_t timeout_ms, Status error, Done done) {
+    auto state = std::make_shared<State>();
+    state->done = std::move(done);
+    state->limit = loop.After(timeout_ms * 1000,
+                              [weak = std::weak_ptr(state), error] { Finish(weak, error); });
+    return Call(std::move(state));
+  }
+  std::weak_ptr<State> state() const { return state_; }
+  static void Finish(const std::weak_ptr<State>& call, StatusOr<std::string> reply) {
+    if (const auto state = call.lock()) state->Finish(std::move(reply));
   }
 
  private:
@@ -68,6 +81,18 @@ class Call {
   }
 
   std::shared_ptr<State> state_;
+};
+
+/// Owns pending calls, so that callers need not store the handles. Destroying it cancels them.
+class OpenCalls {
+ public:
+  void Keep(Call call) {
+    std::erase_if(calls_, [](const Call& each) { return !each.active(); });
+    calls_.push_back(std::move(call));
+  }
+
+ private:
+  std::vector<Call> calls_;
 };
 
 }  // namespace sixfold::control

@@ -14,6 +14,7 @@
 #include <sstream>
 #include <vector>
 
+#include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/base/unique_fd.h"
 
@@ -28,10 +29,7 @@ constexpr uint64_t kMemoryHighDivisor = 64;
 /// The subgroup in which systemd runs the auxiliary commands of a service that has subgroups.
 constexpr std::string_view kSystemdControlSubgroup = "/.control";
 
-std::string FileText(const std::string& path) {
-  std::ifstream stream(path);
-  return {std::istreambuf_iterator<char>(stream), {}};
-}
+std::string FileText(const std::string& path) { return ReadTextFile(path).value_or(""); }
 
 /// Writes to a cgroup file. The kernel treats each write() as one command. With O_NONBLOCK, Linux
 /// 6.16 and later do not make the writer reclaim the memory above a lowered limit.

@@ -5,11 +5,6 @@
 #include "core/base/check.h"
 
 namespace sixfold::control {
-namespace {
-
-constexpr uint64_t kRequestTimeoutMs = 5'000;
-
-}  // namespace
 
 std::vector<Instance*> InstanceList::Pointers() const {
   std::vector<Instance*> pointers;
@@ -57,14 +52,37 @@ std::set<std::string> InstanceList::RemovingIds() const {
 }
 
 void InstanceList::SendRequest(const std::string& id, const std::string& request,
-                               const Call::Done& answer) const {
+                               const Call::Done& answer, uint64_t timeout_ms) const {
   Instance* const instance = Find(id);
   if (instance == nullptr) return answer(NotFound("there is no instance {}", id));
-  calls_.Keep(
-      [&](Call::Done done) {
-        return instance->SendRequest(request, kRequestTimeoutMs, std::move(done));
-      },
-      answer);
+  calls_.Keep(instance->SendRequest(request, timeout_ms, answer));
+}
+
+void InstanceList::SendCommand(const std::string& id, const nlohmann::json& command,
+                               uint64_t timeout_ms, const Call::Done& answer) const {
+  if (id.empty()) return answer(NoWriterError());
+  if (Find(id) == nullptr) return answer(NotFound("there is no instance {}", id));
+  const auto answered = [id, answer](const StatusOr<std::string>& reply) {
+    const auto checked = CheckInstanceReply(id, reply, fmt::format("instance {}: ", id));
+    if (!checked.ok()) return answer(checked);
+    auto json = ParseJsonText<nlohmann::ordered_json>(*checked);
+    json["instance"] = id;
+    answer(FormatJson(json));
+  };
+  SendRequest(id, FormatJson(command), answered, timeout_ms);
+}
+
+StatusOr<std::string> CheckInstanceReply(const std::string& instance_id,
+                                         StatusOr<std::string> reply, std::string_view prefix) {
+  if (!reply.ok())
+    return Unavailable("instance {} is unreachable: {}", instance_id, MessageOf(reply.status()));
+  auto json = TryParseJsonText(*reply);
+  if (!json.is_object()) return Internal("instance {} sent a malformed reply", instance_id);
+  if (json["ok"] == true) return reply;
+  const bool has_code = json["code"].is_number_unsigned() && json["code"] != 0;
+  return MakeStatus(
+      has_code ? static_cast<StatusCode>(json["code"].get<int>()) : StatusCode::kInternal, "{}{}",
+      prefix, json["error"].is_string() ? json["error"].get<std::string>() : *reply);
 }
 
 }  // namespace sixfold::control

@@ -8,10 +8,20 @@
 #include <string>
 #include <vector>
 
+#include "core/base/json_struct.h"
+#include "core/control/host/supervisor/call.h"
 #include "core/control/host/supervisor/local_instance.h"
-#include "core/control/host/supervisor/open_calls.h"
 
 namespace sixfold::control {
+
+inline Status NoWriterError() {
+  return Unavailable("the cluster currently has no writer; see `sixfoldctl status`");
+}
+
+/// Returns a successful reply, Unavailable if there is none, or the error that the instance has
+/// reported, whose message then starts with `prefix`.
+StatusOr<std::string> CheckInstanceReply(const std::string& instance_id,
+                                         StatusOr<std::string> reply, std::string_view prefix = "");
 
 class InstanceList {
  public:
@@ -34,9 +44,14 @@ class InstanceList {
   /// Returns the ids of the removed instances whose processes are still stopping.
   std::set<std::string> RemovingIds() const;
 
-  /// Sends a request to an instance's control socket, with a timeout of five seconds. `answer`
-  /// receives NotFound if there is no such instance.
-  void SendRequest(const std::string& id, const std::string& request,
+  /// Sends a request to an instance's control socket. `answer` receives NotFound if there is no
+  /// such
+  /// instance.
+  void SendRequest(const std::string& id, const std::string& request, const Call::Done& answer,
+                   uint64_t timeout_ms = 5'000) const;
+  /// Sends an administrator's command (core/server/admin/admin_commands.h). `answer` receives the
+  /// reply with the key "instance" added, or the refusal. An empty `id` means a missing writer.
+  void SendCommand(const std::string& id, const nlohmann::json& command, uint64_t timeout_ms,
                    const Call::Done& answer) const;
   /// Tells an instance to stop draining connections and to accept new clients again.
   void StopDraining(const std::string& id) const {

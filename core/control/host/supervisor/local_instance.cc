@@ -6,6 +6,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "core/base/disk/text_file.h"
 #include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/host/supervisor/process_usage.h"
@@ -82,9 +83,7 @@ bool LocalInstance::Runnable() const {
   std::error_code error;
   const std::string directory = fmt::format("/proc/{}/task", process_.identity().pid);
   for (const auto& task : std::filesystem::directory_iterator(directory, error)) {
-    std::ifstream stat(task.path() / "stat");
-    std::string text;
-    std::getline(stat, text);
+    const std::string text = ReadTextFile(task.path() / "stat").value_or("");
     const size_t name_end = text.rfind(") ");
     if (name_end != std::string::npos && text.compare(name_end + 2, 1, "R") == 0) return true;
   }

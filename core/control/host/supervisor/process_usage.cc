@@ -8,11 +8,12 @@
 #include <sstream>
 #include <string>
 
+#include "core/base/disk/text_file.h"
+
 namespace sixfold::control {
 
 std::optional<ProcessUsage> UsageOf(uint64_t pid) {
-  std::ifstream stat(fmt::format("/proc/{}/stat", pid));
-  const std::string text((std::istreambuf_iterator<char>(stat)), {});
+  const std::string text = ReadTextFile(fmt::format("/proc/{}/stat", pid)).value_or("");
   // The line starts with "pid (name) state parent", and the name may contain any character. Fields
   // 14 and 15 are the user and system time, 23 is the virtual size in bytes, and 24 is the number
   // of resident pages.

@@ -9,22 +9,6 @@
 
 namespace sixfold::control {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DiskStatus, path, state, reason, holds_log, copies, settled,
-                                   groups, bytes, available_bytes, total_bytes)
-
-JSON_STRUCT(CopyStatus) {
-  JSON_REQUIRED(id, path, state, durable_lsn, applied_lsn);
-  JSON_OPTIONAL(az, reason, member, log_only, log_full, base_lsn, corruptions_found,
-                corruptions_repaired, shared_bytes, private_bytes);
-}
-
-JSON_STRUCT(StorageStatus) {
-  JSON_REQUIRED(az, volume_id, epoch, vdl, bytes, copies);
-  // A daemon that has not been restarted since an upgrade may omit the newer fields.
-  JSON_OPTIONAL(groups, group_changes, readable, apply_lag_ms, apply_stalled_ms, backpressure_ms,
-                apply_error, warnings, disks, moved_bytes, moved_groups);
-}
-
 namespace {
 
 constexpr uint64_t kStorageFastPollMs = 20;
@@ -34,25 +18,13 @@ constexpr uint64_t kStatusTimeoutMs = 1'000;
 
 }  // namespace
 
-const DiskStatus* StorageStatus::FindDisk(const std::string& path) const {
-  const auto found = std::ranges::find(disks, path, &DiskStatus::path);
-  return found == disks.end() ? nullptr : &*found;
-}
-
-StatusOr<StorageStatus> ParseStorageStatus(std::string_view text) try {
-  const auto json = ParseJsonText(text);
+StatusOr<StorageStatus> ParseStorageStatus(const StatusOr<std::string>& reply) try {
+  RETURN_IF_ERROR(reply.status());
+  const auto json = ParseJsonText(*reply);
   if (!json.value("ok", true)) return Unavailable("{}", json.value("error", "no reason given"));
   auto status = json.get<StorageStatus>();
-  if (const auto membership = json.find("membership"); membership != json.end()) {
-    status.membership_epoch = membership->at("epoch");
-    status.membership_version = membership->at("version");
-    status.write_quorum = membership->at("write_quorum");
-  }
-  status.placement = PlacementStatus::Parse(json.value("placement", nlohmann::json()));
   for (const PlacedNodeStatus& node : status.placement.nodes)
     if (node.az == status.az && node.name != node.az) status.bytes += node.bytes;
-  for (CopyStatus& copy : status.copies)
-    if (copy.az.empty()) copy.az = status.az;
   return status;
 } catch (const nlohmann::json::exception& error) {
   return InvalidArgument("storage status: {}", error.what());
@@ -88,8 +60,7 @@ void StorageMonitor::RequestStatus(size_t az_index) {
   az.call = sender_(config_.azs[az_index], R"({"cmd":"status"})", kStatusTimeoutMs,
                     [this, az_index](StatusOr<std::string> reply) {
                       Az& answered = azs_[az_index];
-                      auto status = reply.ok() ? ParseStorageStatus(*reply)
-                                               : StatusOr<StorageStatus>(reply.status());
+                      auto status = ParseStorageStatus(reply);
                       answered.answers = status.ok();
                       observer_(az_index, status);
                       if (status.ok()) {

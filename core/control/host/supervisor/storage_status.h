@@ -12,86 +12,20 @@
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/messages/storage_status.h"
 #include "core/control/host/supervisor/call.h"
-#include "core/control/host/supervisor/placement_status.h"
 
 namespace sixfold::control {
 
-/// Holds the status of one copy.
-struct CopyStatus {
-  uint64_t id = 0;
-  std::string az;
-  std::string path;
-  std::string state;
-  std::string reason;     // Explains an unhealthy state.
-  bool member = true;     // True if it is one of the copies that count toward a quorum.
-  bool log_full = false;  // Writes are waiting for space in its log.
-  uint64_t durable_lsn = 0;
-  uint64_t applied_lsn = 0;
-  uint64_t corruptions_found = 0;  // Counted since its daemon started.
-  uint64_t corruptions_repaired = 0;
-  uint64_t shared_bytes = 0;   // The part of its base store that a clone or its parent uses too.
-  uint64_t private_bytes = 0;  // The rest of its base store.
-  uint64_t base_lsn = 0;       // The LSN of its last checkpoint.
-  bool log_only = false;       // True if it has no base store.
-};
+using messages::CopyStatus;
+using messages::DiskStatus;
+using messages::PlacedNodeStatus;
+using messages::PlacementStatus;
+using messages::StorageStatus;
 
-/// Holds the status of one mount.
-struct DiskStatus {
-  std::string path;
-  std::string state;   // "ok", "empty", "missing", "draining" or "drained".
-  std::string reason;  // Explains a problem.
-  bool holds_log = false;
-  std::vector<uint32_t> copies;  // The numbers, 0 or 1, of the AZ's copies that use it.
-  bool settled = true;           // Those copies have no protection group to move.
-  uint64_t groups = 0;
-  uint64_t bytes = 0;  // The size of those groups.
-  uint64_t available_bytes = 0;
-  uint64_t total_bytes = 0;
-
-  /// Returns true if no protection group is on the mount or on its way there.
-  bool IsUnused() const { return state != "missing" && settled && groups == 0; }
-};
-
-/// Holds the status of one AZ's storage daemon.
-struct StorageStatus {
-  std::string az;
-  std::string volume_id;
-  uint64_t epoch = 0;
-  /// The volume durable LSN, up to which a write quorum has stored the log.
-  uint64_t vdl = 0;
-  /// The size of the volume, or for an additional storage node, of its part.
-  uint64_t bytes = 0;
-  /// The number of protection groups (key ranges) of the volume.
-  uint64_t groups = 0;
-  uint64_t group_changes = 0;  // The number of protection group splits and merges so far.
-  /// True if the instances can read the checkpointed rows of one of its copies.
-  bool readable = true;
-  /// The age of the oldest durable log that is not yet readable in this AZ.
-  uint64_t apply_lag_ms = 0;
-  /// The part of that lag that has passed without any progress.
-  uint64_t apply_stalled_ms = 0;
-  /// The time for which a lack of shared memory has been delaying commits.
-  uint64_t backpressure_ms = 0;
-  /// The error of the last attempt to apply the log, or empty.
-  std::string apply_error;
-  /// With the next field, identifies the AZ's newest record of which copies belong to the volume.
-  uint64_t membership_epoch = 0;
-  uint64_t membership_version = 0;
-  uint64_t write_quorum = 4;  // Under that record; 3 if all other copies were declared lost.
-  std::vector<std::string> warnings;
-  std::vector<CopyStatus> copies;
-  std::vector<DiskStatus> disks;
-  uint64_t moved_bytes = 0;  // Copied or verified by moves since the daemon started.
-  uint64_t moved_groups = 0;
-  PlacementStatus placement;
-
-  /// Returns the mount at `path`, or null.
-  const DiskStatus* FindDisk(const std::string& path) const;
-};
 /// Parses a daemon's reply to `status`. Returns Unavailable if the reply is an error, and
 /// InvalidArgument if it is malformed.
-StatusOr<StorageStatus> ParseStorageStatus(std::string_view json);
+StatusOr<StorageStatus> ParseStorageStatus(const StatusOr<std::string>& reply);
 
 /// Returns true if `status` describes a later state of the volume than `other`. Compares the number
 /// of protection group splits and merges first, and then the VDL.

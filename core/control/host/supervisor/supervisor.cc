@@ -200,22 +200,19 @@ void Supervisor::ProbeProxy(uint64_t now_ms) {
 
 void Supervisor::ReloadProxy(std::function<void()> done) {
   if (suspended_) return done();  // The next proxy reads the configuration when it starts.
-  calls_.Keep(
-      [&](Call::Done answered) {
-        return Call::OnSocket(loop_, config_.ProxyControlSocket(), R"({"cmd":"reload"})",
-                              kReloadTimeoutMs, std::move(answered));
-      },
-      [this, done = std::move(done)](const StatusOr<std::string>& reply) {
-        const auto json = TryParseJsonText(reply.ok() ? *reply : "");
-        if (!json.is_object() || !json.value("ok", false)) {
-          log::Warning(
-              "the proxy failed to reload its endpoints ({}); restarting it, which closes the "
-              "connections that it relays",
-              reply.ok() ? *reply : std::string(MessageOf(reply.status())));
-          proxy_.Terminate();
-        }
-        done();
-      });
+  const auto answered = [this, done = std::move(done)](const StatusOr<std::string>& reply) {
+    const auto json = TryParseJsonText(reply.ok() ? *reply : "");
+    if (!json.is_object() || !json.value("ok", false)) {
+      log::Warning(
+          "the proxy failed to reload its endpoints ({}); restarting it, which closes the "
+          "connections that it relays",
+          reply.ok() ? *reply : std::string(MessageOf(reply.status())));
+      proxy_.Terminate();
+    }
+    done();
+  };
+  calls_.Keep(Call::OnSocket(loop_, config_.ProxyControlSocket(), R"({"cmd":"reload"})",
+                             kReloadTimeoutMs, answered));
 }
 
 std::optional<std::string> Supervisor::FatalProblem() const {

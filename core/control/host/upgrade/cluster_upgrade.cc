@@ -8,10 +8,6 @@
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/host/upgrade/host_upgrade.h"
-#include "core/control/host/upgrade/instance_replacement.h"
-#include "core/control/host/upgrade/node_replacement.h"
-#include "core/control/host/upgrade/plain_replacement.h"
-#include "core/control/host/upgrade/proxy_replacement.h"
 #include "core/control/host/upgrade/storage_replacement.h"
 #include "core/control/store/state/preflight.h"
 
@@ -22,22 +18,6 @@ constexpr std::string_view kUpgradeKey = "upgrade";
 constexpr std::string_view kUpgradeRunning = "running";  // Any other value describes a failure.
 constexpr uint64_t kRunningPollUs = 5'000;
 constexpr uint64_t kWaitingPollUs = 1'000'000;
-
-std::unique_ptr<Replacement> MakeReplacement(const ReplacementContext& cluster,
-                                             const UpgradedProcess& process) {
-  switch (*process.kind) {
-    case ProcessKind::kStorage:
-      return std::make_unique<StorageReplacement>(cluster, process);
-    case ProcessKind::kStorageNode:
-      return std::make_unique<NodeReplacement>(cluster, process);
-    case ProcessKind::kInstance:
-      return std::make_unique<InstanceReplacement>(cluster, process);
-    case ProcessKind::kProxy:
-      return std::make_unique<ProxyReplacement>(cluster, process);
-    default:
-      return std::make_unique<PlainReplacement>(cluster, process);
-  }
-}
 
 std::vector<PeerClaim> ClaimsOfPeers(const ClusterConfig& config, const PeerHosts& peers) {
   std::vector<PeerClaim> claims;

@@ -2,10 +2,12 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 
 #include "core/control/host/supervisor/process_kind.h"
+#include "core/control/host/supervisor/process_table.h"
 
 namespace sixfold::control {
 namespace {
@@ -47,6 +49,25 @@ bool InstalledPrograms::IsOutdated(uint64_t pid, std::string_view program) const
 
 Release ReleaseOfProcess(uint64_t pid) {
   return ReadRelease(ExecutableOf(pid)).value_or(Release{.version = "unknown"});
+}
+
+std::vector<UpgradedProcess> ListUpgradedProcesses(const ProcessTable& table,
+                                                   const std::string& writer,
+                                                   const InstalledPrograms& programs) {
+  std::vector<UpgradedProcess> all = {
+      {kDaemonProgram, kDaemonProgram, static_cast<uint64_t>(::getpid())}};
+  for (const auto& row : table.rows()) {
+    const ProcessTraits& traits = TraitsOf(row->kind());
+    if (row->running() && traits.outlives_daemon)
+      all.push_back(
+          {row->name(), std::string(traits.program), row->pid(), row->kind(), row->subject()});
+  }
+  std::ranges::stable_sort(all, {}, [&](const UpgradedProcess& process) {
+    return std::pair(process.kind, process.name == writer);
+  });
+  for (UpgradedProcess& process : all)
+    process.outdated = programs.IsOutdated(process.pid, process.program);
+  return all;
 }
 
 }  // namespace sixfold::control

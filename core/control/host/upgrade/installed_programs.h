@@ -3,12 +3,17 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/cluster/release/release.h"
+#include "core/control/host/supervisor/process_kind.h"
 
 namespace sixfold::control {
+
+class ProcessTable;
 
 inline constexpr char kDaemonProgram[] = "sixfoldd";
 
@@ -30,5 +35,20 @@ class InstalledPrograms {
 /// Returns the release that a process is running. A program from before the introduction of feature
 /// levels has the version "unknown" and the first level.
 Release ReleaseOfProcess(uint64_t pid);
+
+struct UpgradedProcess {
+  std::string name;  // For example "storage-az-a", "db-1" or "proxy".
+  std::string program;
+  uint64_t pid = 0;
+  std::optional<ProcessKind> kind;  // Absent for sixfoldd.
+  std::string subject;
+  bool outdated = false;  // True if it does not run the installed program.
+};
+
+/// Returns the running processes in the order of their replacement: sixfoldd, then by kind, with
+/// the writer after the readers. `writer` is the ID of the writer instance, or empty.
+std::vector<UpgradedProcess> ListUpgradedProcesses(const ProcessTable& table,
+                                                   const std::string& writer,
+                                                   const InstalledPrograms& programs);
 
 }  // namespace sixfold::control

@@ -14,9 +14,10 @@
 #include <string>
 
 #include "core/base/clock.h"
+#include "core/base/json_struct.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/host/upgrade/upgraded_process.h"
+#include "core/control/host/upgrade/installed_programs.h"
 
 namespace sixfold::control {
 
@@ -40,6 +41,7 @@ struct SessionCounts {
   uint64_t kept = 0;
   uint64_t closed = 0;
 };
+JSON_STRUCT(SessionCounts) { JSON_REQUIRED(kept, closed); }
 
 class Replacement {
  public:
@@ -90,5 +92,9 @@ class Replacement {
   uint64_t failures_before_ = 0;
   uint64_t deadline_ms_ = 0;  // The end of the phases kStopping and kStarting.
 };
+
+/// Returns the step that replaces a process other than sixfoldd.
+std::unique_ptr<Replacement> MakeReplacement(const ReplacementContext& cluster,
+                                             const UpgradedProcess& process);
 
 }  // namespace sixfold::control

@@ -33,7 +33,7 @@ bool HasQuorumWithoutAz(const AzStatuses& azs, size_t az_index, uint64_t lsn) {
   uint64_t quorum = 1, copies = 0;
   for (size_t i = 0; i < azs.size(); ++i) {
     if (!azs[i]) continue;
-    quorum = std::max(quorum, azs[i]->write_quorum);
+    quorum = std::max(quorum, azs[i]->membership.write_quorum);
     if (i == az_index || !AppliesLog(*azs[i])) continue;
     for (const CopyStatus& copy : azs[i]->copies) copies += IsCopyCaughtUp(copy, lsn);
   }
@@ -55,7 +55,7 @@ std::optional<AzStatuses> StorageReplacement::PollSurvey(uint64_t now_ms) {
   for (size_t i = 0; i < count; ++i)
     context_.storage.Send(i, R"({"cmd":"status"})", kSurveyTimeoutMs,
                           [survey = survey_, i](const StatusOr<std::string>& reply) {
-                            auto status = reply.ok() ? ParseStorageStatus(*reply) : reply.status();
+                            auto status = ParseStorageStatus(reply);
                             if (status.ok()) survey->azs[i] = *std::move(status);
                             --survey->unanswered;
                           });

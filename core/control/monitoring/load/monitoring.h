@@ -6,8 +6,10 @@
 #include <cstdint>
 #include <memory>
 
+#include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/monitoring/load/load_collector.h"
+#include "core/control/host/supervisor/instance_list.h"
+#include "core/control/monitoring/load/load_history.h"
 #include "core/control/monitoring/load/os_metrics.h"
 
 namespace sixfold::control {
@@ -24,15 +26,20 @@ class Monitoring {
   /// Takes the samples that are due.
   void Poll(uint64_t now_ms);
 
-  const LoadHistory& load_history() const { return load_->history(); }
+  const LoadHistory& load_history() const { return *history_; }
   const OsMetrics& os_metrics() const { return os_metrics_; }
 
  private:
   Monitoring(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-             const Supervisor& supervisor, std::unique_ptr<LoadCollector> load);
+             const Supervisor& supervisor, std::unique_ptr<LoadHistory> load);
+  /// Fetches the active session samples of every ready instance, if that is due.
+  void CollectLoad(uint64_t now_ms);
 
   const ClusterConfig& config_;
-  std::unique_ptr<LoadCollector> load_;
+  const InstanceList& instances_;
+  std::unique_ptr<LoadHistory> history_;
+  std::map<std::string, int64_t> after_s_;  // The last second collected, by instance.
+  uint64_t last_request_ms_ = 0;
   OsMetrics os_metrics_;
 };
 

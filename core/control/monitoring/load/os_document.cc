@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/base/utc_time.h"
 #include "core/control/monitoring/load/os_sample.h"
 
 namespace sixfold::control {
@@ -32,34 +33,22 @@ double Percent(double part, double whole) {
   return whole <= 0 ? 0 : Hundredths(100 * part / whole);
 }
 
-/// CPU time of each kind between two samples, in ticks.
-struct CpuShares {
-  double user, nice, system, idle, wait, irq, steal, guest, all;
-};
+constexpr std::pair<const char*, uint64_t CpuTicks::*> kCpuKinds[] = {
+    {"guest", &CpuTicks::guest}, {"idle", &CpuTicks::idle},   {"irq", &CpuTicks::irq},
+    {"nice", &CpuTicks::nice},   {"steal", &CpuTicks::steal}, {"system", &CpuTicks::system},
+    {"user", &CpuTicks::user},   {"wait", &CpuTicks::wait}};
 
-CpuShares SharesOf(const CpuTicks& before, const CpuTicks& now) {
-  CpuShares shares{.user = CounterIncrease(before.user, now.user),
-                   .nice = CounterIncrease(before.nice, now.nice),
-                   .system = CounterIncrease(before.system, now.system),
-                   .idle = CounterIncrease(before.idle, now.idle),
-                   .wait = CounterIncrease(before.wait, now.wait),
-                   .irq = CounterIncrease(before.irq, now.irq),
-                   .steal = CounterIncrease(before.steal, now.steal),
-                   .guest = CounterIncrease(before.guest, now.guest),
-                   .all = 0};
-  shares.all = shares.user + shares.nice + shares.system + shares.idle + shares.wait + shares.irq +
-               shares.steal + shares.guest;
-  return shares;
+double ElapsedTicks(const CpuTicks& before, const CpuTicks& now) {
+  double all = 0;
+  for (const auto& [name, ticks] : kCpuKinds) all += CounterIncrease(before.*ticks, now.*ticks);
+  return all;
 }
 
 OrderedJson CpuJson(const CpuTicks& before, const CpuTicks& now) {
-  const CpuShares shares = SharesOf(before, now);
-  return {
-      {"guest", Percent(shares.guest, shares.all)}, {"idle", Percent(shares.idle, shares.all)},
-      {"irq", Percent(shares.irq, shares.all)},     {"nice", Percent(shares.nice, shares.all)},
-      {"steal", Percent(shares.steal, shares.all)}, {"system", Percent(shares.system, shares.all)},
-      {"total", UsedCpuPercent(before, now)},       {"user", Percent(shares.user, shares.all)},
-      {"wait", Percent(shares.wait, shares.all)}};
+  OrderedJson json{{"total", UsedCpuPercent(before, now)}};
+  for (const auto& [name, ticks] : kCpuKinds)
+    json[name] = Percent(CounterIncrease(before.*ticks, now.*ticks), ElapsedTicks(before, now));
+  return json;
 }
 
 uint64_t MemoryOf(const OsSample& sample, std::string_view name) {
@@ -216,14 +205,6 @@ OrderedJson ProcessesJson(const OsSample& before, const OsSample& now, double se
   return processes;
 }
 
-std::string Timestamp(int64_t at_us) {
-  const time_t seconds = at_us / 1'000'000;
-  struct tm parts {};
-  ::gmtime_r(&seconds, &parts);
-  std::array<char, 32> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &parts)};
-}
-
 std::string UptimeText(uint64_t seconds) {
   return fmt::format("{} days, {}:{:02}:{:02}", seconds / 86'400, seconds / 3'600 % 24,
                      seconds / 60 % 60, seconds % 60);
@@ -232,8 +213,8 @@ std::string UptimeText(uint64_t seconds) {
 }  // namespace
 
 double UsedCpuPercent(const CpuTicks& before, const CpuTicks& now) {
-  const CpuShares shares = SharesOf(before, now);
-  return Percent(shares.all - shares.idle, shares.all);
+  const double all = ElapsedTicks(before, now);
+  return Percent(all - CounterIncrease(before.idle, now.idle), all);
 }
 
 std::string OsDocument(const OsDocumentOwner& owner, const OsSample& before, const OsSample& now) {
@@ -244,7 +225,7 @@ std::string OsDocument(const OsDocumentOwner& owner, const OsSample& before, con
       OrderedJson{{"engine", "Sixfold"},
                   {"instanceID", owner.host},
                   {"instanceResourceID", owner.cluster},
-                  {"timestamp", Timestamp(now.at_us)},
+                  {"timestamp", FormatUtcTime(now.at_us - now.at_us % 1'000'000)},
                   {"version", 1.0},
                   {"uptime", UptimeText(now.uptime_s)},
                   {"numVCPUs", now.cpu_count},

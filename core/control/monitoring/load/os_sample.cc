@@ -8,6 +8,7 @@
 #include <charconv>
 
 #include "core/base/clock.h"
+#include "core/base/disk/text_file.h"
 #include "core/base/unique_fd.h"
 
 namespace sixfold::control {
@@ -71,14 +72,7 @@ bool IsPartition(std::string_view name, std::string_view disk) {
   return !rest.empty() && rest.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
-std::string ProcText(const char* path) {
-  std::string text;
-  const UniqueFd file(::open(path, O_RDONLY | O_CLOEXEC));
-  std::array<char, 16 << 10> part;
-  for (ssize_t size = 0; file.valid() && (size = ::read(file.get(), part.data(), part.size())) > 0;)
-    text.append(part.data(), static_cast<size_t>(size));
-  return text;
-}
+std::string ProcText(const char* path) { return ReadTextFile(path).value_or(""); }
 
 }  // namespace
 

@@ -138,10 +138,10 @@ uint64_t ClusterMeter::ReadVolume(ManagedCluster& cluster, bool with_backup) {
 void ClusterMeter::SampleVolume(int64_t now_s, double written_bytes, double read_bytes) {
   if (cursor_.volume.empty()) return;
   const MetricSample samples[] = {
-      {Metric::kVolumeBytesUsed, static_cast<double>(cursor_.storage_bytes)},
-      {Metric::kTotalBackupStorageBilled, static_cast<double>(cursor_.backup_bytes)},
-      {Metric::kVolumeWriteIops, written_bytes / kIoUnitBytes},
-      {Metric::kVolumeReadIops, read_bytes / kIoUnitBytes}};
+      {MetricNamed("VolumeBytesUsed"), static_cast<double>(cursor_.storage_bytes)},
+      {MetricNamed("TotalBackupStorageBilled"), static_cast<double>(cursor_.backup_bytes)},
+      {MetricNamed("VolumeWriteIOPs"), written_bytes / kIoUnitBytes},
+      {MetricNamed("VolumeReadIOPs"), read_bytes / kIoUnitBytes}};
   for (const MetricSample& sample : samples) history_.Add({id_}, now_s, sample);
 }
 
@@ -158,22 +158,22 @@ void ClusterMeter::SampleInstances(ManagedCluster& cluster, int64_t now_s) {
       history_.Add(source, now_s, {metric, value});
     };
     const auto& page = instance->page();
-    add(Metric::kDatabaseConnections, page ? page->sessions : 0);
+    add(MetricNamed("DatabaseConnections"), page ? page->sessions : 0);
     const ClusterConfig& config = cluster.config();
     if (const auto range = config.CapacityRangeOf(*config.FindInstance(instance->id()))) {
       const double acu = page ? page->capacity_acu : 0;
-      add(Metric::kServerlessDatabaseCapacity, acu);
-      add(Metric::kAcuUtilization, 100 * std::min(1.0, acu / range->max_acu));
+      add(MetricNamed("ServerlessDatabaseCapacity"), acu);
+      add(MetricNamed("ACUUtilization"), 100 * std::min(1.0, acu / range->max_acu));
     }
     if (!instance->ready() || source.role == "writer") continue;
     const double lag_ms = static_cast<double>(page->replica_lag_us) / 1000;
-    add(Metric::kReplicaLag, lag_ms);
+    add(MetricNamed("AuroraReplicaLag"), lag_ms);
     lags_ms.Merge({1, lag_ms, lag_ms, lag_ms});
   }
   if (lags_ms.count == 0 || cluster.view().writer().empty()) return;
   const MetricSource writer{id_, cluster.view().writer(), "writer"};
-  history_.Add(writer, now_s, {Metric::kReplicaLagMinimum, lags_ms.minimum});
-  history_.Add(writer, now_s, {Metric::kReplicaLagMaximum, lags_ms.maximum});
+  history_.Add(writer, now_s, {MetricNamed("AuroraReplicaLagMinimum"), lags_ms.minimum});
+  history_.Add(writer, now_s, {MetricNamed("AuroraReplicaLagMaximum"), lags_ms.maximum});
 }
 
 void ClusterMeter::SampleReplication(ManagedCluster& cluster, int64_t now_s, double written_bytes) {
@@ -185,14 +185,15 @@ void ClusterMeter::SampleReplication(ManagedCluster& cluster, int64_t now_s, dou
   // The count restarts with the replicator.
   const uint64_t before =
       std::exchange(received_bytes_, status->received_bytes).value_or(status->received_bytes);
-  add(Metric::kGlobalDataTransferBytes,
+  add(MetricNamed("AuroraGlobalDBDataTransferBytes"),
       static_cast<double>(status->received_bytes -
                           (before <= status->received_bytes ? before : 0)));
-  add(Metric::kGlobalReplicatedWriteIo, written_bytes / kIoUnitBytes);
+  add(MetricNamed("AuroraGlobalDBReplicatedWriteIO"), written_bytes / kIoUnitBytes);
   if (status->lag_us < 0) return;
   // A commit is durable and applied in one step here, so Aurora's three lags are the same.
   for (const Metric lag :
-       {Metric::kGlobalReplicationLag, Metric::kGlobalRpoLag, Metric::kGlobalProgressLag})
+       {MetricNamed("AuroraGlobalDBReplicationLag"), MetricNamed("AuroraGlobalDBRPOLag"),
+        MetricNamed("AuroraGlobalDBProgressLag")})
     add(lag, static_cast<double>(status->lag_us) / 1000);
 }
 

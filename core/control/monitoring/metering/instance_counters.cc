@@ -16,47 +16,27 @@ struct CounterSource {
   const char* counter;
 };
 constexpr CounterSource kGaugeCounters[] = {
-    {Metric::kEngineUptime, "/uptime_s"},
-    {Metric::kActiveTransactions, "/active_transactions"},
-    {Metric::kBlockedTransactions, "/blocked_transactions"},
-    {Metric::kBinlogReplicaLag, "/applier_lag_s"},
-    {Metric::kForwardingReplicaOpenSessions, "/forwarding_replica_sessions"},
-    {Metric::kForwardingWriterOpenSessions, "/forwarding_writer_sessions"}};
+    {MetricNamed("EngineUptime"), "/uptime_s"},
+    {MetricNamed("ActiveTransactions"), "/active_transactions"},
+    {MetricNamed("BlockedTransactions"), "/blocked_transactions"},
+    {MetricNamed("AuroraBinlogReplicaLag"), "/applier_lag_s"},
+    {MetricNamed("ForwardingReplicaOpenSessions"), "/forwarding_replica_sessions"},
+    {MetricNamed("ForwardingWriterOpenSessions"), "/forwarding_writer_sessions"}};
 constexpr CounterSource kGrowingCounters[] = {
-    {Metric::kQueries, "/queries"},
-    {Metric::kDeadlocks, "/deadlocks"},
-    {Metric::kRowLockTime, "/row_lock_ms"},
-    {Metric::kConnectionAttempts, "/connections"},
-    {Metric::kLoginFailures, "/aborted_connects"},
-    {Metric::kAbortedClients, "/aborted_clients"},
-    {Metric::kNetworkReceiveThroughput, "/bytes_received"},
-    {Metric::kNetworkTransmitThroughput, "/bytes_sent"}};
+    {MetricNamed("Queries"), "/queries"},
+    {MetricNamed("Deadlocks"), "/deadlocks"},
+    {MetricNamed("RowLockTime"), "/row_lock_ms"},
+    {MetricNamed("ConnectionAttempts"), "/connections"},
+    {MetricNamed("LoginFailures"), "/aborted_connects"},
+    {MetricNamed("AbortedClients"), "/aborted_clients"},
+    {MetricNamed("NetworkReceiveThroughput"), "/bytes_received"},
+    {MetricNamed("NetworkTransmitThroughput"), "/bytes_sent"}};
 
+/// The source of the two metrics whose names are `prefix` followed by "Throughput" and "Latency".
 struct StatementSource {
-  Metric throughput;
-  Metric latency;
-  const char* kinds[3];  // The unused elements are null.
+  std::string prefix;
+  std::vector<std::string> kinds;
 };
-constexpr StatementSource kStatementCounters[] = {
-    {Metric::kSelectThroughput, Metric::kSelectLatency, {"select"}},
-    {Metric::kInsertThroughput, Metric::kInsertLatency, {"insert"}},
-    {Metric::kUpdateThroughput, Metric::kUpdateLatency, {"update"}},
-    {Metric::kDeleteThroughput, Metric::kDeleteLatency, {"delete"}},
-    {Metric::kDmlThroughput, Metric::kDmlLatency, {"insert", "update", "delete"}},
-    {Metric::kDdlThroughput, Metric::kDdlLatency, {"ddl"}},
-    {Metric::kCommitThroughput, Metric::kCommitLatency, {"commit"}}};
-
-constexpr StatementSource kForwardingCounters[] = {
-    {Metric::kForwardingReplicaDmlThroughput,
-     Metric::kForwardingReplicaDmlLatency,
-     {"replica_dml"}},
-    {Metric::kForwardingReplicaSelectThroughput,
-     Metric::kForwardingReplicaSelectLatency,
-     {"replica_select"}},
-    {Metric::kForwardingReplicaReadWaitThroughput,
-     Metric::kForwardingReplicaReadWaitLatency,
-     {"replica_read_wait"}},
-    {Metric::kForwardingWriterDmlThroughput, Metric::kForwardingWriterDmlLatency, {"writer_dml"}}};
 
 CounterValues ParseCounters(std::string_view reply) {
   CounterValues values;
@@ -73,24 +53,25 @@ void AddGaugeSamples(const CounterValues& values, std::vector<MetricSample>* sam
     if (values.contains(counter)) samples->push_back({metric, values.at(counter)});
   if (values.contains("/max_memory_bytes") && values.contains("/memory_used_bytes"))
     samples->push_back(
-        {Metric::kFreeableMemory,
+        {MetricNamed("FreeableMemory"),
          std::max(0.0, values.at("/max_memory_bytes") - values.at("/memory_used_bytes"))});
 }
 
 /// `group` is the JSON pointer of the object whose members the sources name, with a final slash.
-void AddStatementSamples(const std::string& group, std::span<const StatementSource> sources,
+void AddStatementSamples(const std::string& group, const std::vector<StatementSource>& sources,
                          CounterValues& growth, double seconds,
                          std::vector<MetricSample>* samples) {
   if (!growth.contains(group + sources.front().kinds[0] + "/count")) return;
   for (const StatementSource& source : sources) {
     double count = 0, busy_s = 0;
-    for (const char* const kind : source.kinds) {
-      if (kind == nullptr) break;
+    for (const std::string& kind : source.kinds) {
       count += growth[group + kind + "/count"];
       busy_s += growth[group + kind + "/seconds"];
     }
-    samples->push_back({source.throughput, count / seconds, seconds});
-    samples->push_back({source.latency, count == 0 ? 0 : 1000 * busy_s / count, count});
+    samples->push_back(
+        {FindMetric(source.prefix + "Throughput").value(), count / seconds, seconds});
+    samples->push_back({FindMetric(source.prefix + "Latency").value(),
+                        count == 0 ? 0 : 1000 * busy_s / count, count});
   }
 }
 
@@ -101,10 +82,23 @@ void AddRateSamples(CounterValues& growth, double seconds, double cpus,
       samples->push_back(
           {metric, growth[counter] / (DefinitionOf(metric).is_amount ? 1 : seconds), seconds});
   if (growth.contains("/cpu_us") && cpus > 0)
-    samples->push_back({Metric::kCpuUtilization,
+    samples->push_back({MetricNamed("CPUUtilization"),
                         100 * std::min(1.0, growth["/cpu_us"] / 1e6 / seconds / cpus), seconds});
-  AddStatementSamples("/statements/", kStatementCounters, growth, seconds, samples);
-  AddStatementSamples("/forwarding/", kForwardingCounters, growth, seconds, samples);
+  AddStatementSamples("/statements/",
+                      {{"Select", {"select"}},
+                       {"Insert", {"insert"}},
+                       {"Update", {"update"}},
+                       {"Delete", {"delete"}},
+                       {"DML", {"insert", "update", "delete"}},
+                       {"DDL", {"ddl"}},
+                       {"Commit", {"commit"}}},
+                      growth, seconds, samples);
+  AddStatementSamples("/forwarding/",
+                      {{"ForwardingReplicaDML", {"replica_dml"}},
+                       {"ForwardingReplicaSelect", {"replica_select"}},
+                       {"ForwardingReplicaReadWait", {"replica_read_wait"}},
+                       {"ForwardingWriterDML", {"writer_dml"}}},
+                      growth, seconds, samples);
 }
 
 }  // namespace

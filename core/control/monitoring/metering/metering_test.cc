@@ -82,7 +82,7 @@ TEST_F(UsageLedgerTest, RetainsOldUsageByTheHourAndThenDeletesIt) {
 
 class MetricHistoryTest : public MeteringStoreTest {
  protected:
-  static constexpr Metric kGauge = Metric::kDatabaseConnections;
+  static constexpr Metric kGauge = MetricNamed("DatabaseConnections");
 
   /// Returns the count, sum, minimum and maximum of each step, by its offset from kStart.
   std::map<int64_t, std::array<double, 4>> Steps(HistoryQuery query, Metric metric = kGauge) const {
@@ -120,11 +120,11 @@ TEST_F(MetricHistoryTest, EachInstanceContributesOneValuePerMinute) {
 
 TEST_F(MetricHistoryTest, SumsAmountsAndWeightsLatencies) {
   for (const auto& [value, weight] : {std::pair(1.0, 9.0), {11.0, 1.0}}) {
-    history_.Add(writer_, kStart, {Metric::kCommitLatency, value, weight});
-    history_.Add(writer_, kStart, {Metric::kConnectionAttempts, value, weight});
+    history_.Add(writer_, kStart, {MetricNamed("CommitLatency"), value, weight});
+    history_.Add(writer_, kStart, {MetricNamed("ConnectionAttempts"), value, weight});
   }
-  EXPECT_EQ(Steps({}, Metric::kCommitLatency)[0][1], 2);
-  EXPECT_EQ(Steps({}, Metric::kConnectionAttempts)[0][1], 12);
+  EXPECT_EQ(Steps({}, MetricNamed("CommitLatency"))[0][1], 2);
+  EXPECT_EQ(Steps({}, MetricNamed("ConnectionAttempts"))[0][1], 12);
 }
 
 TEST_F(MetricHistoryTest, AMinuteIsNotWrittenAgainAfterARestart) {
@@ -159,14 +159,15 @@ TEST(InstanceCounters, DerivesRatesFromTwoReplies) {
       values[sample.metric] = sample.value;
     return values;
   };
-  EXPECT_THAT(add(1, 1'000), testing::ElementsAre(testing::Pair(Metric::kActiveTransactions, 7)));
+  EXPECT_THAT(add(1, 1'000),
+              testing::ElementsAre(testing::Pair(MetricNamed("ActiveTransactions"), 7)));
   EXPECT_TRUE(counters.Add("nonsense", 2'000).samples.empty());
   const auto values = add(3, 5'000);
-  EXPECT_EQ(values.at(Metric::kQueries), 50);
-  EXPECT_EQ(values.at(Metric::kCpuUtilization), 25);
-  EXPECT_EQ(values.at(Metric::kCommitThroughput), 5);
-  EXPECT_EQ(values.at(Metric::kCommitLatency), 100);
-  EXPECT_FALSE(values.contains(Metric::kDeadlocks));
+  EXPECT_EQ(values.at(MetricNamed("Queries")), 50);
+  EXPECT_EQ(values.at(MetricNamed("CPUUtilization")), 25);
+  EXPECT_EQ(values.at(MetricNamed("CommitThroughput")), 5);
+  EXPECT_EQ(values.at(MetricNamed("CommitLatency")), 100);
+  EXPECT_FALSE(values.contains(MetricNamed("Deadlocks")));
 }
 
 }  // namespace

@@ -9,63 +9,8 @@
 
 namespace sixfold::control {
 
-/// The values are stored, so a new metric goes at the end.
-enum class Metric : uint8_t {
-  kCpuUtilization,
-  kFreeableMemory,
-  kDatabaseConnections,
-  kServerlessDatabaseCapacity,
-  kAcuUtilization,
-  kReplicaLag,
-  kReplicaLagMinimum,
-  kReplicaLagMaximum,
-  kEngineUptime,
-  kQueries,
-  kSelectThroughput,
-  kSelectLatency,
-  kInsertThroughput,
-  kInsertLatency,
-  kUpdateThroughput,
-  kUpdateLatency,
-  kDeleteThroughput,
-  kDeleteLatency,
-  kDmlThroughput,
-  kDmlLatency,
-  kDdlThroughput,
-  kDdlLatency,
-  kCommitThroughput,
-  kCommitLatency,
-  kActiveTransactions,
-  kBlockedTransactions,
-  kDeadlocks,
-  kRowLockTime,
-  kConnectionAttempts,
-  kLoginFailures,
-  kAbortedClients,
-  kNetworkReceiveThroughput,
-  kNetworkTransmitThroughput,
-  kVolumeBytesUsed,
-  kVolumeWriteIops,
-  kVolumeReadIops,
-  kTotalBackupStorageBilled,
-  kForwardingReplicaDmlThroughput,
-  kForwardingReplicaDmlLatency,
-  kForwardingReplicaSelectThroughput,
-  kForwardingReplicaSelectLatency,
-  kForwardingReplicaReadWaitThroughput,
-  kForwardingReplicaReadWaitLatency,
-  kForwardingWriterDmlThroughput,
-  kForwardingWriterDmlLatency,
-  kForwardingReplicaOpenSessions,
-  kForwardingWriterOpenSessions,
-  kGlobalReplicationLag,
-  kGlobalRpoLag,
-  kGlobalProgressLag,
-  kGlobalDataTransferBytes,
-  kGlobalReplicatedWriteIo,
-  kBinlogReplicaLag,
-};
-inline constexpr size_t kMetricCount = static_cast<size_t>(Metric::kBinlogReplicaLag) + 1;
+/// A position in kMetricDefinitions.
+enum class Metric : uint8_t {};
 
 struct MetricDefinition {
   std::string_view name;
@@ -74,8 +19,79 @@ struct MetricDefinition {
   bool is_amount = false;
 };
 
-const MetricDefinition& DefinitionOf(Metric metric);
-std::optional<Metric> FindMetric(std::string_view name);
+inline constexpr std::string_view kPerSecond = "Count/Second";
+inline constexpr std::string_view kMilliseconds = "Milliseconds";
+
+/// The positions are stored, so a new metric goes at the end.
+inline constexpr MetricDefinition kMetricDefinitions[] = {
+    {"CPUUtilization", "Percent"},
+    {"FreeableMemory", "Bytes"},
+    {"DatabaseConnections", "Count"},
+    {"ServerlessDatabaseCapacity", "Count"},
+    {"ACUUtilization", "Percent"},
+    {"AuroraReplicaLag", kMilliseconds},
+    {"AuroraReplicaLagMinimum", kMilliseconds},
+    {"AuroraReplicaLagMaximum", kMilliseconds},
+    {"EngineUptime", "Seconds"},
+    {"Queries", kPerSecond},
+    {"SelectThroughput", kPerSecond},
+    {"SelectLatency", kMilliseconds},
+    {"InsertThroughput", kPerSecond},
+    {"InsertLatency", kMilliseconds},
+    {"UpdateThroughput", kPerSecond},
+    {"UpdateLatency", kMilliseconds},
+    {"DeleteThroughput", kPerSecond},
+    {"DeleteLatency", kMilliseconds},
+    {"DMLThroughput", kPerSecond},
+    {"DMLLatency", kMilliseconds},
+    {"DDLThroughput", kPerSecond},
+    {"DDLLatency", kMilliseconds},
+    {"CommitThroughput", kPerSecond},
+    {"CommitLatency", kMilliseconds},
+    {"ActiveTransactions", "Count"},
+    {"BlockedTransactions", "Count"},
+    {"Deadlocks", kPerSecond},
+    {"RowLockTime", kMilliseconds, /*is_amount=*/true},
+    {"ConnectionAttempts", "Count", /*is_amount=*/true},
+    {"LoginFailures", kPerSecond},
+    {"AbortedClients", "Count", /*is_amount=*/true},
+    {"NetworkReceiveThroughput", "Bytes/Second"},
+    {"NetworkTransmitThroughput", "Bytes/Second"},
+    {"VolumeBytesUsed", "Bytes"},
+    {"VolumeWriteIOPs", "Count", /*is_amount=*/true},
+    {"VolumeReadIOPs", "Count", /*is_amount=*/true},
+    {"TotalBackupStorageBilled", "Bytes"},
+    {"ForwardingReplicaDMLThroughput", kPerSecond},
+    {"ForwardingReplicaDMLLatency", kMilliseconds},
+    {"ForwardingReplicaSelectThroughput", kPerSecond},
+    {"ForwardingReplicaSelectLatency", kMilliseconds},
+    {"ForwardingReplicaReadWaitThroughput", kPerSecond},
+    {"ForwardingReplicaReadWaitLatency", kMilliseconds},
+    {"ForwardingWriterDMLThroughput", kPerSecond},
+    {"ForwardingWriterDMLLatency", kMilliseconds},
+    {"ForwardingReplicaOpenSessions", "Count"},
+    {"ForwardingWriterOpenSessions", "Count"},
+    {"AuroraGlobalDBReplicationLag", kMilliseconds},
+    {"AuroraGlobalDBRPOLag", kMilliseconds},
+    {"AuroraGlobalDBProgressLag", kMilliseconds},
+    {"AuroraGlobalDBDataTransferBytes", "Bytes", /*is_amount=*/true},
+    {"AuroraGlobalDBReplicatedWriteIO", "Count", /*is_amount=*/true},
+    {"AuroraBinlogReplicaLag", "Seconds"},
+};
+inline constexpr size_t kMetricCount = std::size(kMetricDefinitions);
+
+constexpr const MetricDefinition& DefinitionOf(Metric metric) {
+  return kMetricDefinitions[static_cast<size_t>(metric)];
+}
+
+constexpr std::optional<Metric> FindMetric(std::string_view name) {
+  for (size_t i = 0; i < kMetricCount; ++i)
+    if (kMetricDefinitions[i].name == name) return static_cast<Metric>(i);
+  return std::nullopt;
+}
+
+/// Returns the metric with this name. An unknown name does not compile.
+consteval Metric MetricNamed(std::string_view name) { return FindMetric(name).value(); }
 
 /// Holds one measurement.
 struct MetricSample {

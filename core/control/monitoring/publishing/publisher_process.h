@@ -25,7 +25,7 @@ struct ChannelReport : ChannelStatus {
   std::string backlog_unit;
 };
 JSON_STRUCT(ChannelReport) {
-  json.object = ChannelStatus(value);
+  JSON_BASE(ChannelStatus);
   JSON_REQUIRED(destination, backlog_unit);
 }
 
