@@ -88,12 +88,15 @@ Status ClusterControl::OpenParts(const std::string& text) {
     RETURN_IF_ERROR(SecureDataDirectory(config_));
     ASSIGN_OR_RETURN(data_dir_, DataDirectory::Open(config_, clock_.MonotonicMillis()));
   }
-  ASSIGN_OR_RETURN(feature_level_, OpenFeatureLevel(config_));
+  // Only the first cluster opens before the event loop runs, and so may wait for its mounts.
+  const StatusOr<bool> has_copies =
+      options_.runtime ? options_.runtime->has_copies : PrepareMounts(config_);
+  ASSIGN_OR_RETURN(feature_level_, OpenFeatureLevel(config_, has_copies.value_or(true)));
   ASSIGN_OR_RETURN(recorded_, ClaimProcesses(config_, data_dir_->state()));
   RETURN_IF_ERROR(EndOrphanedProcesses(data_dir_->state(), &recorded_));
   if (!ResumeAppliedConfig()) RETURN_IF_ERROR(UpdateTextFile(config_.AppliedConfigFile(), text));
   RETURN_IF_ERROR(PublishTrustedHosts(config_, context_.specs.store()));
-  RETURN_IF_ERROR(CheckStorageDirectories());
+  if (!AnyProcessAlive(recorded_)) RETURN_IF_ERROR(has_copies.status());
   if (!AnyProcessAlive(recorded_)) RETURN_IF_ERROR(Gateway::Check(config_.region));
   RETURN_IF_ERROR(OpenSockets());
   RETURN_IF_ERROR(JoinCluster());
@@ -110,7 +113,7 @@ Status ClusterControl::OpenParts(const std::string& text) {
                                      }));
   storage_ = std::make_unique<StorageDaemons>(loop_, clock_, config_, *peers_);
   CreateSupervisor();
-  ASSIGN_OR_RETURN(monitoring_, Monitoring::Open(loop_, clock_, config_, *supervisor_));
+  ASSIGN_OR_RETURN(monitoring_, Monitoring::Open(loop_, config_, *supervisor_));
   supervisor_->StopUnconfiguredProcesses(recorded_);
   return RecordDataFormat(config_, feature_level_);
 }
@@ -150,16 +153,6 @@ bool ClusterControl::ResumeAppliedConfig() {
   cluster->console = config_.console;
   config_ = *std::move(cluster);
   return true;
-}
-
-Status ClusterControl::CheckStorageDirectories() const {
-  RETURN_IF_ERROR(SecureCopyDirectories(config_));
-  if (Status mounts = CheckMounts(config_); !mounts.ok()) {
-    // A running cluster continues without one of its disks, but a stopped one does not start.
-    if (!AnyProcessAlive(recorded_)) return mounts;
-    log::Error("{}", MessageOf(mounts));
-  }
-  return AnyProcessAlive(recorded_) ? OkStatus() : CheckCopiesAreFree(config_);
 }
 
 Status ClusterControl::OpenSockets() {
@@ -231,8 +224,8 @@ void ClusterControl::CreateControllers(RuntimeClusters& clusters) {
   backtracks_ = std::make_unique<Backtracks>(Backtracks::Dependencies{
       loop_, clock_, config_, supervisor_->instances(), failover_->election(), *operations_});
   reconfigurer_ = std::make_unique<Reconfigurer>(
-      Reconfigurer::Dependencies{clock_, config_, data_dir_->state(), *sockets_, *supervisor_,
-                                 *failover_, context_.resources, context_.events});
+      Reconfigurer::Dependencies{loop_, clock_, config_, data_dir_->state(), *sockets_,
+                                 *supervisor_, *failover_, context_.resources, context_.events});
   const auto before_change = [this, &clusters] {
     poll_.Hurry();
     clusters.ShareMovingSockets();
@@ -508,7 +501,8 @@ void ClusterControl::Stop(std::function<void()> done) {
   editor_->Stop();
   // The publisher stops last, so that it can send the final entries of the logs.
   supervisor_->Stop([this, done = std::move(done)] {
-    supervisor_->processes().Stop({ProcessKind::kPublisher}, done);
+    supervisor_->processes().Stop({ProcessKind::kPublisher},
+                                  [this, done] { encryption_->Stop(done); });
   });
 }
 

@@ -119,7 +119,6 @@ class ClusterControl final : public ManagedCluster {
   /// Continues with the configuration that was last applied, if processes that use it are still
   /// running. Returns true if it did.
   bool ResumeAppliedConfig();
-  Status CheckStorageDirectories() const;
   Status OpenSockets();
   Status JoinCluster();
   void CreateSupervisor();

@@ -1,5 +1,7 @@
 #include "core/control/rds_api_process.h"
 
+#include <sys/socket.h>
+
 #include "core/base/log.h"
 #include "core/cluster/topology/listeners.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"
@@ -16,7 +18,8 @@ Status RdsApiProcess::Open(const ClusterConfig& owner) {
 Status RdsApiProcess::Listen(const std::optional<RdsApiConfig>& wanted) {
   const bool same_address = settings_ && wanted && settings_->listen == wanted->listen;
   UniqueFd socket = std::move(socket_);
-  if (!same_address) socket.Reset();
+  // This frees the address, although the previous process may still hold the socket.
+  if (!same_address && socket.valid()) ::shutdown(socket.get(), SHUT_RDWR);
   settings_.reset();
   url_.clear();
   if (!wanted) return OkStatus();
@@ -47,7 +50,7 @@ void RdsApiProcess::Apply(const Config& file, ChangeSummary* summary) {
   if (settings_ && file.rds_api) settings_->credentials = file.rds_api->credentials;
   if (file.rds_api == settings_) return;
   child_->SetWanted(false);
-  if (child_->running()) KillAndWait(child_->identity());  // It holds the old socket.
+  child_->Kill();
   if (const Status listening = Listen(file.rds_api); !listening.ok()) {
     summary->warnings.push_back(
         fmt::format("the RDS API is not available: {}. Correct rds_api and apply the file again",

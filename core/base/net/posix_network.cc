@@ -1,5 +1,6 @@
 #include "core/base/net/posix_network.h"
 
+#include <arpa/inet.h>
 #include <sys/socket.h>
 
 #include "core/base/check.h"
@@ -8,6 +9,7 @@
 #include "core/base/net/socket_address.h"
 #include "core/base/net/tls_handshake.h"
 #include "core/base/net/tls_identity.h"
+#include "core/base/runtime/blocking_calls.h"
 #include "core/base/unique_fd.h"
 
 namespace sixfold {
@@ -17,6 +19,15 @@ namespace {
 constexpr size_t kMaxHandshakes = 256;  // Concurrent TLS handshakes on one listener.
 constexpr uint64_t kConnectTimeoutUs = 2'000'000;
 constexpr uint64_t kRefusalLogIntervalMs = 1'000;
+
+/// Returns true if the address has a host name, whose resolution may wait for a DNS server.
+bool NeedsResolution(const std::string& text) {
+  if (text.starts_with("unix:") || text.find('[') != text.npos) return false;
+  const std::string without_port = text.substr(0, text.rfind(':'));
+  const std::string host = without_port.substr(without_port.find_last_of(":@") + 1);
+  in_addr address;
+  return inet_pton(AF_INET, host.c_str(), &address) != 1;
+}
 
 class PosixListener final : public Listener {
  public:
@@ -95,7 +106,19 @@ class PosixNetwork::Attempt {
 
   Attempt(PosixNetwork& network, std::string text, Finished finished)
       : network_(network), text_(std::move(text)), finished_(std::move(finished)) {
-    if (const Status begun = Begin(); !begun.ok()) {
+    if (NeedsResolution(text_)) {
+      // The resolver has its own timeout. A shorter one would let retries accumulate threads.
+      resolver_.Run("the resolution of " + text_, BlockingCalls::kNoTimeout,
+                    std::bind_front(ParseSocketAddress, text_),
+                    std::bind_front(&Attempt::Resolved, this));
+    } else {
+      Resolved(ParseSocketAddress(text_));
+    }
+  }
+
+ private:
+  void Resolved(StatusOr<SocketAddress> address) {
+    if (const Status begun = address.ok() ? Begin(*address) : address.status(); !begun.ok()) {
       watch_ = network_.loop_.After(0, [this, begun] { Finish(begun); });
       return;
     }
@@ -107,9 +130,7 @@ class PosixNetwork::Attempt {
     });
   }
 
- private:
-  Status Begin() {
-    ASSIGN_OR_RETURN(SocketAddress address, ParseSocketAddress(text_));
+  Status Begin(SocketAddress& address) {
     if (address.tls && network_.tls_ == nullptr)
       return FailedPrecondition("cannot connect to {}: no TLS certificate is configured", text_);
     if (address.tls && address.peer.empty())
@@ -150,6 +171,7 @@ class PosixNetwork::Attempt {
   PosixNetwork& network_;
   const std::string text_;
   Finished finished_;
+  BlockingCalls resolver_{network_.loop_};
   UniqueFd fd_;
   bool tls_ = false;
   std::string peer_;

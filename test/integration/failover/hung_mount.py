@@ -7,6 +7,7 @@ import os
 import pathlib
 
 from lib.cluster import eventually
+from lib.encrypted_cluster import ClusterOnDisk
 from lib.encrypted_disk import EncryptedDisk, run_system_command
 from lib.runtime_clusters import ClusterApi
 from lib.skips import MachineLimit
@@ -80,6 +81,44 @@ class HungMount(IntegrationTest):
                 self.assertIn("the check of the mounts did not finish", str(reply.result()))
             self.assertEqual(self.states_of(old), ["deleting"])
         eventually(lambda: not self.states_of(old), 60, "the removal of the cluster")
+
+    def test_a_failover_while_a_start_and_new_mounts_wait_for_the_mount(self):
+        api = ClusterApi(self.server)
+        old = api.create("old")
+        api.run("POST", f"/v1/clusters/{old}/stop")
+        new = str(self.disk.path / "clusters/new")
+        self.server.rewrite(lambda cluster: cluster["azs"][0]["mounts"].append(new))
+        requests = [("POST", "/v1/disks", {"az": "az-a", "path": new}), ("POST", "/v1/apply", {}),
+                    ("POST", "/v1/nodes", {"name": "second", "az": "az-a", "mounts": [new]})]
+        with concurrent.futures.ThreadPoolExecutor(len(requests)) as pool, self.unanswered(self.disk.path / "clusters"):
+            api.call("POST", f"/v1/clusters/{old}/start")
+            replies = [pool.submit(api.request, *request) for request in requests]
+            eventually(lambda: self.hung_threads() > len(requests), 30, "the requests to reach the mount")
+            self.server.kill(self.server.writer())
+            eventually(lambda: self.server.query("CREATE DATABASE IF NOT EXISTS d") == (), 20, "a commit on the new writer")
+            for reply in replies:
+                self.assertIn("the check of the mounts did not finish", str(reply.result()))
+        eventually(lambda: self.states_of(old) == ["available"], 60, "the start of the cluster")
+
+    def test_sixfoldd_restarts_and_adopts_its_clusters(self):
+        self.check_restart(self.server, self.disk.path)
+
+    @slow
+    def test_sixfoldd_restarts_and_adopts_encrypted_clusters(self):
+        self.server.stop()
+        with EncryptedDisk() as disk, ClusterOnDisk(self.build, disk) as server:
+            self.check_restart(server, disk.path / "az-c/disk2")
+
+    def check_restart(self, server, mount):
+        api = ClusterApi(server)
+        other, writer = api.create("other"), server.writer()
+        server.allow_error("az-c|not connected|connection abort")
+        with self.unanswered(mount):
+            server.kill_daemon()
+            server.start_daemon()
+            eventually(lambda: api.call("GET", "/v1/status", at=other), 30, "the adoption of the other cluster")
+            eventually(lambda: server.kill(writer), 20, "the adoption of the writer")
+            eventually(lambda: server.query("CREATE DATABASE IF NOT EXISTS d") == (), 30, "a commit on the new writer")
 
     @slow
     def test_the_creation_fails_and_is_undone_when_the_disk_returns(self):

@@ -131,10 +131,14 @@ void SendStorageCommand(Exchange& call) {
   if (const auto az = call.service.FindAz(call.name); !az.ok())
     return SendError(call.reply, az.status());
   const std::string command = call.body.value("cmd", "");
-  // The command may refer to a disk that was mounted a moment ago.
-  if (call.features.encryption != nullptr) call.features.encryption->UnlockDisks();
-  if (command != "detach" || HasFlag(call, "force"))
-    return call.service.SendStorageCommand(call.name, Serialize(call.body), DocumentReply(call));
+  if (command != "detach" || HasFlag(call, "force")) {
+    // The command may refer to a disk that was mounted a moment ago, or to one that hangs.
+    return call.features.encryption->UnlockDisks([&service = call.service, az = call.name,
+                                                  body = Serialize(call.body),
+                                                  done = DocumentReply(call)](const Status&) {
+      service.SendStorageCommand(az, body, done);
+    });
+  }
   const OrderedJson& copy = call.body["copy"];
   if (!copy.is_number_unsigned())
     return SendError(call.reply, 400, R"("copy" must be the numeric id of a copy)");
@@ -158,8 +162,8 @@ void ListDisks(Exchange& call) {
 }
 
 void AddDisk(Exchange& call) {
-  OperationReply(call)(
-      call.features.disks->Add(call.body.value("az", ""), call.body.value("path", "")));
+  call.features.disks->Add(call.body.value("az", ""), call.body.value("path", ""),
+                           OperationReply(call));
 }
 
 void RemoveDisk(Exchange& call) {
@@ -174,7 +178,7 @@ void AddStorageNode(Exchange& call) {
     if (call.body.value(port, uint64_t{0}) > UINT16_MAX)
       return SendError(call.reply, InvalidArgument("{} must be at most {}", port, UINT16_MAX));
   }
-  OperationReply(call)(call.features.nodes->Add(call.body.get<StorageNodeConfig>()));
+  call.features.nodes->Add(call.body.get<StorageNodeConfig>(), OperationReply(call));
 }
 
 void RemoveStorageNode(Exchange& call) {

@@ -18,8 +18,7 @@
 #include <vector>
 
 #include "core/base/json_struct.h"
-#include "core/base/runtime/worker_thread.h"
-#include "core/control/host/supervisor/lifetime.h"
+#include "core/base/runtime/blocking_calls.h"
 #include "core/control/store/operations/backup_jobs.h"
 
 namespace sixfold::control {
@@ -74,9 +73,7 @@ class ExportTask final : public OperationTask {
   bool cancelled_ = false;
   bool finishing_ = false;  // True once the export is being discarded or cleaned up.
   Status failure_;          // The reason why the export is being discarded.
-  /// Expires with the task, which the callback of `cleaner_` can outlive.
-  Lifetime lifetime_;
-  WorkerThread cleaner_;  // Removing large files would block the event loop.
+  BlockingCalls cleaner_;   // Removing large files would block the event loop.
 };
 
 }  // namespace sixfold::control

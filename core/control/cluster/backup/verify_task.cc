@@ -1,10 +1,8 @@
 #include "core/control/cluster/backup/verify_task.h"
 
-#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
-#include "core/base/log.h"
 
 namespace sixfold::control {
 
@@ -51,13 +49,8 @@ void VerifyTask::Record(const StatusOr<std::string>& result) {
 
 void VerifyTask::CleanUpAndFinish(const StatusOr<std::string>& result) {
   finishing_ = true;
-  cleaner_.Run(
-      [directory = scratch_dir_] {
-        std::error_code error;
-        std::filesystem::remove_all(directory, error);
-        if (error) log::Warning("cannot remove {}: {}", directory, error.message());
-      },
-      lifetime_.Guard([this, result] { context_.Finish(result); }));
+  RemoveScratchDirectory(cleaner_, scratch_dir_,
+                         [this, result](const Status&) { context_.Finish(result); });
 }
 
 }  // namespace sixfold::control

@@ -8,9 +8,8 @@
 #include <memory>
 #include <string>
 
-#include "core/base/runtime/worker_thread.h"
+#include "core/base/runtime/blocking_calls.h"
 #include "core/control/cluster/backup/backup_monitor.h"
-#include "core/control/host/supervisor/lifetime.h"
 #include "core/control/store/operations/backup_jobs.h"
 
 namespace sixfold::control {
@@ -36,9 +35,7 @@ class VerifyTask final : public OperationTask {
   const std::string scratch_dir_;
   std::unique_ptr<Job> job_;
   bool finishing_ = false;
-  /// Expires with the task, which the callback of `cleaner_` can outlive.
-  Lifetime lifetime_;
-  WorkerThread cleaner_;  // Removing large files would block the event loop.
+  BlockingCalls cleaner_;  // Removing large files would block the event loop.
 };
 
 }  // namespace sixfold::control

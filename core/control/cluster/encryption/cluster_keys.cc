@@ -4,11 +4,13 @@
 #include <utility>
 
 #include "core/aws/encryption/directory_locking.h"
+#include "core/base/clock.h"
 #include "core/base/disk/fscrypt.h"
 #include "core/base/disk/text_file.h"
 #include "core/base/json_struct.h"
 #include "core/base/log.h"
 #include "core/control/cluster/encryption/memory_exposure.h"
+#include "core/control/store/state/preflight.h"
 
 namespace sixfold {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(EncryptionConfig, key_file, kms_key, vault_key, vault_address,
@@ -18,6 +20,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(EncryptionConfig, key_file, kms_key, vault_ke
 namespace sixfold::control {
 namespace {
 
+constexpr uint64_t kUnlockTimeoutMs = 60'000;
 constexpr uint64_t kUnwrapRetryUs = 2'000'000;
 
 std::string MasterKeyRecordFile(const ClusterConfig& cluster) {
@@ -44,6 +47,32 @@ StatusOr<ClusterKeys::Entry> KeyOrFallback(ClusterConfig cluster,
   return ClusterKeys::Entry{cluster, *in_kernel};
 }
 
+Status UnlockWithKey(const ClusterKeys::Entry& entry) {
+  ASSIGN_OR_RETURN(const auto report, encryption::UnlockDirectories(entry.cluster, entry.key));
+  RETURN_IF_ERROR(RecordMasterKey(entry.cluster));
+  // A disk that has failed takes out only its own copy, but a misconfigured one prevents the start.
+  return absl::IsFailedPrecondition(report.disk_problem) ? report.disk_problem : OkStatus();
+}
+
+StatusOr<encryption::DataKey> UseSharedKey(const ClusterConfig& cluster,
+                                           const encryption::DataKey& shared) {
+  // The cluster's own master key protects its backup, so it must be usable too.
+  const encryption::DataKey probe{encryption::GenerateDataKey(), shared.id};
+  RETURN_IF_ERROR(encryption::WrapDataKey(cluster, probe).status());
+  return shared;
+}
+
+/// Unlocks a cluster with the `shared` key or else with its own, which is `initial` if it is new.
+Status LoadAndUnlock(const ClusterConfig& cluster, const StatusOr<std::string>& initial,
+                     const std::optional<encryption::DataKey>& shared, ClusterKeys::Entry& entry) {
+  if (!cluster.encryption.enabled()) return encryption::CheckNotEncrypted(cluster);
+  ASSIGN_OR_RETURN(
+      entry, KeyOrFallback(cluster, shared ? UseSharedKey(cluster, *shared)
+                                           : encryption::LoadOrCreateDataKey(cluster, initial)));
+  if (shared && shared->id == entry.key.id) entry.key.bytes = shared->bytes;
+  return UnlockWithKey(entry);
+}
+
 }  // namespace
 
 Status RecordMasterKey(const ClusterConfig& cluster) {
@@ -52,6 +81,11 @@ Status RecordMasterKey(const ClusterConfig& cluster) {
 
 ClusterKeys::~ClusterKeys() {
   worker_.reset();
+  for (const auto& [volume, attempt] : attempts_) {
+    if (attempt.entry == nullptr) continue;
+    attempt.call.Wait();
+    Install(*attempt.entry);
+  }
   if (!lock_) return;
   for (const auto& [id, entry] : entries_) {
     if (entry.deleted || !entry.key.stored ||
@@ -71,21 +105,18 @@ ClusterKeys::~ClusterKeys() {
 }
 
 Status ClusterKeys::UnlockOwner(const ClusterConfig& owner) {
-  if (!owner.encryption.enabled())
-    return WithContext(encryption::CheckNotEncrypted(owner), "cluster " + owner.id);
-  DisableCoreDumps();
-  const auto entry =
-      KeyOrFallback(owner, encryption::LoadOrCreateDataKey(owner, encryption::GenerateDataKey()));
-  RETURN_IF_ERROR(Install(owner.id, entry));
-  owner_key_ = encryption::DataKey{entry->key.bytes, entry->key.id};
+  (attempts_[""] = StartAttempt(owner, "")).call.Wait();
+  RETURN_IF_ERROR(PollUnlock(owner, "", "").status());
+  if (const Entry* const entry = Find(owner)) owner_key_ = {entry->key.bytes, entry->key.id};
   return OkStatus();
 }
 
 Status ClusterKeys::UnlockAllMounts(ClusterConfig owner) {
   const Entry* const entry = Find(owner);
-  if (entry == nullptr) return OkStatus();
+  if (entry == nullptr || HasListeningProcess(owner)) return OkStatus();
   owner.encryption = entry->cluster.encryption;
-  return Install(owner.id, Entry{owner, entry->key});
+  Install({owner, entry->key});
+  return WithContext(UnlockWithKey(*entry), "cluster " + owner.id);
 }
 
 StatusOr<bool> ClusterKeys::PollUnlock(const ClusterConfig& cluster, const std::string& volume,
@@ -95,31 +126,35 @@ StatusOr<bool> ClusterKeys::PollUnlock(const ClusterConfig& cluster, const std::
       return FailedPrecondition(
           "cluster {} belongs to an encrypted cluster, so it needs the section `encryption`",
           cluster.id);
-    RETURN_IF_ERROR(WithContext(encryption::CheckNotEncrypted(cluster), "cluster " + cluster.id));
     // A deleted cluster with this ID may have left its key, which a clone must not inherit.
     if (const auto stale = entries_.find(cluster.id); stale != entries_.end())
       stale->second.deleted = true;
-    return true;
   }
-  std::shared_ptr<Attempt>& attempt = attempts_[volume];
-  if (attempt == nullptr) attempt = StartAttempt(cluster, cloned_from);
-  if (!attempt->has_value()) return false;
-  const StatusOr<Entry> entry = std::move(**attempt);
+  Attempt& attempt = attempts_[volume];
+  if (!attempt.call.active()) attempt = StartAttempt(cluster, cloned_from);
+  const StatusOr<bool> unlocked = attempt.call.Poll();
+  if (attempt.call.active()) {
+    if (SystemClock().MonotonicMillis() - attempt.started_ms < kUnlockTimeoutMs) return false;
+    return DeadlineExceeded("a mount or the key service has not responded for {} s",
+                            kUnlockTimeoutMs / 1000);
+  }
+  if (attempt.entry != nullptr) Install(*attempt.entry);
   attempts_.erase(volume);
-  RETURN_IF_ERROR(Install(cluster.id, entry));
+  RETURN_IF_ERROR(WithContext(unlocked.status(), "cluster " + cluster.id));
   return true;
 }
 
 bool ClusterKeys::PollUnlockIfLocked(const ClusterConfig& cluster, const std::string& volume) {
   if (!attempts_.contains(volume) && !fscrypt::IsLocked(cluster.RunDir())) return true;
   const StatusOr<bool> unlocked = PollUnlock(cluster, volume, "");
+  if (attempts_.contains(volume)) return false;
   if (!unlocked.ok()) log::Warning("{}", MessageOf(unlocked.status()));
-  return unlocked.value_or(true);
+  return true;
 }
 
-std::shared_ptr<ClusterKeys::Attempt> ClusterKeys::StartAttempt(const ClusterConfig& cluster,
-                                                                const std::string& cloned_from) {
-  DisableCoreDumps();
+ClusterKeys::Attempt ClusterKeys::StartAttempt(const ClusterConfig& cluster,
+                                               const std::string& cloned_from) {
+  if (cluster.encryption.enabled()) DisableCoreDumps();
   StatusOr<std::string> initial = encryption::GenerateDataKey();
   if (const auto source = entries_.find(cloned_from);
       source != entries_.end() && !source->second.deleted && !source->second.key.bytes.empty()) {
@@ -130,20 +165,23 @@ std::shared_ptr<ClusterKeys::Attempt> ClusterKeys::StartAttempt(const ClusterCon
         "encrypted and running. Use `sixfoldctl restore` instead",
         cloned_from);
   }
-  const auto load = [cluster, initial, shared = owner_key_]() -> StatusOr<encryption::DataKey> {
-    if (!shared) return encryption::LoadOrCreateDataKey(cluster, initial);
-    // The cluster's own master key protects its backup, so it must be usable too.
-    const encryption::DataKey probe{encryption::GenerateDataKey(), shared->id};
-    RETURN_IF_ERROR(encryption::WrapDataKey(cluster, probe).status());
-    return *shared;
-  };
-  auto attempt = std::make_shared<Attempt>(), result = std::make_shared<Attempt>();
-  Worker().Run([cluster, load, result] { *result = KeyOrFallback(cluster, load()); },
-               [attempt, result] { *attempt = *result; });
+  const auto entry = std::make_shared<Entry>();
+  Attempt attempt{.entry = cluster.encryption.enabled() ? entry : nullptr,
+                  .started_ms = SystemClock().MonotonicMillis()};
+  attempt.call.Start([cluster, initial, entry, shared = owner_key_] {
+    // A running cluster must be adopted even if a mount hangs. EncryptionService visits them later.
+    ClusterConfig without_mounts = cluster;
+    without_mounts.azs.clear();
+    without_mounts.settings.archive_dir.clear();
+    if (HasListeningProcess(cluster) &&
+        LoadAndUnlock(without_mounts, NotFound("data_dir has no key"), shared, *entry).ok())
+      return OkStatus();
+    return LoadAndUnlock(cluster, initial, shared, *entry);
+  });
   return attempt;
 }
 
-BackgroundWorker& ClusterKeys::Worker() {
+BackgroundWorker& ClusterKeys::ProbeWorker() {
   if (worker_ == nullptr) worker_ = std::make_unique<WorkerThread>(loop_);
   return *worker_;
 }
@@ -157,24 +195,17 @@ void ClusterKeys::UnwrapLater(const std::string& id) {
       if (entry.key.id == (*key)->id) entry.key.bytes = (*key)->bytes;
   };
   retries_[id] = loop_.After(kUnwrapRetryUs, [=, this] {
-    Worker().Run(
+    ProbeWorker().Run(
         [key, cluster = entries_.at(id).cluster] { *key = encryption::LoadDataKey(cluster); },
         finish);
   });
 }
 
-Status ClusterKeys::Install(const std::string& id, const StatusOr<Entry>& entry) {
-  const std::string context = "cluster " + id;
-  RETURN_IF_ERROR(WithContext(entry.status(), context));
-  encryption::DataKey& key = (entries_[id] = *entry).key;
+void ClusterKeys::Install(const Entry& entry) {
+  if (entry.key.id.empty()) return;
+  encryption::DataKey& key = (entries_[entry.cluster.id] = entry).key;
   if (key.bytes.empty() && owner_key_ && owner_key_->id == key.id) key.bytes = owner_key_->bytes;
-  if (key.bytes.empty() && key.stored) UnwrapLater(id);
-  const auto report = encryption::UnlockDirectories(entry->cluster, key);
-  RETURN_IF_ERROR(WithContext(report.status(), context));
-  RETURN_IF_ERROR(WithContext(RecordMasterKey(entry->cluster), context));
-  // A disk that has failed takes out only its own copy, but a misconfigured one prevents the start.
-  if (!absl::IsFailedPrecondition(report->disk_problem)) return OkStatus();
-  return WithContext(report->disk_problem, context);
+  if (key.bytes.empty() && key.stored) UnwrapLater(entry.cluster.id);
 }
 
 std::function<Status()> ClusterKeys::DirectoryProtection(const ClusterConfig& cluster) {
@@ -192,11 +223,6 @@ Status ClusterKeys::CheckUnlocked(const ClusterConfig& cluster) {
   if (has_key == cluster.encryption.enabled()) return OkStatus();
   return FailedPrecondition("cluster {}: the section `encryption` cannot be added or removed",
                             cluster.id);
-}
-
-BackgroundWorker& ClusterKeys::ProbeWorker() {
-  if (probe_worker_ == nullptr) probe_worker_ = std::make_unique<WorkerThread>(loop_);
-  return *probe_worker_;
 }
 
 ClusterKeys::Entry* ClusterKeys::Find(const ClusterConfig& cluster) {

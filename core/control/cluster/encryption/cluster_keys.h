@@ -9,7 +9,8 @@
 // 4. While the key service is unavailable, the keys stay in the kernel, and sixfoldd can start
 //    with them. It unwraps them again when the service returns.
 //
-// All methods run on the event loop's thread. Only UnlockOwner() waits for a key service.
+// All methods run on the event loop's thread. Only UnlockOwner(), UnlockAllMounts() and the
+// destructor wait for a key service or a mount.
 #pragma once
 
 #include <map>
@@ -18,6 +19,7 @@
 #include <string>
 
 #include "core/aws/encryption/data_key.h"
+#include "core/base/runtime/blocking_call.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/runtime/worker_thread.h"
 
@@ -45,9 +47,9 @@ class ClusterKeys {
   Status UnlockOwner(const ClusterConfig& owner);
   /// Unlocks the mounts that the owner's spec has in addition to those in its file.
   Status UnlockAllMounts(ClusterConfig owner);
-  /// Does the same as UnlockOwner() for a run-time cluster. Returns false while the key service is
-  /// being asked; the call after a result asks it again. `cloned_from` is empty unless a clone is
-  /// being created.
+  /// Does the same as UnlockOwner() for a run-time cluster. Returns false while another
+  /// thread does that; the call after a result starts again. `cloned_from` is empty unless a clone
+  /// is being created.
   StatusOr<bool> PollUnlock(const ClusterConfig& cluster, const std::string& volume,
                             const std::string& cloned_from);
   /// Unlocks a run-time cluster that does not run, if necessary, and logs a failure. Returns true
@@ -67,23 +69,26 @@ class ClusterKeys {
   BackgroundWorker& ProbeWorker();
 
  private:
-  using Attempt = std::optional<StatusOr<Entry>>;  // It is empty while it runs.
+  struct Attempt {
+    BlockingCall call;
+    /// Null without encryption. `call` sets the key before it gives that to the kernel.
+    std::shared_ptr<Entry> entry;
+    uint64_t started_ms = 0;
+  };
 
-  std::shared_ptr<Attempt> StartAttempt(const ClusterConfig& cluster,
-                                        const std::string& cloned_from);
-  Status Install(const std::string& id, const StatusOr<Entry>& entry);
+  Attempt StartAttempt(const ClusterConfig& cluster, const std::string& cloned_from);
+  /// Keeps the key of `entry`, if it has one.
+  void Install(const Entry& entry);
   /// Asks the key service, until it answers, for a key that only the kernel has.
   void UnwrapLater(const std::string& id);
-  BackgroundWorker& Worker();
 
   EventLoop& loop_;
-  std::optional<encryption::DataKey> owner_key_;              // It has no stored form.
-  std::map<std::string, Entry> entries_;                      // By cluster ID.
-  std::map<std::string, std::shared_ptr<Attempt>> attempts_;  // By volume.
-  std::map<std::string, EventLoop::Watch> retries_;           // By cluster ID.
+  std::optional<encryption::DataKey> owner_key_;     // It has no stored form.
+  std::map<std::string, Entry> entries_;             // By cluster ID.
+  std::map<std::string, Attempt> attempts_;          // By volume.
+  std::map<std::string, EventLoop::Watch> retries_;  // By cluster ID.
   bool lock_ = false;
-  std::unique_ptr<WorkerThread> worker_;        // It is started on demand.
-  std::unique_ptr<WorkerThread> probe_worker_;  // It is started on demand.
+  std::unique_ptr<WorkerThread> worker_;  // It is started on demand.
 };
 
 }  // namespace sixfold::control

@@ -19,6 +19,7 @@ namespace {
 
 constexpr uint64_t kDirectoryCheckUs = 2'000'000;
 constexpr uint64_t kAbandonedRotationUs = 16'000'000;  // A write to the store has ended by then.
+constexpr uint64_t kUnlockDisksTimeoutMs = 2'000;
 constexpr uint64_t kRewrapBackupTimeoutMs = 120'000;
 
 nlohmann::json MasterKeyJson(const EncryptionConfig& config) {
@@ -50,11 +51,12 @@ EncryptionService::EncryptionService(const Dependencies& dependencies)
       applied_(config_.encryption) {
   if (entry_ == nullptr) return;
   worker_ = std::make_unique<WorkerThread>(dependencies.loop);
-  dependencies.reconfigurer.set_encryption_hooks(
-      {std::bind_front(&EncryptionService::CheckNewDirectories, this),
-       [this](const ClusterConfig& wanted, const StatusCallback& done) {
-         wanted.encryption == entry_->cluster.encryption ? done(OkStatus()) : Rewrap(wanted, done);
-       }});
+  dependencies.reconfigurer.AddDirectoryCheck(
+      std::bind_front(&EncryptionService::CheckOfNewDirectories, this));
+  dependencies.reconfigurer.set_change_master_key(
+      [this](const ClusterConfig& wanted, const StatusCallback& done) {
+        wanted.encryption == entry_->cluster.encryption ? done(OkStatus()) : Rewrap(wanted, done);
+      });
   dependencies.reconfigurer.AddFileObserver(
       [this](const Config&, ChangeSummary* summary) { OnApplied(summary); });
   for (const std::string& area : UnencryptedSwapAreas()) {
@@ -114,20 +116,30 @@ void EncryptionService::Rotate(const RotationCallback& done) {
   });
 }
 
-void EncryptionService::UnlockDisks() {
-  if (entry_ == nullptr) return;
-  // The storage daemon reports a disk that remains locked.
-  for (const std::string& mount : encryption::LocalMounts(config_))
-    encryption::UnlockFileSystem(mount, entry_->key).IgnoreError();
+void EncryptionService::UnlockDisks(const StatusCallback& done) {
+  if (entry_ == nullptr) return done(OkStatus());
+  const auto unlock = [mounts = encryption::LocalMounts(config_), key = entry_->key] {
+    // The storage daemon reports a disk that remains locked.
+    for (const std::string& mount : mounts) encryption::UnlockFileSystem(mount, key).IgnoreError();
+    return OkStatus();
+  };
+  unlocks_.Run("the unlocking of the disks", kUnlockDisksTimeoutMs, unlock, done);
 }
 
-Status EncryptionService::CheckNewDirectories(const ClusterConfig& wanted) const {
-  const std::vector<std::string> known = encryption::ConfiguredDirectories(config_);
-  for (const std::string& directory : encryption::ConfiguredDirectories(wanted)) {
-    if (std::ranges::count(known, directory) == 0)
-      RETURN_IF_ERROR(encryption::UnlockFileSystem(directory, entry_->key));
-  }
-  return OkStatus();
+void EncryptionService::Stop(const std::function<void()>& done) {
+  stopped_ = true;
+  worker_ == nullptr ? done() : worker_->Run([] {}, done);
+}
+
+std::function<Status()> EncryptionService::CheckOfNewDirectories(
+    const ClusterConfig& wanted) const {
+  return [known = encryption::ConfiguredDirectories(config_), wanted, key = entry_->key] {
+    for (const std::string& directory : encryption::ConfiguredDirectories(wanted)) {
+      if (std::ranges::count(known, directory) == 0)
+        RETURN_IF_ERROR(encryption::UnlockFileSystem(directory, key));
+    }
+    return OkStatus();
+  };
 }
 
 void EncryptionService::Rewrap(const ClusterConfig& wanted, const StatusCallback& done) {
@@ -270,6 +282,7 @@ void EncryptionService::RecordFailure(const std::string& message) {
 }
 
 void EncryptionService::RunInBackground(std::function<Status()> job, StatusCallback done) {
+  if (stopped_) return;
   const auto status = std::make_shared<Status>();
   worker_->Run([job = std::move(job), status] { *status = job(); },
                lifetime_.Guard([done = std::move(done), status] { done(*status); }));

@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "core/base/json_struct.h"
+#include "core/base/runtime/blocking_calls.h"
 #include "core/control/cluster/encryption/cluster_keys.h"
 #include "core/control/cluster/encryption/master_key_monitor.h"
 #include "core/control/host/supervisor/callbacks.h"
@@ -86,11 +87,14 @@ class EncryptionService {
   /// Wraps the data keys with the current version of the configured master key.
   void Rotate(const RotationCallback& done);
   /// Gives the key to disks that have just been mounted, without waiting for the periodic check.
-  void UnlockDisks();
+  /// `done` receives an error if a disk hangs.
+  void UnlockDisks(const StatusCallback& done);
+  /// Starts no further work. `done` runs when the destructor would no longer wait for any.
+  void Stop(const std::function<void()>& done);
 
  private:
-  /// Returns an error unless the directories that `wanted` adds can be encrypted.
-  Status CheckNewDirectories(const ClusterConfig& wanted) const;
+  /// Returns a check that the directories that `wanted` adds can be encrypted.
+  std::function<Status()> CheckOfNewDirectories(const ClusterConfig& wanted) const;
   /// Runs steps 1 to 3 for the master key of `wanted`.
   void Rewrap(const ClusterConfig& wanted, const StatusCallback& done);
   void WrapAndStoreKey(const ClusterConfig& wanted, const StatusCallback& done);
@@ -123,7 +127,9 @@ class EncryptionService {
   bool retiring_ = false;  // Step 4 of an applied change is running.
   std::function<void()> after_retiring_;  // Starts the rotation that waits for that step.
   size_t checks_ = 0;  // The number of checks of the directories that have not ended.
+  bool stopped_ = false;
   std::unique_ptr<WorkerThread> worker_;
+  BlockingCalls unlocks_{dependencies_.loop};
   EventLoop::Watch timer_;
   Lifetime lifetime_;
 };

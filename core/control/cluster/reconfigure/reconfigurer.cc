@@ -1,5 +1,6 @@
 #include "core/control/cluster/reconfigure/reconfigurer.h"
 
+#include "core/aws/encryption/cluster_layout.h"
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/control/cluster/failover/failover_coordinator.h"
@@ -12,6 +13,8 @@ namespace {
 
 /// The host on which a change was made has already applied the rules that these permissions lift.
 constexpr EditPermissions kAgreedChange{.force = true, .may_remove_writer = true};
+
+constexpr uint64_t kDirectoryChecksTimeoutMs = 4'000;  // Another host waits 5 s for Validate().
 
 ChangeSummary SummaryOf(const ConfigChange& change) {
   return {change.applied, change.pending, change.warnings};
@@ -27,6 +30,7 @@ Reconfigurer::Reconfigurer(const Dependencies& dependencies)
       failover_(dependencies.failover),
       resources_(dependencies.resources),
       events_(dependencies.events),
+      blocking_(dependencies.loop),
       parameters_(config_, supervisor_.instances(), resources_),
       maintenance_(clock_, config_, dependencies.state, supervisor_.instances(),
                    failover_.election(),
@@ -52,14 +56,28 @@ void Reconfigurer::Check(const ClusterConfig& wanted, EditPermissions permission
   });
 }
 
-Status Reconfigurer::Validate(const ClusterConfig& wanted) const {
-  RETURN_IF_ERROR(Compare(wanted, kAgreedChange).status());
-  return sockets_.OpenNew(wanted).status();
+void Reconfigurer::Validate(const ClusterConfig& wanted, const StatusCallback& done) {
+  Status valid = Compare(wanted, kAgreedChange).status();
+  if (valid.ok()) valid = sockets_.OpenNew(wanted).status();
+  valid.ok() ? CheckDirectories(wanted, done) : done(valid);
+}
+
+void Reconfigurer::CheckDirectories(const ClusterConfig& wanted, const StatusCallback& done) {
+  if (encryption::ConfiguredDirectories(wanted) == encryption::ConfiguredDirectories(config_) &&
+      wanted.azs == config_.azs)
+    return done(OkStatus());
+  std::vector<std::function<Status()>> checks;
+  for (const DirectoryCheck& check : directory_checks_) checks.push_back(check(wanted));
+  const auto run = [checks] {
+    for (const auto& check : checks) RETURN_IF_ERROR(check());
+    return OkStatus();
+  };
+  blocking_.Run("the check of the mounts", kDirectoryChecksTimeoutMs, run, done);
 }
 
 void Reconfigurer::PrepareMasterKey(const ClusterConfig& wanted, const StatusCallback& done) {
   if (wanted.encryption == config_.encryption) return done(OkStatus());
-  encryption_.change_master_key(wanted, done);
+  change_master_key_(wanted, done);
 }
 
 void Reconfigurer::Apply(const SpecCatalog::Cluster& wanted, const ChangeCallback& done) {
@@ -83,7 +101,9 @@ void Reconfigurer::WhenChangeable(const ClusterConfig& wanted, const StatusCallb
   const bool needs_processes = !change->parameters.empty() || !change->new_instances.empty() ||
                                !change->removed_instances.empty() || wanted.azs != config_.azs ||
                                wanted.backup != config_.backup;
-  if (!check_pause_ || !check_pause_(needs_processes, next)) next(OkStatus());
+  CheckDirectories(wanted, [=, this](const Status& checked) {
+    if (!checked.ok() || !check_pause_ || !check_pause_(needs_processes, next)) next(checked);
+  });
 }
 
 StatusOr<ConfigChange> Reconfigurer::Compare(const ClusterConfig& wanted,
@@ -94,7 +114,6 @@ StatusOr<ConfigChange> Reconfigurer::Compare(const ClusterConfig& wanted,
   for (size_t i = 0; check_mounts_ && i < config_.azs.size(); ++i)
     RETURN_IF_ERROR(check_mounts_(config_.azs[i], wanted.azs[i]));
   if (check_nodes_) RETURN_IF_ERROR(check_nodes_(wanted));
-  if (encryption_.check_directories) RETURN_IF_ERROR(encryption_.check_directories(wanted));
   RETURN_IF_ERROR(CheckInstanceChanges(
       change, permissions.may_remove_writer || (permissions.force && wanted.instances.empty())));
   return change;

@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/runtime/blocking_calls.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/cluster/reconfigure/config_change.h"
 #include "core/control/cluster/reconfigure/instance_parameters.h"
@@ -53,6 +54,7 @@ using ChangeCallback = ResultCallback<ChangeSummary>;
 class Reconfigurer {
  public:
   struct Dependencies {
+    TaskLoop& loop;
     const Clock& clock;
     ClusterConfig& config;
     ControlState& state;
@@ -69,8 +71,10 @@ class Reconfigurer {
 
   /// Reports what a change to `wanted` would do, or why it is refused. Changes nothing.
   void Check(const ClusterConfig& wanted, EditPermissions permissions, const ChangeCallback& done);
-  /// Returns an error if this host cannot apply a change that another host has checked.
-  Status Validate(const ClusterConfig& wanted) const;
+  /// Reports an error if this host cannot apply a change that another host has checked.
+  void Validate(const ClusterConfig& wanted, const StatusCallback& done);
+  /// Examines the directories that `wanted` adds, on another thread.
+  void CheckDirectories(const ClusterConfig& wanted, const StatusCallback& done);
   /// Lets the master key of `wanted` wrap the data keys, if it is a new one. This precedes the
   /// change, so that the spec never names a key that does not open the cluster.
   void PrepareMasterKey(const ClusterConfig& wanted, const StatusCallback& done);
@@ -84,13 +88,13 @@ class Reconfigurer {
   using NodeCheck = std::function<Status(const ClusterConfig& wanted)>;
   void set_check_nodes(NodeCheck check) { check_nodes_ = std::move(check); }
 
-  /// Prepares an encrypted cluster for the configuration `wanted`.
-  struct EncryptionHooks {
-    std::function<Status(const ClusterConfig& wanted)> check_directories;
-    /// Wraps the data keys with the master key of `wanted`. It does nothing if that has been done.
-    std::function<void(const ClusterConfig& wanted, const StatusCallback& done)> change_master_key;
-  };
-  void set_encryption_hooks(EncryptionHooks hooks) { encryption_ = std::move(hooks); }
+  /// Returns a part of CheckDirectories(), which may block and must own everything that it uses.
+  using DirectoryCheck = std::function<std::function<Status()>(const ClusterConfig& wanted)>;
+  void AddDirectoryCheck(DirectoryCheck check) { directory_checks_.push_back(std::move(check)); }
+
+  /// Wraps the data keys with the master key of `wanted`. It does nothing if that has been done.
+  using KeyChange = std::function<void(const ClusterConfig& wanted, const StatusCallback& done)>;
+  void set_change_master_key(KeyChange change) { change_master_key_ = std::move(change); }
 
   /// Follows the parts of the configuration file that belong to no cluster. It runs after each
   /// successful change with the file as applied, and may add to the summary of the change.
@@ -108,7 +112,8 @@ class Reconfigurer {
   /// Returns the differences to `wanted`, or the reason why they cannot be applied.
   StatusOr<ConfigChange> Compare(const ClusterConfig& wanted, EditPermissions permissions) const;
   Status CheckInstanceChanges(const ConfigChange& change, bool may_remove_writer) const;
-  /// Runs `next` at once, or after the cluster has resumed if the change needs its processes.
+  /// Checks new directories, resumes the cluster if the change needs its processes, and runs
+  /// `next`.
   void WhenChangeable(const ClusterConfig& wanted, const StatusCallback& next);
   void Commit(const DefinedCluster& wanted, const ParameterFindings& findings,
               const ChangeCallback& done);
@@ -128,7 +133,9 @@ class Reconfigurer {
 
   MountCheck check_mounts_;
   NodeCheck check_nodes_;
-  EncryptionHooks encryption_;
+  BlockingCalls blocking_;
+  std::vector<DirectoryCheck> directory_checks_;
+  KeyChange change_master_key_;
   std::vector<FileObserver> file_observers_;
   PauseCheck check_pause_;
   InstanceParameters parameters_;

@@ -170,15 +170,15 @@ void SpecEditor::Finish(StatusOr<ChangeSummary> summary) {
 }
 
 void SpecEditor::AnswerValidate(const nlohmann::json& request, const Call::Done& answer) const {
-  RevisionReport report{.applied = parts_.follower.report().applied};
+  const uint64_t applied = parts_.follower.report().applied;
+  const auto report = [applied, answer](const Status& valid) {
+    answer(EncodeStruct(RevisionReport{applied, std::string(MessageOf(valid))}));
+  };
   // An outdated proposal is not refused, because its author starts again after step 3.
-  if (report.applied <= request.at("revision")) {
-    const auto wanted =
-        parts_.specs.file().Define(parts_.config.id, request.at("spec").get<StoredSpec>());
-    report.problem =
-        MessageOf(wanted.ok() ? parts_.reconfigurer.Validate(wanted->config) : wanted.status());
-  }
-  answer(EncodeStruct(report));
+  if (applied > request.at("revision")) return report(OkStatus());
+  const auto wanted =
+      parts_.specs.file().Define(parts_.config.id, request.at("spec").get<StoredSpec>());
+  wanted.ok() ? parts_.reconfigurer.Validate(wanted->config, report) : report(wanted.status());
 }
 
 void SpecEditor::AnswerFollow(const nlohmann::json&, const Call::Done& answer) {

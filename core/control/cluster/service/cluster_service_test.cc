@@ -60,8 +60,7 @@ class ClusterServiceTest : public testing::Test {
   StorageDaemons storage_{loop_, clock_, config_, *peers_};
   Supervisor supervisor_{
       {loop_, clock_, config_, *state_, groups_, sockets_, storage_.monitor(), calls_}, "", {}, {}};
-  std::unique_ptr<Monitoring> monitoring_ =
-      Monitoring::Open(loop_, clock_, config_, supervisor_).value();
+  std::unique_ptr<Monitoring> monitoring_ = Monitoring::Open(loop_, config_, supervisor_).value();
   FailoverCoordinator failover_{
       loop_,  clock_, config_, topology_.store(), storage_.health(), supervisor_.instances(),
       *peers_};
@@ -70,7 +69,7 @@ class ClusterServiceTest : public testing::Test {
   ResourceStore resources_{store_->replica()};
   SpecCatalog specs_{store_->replica(), *state_, {{.text = "clusters: [{id: demo}]"}, config_}};
   Reconfigurer reconfigurer_{
-      {clock_, config_, *state_, sockets_, supervisor_, failover_, resources_, events_}};
+      {loop_, clock_, config_, *state_, sockets_, supervisor_, failover_, resources_, events_}};
   SpecFollower follower_{{config_, specs_, reconfigurer_, *peers_, events_}, ""};
   SpecEditor editor_{{loop_, clock_, config_, specs_, follower_, reconfigurer_, *peers_}};
   ReaderScaling scaling_{

@@ -7,6 +7,7 @@
 #include "core/base/log.h"
 #include "core/control/cluster/encryption/cluster_keys.h"
 #include "core/control/fleet/lifecycle/cluster_directories.h"
+#include "core/control/host/access/private_directories.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/store/operations/backup_jobs.h"
 #include "core/control/store/state/preflight.h"
@@ -111,23 +112,39 @@ StatusOr<bool> HostedCluster::PollRunning(const DefinedCluster& cluster,
                                           const RuntimeStart& start) {
   if (phase_ == Phase::kRunning && accepts_clients_ == start.accept_clients) return true;
   unlock_ended_in_.reset();
-  if (cluster_ == nullptr) {
-    ASSIGN_OR_RETURN(const bool unlocked, context_.keys.PollUnlock(cluster.config, volume_, ""));
-    if (!unlocked) return false;
+  if (!mount_check_.idle()) return has_copies_.value_or(false);  // Any result is its timeout.
+  if (!has_copies_) {
+    RETURN_IF_ERROR(PrepareStart(cluster.config, start.accept_clients));
+    return false;
   }
-  // Adopted processes may have clients, so they are adopted only if clients are welcome.
-  if (phase_ != Phase::kUnknown || !start.accept_clients) {
-    ASSIGN_OR_RETURN(const bool stopped, PollStopped());
-    if (!stopped) return false;
-  }
-  RETURN_IF_ERROR(LoadRuntimeConfig(owner_, id_, MissingPassword::kRefuse).status());
-  ASSIGN_OR_RETURN(cluster_, start_(cluster, start));
+  RuntimeStart checked = start;
+  checked.has_copies = *std::exchange(has_copies_, std::nullopt);
+  ASSIGN_OR_RETURN(cluster_, start_(cluster, checked));
   accepts_clients_ = start.accept_clients;
   phase_ = Phase::kRunning;
   return true;
 }
 
+Status HostedCluster::PrepareStart(const ClusterConfig& cluster, bool accept_clients) {
+  if (cluster_ == nullptr) {
+    const StatusOr<bool> unlocked = context_.keys.PollUnlock(cluster, volume_, "");
+    if (!unlocked.value_or(false)) return unlocked.status();
+  }
+  // Adopted processes may have clients, so they are adopted only if clients are welcome.
+  if (phase_ != Phase::kUnknown || !accept_clients) {
+    const StatusOr<bool> stopped = PollStopped();
+    if (!stopped.value_or(false)) return stopped.status();
+  }
+  RETURN_IF_ERROR(LoadRuntimeConfig(owner_, id_, MissingPassword::kRefuse).status());
+  constexpr uint64_t kTimeoutMs = 30'000;
+  mount_check_.Run("the check of the mounts", kTimeoutMs, std::bind_front(PrepareMounts, cluster),
+                   [this](const StatusOr<bool>& has_copies) { has_copies_ = has_copies; });
+  return OkStatus();
+}
+
 StatusOr<bool> HostedCluster::PollStopped() {
+  if (!mount_check_.idle()) return has_copies_.value_or(false);  // The check creates directories.
+  has_copies_.reset();
   if (phase_ == Phase::kRunning) {
     phase_ = Phase::kStopping;
     cluster_->Stop([this] { phase_ = Phase::kExited; });

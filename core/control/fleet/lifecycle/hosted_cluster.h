@@ -57,6 +57,8 @@ class HostedCluster final : public LocalCluster {
   };
   using Paths = std::vector<std::string>;
 
+  /// Takes the next step toward a start, of which the last is to begin `mount_check_`.
+  Status PrepareStart(const ClusterConfig& cluster, bool accept_clients);
   StatusOr<bool> StartRemoval(bool has_run);
   void StartPurge(const ClusterConfig& cluster);
   /// Tries once in each state to unlock the directories of a cluster that does not run, which its
@@ -73,6 +75,8 @@ class HostedCluster final : public LocalCluster {
   std::unique_ptr<ManagedCluster> cluster_;
   MountKeeper mounts_{owner_};  // A running cluster has its own.
   std::optional<ClusterState> unlock_ended_in_;
+  BlockingCalls mount_check_{context_.loop};
+  std::optional<StatusOr<bool>> has_copies_;  // The result of `mount_check_`.
   BlockingCall work_;
   std::unique_ptr<Job> purge_;
   bool purged_ = false;

@@ -17,9 +17,10 @@ class ManagedCluster;
 
 /// Describes how the start of a run-time cluster differs from that of a file-defined one.
 struct RuntimeStart {
-  std::string volume;          // The volume's UUID.
-  bool format_copies = false;  // True if the storage daemons must create an empty volume.
-  bool accept_clients = true;  // If false, the proxy is not started.
+  std::string volume;                // The volume's UUID.
+  bool format_copies = false;        // True if the storage daemons must create an empty volume.
+  bool accept_clients = true;        // If false, the proxy is not started.
+  StatusOr<bool> has_copies = true;  // The result of PrepareMounts().
 };
 
 enum class DataDirState {

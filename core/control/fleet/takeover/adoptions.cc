@@ -136,20 +136,14 @@ void Adoptions::Confirm(const std::string& id, const StatusCallback& done) {
   ChangeCluster(clusters_, id, {resume}, [done](const auto& summary) { done(summary.status()); });
 }
 
-void Adoptions::SearchHere(const std::string& id, CopySearch::Done done) {
-  std::erase_if(searches_, std::mem_fn(&CopySearch::finished));
-  searches_.push_back(
-      std::make_unique<CopySearch>(clusters_.loop(), clusters_.owner(), id, std::move(done)));
-}
-
-void Adoptions::SearchAllHosts(const std::string& id, const CopySearch::Done& done) {
+void Adoptions::SearchAllHosts(const std::string& id, const CopiesFound& done) {
   const auto all = std::make_shared<std::vector<FoundMount>>();
   const auto awaited = std::make_shared<size_t>(peers_.Names().size() + 1);
   const auto collect = [=](const std::vector<FoundMount>& mounts) {
     all->insert(all->end(), mounts.begin(), mounts.end());
     if (--*awaited == 0) done(*all);
   };
-  SearchHere(id, collect);
+  SearchCopies(searches_, clusters_.owner(), id, collect);
   for (const std::string& host : peers_.Names()) {
     peers_.CallHost(host, FormatJson(nlohmann::json{{"cmd", kPeerCommand}, {"id", id}}),
                     kFindCopiesTimeoutMs, [collect](const StatusOr<std::string>& reply) {
@@ -160,8 +154,8 @@ void Adoptions::SearchAllHosts(const std::string& id, const CopySearch::Done& do
 }
 
 void Adoptions::AnswerPeer(const nlohmann::json& request, const Call::Done& answer) {
-  SearchHere(request.at("id"),
-             [answer](const std::vector<FoundMount>& mounts) { answer(EncodeStruct(mounts)); });
+  SearchCopies(searches_, clusters_.owner(), request.at("id"),
+               [answer](const std::vector<FoundMount>& mounts) { answer(EncodeStruct(mounts)); });
 }
 
 }  // namespace sixfold::control

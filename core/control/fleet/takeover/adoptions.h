@@ -45,8 +45,7 @@ class Adoptions {
   void AnswerPeer(const nlohmann::json& request, const Call::Done& answer);
 
  private:
-  void SearchHere(const std::string& id, CopySearch::Done done);
-  void SearchAllHosts(const std::string& id, const CopySearch::Done& done);
+  void SearchAllHosts(const std::string& id, const CopiesFound& done);
   Status AddCluster(const AdoptRequest& request, const std::vector<FoundMount>& mounts,
                     StoreTransaction& transaction) const;
   void Confirm(const std::string& id, const StatusCallback& done);
@@ -54,7 +53,7 @@ class Adoptions {
   ClusterLifecycle& lifecycle_;
   RuntimeClusters& clusters_;
   PeerHosts& peers_;
-  std::vector<std::unique_ptr<CopySearch>> searches_;  // Bounded by the number of API clients.
+  BlockingCalls searches_{clusters_.loop()};
 };
 
 }  // namespace sixfold::control

@@ -11,8 +11,7 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kCopySearchPollUs = 10'000;
-constexpr uint64_t kCopySearchTimeoutUs = 5'000'000;
+constexpr uint64_t kCopySearchTimeoutMs = 5'000;
 
 /// The names of the files of an encrypted cluster are unreadable until it has been unlocked.
 bool LooksLikeCopy(const std::filesystem::path& directory) {
@@ -23,45 +22,41 @@ bool LooksLikeCopy(const std::filesystem::path& directory) {
          std::filesystem::exists(directory / "superblock", error);
 }
 
-Status ExamineMount(const std::string& mount, const std::string& id, const std::string& data_dir,
-                    uint32_t max_copies, const std::shared_ptr<FoundMount>& found) {
-  ASSIGN_OR_RETURN(found->spec, ReadMountSpec(mount, id));
+StatusOr<FoundMount> ExamineMount(const std::string& mount, const std::string& id,
+                                  const std::string& data_dir, uint32_t max_copies) {
+  FoundMount found;
+  ASSIGN_OR_RETURN(found.spec, ReadMountSpec(mount, id));
   std::error_code error;
   for (std::filesystem::directory_iterator copy(mount + "/sixfold-" + id, error), end;
        !error && copy != end; copy.increment(error)) {
     if (!LooksLikeCopy(copy->path())) continue;
-    found->copies = std::min(found->copies + 1, max_copies);
+    found.copies = std::min(found.copies + 1, max_copies);
     const Status free = CheckDirectoryIsFree(copy->path(), data_dir);
-    if (absl::IsFailedPrecondition(free)) found->in_use = MessageOf(free);
+    if (absl::IsFailedPrecondition(free)) found.in_use = MessageOf(free);
   }
-  return OkStatus();
+  return found;
 }
 
 }  // namespace
 
-CopySearch::CopySearch(EventLoop& loop, const ClusterConfig& first, const std::string& id,
-                       Done done)
-    : done_(std::move(done)), timer_(loop.Every(kCopySearchPollUs, [this] { Poll(); })) {
+void SearchCopies(BlockingCalls& calls, const ClusterConfig& first, const std::string& id,
+                  const CopiesFound& done) {
+  const auto found = std::make_shared<std::vector<FoundMount>>();
+  const auto awaited = std::make_shared<size_t>(0);
+  const auto collect = [=](const StatusOr<FoundMount>& mount) {
+    if (mount.ok()) found->push_back(*mount);
+    if (--*awaited == 0) done(*found);
+  };
   for (const AzConfig& az : first.azs) {
     for (size_t i = 0; first.IsLocal(az) && i < std::min(az.mounts.size(), kMountsWithLogs); ++i) {
-      Probe& probe = probes_.emplace_back();
-      probe.call.Start(std::bind_front(ExamineMount, InheritedMount(az.mounts[i], first.id, id), id,
-                                       RuntimeDataDir(first, id), az.mounts.size() == 1 ? 2 : 1,
-                                       probe.result));
+      ++*awaited;
+      calls.Run("the search of " + az.mounts[i], kCopySearchTimeoutMs,
+                std::bind_front(ExamineMount, InheritedMount(az.mounts[i], first.id, id), id,
+                                RuntimeDataDir(first, id), az.mounts.size() == 1 ? 2 : 1),
+                collect);
     }
   }
-}
-
-void CopySearch::Poll() {
-  bool waiting = false;
-  for (Probe& probe : probes_) {
-    if (probe.call.active() && probe.call.Poll().value_or(false)) found_.push_back(*probe.result);
-    waiting |= probe.call.active();
-  }
-  waited_us_ += kCopySearchPollUs;
-  if (waiting && waited_us_ < kCopySearchTimeoutUs) return;
-  done_(found_);
-  timer_.Cancel();
+  if (*awaited == 0) done({});
 }
 
 }  // namespace sixfold::control

@@ -1,9 +1,12 @@
 #include "core/control/host/access/private_directories.h"
 
 #include <filesystem>
+#include <functional>
 
 #include "core/base/disk/private_files.h"
+#include "core/base/runtime/blocking_call.h"
 #include "core/control/store/state/log_files.h"
+#include "core/control/store/state/preflight.h"
 
 namespace sixfold::control {
 namespace {
@@ -50,6 +53,17 @@ Status SecureCopyDirectories(const ClusterConfig& config) {
     }
   }
   return OkStatus();
+}
+
+StatusOr<bool> PrepareMounts(const ClusterConfig& config) {
+  if (HasListeningProcess(config)) {
+    BlockingCall().Start(std::bind_front(SecureCopyDirectories, config));
+    return true;
+  }
+  RETURN_IF_ERROR(SecureCopyDirectories(config));
+  RETURN_IF_ERROR(CheckMounts(config));
+  RETURN_IF_ERROR(CheckCopiesAreFree(config));
+  return AnyCopyExists(config).value_or(true);
 }
 
 }  // namespace sixfold::control

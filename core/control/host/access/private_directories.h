@@ -16,4 +16,9 @@ Status SecureDataDirectory(const ClusterConfig& config);
 /// errors are left to the storage daemon, which reports the copy as failed.
 Status SecureCopyDirectories(const ClusterConfig& config);
 
+/// Secures and checks the mounts of a cluster that is about to start, and blocks on them. Returns
+/// false if they hold no copies. It does not wait for the mounts of a cluster that is still
+/// running, which continues without a disk that has failed.
+StatusOr<bool> PrepareMounts(const ClusterConfig& config);
+
 }  // namespace sixfold::control

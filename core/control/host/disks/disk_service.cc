@@ -6,7 +6,6 @@
 
 #include "core/base/json_text.h"
 #include "core/control/host/disks/mount_overlap.h"
-#include "core/control/store/state/preflight.h"
 
 namespace sixfold::control {
 namespace {
@@ -35,10 +34,10 @@ DiskService::DiskService(const DiskTask::Dependencies& dependencies, Operations&
       return std::make_unique<DiskTask>(dependencies_, operations_, context, kind == kAddDiskKind);
     });
   }
-  dependencies.reconfigurer.set_check_mounts(
-      [this](const AzConfig& running, const AzConfig& wanted) {
-        return CheckChange(running, wanted);
-      });
+  dependencies.reconfigurer.set_check_mounts(std::bind_front(&DiskService::CheckChange, this));
+  dependencies.reconfigurer.AddDirectoryCheck([this](const ClusterConfig& wanted) {
+    return std::bind_front(CheckAddedMounts, config_, wanted);
+  });
 }
 
 void DiskService::List(const std::function<void(const nlohmann::ordered_json&)>& done) {
@@ -85,18 +84,30 @@ StatusOr<size_t> DiskService::CheckRequest(const std::string& az, const std::str
   return FailedPrecondition("AZ {} is on host {}. Run this command there", az, found->host);
 }
 
-StatusOr<OperationRecord> DiskService::Add(const std::string& az, const std::string& path) {
+StatusOr<ClusterConfig> DiskService::WithMount(const std::string& az,
+                                               const std::string& path) const {
   ASSIGN_OR_RETURN(const size_t index, CheckRequest(az, path, /*adding=*/true));
   const AzConfig& running = config_.azs[index];
-  AzConfig wanted = running;
+  ClusterConfig wanted = config_;
   const auto position = std::ranges::find(running.mounts, path);
   const bool listed = position != running.mounts.end();
   if (listed && static_cast<size_t>(position - running.mounts.begin()) < kMountsWithLogs)
     return AlreadyExists("{} is already a mount of AZ {}", path, az);
-  if (!listed) wanted.mounts.push_back(path);
-  RETURN_IF_ERROR(CheckMountsWithLogsRemain(running, wanted));
-  RETURN_IF_ERROR(CheckChange(running, wanted));
-  return operations_.Start(kAddDiskKind, config_.id, EncodeStruct(DiskRequest{az, path, listed}));
+  if (!listed) wanted.azs[index].mounts.push_back(path);
+  RETURN_IF_ERROR(CheckMountsWithLogsRemain(running, wanted.azs[index]));
+  return wanted;
+}
+
+void DiskService::Add(const std::string& az, const std::string& path,
+                      const ResultCallback<OperationRecord>& done) {
+  const StatusOr<ClusterConfig> wanted = WithMount(az, path);
+  if (!wanted.ok()) return done(wanted.status());
+  dependencies_.reconfigurer.CheckDirectories(*wanted, [=, this](Status checked) {
+    checked.Update(WithMount(az, path).status());  // Another request may have come first.
+    if (!checked.ok()) return done(checked);
+    const DiskRequest request{az, path, ListsMount(*config_.FindAz(az), path)};
+    done(operations_.Start(kAddDiskKind, config_.id, EncodeStruct(request)));
+  });
 }
 
 StatusOr<OperationRecord> DiskService::Remove(const std::string& az, const std::string& path,
@@ -122,25 +133,10 @@ StatusOr<OperationRecord> DiskService::Remove(const std::string& az, const std::
 
 Status DiskService::CheckChange(const AzConfig& running, const AzConfig& wanted) const {
   if (!config_.IsLocal(running)) return OkStatus();  // The AZ's own host checks its mounts.
-  for (const std::string& path : wanted.mounts) {
-    if (!ListsMount(running, path)) RETURN_IF_ERROR(CheckNewMount(wanted, path));
-  }
   for (const std::string& path : running.mounts) {
     if (!ListsMount(wanted, path)) RETURN_IF_ERROR(CheckRemovedMount(running, path));
   }
   return OkStatus();
-}
-
-Status DiskService::CheckNewMount(const AzConfig& az, const std::string& path) const {
-  std::error_code error;
-  if (!std::filesystem::is_directory(path, error))
-    return FailedPrecondition("AZ {}: {} is not a directory; mount the disk there first", az.name,
-                              path);
-  RETURN_IF_ERROR(CheckMountDoesNotOverlap(config_, az, path));
-  ClusterConfig only_this = config_;
-  only_this.azs = {az};
-  only_this.azs[0].mounts = {path};
-  return CheckMounts(only_this);
 }
 
 Status DiskService::CheckRemovedMount(const AzConfig& az, const std::string& path) const {

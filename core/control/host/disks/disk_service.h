@@ -26,7 +26,8 @@ class DiskService {
   /// Describes all mounts as a JSON array, after refreshing the status of the storage daemons.
   void List(const std::function<void(const nlohmann::ordered_json&)>& done);
   /// Starts to add a mount. The operation ends when the AZ's groups are spread evenly again.
-  StatusOr<OperationRecord> Add(const std::string& az, const std::string& path);
+  void Add(const std::string& az, const std::string& path,
+           const ResultCallback<OperationRecord>& done);
   /// Starts to move the groups off a mount and to remove it. With `force`, a disk that is missing
   /// is given up, and its copy is rebuilt.
   StatusOr<OperationRecord> Remove(const std::string& az, const std::string& path, bool force);
@@ -36,7 +37,8 @@ class DiskService {
  private:
   StatusOr<size_t> CheckRequest(const std::string& az, const std::string& path, bool adding) const;
   Status CheckChange(const AzConfig& running, const AzConfig& wanted) const;
-  Status CheckNewMount(const AzConfig& az, const std::string& path) const;
+  /// Returns the configuration with the mount, unless a check that needs no disk refuses that.
+  StatusOr<ClusterConfig> WithMount(const std::string& az, const std::string& path) const;
   Status CheckRemovedMount(const AzConfig& az, const std::string& path) const;
 
   const DiskTask::Dependencies dependencies_;

@@ -10,6 +10,7 @@
 namespace sixfold::control {
 namespace {
 
+constexpr uint64_t kListClustersTimeoutMs = 10'000;
 constexpr uint64_t kDiskStepUs = 200'000;
 
 /// Converts a storage daemon's reply, whose error starts with the name of its code.
@@ -26,7 +27,7 @@ Status StatusOfDiskReply(const StatusOr<std::string>& reply) {
 }
 
 /// Returns the clusters that were created at run time and have a directory on the mount.
-std::vector<std::string> OtherClustersOn(const std::string& path) {
+StatusOr<std::vector<std::string>> OtherClustersOn(const std::string& path) {
   std::vector<std::string> ids;
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(path + "/clusters", error)) {
@@ -169,14 +170,18 @@ void DiskTask::Wait(const std::string& phase, uint64_t done, uint64_t total) {
 
 void DiskTask::Finish() {
   if (cancelled_) return context_.Finish(OperationCancelled());
-  nlohmann::ordered_json result = {{"az", request_.az}, {"path", request_.path}};
-  if (adding_) {
-    result["groups"] = disk() != nullptr ? disk()->groups : 0;
-  } else {
-    const bool local = dependencies_.config.IsLocal(az());
-    result["other_clusters"] = local ? OtherClustersOn(request_.path) : std::vector<std::string>();
-  }
-  context_.Finish(FormatJsonLossy(result));
+  const auto finish = [this](const char* key, const nlohmann::ordered_json& value) {
+    context_.Finish(FormatJsonLossy(
+        nlohmann::ordered_json{{"az", request_.az}, {"path", request_.path}, {key, value}}));
+  };
+  if (adding_) return finish("groups", disk() != nullptr ? disk()->groups : 0);
+  if (!dependencies_.config.IsLocal(az()))
+    return finish("other_clusters", nlohmann::ordered_json::array());
+  listing_.Run("the mount was removed, but the search for other clusters on it",
+               kListClustersTimeoutMs, std::bind_front(OtherClustersOn, request_.path),
+               [this, finish](const auto& ids) {
+                 ids.ok() ? finish("other_clusters", *ids) : context_.Finish(ids.status());
+               });
 }
 
 }  // namespace sixfold::control

@@ -85,6 +85,7 @@ class DiskTask final : public OperationTask {
   Status failure_;  // The reason why the addition is being undone.
   uint64_t bytes_at_start_ = 0;
   EventLoop::Watch timer_;
+  BlockingCalls listing_{dependencies_.loop};
   Lifetime lifetime_;
 };
 

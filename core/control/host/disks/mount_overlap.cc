@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "core/aws/encryption/cluster_layout.h"
 #include "core/base/disk/file_system.h"
+#include "core/control/store/state/preflight.h"
 
 namespace sixfold::control {
 namespace {
@@ -80,6 +82,31 @@ Status CheckMountDoesNotOverlap(const ClusterConfig& cluster, const AzConfig& wa
         "{}: {} cannot be a mount, because Sixfold manages the contents of {} and may delete "
         "them; choose a directory outside it",
         NameOfMountOwner(cluster, wanted.name), path, ancestor.string());
+  }
+  return OkStatus();
+}
+
+Status CheckAddedMounts(const ClusterConfig& running, const ClusterConfig& wanted) {
+  for (const StorageNodeConfig& node : wanted.StorageNodes()) {
+    const std::optional<StorageNodeConfig> before = running.FindStorageNode(node.name);
+    const std::string owner = NameOfMountOwner(wanted, node.name);
+    for (const std::string& path : node.mounts) {
+      if (!wanted.IsLocal(node) || (before && std::ranges::count(before->mounts, path) > 0))
+        continue;
+      std::error_code error;
+      if (!std::filesystem::is_directory(path, error))
+        return FailedPrecondition("{}: {} is not a directory; mount the disk there first", owner,
+                                  path);
+      RETURN_IF_ERROR(
+          CheckMountDoesNotOverlap(wanted, {.name = node.name, .mounts = node.mounts}, path));
+      const std::string copies = encryption::CopiesDirectory(path, wanted);
+      if (!before && !std::filesystem::is_empty(copies, error) && !error)
+        return FailedPrecondition(
+            "{}: {} holds the files of another node; remove that directory, or choose another "
+            "mount",
+            owner, copies);
+      RETURN_IF_ERROR(CheckNodeMounts(wanted, {.az = node.az, .mounts = {path}}));
+    }
   }
   return OkStatus();
 }

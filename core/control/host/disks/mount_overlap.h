@@ -14,4 +14,8 @@ namespace sixfold::control {
 Status CheckMountDoesNotOverlap(const ClusterConfig& cluster, const AzConfig& wanted,
                                 const std::string& path);
 
+/// Returns an error unless the mounts that `wanted` adds on this host are usable. Blocks on all
+/// mounts.
+Status CheckAddedMounts(const ClusterConfig& running, const ClusterConfig& wanted);
+
 }  // namespace sixfold::control

@@ -5,9 +5,6 @@
 #include <filesystem>
 #include <set>
 
-#include "core/control/host/disks/mount_overlap.h"
-#include "core/control/store/state/preflight.h"
-
 namespace sixfold::control {
 namespace {
 
@@ -82,14 +79,24 @@ Status NodeService::CheckIsNotBeingRemoved(const std::string& name) const {
   return OkStatus();
 }
 
-StatusOr<OperationRecord> NodeService::Add(const StorageNodeConfig& node) {
+Status NodeService::CheckCanAdd(const StorageNodeConfig& node) const {
   RETURN_IF_ERROR(CheckNodeRequest(config_, node));
   RETURN_IF_ERROR(CheckIsNotBeingRemoved(node.name));
   for (const OperationRecord& other : parts_.operations.Unfinished(kAddNodeKind))
     if (other.ParametersAs<StorageNodeConfig>().name == node.name)
       return AlreadyExists("operation {} is already adding storage node {}", other.id, node.name);
-  RETURN_IF_ERROR(CheckNewNode(config_, node));
-  return parts_.operations.Start(kAddNodeKind, config_.id, EncodeStruct(node));
+  return CheckNewNode(node);
+}
+
+void NodeService::Add(const StorageNodeConfig& node, const ResultCallback<OperationRecord>& done) {
+  if (const Status allowed = CheckCanAdd(node); !allowed.ok()) return done(allowed);
+  ClusterConfig wanted = config_;
+  std::ranges::find(wanted.azs, node.az, &AzConfig::name)->nodes.push_back(node);
+  parts_.reconfigurer.CheckDirectories(wanted, [=, this](Status checked) {
+    checked.Update(CheckCanAdd(node));  // Another request may have come first.
+    if (!checked.ok()) return done(checked);
+    done(parts_.operations.Start(kAddNodeKind, config_.id, EncodeStruct(node)));
+  });
 }
 
 StatusOr<OperationRecord> NodeService::Remove(const std::string& name, bool lost) {
@@ -135,32 +142,17 @@ Status NodeService::CheckCanRebuild(const StorageNodeConfig& node) const {
 
 Status NodeService::CheckChange(const ClusterConfig& wanted) const {
   for (const StorageNodeConfig& node : wanted.StorageNodes())
-    if (!config_.FindStorageNode(node.name)) RETURN_IF_ERROR(CheckNewNode(wanted, node));
+    if (!config_.FindStorageNode(node.name)) RETURN_IF_ERROR(CheckNewNode(node));
   for (const StorageNodeConfig& node : config_.StorageNodes())
     if (!wanted.FindStorageNode(node.name)) RETURN_IF_ERROR(CheckRemovedNode(node));
   return OkStatus();
 }
 
-Status NodeService::CheckNewNode(const ClusterConfig& wanted, const StorageNodeConfig& node) const {
+Status NodeService::CheckNewNode(const StorageNodeConfig& node) const {
   RETURN_IF_ERROR(WithContext(parts_.check_can_grow(), "cannot add storage node " + node.name));
-  if (!config_.IsLocal(node)) return OkStatus();  // The node's own host checks its mounts.
   if (parts_.supervisor.nodes().Has(node.name))
     return Unavailable("storage node {} is still being removed. Try again", node.name);
-  for (const std::string& path : node.mounts) {
-    std::error_code error;
-    if (!std::filesystem::is_directory(path, error))
-      return FailedPrecondition(
-          "storage node {}: {} is not a directory; mount the disk there first", node.name, path);
-    RETURN_IF_ERROR(
-        CheckMountDoesNotOverlap(wanted, {.name = node.name, .mounts = node.mounts}, path));
-    const std::string directory = path + "/sixfold-" + config_.id;
-    if (std::filesystem::exists(directory, error) && !std::filesystem::is_empty(directory, error))
-      return FailedPrecondition(
-          "storage node {}: {} holds the files of another node; remove that directory, or choose "
-          "another mount",
-          node.name, directory);
-  }
-  return CheckNodeMounts(config_, node);
+  return OkStatus();
 }
 
 Status NodeService::CheckRemovedNode(const StorageNodeConfig& node) const {

@@ -40,7 +40,7 @@ class NodeService {
   /// Describes all nodes, after refreshing the status of the first nodes.
   void List(const ResultCallback<std::vector<NodeDescription>>& done);
   /// Starts to add a node. The operation ends when the ranges of its AZ are spread evenly.
-  StatusOr<OperationRecord> Add(const StorageNodeConfig& node);
+  void Add(const StorageNodeConfig& node, const ResultCallback<OperationRecord>& done);
   /// Starts to move the ranges off a node and to remove it. A node that is unreachable is removed
   /// only if `lost` is true. Its ranges are then rebuilt from the other AZs.
   StatusOr<OperationRecord> Remove(const std::string& name, bool lost);
@@ -52,9 +52,10 @@ class NodeService {
 
  private:
   Status CheckIsNotBeingRemoved(const std::string& name) const;
+  Status CheckCanAdd(const StorageNodeConfig& node) const;
   Status CheckCanRebuild(const StorageNodeConfig& node) const;
   Status CheckChange(const ClusterConfig& wanted) const;
-  Status CheckNewNode(const ClusterConfig& wanted, const StorageNodeConfig& node) const;
+  Status CheckNewNode(const StorageNodeConfig& node) const;
   Status CheckRemovedNode(const StorageNodeConfig& node) const;
 
   const Dependencies parts_;

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 
 #include "core/base/disk/file_system.h"
@@ -51,8 +52,14 @@ void NodeProcesses::Sync() {
       spec->AddArguments({"--create"});
   };
   table_.Reconcile(ProcessKind::kStorageNode, wanted, {complete_spec});
+  PollRemovals();
+}
+
+bool NodeProcesses::PollRemovals() {
   for (auto entry = nodes_.begin(); entry != nodes_.end();)
     entry = PollRemoval(entry->second) ? nodes_.erase(entry) : std::next(entry);
+  return std::ranges::none_of(nodes_,
+                              [](const auto& entry) { return entry.second.removal.active(); });
 }
 
 bool NodeProcesses::PollRemoval(Node& node) {

@@ -26,6 +26,9 @@ class NodeProcesses {
   /// Call it only while the cluster is neither paused nor stopping.
   void Sync();
 
+  /// Deletes the files of the nodes that have left and exited. Returns true if no deletion runs, so
+  /// that the destructor would not wait.
+  bool PollRemovals();
   /// Records that a node has formatted its disks. Until then, its daemon starts with --create.
   /// Afterward, an empty mount counts as a disk that is missing.
   void RecordCreated(const std::string& node);

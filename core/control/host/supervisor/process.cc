@@ -140,15 +140,20 @@ void Process::Signal(int signal_number) {
   (void)::pidfd_send_signal(pidfd_.get(), signal_number, nullptr, 0);
 }
 
-void KillAndWait(const ProcessIdentity& process) {
+BlockingCall KillProcess(const ProcessIdentity& process) {
   constexpr int kTimeoutMs = 5'000;
-  const auto pid = static_cast<pid_t>(process.pid);
-  const UniqueFd pidfd(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
-  if (!pidfd.valid() || !topology::ProcessAlive(process.pid, process.start_time)) return;
-  ::syscall(SYS_pidfd_send_signal, pidfd.get(), SIGKILL, nullptr, 0);
-  pollfd exited{pidfd.get(), POLLIN, 0};
-  ::poll(&exited, 1, kTimeoutMs);
-  ::waitpid(pid, nullptr, WNOHANG);
+  const auto pidfd = std::make_shared<UniqueFd>(::pidfd_open(static_cast<pid_t>(process.pid), 0));
+  BlockingCall reaping;
+  if (!pidfd->valid() || !topology::ProcessAlive(process.pid, process.start_time)) return reaping;
+  ::pidfd_send_signal(pidfd->get(), SIGKILL, nullptr, 0);
+  reaping.Start([pidfd] {
+    pollfd exited{pidfd->get(), POLLIN, 0};
+    ::poll(&exited, 1, kTimeoutMs);
+    siginfo_t info{};
+    ::waitid(P_PIDFD, static_cast<id_t>(pidfd->get()), &info, WEXITED | WNOHANG);
+    return OkStatus();
+  });
+  return reaping;
 }
 
 }  // namespace sixfold::control

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/runtime/blocking_call.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
 #include "core/base/unique_fd.h"
@@ -62,7 +63,7 @@ class Process {
   EventLoop::Watch ended_;
 };
 
-/// Kills a process and blocks until it has exited, for at most five seconds.
-void KillAndWait(const ProcessIdentity& process);
+/// Kills a process. The returned call ends when it has exited, or after five seconds.
+BlockingCall KillProcess(const ProcessIdentity& process);
 
 }  // namespace sixfold::control

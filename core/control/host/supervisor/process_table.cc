@@ -16,7 +16,9 @@ Status EndOrphanedProcesses(ControlState& state, RecordedProcesses* recorded) {
   for (const ProcessKind kind : {ProcessKind::kRdsApi, ProcessKind::kPublisher}) {
     const auto orphan = recorded->extract(ProcessName(kind));
     if (!orphan) continue;
-    KillAndWait(orphan.mapped());
+    const BlockingCall exit = KillProcess(orphan.mapped());
+    // It holds the API's address, and is found only while sixfoldd starts.
+    if (kind == ProcessKind::kRdsApi) exit.Wait();
     RETURN_IF_ERROR(state.ForgetProcess(orphan.key()));
   }
   return OkStatus();

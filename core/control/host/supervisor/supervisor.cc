@@ -20,6 +20,7 @@ namespace {
 // After this time, instances start even if a storage daemon is unreachable.
 constexpr uint64_t kStorageGraceMs = 3'000;
 constexpr uint64_t kReloadTimeoutMs = 5'000;
+constexpr uint64_t kRemovalPollUs = 50'000;
 constexpr uint64_t kProbeProxyMs = 1'000;
 constexpr uint64_t kProxyHangFactor = 3;  // The probe's timeout, as a multiple of hang_after_ms.
 constexpr int kCannotWorkStatus = 2;  // A child's exit status for invalid configuration or data.
@@ -294,10 +295,16 @@ void Supervisor::StopProcesses(std::function<void()> instances_stopped,
 
 void Supervisor::StopStorage() {
   processes_.Stop({ProcessKind::kStorageNode}, [] {});  // Both kinds stop at the same time.
-  processes_.Stop({ProcessKind::kStorage, ProcessKind::kStorageNode}, [this] {
-    RemoveSharedMemory(config_);
-    std::exchange(after_stop_, nullptr)();
-  });
+  processes_.Stop({ProcessKind::kStorage, ProcessKind::kStorageNode}, [this] { FinishStop(); });
+}
+
+void Supervisor::FinishStop() {
+  if (!nodes_.PollRemovals()) {
+    stop_retry_ = loop_.After(kRemovalPollUs, [this] { FinishStop(); });
+    return;
+  }
+  RemoveSharedMemory(config_);
+  std::exchange(after_stop_, nullptr)();
 }
 
 }  // namespace sixfold::control

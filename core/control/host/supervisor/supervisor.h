@@ -118,6 +118,7 @@ class Supervisor {
   Supervised& AddProxy();
   void StartStorage();
   void StopStorage();
+  void FinishStop();
   bool NeedsReadServers() const;
   void MakeInstances();
   /// Adds an instance to the list without starting it. Returns null if it runs on another host.
@@ -145,6 +146,7 @@ class Supervisor {
   bool instances_started_ = false;
   bool stopping_ = false;
   bool suspended_ = false;
+  EventLoop::Watch stop_retry_;
   std::function<void()> after_stop_;  // Set while StopProcesses() is at work.
 };
 

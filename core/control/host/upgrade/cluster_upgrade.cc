@@ -33,11 +33,11 @@ std::vector<PeerClaim> ClaimsOfPeers(const ClusterConfig& config, const PeerHost
 
 }  // namespace
 
-StatusOr<uint32_t> OpenFeatureLevel(const ClusterConfig& config) {
+StatusOr<uint32_t> OpenFeatureLevel(const ClusterConfig& config, bool has_copies) {
   RETURN_IF_ERROR(CheckThisRelease(config.id, config.data_dir));
   if (HasFeatureLevel(config.data_dir)) return ReadFeatureLevel(config.data_dir);
   // No process of another release can belong to a new cluster on a single host.
-  const bool is_alone = !config.is_multi_host() && !AnyCopyExists(config).value_or(true);
+  const bool is_alone = !config.is_multi_host() && !has_copies;
   const uint32_t level = is_alone ? ThisRelease().max_level : ThisRelease().min_level;
   RETURN_IF_ERROR(WriteFeatureLevel(config.data_dir, level));
   return level;

@@ -69,7 +69,7 @@ struct UpgradeStatus {
 
 /// Returns the feature level of the cluster, and stores it if none is stored. Returns an error if
 /// this sixfoldd does not support it.
-StatusOr<uint32_t> OpenFeatureLevel(const ClusterConfig& config);
+StatusOr<uint32_t> OpenFeatureLevel(const ClusterConfig& config, bool has_copies);
 
 struct UpgradeEvent {
   std::string message;

@@ -36,7 +36,11 @@ EventHistory::EventHistory(EventLoop& loop, const Clock& clock, const std::strin
                  MessageOf(loaded));
 }
 
-EventHistory::~EventHistory() { Flush(); }
+EventHistory::~EventHistory() {
+  write_.Wait();
+  Flush();
+  write_.Wait();
+}
 
 Status EventHistory::Load(const std::string& directory) {
   ASSIGN_OR_RETURN(store_, KeyStore::Open(directory, "event history", kMaxHistoryBytes));
@@ -99,11 +103,18 @@ void EventHistory::RememberDiscarded(Event event) {
 }
 
 void EventHistory::Flush() {
+  if (write_.active() && !write_.Poll().value_or(true)) {
+    flush_ = loop_.After(kEventFlushDelayUs, [this] { Flush(); });
+    return;
+  }
   flush_scheduled_ = false;
-  const KeyStore::Changes changes = std::exchange(unwritten_, {});
+  KeyStore::Changes changes = std::exchange(unwritten_, {});
   if (store_ == nullptr || changes.empty()) return;
-  if (const Status written = store_->Write(changes); !written.ok())
-    log::Warning("the latest events will be lost at the next restart: {}", MessageOf(written));
+  write_.Start([this, changes = std::move(changes)] {
+    if (const Status written = store_->Write(changes); !written.ok())
+      log::Warning("the latest events will be lost at the next restart: {}", MessageOf(written));
+    return OkStatus();
+  });
 }
 
 std::vector<Event> EventHistory::List(const std::optional<std::string>& cluster,

@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
+#include "core/base/runtime/blocking_call.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/control/monitoring/events/event.h"
 #include "core/control/store/state/key_store.h"
@@ -74,6 +75,7 @@ class EventHistory {
   KeyStore::Changes unwritten_;
   bool flush_scheduled_ = false;
   EventLoop::Watch flush_;
+  BlockingCall write_;  // It uses `store_`, so the destructor waits for it.
 };
 
 }  // namespace sixfold::control

@@ -31,20 +31,18 @@ OsTargets SampleTargets(const ClusterConfig& config, const Supervisor& superviso
 
 }  // namespace
 
-StatusOr<std::unique_ptr<Monitoring>> Monitoring::Open(EventLoop& loop, const Clock& clock,
-                                                       const ClusterConfig& config,
+StatusOr<std::unique_ptr<Monitoring>> Monitoring::Open(EventLoop& loop, const ClusterConfig& config,
                                                        const Supervisor& supervisor) {
   ASSIGN_OR_RETURN(auto load, LoadHistory::Open(config.data_dir + "/load"));
-  return std::unique_ptr<Monitoring>(
-      new Monitoring(loop, clock, config, supervisor, std::move(load)));
+  return std::unique_ptr<Monitoring>(new Monitoring(loop, config, supervisor, std::move(load)));
 }
 
-Monitoring::Monitoring(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                       const Supervisor& supervisor, std::unique_ptr<LoadHistory> load)
+Monitoring::Monitoring(EventLoop& loop, const ClusterConfig& config, const Supervisor& supervisor,
+                       std::unique_ptr<LoadHistory> load)
     : config_(config),
       instances_(supervisor.instances()),
       history_(std::move(load)),
-      os_metrics_(loop, clock, OsDocumentOwner{HostName(config), config.id},
+      os_metrics_(loop, OsDocumentOwner{HostName(config), config.id},
                   [&config, &supervisor] { return SampleTargets(config, supervisor); }) {}
 
 void Monitoring::Poll(uint64_t now_ms) {

@@ -19,8 +19,7 @@ class Supervisor;
 class Monitoring {
  public:
   /// Opens the load history in the data directory. The arguments must outlive the result.
-  static StatusOr<std::unique_ptr<Monitoring>> Open(EventLoop& loop, const Clock& clock,
-                                                    const ClusterConfig& config,
+  static StatusOr<std::unique_ptr<Monitoring>> Open(EventLoop& loop, const ClusterConfig& config,
                                                     const Supervisor& supervisor);
 
   /// Takes the samples that are due.
@@ -30,8 +29,8 @@ class Monitoring {
   const OsMetrics& os_metrics() const { return os_metrics_; }
 
  private:
-  Monitoring(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-             const Supervisor& supervisor, std::unique_ptr<LoadHistory> load);
+  Monitoring(EventLoop& loop, const ClusterConfig& config, const Supervisor& supervisor,
+             std::unique_ptr<LoadHistory> load);
   /// Fetches the active session samples of every ready instance, if that is due.
   void CollectLoad(uint64_t now_ms);
 

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "core/base/runtime/worker_thread.h"
+#include "core/base/clock.h"
 
 namespace sixfold::control {
 namespace {
@@ -15,11 +15,8 @@ constexpr size_t kMaxDocumentBytes = 16 << 20;  // Enough for an hour of one doc
 
 }  // namespace
 
-OsMetrics::OsMetrics(TaskLoop& loop, const Clock& clock, OsDocumentOwner owner,
-                     std::function<OsTargets()> targets)
-    : loop_(loop), clock_(clock), owner_(std::move(owner)), targets_(std::move(targets)) {}
-
-OsMetrics::~OsMetrics() = default;
+OsMetrics::OsMetrics(TaskLoop& loop, OsDocumentOwner owner, std::function<OsTargets()> targets)
+    : owner_(std::move(owner)), targets_(std::move(targets)), reader_(loop) {}
 
 void OsMetrics::Clear() {
   read_ms_.reset();
@@ -30,19 +27,14 @@ void OsMetrics::Clear() {
 }
 
 void OsMetrics::Poll(uint64_t now_ms, uint64_t interval_s) {
-  if (reading_) return;
+  if (!reader_.idle()) return;
   if (interval_s == 0) return Clear();
   if (read_ms_ && now_ms - *read_ms_ < interval_s * 1000) return;
   read_ms_ = now_ms;
-  reading_ = true;
-  if (reader_ == nullptr) reader_ = std::make_unique<WorkerThread>(loop_);
-  const auto sample = std::make_shared<OsSample>();
-  reader_->Run(
-      [sample, targets = targets_(), &clock = clock_] { *sample = ReadOsSample(targets, clock); },
-      [this, sample] {
-        reading_ = false;
-        Add(std::move(*sample));
-      });
+  reader_.Run(
+      "the sample of the OS metrics", BlockingCalls::kNoTimeout,
+      [targets = targets_()] { return StatusOr<OsSample>(ReadOsSample(targets, SystemClock())); },
+      [this](StatusOr<OsSample> sample) { Add(*std::move(sample)); });
 }
 
 void OsMetrics::Add(OsSample sample) {

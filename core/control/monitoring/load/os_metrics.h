@@ -11,23 +11,17 @@
 #include <optional>
 #include <string>
 
+#include "core/base/runtime/blocking_calls.h"
+#include "core/base/runtime/task_loop.h"
 #include "core/control/monitoring/load/os_document.h"
 #include "core/control/monitoring/load/os_sample.h"
-
-namespace sixfold {
-class TaskLoop;
-class WorkerThread;
-}  // namespace sixfold
 
 namespace sixfold::control {
 
 class OsMetrics {
  public:
   /// `targets` is called before each sample, on the loop's thread.
-  OsMetrics(TaskLoop& loop, const Clock& clock, OsDocumentOwner owner,
-            std::function<OsTargets()> targets);
-  /// Waits for the sample in progress.
-  ~OsMetrics();
+  OsMetrics(TaskLoop& loop, OsDocumentOwner owner, std::function<OsTargets()> targets);
 
   /// Starts a sample if one is due. An interval of 0 disables sampling and discards the history.
   void Poll(uint64_t now_ms, uint64_t interval_s);
@@ -53,12 +47,9 @@ class OsMetrics {
   };
   void Clear();
 
-  TaskLoop& loop_;
-  const Clock& clock_;
   const OsDocumentOwner owner_;
   const std::function<OsTargets()> targets_;
-  std::unique_ptr<WorkerThread> reader_;  // Created for the first sample.
-  bool reading_ = false;
+  BlockingCalls reader_;
   std::optional<uint64_t> read_ms_;  // The time at which the last sample began.
   std::optional<OsSample> sample_;
   std::optional<double> used_cpu_percent_;

@@ -176,7 +176,7 @@ class OsMetricsTest : public testing::Test {
   SystemClock clock_;
   const OsTargets targets_{{{"az-a", "/tmp"}, {"az-b", "/nonexistent"}},
                            {{"myself", static_cast<uint64_t>(::getpid())}}};
-  OsMetrics metrics_{loop_, clock_, kOwner, [this] { return targets_; }};
+  OsMetrics metrics_{loop_, kOwner, [this] { return targets_; }};
 };
 
 TEST_F(OsMetricsTest, RetainsTheLastHour) {

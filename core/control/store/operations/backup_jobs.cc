@@ -1,5 +1,9 @@
 #include "core/control/store/operations/backup_jobs.h"
 
+#include <filesystem>
+
+#include "core/base/log.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -76,6 +80,17 @@ void ShortJobs::Run(JobSpec spec, ResultCallback<std::string> done) {
                                   jobs_.erase(slot);
                                   done(std::move(result));
                                 });
+}
+
+void RemoveScratchDirectory(BlockingCalls& calls, const std::string& directory,
+                            StatusCallback done) {
+  const auto remove = [directory] {
+    std::error_code error;
+    std::filesystem::remove_all(directory, error);
+    if (error) log::Warning("cannot remove {}: {}", directory, error.message());
+    return OkStatus();
+  };
+  calls.Run("the removal of " + directory, BlockingCalls::kNoTimeout, remove, std::move(done));
 }
 
 }  // namespace sixfold::control

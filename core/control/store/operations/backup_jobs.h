@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 
+#include "core/base/runtime/blocking_calls.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/store/operations/job.h"
 #include "core/control/store/operations/operations.h"
@@ -21,6 +22,10 @@ enum class JobProgram { kBackup, kCompute };
 JobSpec BackupJobSpec(const std::string& program_dir, const ClusterConfig& cluster,
                       const std::string& config_file, const std::string& request,
                       const std::string& name, JobProgram program = JobProgram::kBackup);
+
+/// Removes the scratch directory of a job that has ended, and logs a failure.
+void RemoveScratchDirectory(BlockingCalls& calls, const std::string& directory,
+                            StatusCallback done);
 
 /// Owns jobs that have no record until they end.
 class ShortJobs {

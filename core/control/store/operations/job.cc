@@ -65,7 +65,10 @@ Job::Job(EventLoop& loop, JobSpec spec, OnProgress on_progress, ResultCallback<s
 Job::~Job() {
   if (pid_ == 0) return;
   ::kill(pid_, SIGKILL);
-  ReapJob(pid_);
+  BlockingCall().Start([pid = pid_] {
+    ReapJob(pid);  // A process that waits for a hung disk exits only when the disk answers.
+    return OkStatus();
+  });
 }
 
 void Job::Cancel() { Abort(absl::CancelledError("the operation was cancelled")); }

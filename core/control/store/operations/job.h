@@ -2,7 +2,7 @@
 // on its standard output (docs/internals/formats/backup-jobs.md).
 //
 // Invariants
-// 1. The child does not outlive sixfoldd or the Job object.
+// 1. The child is killed when sixfoldd exits or the Job object is destroyed.
 // 2. Two attempts with the same lock file never run at once, even across a restart of sixfoldd. The
 //    child waits for the lock before it executes the program.
 // 3. A child that ends without printing a result or an error is started again, twice at most.
@@ -39,7 +39,7 @@ class Job {
   /// Starts the job in the loop's next round. `done` receives the result as a JSON object, or the
   /// error. `on_progress` may be empty, and must not destroy the Job.
   Job(EventLoop& loop, JobSpec spec, OnProgress on_progress, ResultCallback<std::string> done);
-  /// Kills the child and waits for it, without running the callback.
+  /// Kills the child, without waiting for it or running the callback.
   ~Job();
   Job(const Job&) = delete;
 

@@ -1,5 +1,6 @@
 #include "core/control/store/state/preflight.h"
 
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
@@ -18,6 +19,7 @@
 #include "core/base/disk/replace_file.h"
 #include "core/base/version.h"
 #include "core/cluster/release/feature_level.h"
+#include "core/cluster/topology/unix_socket.h"
 
 namespace sixfold::control {
 namespace {
@@ -213,6 +215,14 @@ Status CheckMounts(const ClusterConfig& config) {
 Status CheckNodeMounts(const ClusterConfig& config, const StorageNodeConfig& node) {
   for (const std::string& mount : node.mounts) RETURN_IF_ERROR(CheckMount(config, node.az, mount));
   return OkStatus();
+}
+
+bool HasListeningProcess(const ClusterConfig& config) {
+  std::vector<std::string> sockets = {config.ProxyControlSocket()};
+  for (const AzConfig& az : config.azs) sockets.push_back(config.StorageControlSocket(az.name));
+  return std::ranges::any_of(sockets, [](const std::string& path) {
+    return topology::ConnectUnix(path, SOCK_STREAM).ok();
+  });
 }
 
 }  // namespace sixfold::control

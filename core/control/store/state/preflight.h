@@ -47,4 +47,8 @@ Status CheckCopiesAreFree(const ClusterConfig& config);
 /// although data_dir has been used before.
 StatusOr<bool> IsFirstStart(const ClusterConfig& config);
 
+/// Returns true if the proxy or a storage daemon of the cluster listens in its run directory. It
+/// works before the cluster is unlocked, and accesses no mount.
+bool HasListeningProcess(const ClusterConfig& config);
+
 }  // namespace sixfold::control
