@@ -15,6 +15,10 @@ info:
     The API of a cluster in the configuration file also reaches its run-time clusters: add the query parameter
     `target_cluster=ID` to any request. The same roles apply. The status is 404 if that cluster is not running.
 
+    On several hosts, the query parameter `target_host=NAME` lets that host handle any request. Without it, the lists of
+    operations, logs and the event history cover all hosts: each entry has a `host`, and the object `unreachable_hosts`, if present, has the
+    reason for each host that did not answer.
+
     Configuration changes are idempotent: repeating a request is not an error.
   license:
     name: Apache-2.0
@@ -432,7 +436,7 @@ paths:
     get:
       tags: [monitoring]
       operationId: listLogs
-      summary: List the log files on this host
+      summary: List the log files of all hosts
       x-role: operator
       responses:
         "200":
@@ -1819,7 +1823,7 @@ paths:
     get:
       tags: [monitoring]
       operationId: listOperations
-      summary: List the running and recently finished long operations that this host accepted
+      summary: List the running and recently finished long operations of all hosts
       x-role: viewer
       responses:
         "200":

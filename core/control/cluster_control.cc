@@ -7,6 +7,7 @@
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/cluster/config/feature_conflicts.h"
+#include "core/control/api/host_relay.h"
 #include "core/control/api/http_servers.h"
 #include "core/control/api/native_api.h"
 #include "core/control/cluster/backtrack/backtracks.h"
@@ -109,7 +110,7 @@ Status ClusterControl::OpenParts(const std::string& text) {
                                      context_.specs.file().first().LogFile(kAdminAuditProgram, ""),
                                      [this](const ApiRequest& request, const ApiReply& reply) {
                                        if (request.method != "GET") poll_.Hurry();
-                                       api_->Handle(request, reply);
+                                       relay_->Handle(request, reply);
                                      }));
   storage_ = std::make_unique<StorageDaemons>(loop_, clock_, config_, *peers_);
   CreateSupervisor();
@@ -360,6 +361,10 @@ void ClusterControl::CreateServices() {
       ClusterService::Dependencies{loop_, clock_, config_, *supervisor_, *storage_, *failover_,
                                    *editor_, *monitoring_, *view_, context_.events});
   api_ = std::make_unique<NativeApi>(clock_, *service_, http_->tokens());
+  relay_ = std::make_unique<HostRelay>(*peers_, config_.this_host,
+                                       std::bind_front(&NativeApi::Handle, api_.get()));
+  peer_requests_->AddCommand(HostRelay::kPeerCommand,
+                             std::bind_front(&HostRelay::AnswerPeer, relay_.get()));
   api_->features().backtracks = backtracks_.get();
   api_->features().backup = backup_service_.get();
   api_->features().events = &context_.events;

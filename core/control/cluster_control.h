@@ -45,6 +45,7 @@ class EncryptionService;
 class EndpointSockets;
 class FailoverCoordinator;
 class HealthEvents;
+class HostRelay;
 class HttpServers;
 class Membership;
 class InstanceEvents;
@@ -188,6 +189,7 @@ class ClusterControl final : public ManagedCluster {
   CreationTimes creation_times_;
   std::unique_ptr<HttpServers> http_;
   std::unique_ptr<NativeApi> api_;
+  std::unique_ptr<HostRelay> relay_;
   PollTimer poll_{loop_, clock_, [this] { return Poll(); }};
 };
 

@@ -35,6 +35,8 @@ StatusOr<std::string> SendApiRequest(const ClusterConfig& cluster, const std::st
     return Internal("sixfoldd sent a malformed response: \"{}\"", response->body);
   if (response->http_status != 200)
     return FailedPrecondition("{}", json.value("error", response->body));
+  for (const Json& reason : json.value("unreachable_hosts", Json::object()))
+    fmt::print(stderr, "warning: the list may be incomplete: {}\n", reason.get<std::string>());
   return response->body;
 }
 
@@ -56,6 +58,11 @@ std::string SerializeJson(const Json& json) { return FormatJsonLossy(json); }
 
 std::string PercentEncode(std::string_view text) {
   return signature::PercentEncode(text, /*keep_slashes=*/false);
+}
+
+std::string OnHost(const std::string& path, const std::string& host) {
+  if (host.empty()) return path;
+  return path + (path.find('?') == path.npos ? "?" : "&") + "target_host=" + PercentEncode(host);
 }
 
 }  // namespace sixfold::control

@@ -38,4 +38,7 @@ std::string SerializeJson(const Json& json);
 /// Percent-encodes a value for the path or the query string of a URL.
 std::string PercentEncode(std::string_view text);
 
+/// Returns `path` with the parameter that makes `host` handle the request, unless `host` is empty.
+std::string OnHost(const std::string& path, const std::string& host);
+
 }  // namespace sixfold::control

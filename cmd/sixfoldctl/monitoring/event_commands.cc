@@ -35,6 +35,7 @@ void EventCommands::AddOptions(CLI::App& command) {
   auto* const category = command.add_option("--category", category_, "List only this category");
   auto* const limit =
       command.add_option("--limit", limit_, "List this many of the latest events (default: 200)");
+  command.add_option("--on", host_, "List only what this host has recorded");
   all->excludes(of);
   category->check(CLI::IsMember(
       std::vector<std::string>(kEventCategoryNames.begin(), kEventCategoryNames.end())));
@@ -49,7 +50,7 @@ int EventCommands::Run(const Invocation& call) {
 int EventCommands::PrintHistory(const Invocation& call) const {
   const std::string query =
       all_ ? "" : "?cluster_id=" + PercentEncode(of_.empty() ? call.cluster.id : of_);
-  const auto response = RequestJson(call.owner, "GET", "/v1/event_history" + query);
+  const auto response = RequestJson(call.owner, "GET", OnHost("/v1/event_history" + query, host_));
   if (!response.ok()) return ReportFailure(response.status());
   auto events = response->at("events").get<std::vector<Json>>();
   std::erase_if(events, [this](const Json& event) {
@@ -66,7 +67,7 @@ int EventCommands::PrintHistory(const Invocation& call) const {
 }
 
 int EventCommands::PrintLog(const Invocation& call) const {
-  const auto response = RequestJson(call.owner, "GET", "/v1/events");
+  const auto response = RequestJson(call.owner, "GET", OnHost("/v1/events", host_));
   if (!response.ok()) return ReportFailure(response.status());
   std::string text;
   for (const Json& line : response->at("events"))

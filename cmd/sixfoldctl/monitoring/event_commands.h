@@ -25,6 +25,7 @@ class EventCommands final : public Command {
   CLI::App* const list_;
   std::string of_;  // The cluster, which may have been deleted. Default: the selected one.
   std::string category_;
+  std::string host_;
   uint32_t limit_ = 200;
   bool all_ = false;
   bool log_ = false;

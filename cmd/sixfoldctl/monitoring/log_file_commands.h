@@ -1,5 +1,5 @@
-// `sixfoldctl log` lists, prints and follows the log files of this host; `logs` is its short form.
-// The commands read the files themselves, so they also work while sixfoldd is not running.
+// `sixfoldctl log` lists, prints and follows log files; `logs` is its short form. The commands
+// read the files of this host themselves, so they also work while sixfoldd is not running.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -22,6 +22,7 @@ class LogFileCommands final : public Command {
   CLI::App* const log_;
   CLI::App* const logs_;
   std::string name_;
+  std::string host_;
   /// The number of bytes to print from the end of the log.
   uint64_t bytes_ = 16 << 10;
   /// Prints the whole log.

@@ -49,12 +49,14 @@ void PrintOsSummary(const Json& document) {
 }  // namespace
 
 OsMetricsCommand::OsMetricsCommand(CLI::App& app)
-    : command_(app.add_subcommand("os-metrics",
-                                  "Show this host's CPU, memory, disk and network metrics")) {}
+    : command_(
+          app.add_subcommand("os-metrics", "Show a host's CPU, memory, disk and network metrics")) {
+  command_->add_option("--on", host_, "Show this host (default: the local one)");
+}
 
 int OsMetricsCommand::Run(const Invocation& call) {
   const auto response =
-      SendApiRequest(call.cluster, "GET", "/v1/os-metrics", "", kOsMetricsTimeoutMs);
+      SendApiRequest(call.cluster, "GET", OnHost("/v1/os-metrics", host_), "", kOsMetricsTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   const Json json = ParseJsonText<Json>(*response);
   const uint64_t interval_s = json.at("interval_s").get<uint64_t>();

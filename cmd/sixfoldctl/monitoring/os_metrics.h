@@ -17,6 +17,7 @@ class OsMetricsCommand final : public Command {
 
  private:
   CLI::App* const command_;
+  std::string host_;
 };
 
 }  // namespace sixfold::control

@@ -83,10 +83,11 @@ int DiskCommands::Run(const Invocation& call) {
   if (path.size() > 1 && path.ends_with('/')) path.pop_back();
   nlohmann::json body = {{"az", az_}, {"path", path}};
   if (force_) body["force"] = true;
-  return RunOperation(
-      call.cluster,
-      {"POST", add_->parsed() ? "/v1/disks" : "/v1/disks/remove", FormatJsonLossy(body)},
-      {call.as_json, no_wait_}, DescribeDiskResult);
+  const AzConfig* const az = call.cluster.FindAz(az_);
+  const std::string route =
+      OnHost(add_->parsed() ? "/v1/disks" : "/v1/disks/remove", az != nullptr ? az->host : "");
+  return RunOperation(call.cluster, {"POST", route, FormatJsonLossy(body)},
+                      {call.as_json, no_wait_}, DescribeDiskResult);
 }
 
 }  // namespace sixfold::control

@@ -18,6 +18,7 @@ struct LogFile {
   std::string native_name;
   uint64_t bytes = 0;
   int64_t written_ms = 0;
+  std::string host;  // Empty on a single host.
 };
 
 /// Returns the log files of the instance that the request names, by their names in RDS.
@@ -35,11 +36,18 @@ std::map<std::string, LogFile> LogFilesOfInstance(const Call& call) {
   std::map<std::string, LogFile> files;
   for (const Json& log : listing.at("logs")) {
     const std::string name = log.at("name");
-    for (const auto& [native, aws] : names)
-      if (name.starts_with(native))
-        files[aws + name.substr(native.size())] = {cluster, name, log.at("bytes").get<uint64_t>(),
-                                                   log.at("written").get<int64_t>() * 1000};
+    const LogFile file{cluster, name, log.at("bytes").get<uint64_t>(),
+                       log.at("written").get<int64_t>() * 1000, log.value("host", "")};
+    for (const auto& [native, aws] : names) {
+      if (!name.starts_with(native)) continue;
+      // An earlier instance with this ID may have left its logs on another host.
+      LogFile& newest = files[aws + name.substr(native.size())];
+      if (file.written_ms >= newest.written_ms) newest = file;
+    }
   }
+  if (files.empty() && listing.contains("unreachable_hosts"))
+    throw AwsError(kServiceUnavailable, "No reachable host has the logs of the DB instance: {}.",
+                   listing["unreachable_hosts"].front().get<std::string>());
   return files;
 }
 
@@ -57,8 +65,10 @@ Json DescribeDBLogFiles(const Call& call) {
 }
 
 std::string ReadLogPart(const Call& call, const LogFile& file, uint64_t offset) {
+  std::map<std::string, std::string> query{{"from", std::to_string(offset)}};
+  if (!file.host.empty()) query["target_host"] = file.host;
   return call.control.SendForText(file.cluster, {.path = "/v1/logs/" + file.native_name,
-                                                 .query = {{"from", std::to_string(offset)}},
+                                                 .query = query,
                                                  .not_found = kLogFileNotFound,
                                                  .conflict = {"InvalidDBInstanceState"}});
 }

@@ -81,7 +81,8 @@ StatusOr<size_t> DiskService::CheckRequest(const std::string& az, const std::str
   const auto& status = dependencies_.storage.monitor().last(index);
   if (config_.IsLocal(*found) || (status && (status->FindDisk(path) != nullptr) == adding))
     return index;
-  return FailedPrecondition("AZ {} is on host {}. Run this command there", az, found->host);
+  return FailedPrecondition("AZ {0} is on host {1}. Add target_host={1} to the request", az,
+                            found->host);
 }
 
 StatusOr<ClusterConfig> DiskService::WithMount(const std::string& az,

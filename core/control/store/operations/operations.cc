@@ -150,7 +150,7 @@ void Operations::Suspend() {
 StatusOr<OperationRecord> Operations::Find(const std::string& id) const {
   const auto found = entries_.find(id);
   if (found != entries_.end()) return found->second->record();
-  return NotFound("operation {} does not exist on this host; see `sixfoldctl operation list`", id);
+  return NotFound("operation {} does not exist; see `sixfoldctl operation list`", id);
 }
 
 std::vector<OperationRecord> Operations::List() const {

@@ -26,7 +26,7 @@ export async function refreshLogs() {
   if (!hasRole("operator")) return show($("log-problem"), "Logs can contain values from your tables, so they require the role operator.");
   await files.refresh();
   if (state.status === null) return;
-  setChoices($("log-file"), files.value.logs.map(({ name }) => name), `compute-${writerId()}.log`);
+  setChoices($("log-file"), [...new Set(files.value.logs.map(({ name }) => name))], `compute-${writerId()}.log`);
   if ($("log-file").value && ($("log-follow").checked || !tail.loaded) && (await tail.refresh())) showTail();
   show($("log-problem"), files.error || tail.error);
 }
