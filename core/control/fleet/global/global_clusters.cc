@@ -166,7 +166,7 @@ void GlobalClusters::ChangeMember(const GlobalRecord& record, const std::string&
   catalog_.UpdateRecord(record.uuid, apply, LogGlobalChange);
 }
 
-/// A region on one host gives the global cluster an endpoint as soon as it has a member of it.
+/// A region with a pool gives the global cluster an endpoint as soon as it has a member of it.
 void GlobalClusters::PollEndpoint(const GlobalRecord& record) {
   const std::string address = catalog_.EndpointOf(record.uuid);
   if (!address.empty() && record.exists())

@@ -83,7 +83,7 @@ void GlobalService::Create(const GlobalClusterChanges& settings, const std::stri
   const auto member = source.empty() ? GlobalMember() : NewMember(source);
   if (!member.ok()) return done(member.status());
   RuntimeClusters& clusters = global_.clusters();
-  // On several hosts there is no pool of addresses, so the endpoint exists only if it is specified.
+  // On several hosts without a routed pool, the endpoint exists only if it is specified.
   const auto address = settings.listen ? global_.routes().OpenEndpoint(*settings.listen)
                                        : clusters.NewPoolAddress().value_or("");
   if (!address.ok()) return done(address.status());

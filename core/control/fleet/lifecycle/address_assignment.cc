@@ -124,10 +124,15 @@ StatusOr<AssignedAddresses> AssignAddresses(const RuntimeClustersConfig& pool,
                                             const std::set<uint16_t>& used_ports,
                                             AddressClaims& claims) {
   if (!request.multi_host) return AssignFromPool(pool, request, claims);
+  if (IsRouted(pool)) {
+    ASSIGN_OR_RETURN(const AssignedAddresses range, AssignPortRange(pool, {}, used_ports));
+    ASSIGN_OR_RETURN(const AssignedAddresses pooled, AssignFromPool(pool, request, claims));
+    return AssignedAddresses{pooled.endpoints, range.first_port};
+  }
   if (request.port != 0)
     return InvalidArgument(
         "port: on several hosts, the endpoints of a run-time cluster take their "
-        "ports from its range; omit the port");
+        "ports from its range; omit the port, or set runtime_clusters.address_pool");
   return AssignPortRange(pool, request.hosts, used_ports);
 }
 

@@ -1,9 +1,9 @@
 // Assigns the network addresses of endpoints.
 //
-// On a single host, each endpoint takes one address from `runtime_clusters.address_pool`, and all
-// endpoints of a cluster use the same port. On several hosts a run-time cluster takes a range of
-// 100 ports, and each endpoint listens on the same host address as the source's endpoint, so that
-// it is reachable in the same way. store/spec/port_assignment.h shows the use of the range.
+// Each endpoint takes one address from `runtime_clusters.address_pool`, and all endpoints of a
+// cluster use the same port. On several hosts a run-time cluster also takes a range of 100 ports
+// (store/spec/port_assignment.h). Loopback addresses are of no use there, so unless the pool is
+// routed, each endpoint takes a port of that range, on the address of the source's endpoint.
 //
 // An address of the pool is assigned only if it can be claimed (AddressClaims).
 #pragma once
@@ -48,6 +48,11 @@ struct AssignedAddresses {
   std::vector<std::string> endpoints;  // The "host:port" for each requested endpoint.
   uint16_t first_port = 0;             // The start of the range of ports; 0 on a single host.
 };
+
+/// Returns true unless the pool has loopback addresses. All hosts must then accept its addresses.
+inline bool IsRouted(const RuntimeClustersConfig& pool) {
+  return !pool.address_pool.starts_with("127.");
+}
 
 /// Returns addresses for endpoints, or ResourceExhausted. The search in the pool begins at a random
 /// address, which avoids the addresses of a sixfoldd that is not running with high probability.

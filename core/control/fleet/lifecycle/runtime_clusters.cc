@@ -10,6 +10,7 @@
 #include "core/control/host/supervisor/endpoint_sockets.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/store/operations/backup_jobs.h"
+#include "core/control/store/spec/member_edits.h"
 #include "core/control/store/spec/port_assignment.h"
 #include "core/control/store/state/master_password_file.h"
 
@@ -47,7 +48,6 @@ StatusOr<DefinedCluster> RuntimeClusters::LoadCluster(const std::string& id) con
 }
 
 AddressClaims& RuntimeClusters::RefreshAddressClaims() {
-  if (owner().is_multi_host()) return claims_;  // The specs have ranges of ports instead.
   std::set<std::string> addresses;
   for (const std::string& id : specs().Ids()) {
     const auto cluster = specs().Find(id);
@@ -61,7 +61,11 @@ AddressClaims& RuntimeClusters::RefreshAddressClaims() {
 
 StatusOr<std::string> RuntimeClusters::NewEndpointAddress(const ClusterConfig& cluster,
                                                           uint16_t port) {
-  if (cluster.is_multi_host()) {
+  // A port on which the cluster listens on all addresses is not available in the pool.
+  const EndpointConfig* const writer = WriterEndpointOf(cluster);
+  const bool uses_pool = IsRouted(owner().runtime_clusters) && writer != nullptr &&
+                         !std::set<std::string>{"*", "0.0.0.0", "::"}.contains(writer->listen.host);
+  if (cluster.is_multi_host() && !uses_pool) {
     ASSIGN_OR_RETURN(const StoredSpec stored, specs().Read(cluster.id));
     return NextAddressInRange(cluster, FirstPortOf(stored.spec), UsedPorts(specs()));
   }
@@ -69,7 +73,7 @@ StatusOr<std::string> RuntimeClusters::NewEndpointAddress(const ClusterConfig& c
 }
 
 StatusOr<std::string> RuntimeClusters::NewPoolAddress(uint16_t port) {
-  if (owner().is_multi_host())
+  if (owner().is_multi_host() && !IsRouted(owner().runtime_clusters))
     return InvalidArgument("the endpoint needs an address; specify listen");
   ASSIGN_OR_RETURN(const AssignedAddresses assigned,
                    AssignAddresses(owner().runtime_clusters, {.hosts = {""}, .port = port},

@@ -39,7 +39,7 @@ class RuntimeClusters final : public ClusterFleet {
   AddressClaims& RefreshAddressClaims();
   /// Returns an address for a new endpoint of a cluster whose endpoints use `port`.
   StatusOr<std::string> NewEndpointAddress(const ClusterConfig& cluster, uint16_t port);
-  /// Returns an address from the pool. Fails on several hosts, which have none.
+  /// Returns an address from the pool. Fails on several hosts unless the pool is routed.
   StatusOr<std::string> NewPoolAddress(uint16_t port = 0);
   /// Lets each cluster share the listening sockets that its new spec takes over from another one.
   void ShareMovingSockets() const;
