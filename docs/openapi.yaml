@@ -1042,6 +1042,29 @@ paths:
               schema: {$ref: "#/components/schemas/BackupListing"}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/backup/configuration:
+    get:
+      tags: [backups]
+      operationId: getBackupConfiguration
+      summary: Show the configuration that a backup or a snapshot holds
+      x-role: admin
+      parameters:
+        - {$ref: "#/components/parameters/BackupLocation"}
+        - {name: source, in: query, schema: {type: string}, description: The ID of a cluster or a volume in the location.}
+        - {name: snapshot, in: query, schema: {type: string}, description: The name of a snapshot. The default is the continuous backup.}
+      responses:
+        "200":
+          description: The configuration, without secrets and host settings.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, configuration]
+                properties:
+                  ok: {type: boolean}
+                  configuration: {type: object, required: [yaml], properties: {yaml: {type: string}}}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/backup/verify:
     post:
       tags: [backups]

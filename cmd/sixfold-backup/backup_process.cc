@@ -4,10 +4,13 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/base/net/tls_identity.h"
 #include "core/base/runtime/worker_thread.h"
+#include "core/cluster/config/backup_spec_file.h"
 #include "core/cluster/messages/backup_progress.h"
+#include "storage/backup/format/spec_names.h"
 #include "storage/backup/jobs/backup_disk.h"
 #include "storage/backup/jobs/backup_location.h"
 #include "storage/backup/jobs/job_json.h"
@@ -76,6 +79,39 @@ messages::BackupProgress ProgressOf(BackupStatus status, const std::string& url,
           .error = std::string(MessageOf(status.error))};
 }
 
+/// Keeps the spec of the current timeline equal to the one that sixfoldd has published.
+class SpecUploader {
+ public:
+  SpecUploader(EventLoop& loop, ObjectStore& store, std::string file)
+      : store_(store), file_(std::move(file)), worker_(loop) {}
+
+  void Poll(const TimelineId& timeline) {
+    const StatusOr<std::string> text = ReadTextFile(file_);
+    if (!text.ok()) return;
+    const std::pair object(timeline.prefix() + kSpecName, *text);
+    if (object == stored_ || std::exchange(busy_, true)) return;
+    jobs_.Run(
+        [this, object] {
+          return store_.Put(object.first, SealObject(object.first, object.second));
+        },
+        [this, object](const Status& status) {
+          busy_ = false;
+          stored_ = status.ok() ? std::optional(object) : std::nullopt;
+          if (!std::exchange(failing_, !status.ok()) && failing_)
+            log::Warning("cannot back up the configuration; retrying: {}", MessageOf(status));
+        });
+  }
+
+ private:
+  ObjectStore& store_;
+  const std::string file_;
+  std::optional<std::pair<std::string, std::string>> stored_;  // The name and the text.
+  bool busy_ = false;
+  bool failing_ = false;
+  WorkerThread worker_;
+  JobQueue jobs_{worker_};
+};
+
 /// Replaces the file without syncing it. If that fails, its age shows that it is out of date.
 void PublishStatus(const std::string& path, const Json& status) {
   const std::string temporary = path + ".new";
@@ -118,6 +154,13 @@ Status RunBackupProcess(const ClusterConfig& cluster) {
     PublishStatus(cluster.BackupStatusFile(), json);
   };
   const auto publisher = loop.Every(kStatusIntervalUs, publish);
+
+  SpecUploader spec(loop, *store, BackupSpecFile(cluster));
+  const auto spec_timer = loop.Every(kStatusIntervalUs, [&] {
+    const BackupStatus status = backup.status();
+    if (backup.head() != nullptr && !status.stands_by && status.error.ok())
+      spec.Poll(backup.head()->timeline);
+  });
 
   TaskLoop::Timer stop_timeout;
   const auto stop = [&] {

@@ -80,6 +80,9 @@ ConfigCommands::ConfigCommands(CLI::App& app)
       diff_(
           config_->add_subcommand("diff", "List the keys in which the cluster and a file differ")) {
   config_->require_subcommand(1);
+  export_->add_option("--from", from_, "Print the configuration in this backup location instead");
+  export_->add_option("--source", source_, "Print the one in the backup of this cluster or volume");
+  export_->add_option("--snapshot", snapshot_, "Print the one in this snapshot");
   diff_->add_option("file", file_, "Read this file (default: sixfoldd's configuration file)");
   auto* const file =
       apply_->add_option("file", file_, "Read this file (default: sixfoldd's configuration file)");
@@ -97,6 +100,7 @@ ConfigCommands::ConfigCommands(CLI::App& app)
 }
 
 int ConfigCommands::Run(const Invocation& call) {
+  if (!from_.empty() || !source_.empty() || !snapshot_.empty()) return ExportFromBackup(call);
   if (export_->parsed()) return PrintExport(call);
   const auto file = LoadConfig(file_.empty() ? call.config_path : file_, MissingPassword::kIgnore);
   if (!file.ok()) return ReportFailure(file.status());
@@ -138,6 +142,17 @@ int ConfigCommands::ApplyAtNextStart(const Invocation& call) const {
   if (!written.ok()) return ReportFailure(written);
   return ReportSuccess(call.as_json, Json{{"ok", true}},
                        fmt::format("sixfoldd will apply {} at its next start", call.config_path));
+}
+
+int ConfigCommands::ExportFromBackup(const Invocation& call) const {
+  const std::string path =
+      fmt::format("/v1/backup/configuration?from={}&source={}&snapshot={}", PercentEncode(from_),
+                  PercentEncode(source_), PercentEncode(snapshot_));
+  const auto response = RequestJson(call.cluster, "GET", path, nullptr, kChangeTimeoutMs);
+  if (!response.ok()) return ReportFailure(response.status());
+  const std::string yaml = response->at("configuration").at("yaml");
+  return ReportSuccess(call.as_json, Json{{"ok", true}, {"yaml", yaml}},
+                       yaml.substr(0, yaml.size() - 1));
 }
 
 }  // namespace sixfold::control

@@ -21,12 +21,16 @@ class ConfigCommands final : public Command {
   /// `id` is the cluster of `file` that the command concerns.
   int Apply(const Invocation& call, const Config& file, const std::string& id) const;
   int ApplyAtNextStart(const Invocation& call) const;
+  int ExportFromBackup(const Invocation& call) const;
 
   CLI::App* const apply_;
   CLI::App* const config_;
   CLI::App* const export_;
   CLI::App* const diff_;
   std::string file_;
+  std::string from_;
+  std::string source_;
+  std::string snapshot_;
   bool check_ = false;
   bool force_ = false;
   bool overwrite_ = false;

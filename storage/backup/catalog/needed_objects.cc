@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "storage/backup/format/spec_names.h"
+
 namespace sixfold::storage::backup {
 
 namespace {
@@ -45,6 +47,7 @@ std::optional<LogName> FindLogAtTime(const TimelineIndex& index, const ManifestN
 
 Status NeededObjects::AddPeriods(const Head& head) {
   has_head_ = true;
+  specs_.insert(kSpecName);
   for (const ExportSpan& span : RetainedSpans(index_, head)) {
     RETURN_IF_ERROR(AddManifest(span.manifest));
     const auto last = FindLogAtTime(index_, span.manifest, span.times.to_us);
@@ -61,6 +64,7 @@ Status NeededObjects::AddPeriods(const Head& head) {
 
 Status NeededObjects::AddPoint(const RecoveryPoint& point) {
   log_ranges_.emplace_back(point.manifest.log_from, point.last_log.to);
+  specs_.insert(SpecNameOf(point));
   return AddManifest(point.manifest);
 }
 
@@ -85,6 +89,7 @@ bool NeededObjects::ContainsLog(const LogName& log) const {
 bool NeededObjects::Contains(std::string_view name) const {
   if (name == kDamageReportName) return has_head_;
   if (name.starts_with(kDamageMarkPrefix)) name.remove_prefix(kDamageMarkPrefix.size());
+  if (name.starts_with(kSpecName)) return specs_.contains(name);
   if (name.starts_with(kObsoleteClockPrefix)) return false;
   if (const auto manifest = ManifestName::Parse(name)) return manifests_.contains(*manifest);
   if (const auto chunk = ChunkName::Parse(name)) return ContainsChunk(*chunk);

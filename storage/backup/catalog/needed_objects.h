@@ -55,6 +55,7 @@ class NeededObjects {
   bool has_head_ = false;
   std::set<ManifestName> manifests_;
   std::set<ChunkName> chunks_;
+  std::set<std::string, std::less<>> specs_;
   int64_t chunks_since_us_ = INT64_MAX;
   std::vector<std::pair<Lsn, Lsn>> log_ranges_;
 };

@@ -26,6 +26,7 @@ constexpr JobKind kJobKinds[] = {
     {"delete_snapshot", DeleteSnapshotJob},
     {"rewrap_keys", RewrapKeysJob},
     {"plan_restore", PlanRestoreJob},
+    {"read_spec", ReadSpecJob},
     {"restore", RestoreJob},
     {"unpack_snapshot", UnpackSnapshotJob},
     {"verify", VerifyJob},
@@ -84,6 +85,7 @@ StoreUse StoreUseOf(const JobKind& kind, const ClusterConfig& cluster, const Jso
 
 StatusOr<Json> RunAndLog(const JobKind& kind, const JobContext& job) {
   if (kind.run == ListBackupsJob) return kind.run(job);  // The console lists every few seconds.
+  if (kind.run == ReadSpecJob) return kind.run(job);     // The log may be less protected.
   const std::string name = TextOf(job.request, "name");
   const std::string title = fmt::format("job {}{}{}", kind.name, name.empty() ? "" : " ", name);
   log::Info("{} started on {}", title, job.store.url());
@@ -143,6 +145,16 @@ std::string DerivedHeadWarning(const ObjectStore& store, const Head& head) {
       "backup object {}/{} is damaged or missing, so the restorable times were derived from the "
       "other objects, and the backup may once have reached further",
       store.url(), head.timeline.head_name());
+}
+
+StatusOr<std::string> LoadSpec(ObjectStore& store, const std::string& name) {
+  const StatusOr<std::string> stored = store.Get(name);
+  if (stored.ok()) return UnsealObject(name, *stored);
+  if (!absl::IsNotFound(stored.status())) return stored;
+  return NotFound(
+      "the backup has no configuration ({}/{}), which older releases did not store. A restore does "
+      "not need it",
+      store.url(), name);
 }
 
 int RunJob(const StatusOr<ClusterConfig>& cluster, const std::string& request) {

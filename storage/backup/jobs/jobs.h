@@ -34,6 +34,9 @@ Status ReportIfDamaged(ObjectStore& store, const Head& head, const Status& statu
 /// Returns the warning about a head for which Head::derived() is true.
 std::string DerivedHeadWarning(const ObjectStore& store, const Head& head);
 
+/// Returns the text of a spec (format/spec_names.h), or NotFound.
+StatusOr<std::string> LoadSpec(ObjectStore& store, const std::string& name);
+
 StatusOr<Json> ListBackupsJob(const JobContext& job);
 StatusOr<Json> CreateSnapshotJob(const JobContext& job);
 StatusOr<Json> CopySnapshotJob(const JobContext& job);
@@ -43,6 +46,7 @@ StatusOr<Json> PurgeJob(const JobContext& job);
 StatusOr<Json> ClaimJob(const JobContext& job);
 StatusOr<Json> RewrapKeysJob(const JobContext& job);
 StatusOr<Json> PlanRestoreJob(const JobContext& job);
+StatusOr<Json> ReadSpecJob(const JobContext& job);
 StatusOr<Json> RestoreJob(const JobContext& job);
 StatusOr<Json> UnpackSnapshotJob(const JobContext& job);
 StatusOr<Json> VerifyJob(const JobContext& job);

@@ -6,6 +6,7 @@
 #include "core/base/utc_time.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/catalog/snapshot_store.h"
+#include "storage/backup/format/spec_names.h"
 #include "storage/backup/jobs/jobs.h"
 #include "storage/backup/jobs/live_volume.h"
 #include "storage/backup/jobs/snapshot_attributes.h"
@@ -262,6 +263,13 @@ StatusOr<Json> PlanRestoreJob(const JobContext& job) {
   plan.update(PlanJson(job.store.url(), point));
   if (!planner.warnings().empty()) plan["warnings"] = planner.warnings();
   return plan;
+}
+
+StatusOr<Json> ReadSpecJob(const JobContext& job) {
+  ASSIGN_OR_RETURN(const RecoveryPoint point, RestorePlanner(job).FindPoint());
+  const std::string name = job.request.contains("snapshot") ? SpecNameOf(point) : kSpecName;
+  ASSIGN_OR_RETURN(const std::string spec, LoadSpec(job.store, point.timeline.prefix() + name));
+  return Json{{"yaml", spec}};
 }
 
 }  // namespace sixfold::storage::backup

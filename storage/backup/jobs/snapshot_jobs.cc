@@ -3,10 +3,13 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
+#include "core/base/disk/text_file.h"
 #include "core/base/log.h"
+#include "core/cluster/config/backup_spec_file.h"
 #include "storage/backup/catalog/garbage_collector.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/catalog/snapshot_store.h"
+#include "storage/backup/format/spec_names.h"
 #include "storage/backup/jobs/backup_disk.h"
 #include "storage/backup/jobs/jobs.h"
 #include "storage/backup/jobs/live_volume.h"
@@ -37,6 +40,18 @@ Status CollectNow(const JobContext& job, const std::string& path) {
   RETURN_IF_ERROR(job.progress("deleting objects", 0, 0));
   RETURN_IF_ERROR(GarbageCollector(job.store, job.clock, path).Collect(0).status());
   return DeleteUnusedKeys(job.store, ParseVolumePath(path).value_or(path));
+}
+
+/// Stores the spec of a new snapshot. One that is missing or damaged must not prevent the snapshot.
+Status StoreSpec(ObjectStore& store, const RecoveryPoint& point,
+                 const StatusOr<std::string>& spec) {
+  if (absl::IsNotFound(spec.status()) || absl::IsDataLoss(spec.status())) {
+    log::Warning("the snapshot will have no configuration: {}", MessageOf(spec.status()));
+    return OkStatus();
+  }
+  RETURN_IF_ERROR(spec.status());
+  const std::string name = point.timeline.prefix() + SpecNameOf(point);
+  return store.Put(name, SealObject(name, *spec));
 }
 
 /// Stores the attributes of a new snapshot, with the tags of the request, and then calls `create`.
@@ -152,6 +167,7 @@ StatusOr<Json> CreateSnapshotJob(const JobContext& job) {
   RETURN_IF_ERROR(ReportIfDamaged(job.store, head, point.status()));
   snapshot.point = *point;
   snapshot.point.time_us = std::max(snapshot.point.time_us, survey_us);
+  RETURN_IF_ERROR(StoreSpec(job.store, snapshot.point, ReadTextFile(BackupSpecFile(job.cluster))));
   return CreateWithAttributes(job, job.store, snapshot, AttributesOfCluster(job.cluster), [&] {
     return CreateSnapshotOfRetainedPoint(job.store, job.clock, NewHoldName(), snapshot);
   });
@@ -195,6 +211,8 @@ StatusOr<Json> CopySnapshotJob(const JobContext& job) {
     source_hold.MoveTo(point);
     target_hold.MoveTo(point);
   }
+  RETURN_IF_ERROR(
+      StoreSpec(*to, point, LoadSpec(job.store, timeline.prefix() + SpecNameOf(point))));
   return CreateWithAttributes(job, *to, snapshot, attributes,
                               [&] { return CreateSnapshot(*to, snapshot); });
 }

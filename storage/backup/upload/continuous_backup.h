@@ -60,6 +60,8 @@ class ContinuousBackup {
   ContinuousBackup(const Dependencies& dependencies, BackupOptions options);
 
   BackupStatus status() const;
+  /// Returns the head that this process maintains, or null.
+  const Head* head() const { return uploader_.head(); }
   /// Returns the objects that await deletion, for BackupOptions::pending_deletions.
   const PendingDeletions& pending_deletions() const;
 

@@ -74,6 +74,12 @@ void SendBackupListing(Exchange& call, bool with_volumes) {
 void ListBackups(Exchange& call) { SendBackupListing(call, /*with_volumes=*/true); }
 void ListSnapshots(Exchange& call) { SendBackupListing(call, /*with_volumes=*/false); }
 
+void ShowBackupSpec(Exchange& call) {
+  call.features.backup->ReadSpec(
+      QueryText(call, "from").value_or(""), QueryText(call, "source").value_or(""),
+      QueryText(call, "snapshot").value_or(""), DocumentReply(call, "configuration"));
+}
+
 void ShowSnapshot(Exchange& call) {
   const auto send = [reply = call.reply, name = call.name](StatusOr<OrderedJson> listing) {
     if (!listing.ok()) return SendError(reply, listing.status());
@@ -166,6 +172,7 @@ std::vector<RouteHandler> BackupRoutes() {
   return {
       {{"GET", "/v1/backup", kViewer}, ShowBackup},
       {{"GET", "/v1/backup/contents", kViewer}, ListBackups},
+      {{"GET", "/v1/backup/configuration", kAdmin}, ShowBackupSpec},
       {{"POST", "/v1/backup/verify", kOperator}, VerifyBackup, kProcesses},
       {{"POST", "/v1/backup/claim", kAdmin}, ClaimBackup},
       {{"GET", "/v1/snapshots", kViewer}, ListSnapshots},

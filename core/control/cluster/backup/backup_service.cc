@@ -136,6 +136,16 @@ void BackupService::ListBackups(const std::string& url,
                  });
 }
 
+void BackupService::ReadSpec(const std::string& url, const std::string& source,
+                             const std::string& snapshot, const ResultCallback<std::string>& done) {
+  const StatusOr<std::string> location = ResolveLocation(url);
+  if (!location.ok()) return done(location.status());
+  JobRequest request{
+      {"job", "read_spec"}, {"url", *location}, {"source", source}, {"latest", snapshot.empty()}};
+  if (!snapshot.empty()) request["snapshot"] = snapshot;
+  jobs_.RunShort(FormatJsonLossy(request), kListBackupsTimeoutMs, done);
+}
+
 StatusOr<OperationRecord> BackupService::CreateSnapshot(const std::string& name,
                                                         const TextMap& tags) {
   RETURN_IF_ERROR(ValidateSnapshotTags(tags));

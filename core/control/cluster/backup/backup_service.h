@@ -56,6 +56,10 @@ class BackupService {
   /// Lists the backups and snapshots of all clusters in a location. `done` receives the result of
   /// the `list` job (docs/internals/formats/backup-jobs.md), with the key `url` added.
   void ListBackups(const std::string& url, const ResultCallback<nlohmann::ordered_json>& done);
+  /// Returns {"yaml": ...} with the spec in a snapshot, or else the latest one in the continuous
+  /// backup of `source`. The arguments may be empty, and have the same defaults as in a restore.
+  void ReadSpec(const std::string& url, const std::string& source, const std::string& snapshot,
+                const ResultCallback<std::string>& done);
 
   StatusOr<OperationRecord> CreateSnapshot(const std::string& name, const TextMap& tags = {});
   /// Sets the tags in `set` and removes those in `remove`. `done` receives the snapshot.

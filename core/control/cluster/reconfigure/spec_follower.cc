@@ -29,7 +29,7 @@ void SpecFollower::Poll(uint64_t now_ms) {
   if (applied_ == nullptr && latest.ok() &&
       ReadTextFile(parts_.config.AppliedConfigFile()).value_or("") == (*latest)->text &&
       PublishTrustedHosts(parts_.config, parts_.specs.store()).ok())
-    applied_ = *latest;
+    SetApplied(*latest);
   if (!latest.ok() || *latest != applied_) CatchUp([](const auto&) {});
 }
 
@@ -48,9 +48,15 @@ void SpecFollower::ApplyLatest() {
     const Status trusted = PublishTrustedHosts(parts_.config, parts_.specs.store());
     parts_.peers.SyncHosts();
     if (!trusted.ok()) return Finish(trusted);
-    applied_ = *latest;
+    SetApplied(*latest);
     Finish(std::move(summary));
   });
+}
+
+void SpecFollower::SetApplied(const SpecCatalog::Cluster& cluster) {
+  applied_ = cluster;
+  if (const Status published = PublishSpecForBackup(*cluster); !published.ok())
+    log::Warning("the backup keeps the previous configuration: {}", MessageOf(published));
 }
 
 void SpecFollower::Finish(StatusOr<ChangeSummary> summary) {

@@ -47,6 +47,7 @@ class SpecFollower {
  private:
   StatusOr<SpecCatalog::Cluster> Latest() const;
   void ApplyLatest();
+  void SetApplied(const SpecCatalog::Cluster& cluster);
   void Finish(StatusOr<ChangeSummary> summary);
 
   const Dependencies parts_;

@@ -10,7 +10,9 @@
 #include "core/base/disk/text_file.h"
 #include "core/base/json_struct.h"
 #include "core/base/log.h"
+#include "core/cluster/config/backup_spec_file.h"
 #include "core/cluster/config/runtime_mounts.h"
+#include "core/control/store/spec/spec_change.h"
 
 namespace sixfold::control {
 namespace {
@@ -92,6 +94,14 @@ std::optional<MountSpec> FindSpecOnMounts(const ClusterConfig& cluster, const st
       newest_first.emplace(found->generation, *found);
   if (newest_first.size() < count) return std::nullopt;
   return std::next(newest_first.begin(), static_cast<ptrdiff_t>(count) - 1)->second;
+}
+
+Status PublishSpecForBackup(const DefinedCluster& cluster) {
+  ClusterSpec spec = WithoutScaledReaders(cluster.stored.spec);
+  for (const char* key : kKeysWithSecrets) spec.Set(key, nullptr);
+  spec.Set("id", cluster.config.id);
+  return UpdateTextFile(BackupSpecFile(cluster.config),
+                        FormatYaml({{"clusters", SpecValue::array({spec.keys()})}}));
 }
 
 void MountKeeper::Poll(const DefinedCluster& cluster, uint64_t now_ms) {

@@ -40,6 +40,9 @@ StatusOr<MountSpec> ReadMountSpec(const std::string& mount, const std::string& i
 std::optional<MountSpec> FindSpecOnMounts(const ClusterConfig& cluster, const std::string& volume,
                                           size_t count);
 
+/// Writes BackupSpecFile(), which omits the same keys.
+Status PublishSpecForBackup(const DefinedCluster& cluster);
+
 /// MountKeeper keeps those files of a cluster up to date. It also lets a run-time cluster
 /// use a new disk as soon as the deployment's first cluster does, by creating its directory there.
 /// Each mount is accessed on a thread of its own.
