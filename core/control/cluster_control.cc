@@ -236,7 +236,7 @@ void ClusterControl::CreateControllers(RuntimeClusters& clusters) {
                                  before_change},
       options_.runtime ? options_.runtime->volume : "");
   editor_ = std::make_unique<SpecEditor>(SpecEditor::Dependencies{
-      loop_, clock_, config_, context_.specs, *follower_, *reconfigurer_, *peers_});
+      clock_, config_, context_.specs, *follower_, *reconfigurer_, *peers_});
   reconfigurer_->AddFileObserver(
       [this](const Config&, ChangeSummary*) { publisher_->NoticeChangedSettings(); });
   disks_ = std::make_unique<DiskService>(

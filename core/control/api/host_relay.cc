@@ -28,42 +28,51 @@ constexpr HostList kHostLists[] = {{"/v1/operations", "operations", "started_us"
                                    {"/v1/logs", "logs", "name"},
                                    {"/v1/event_history", "events", "time_us"}};
 
-std::string ReasonOf(const ApiResponse& response) {
-  const auto json = TryParseJsonText(response.body);
-  return json.is_object() ? json.value("error", "") : response.body;
+std::string RelayCommand(const ApiRequest& request) {
+  return FormatJsonLossy(nlohmann::json{{"cmd", HostRelay::kPeerCommand}, {"request", request}});
 }
 
-OrderedJson MergeHostLists(const HostList& list, const std::string& this_host,
-                           const std::map<std::string, ApiResponse>& responses) {
-  auto merged = ParseJsonText<OrderedJson>(responses.at(this_host).body);
-  std::multimap<OrderedJson, OrderedJson> sorted;
-  for (const auto& [host, response] : responses) {
-    auto json = TryParseJsonText<OrderedJson>(response.body);
+StatusOr<ApiResponse> RelayedResponse(const StatusOr<std::string>& reply) {
+  RETURN_IF_ERROR(reply.status());
+  ASSIGN_OR_RETURN(ApiResponse response, ParseStruct<ApiResponse>(*reply, "the host's reply"));
+  ASSIGN_OR_RETURN(response.body, DecodeBase64(response.body));
+  return response;
+}
+
+std::string MergeHostLists(const HostList& list, const std::string& this_host,
+                           const std::string& own, const HostReplies& replies) {
+  auto merged = ParseJsonText(own);
+  auto& entries = merged.at(list.member).get_ref<nlohmann::json::array_t&>();
+  for (auto& entry : entries) entry["host"] = this_host;
+  for (const auto& [host, reply] : replies) {
+    const StatusOr<ApiResponse> response = RelayedResponse(reply);
+    const std::string text(response.ok() ? response->body : MessageOf(response.status()));
+    const auto json = TryParseJsonText(text);
     if (!json.contains(list.member)) {
-      merged["unreachable_hosts"][host] = ReasonOf(response);
+      merged["unreachable_hosts"][host] = text;
       continue;
     }
-    for (OrderedJson& entry : json[list.member]) {
-      entry["host"] = host;
-      // Every host records the events that are not `host_only`.
-      if (host == this_host || entry.value("host_only", true))
-        sorted.emplace(entry[list.sort_key], entry);
-    }
+    // Every host records the events that are not `host_only`.
+    for (const auto& entry : json[list.member])
+      if (entry.value("host_only", true)) entries.emplace_back(entry)["host"] = host;
   }
-  merged[list.member].clear();
-  for (auto& [key, entry] : sorted) merged[list.member].push_back(std::move(entry));
-  return merged;
+  std::stable_sort(entries.begin(), entries.end(), [&](const auto& a, const auto& b) {
+    return a.at(list.sort_key) < b.at(list.sort_key);
+  });
+  return FormatJsonLossy(merged);
 }
 
-void SendFoundEntry(const std::map<std::string, ApiResponse>& responses, const ApiReply& reply) {
-  std::string problems;
-  for (const auto& [host, response] : responses) {
-    if (response.http_status == 404) continue;
-    if (response.http_status != 503) return reply(response.http_status, response.body);
-    problems += "; " + ReasonOf(response);
+void SendFoundEntry(const std::string& not_found, const HostReplies& replies,
+                    const ApiReply& reply) {
+  Status answered;
+  for (const auto& [host, text] : replies) {
+    const StatusOr<ApiResponse> response = RelayedResponse(text);
+    if (response.ok() && response->http_status != 404)
+      return reply(response->http_status, response->body);
+    answered.Update(response.status());
   }
-  if (problems.empty()) return reply(404, responses.begin()->second.body);
-  SendError(reply, 503, "not found on the hosts that answered" + problems);
+  if (answered.ok()) return reply(404, not_found);
+  SendError(reply, Unavailable("not found on the hosts that answered; {}", MessageOf(answered)));
 }
 
 }  // namespace
@@ -77,39 +86,24 @@ void HostRelay::Handle(const ApiRequest& request, const ApiReply& reply) {
   local_(request, [=, this](int http_status, const std::string& body) {
     const bool is_entry = request.path != list->path;
     if (http_status != (is_entry ? 404 : 200)) return reply(http_status, body);
-    Gather(request, {http_status, body}, [=, this](const Responses& responses) {
-      if (is_entry) return SendFoundEntry(responses, reply);
-      reply(200, Serialize(MergeHostLists(*list, this_host_, responses)));
-    });
+    const auto finish = [=, this](const HostReplies& replies) {
+      if (is_entry) return SendFoundEntry(body, replies, reply);
+      reply(200, MergeHostLists(*list, this_host_, body, replies));
+    };
+    peers_.CallHosts(peers_.Names(), RelayCommand(request), kGatherTimeoutMs, /*retries=*/0,
+                     finish);
   });
-}
-
-void HostRelay::Gather(const ApiRequest& request, const ApiResponse& own,
-                       const std::function<void(const Responses&)>& done) {
-  const std::vector<std::string> others = peers_.Names();
-  const auto responses = std::make_shared<Responses>(Responses{{this_host_, own}});
-  for (const std::string& host : others) {
-    Send(host, request, [=](int http_status, const std::string& body) {
-      (*responses)[host] = {http_status, body};
-      if (responses->size() > others.size()) done(*responses);
-    });
-  }
 }
 
 void HostRelay::Send(const std::string& host, const ApiRequest& request, const ApiReply& reply) {
   if (host == this_host_) return local_(request, reply);
   if (std::ranges::count(peers_.Names(), host) == 0)
     return SendError(reply, NotFound("there is no host {}; see `sixfoldctl host list`", host));
-  const auto answered = [reply](const StatusOr<std::string>& text) {
-    const auto response = text.ok() ? ParseStruct<ApiResponse>(*text, "the reply") : text.status();
-    const auto body = response.ok() ? DecodeBase64(response->body) : response.status();
-    body.ok() ? reply(response->http_status, *body)
-              : SendError(reply, 503, MessageOf(body.status()));
-  };
-  const nlohmann::json message{{"cmd", kPeerCommand}, {"request", request}};
-  peers_.CallHost(host, FormatJsonLossy(message),
-                  request.query.contains(kTargetHost) ? kTargetHostTimeoutMs : kGatherTimeoutMs,
-                  answered);
+  peers_.CallHost(host, RelayCommand(request), kTargetHostTimeoutMs, [reply](const auto& text) {
+    const StatusOr<ApiResponse> response = RelayedResponse(text);
+    if (!response.ok()) return SendError(reply, response.status());
+    reply(response->http_status, response->body);
+  });
 }
 
 void HostRelay::AnswerPeer(const nlohmann::json& message, const Call::Done& answer) const {

@@ -30,13 +30,7 @@ class HostRelay {
   void AnswerPeer(const nlohmann::json& message, const Call::Done& answer) const;
 
  private:
-  using Responses = std::map<std::string, ApiResponse>;  // By host.
-
-  /// `reply` receives status 503 if the host does not answer.
   void Send(const std::string& host, const ApiRequest& request, const ApiReply& reply);
-  /// Adds the responses of the other hosts to this host's.
-  void Gather(const ApiRequest& request, const ApiResponse& own,
-              const std::function<void(const Responses&)>& done);
 
   PeerHosts& peers_;
   const std::string this_host_;

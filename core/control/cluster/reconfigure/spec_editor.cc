@@ -13,6 +13,7 @@ namespace {
 
 constexpr uint64_t kValidateSpecTimeoutMs = 5'000;
 constexpr uint64_t kFollowSpecTimeoutMs = 20'000;
+constexpr int kSpecRetries = 20;
 constexpr int kMaxSpecConflicts = 20;
 
 StatusOr<RevisionReport> ReportInReply(const StatusOr<std::string>& reply) {
@@ -92,8 +93,9 @@ void SpecEditor::ValidateOnOtherHosts() {
   const nlohmann::json request{{"cmd", kValidateCommand},
                                {"spec", proposal_.after.stored},
                                {"revision", proposal_.before->generation}};
-  poll_.Start(
-      hosts, FormatJsonLossy(request), kValidateSpecTimeoutMs, [this](const HostReplies& replies) {
+  parts_.peers.CallHosts(
+      hosts, FormatJsonLossy(request), kValidateSpecTimeoutMs, kSpecRetries,
+      [this](const HostReplies& replies) {
         for (const auto& [host, reply] : replies) {
           const auto report = ReportInReply(reply);
           if (report.ok() && !report->problem.empty())
@@ -149,14 +151,15 @@ void SpecEditor::ApplyHere() {
 void SpecEditor::ApplyOnOtherHosts() {
   summary_.revision = parts_.follower.report().applied;
   const nlohmann::json request{{"cmd", kFollowCommand}};
-  poll_.Start(parts_.peers.Names(), FormatJson(request), kFollowSpecTimeoutMs,
-              [this](HostReplies replies) {
-                replies[parts_.config.this_host] = EncodeStruct(parts_.follower.report());
-                for (const HostConfig& host : parts_.config.hosts)
-                  summary_.hosts.push_back(
-                      OutcomeOf(host.name, summary_.revision, ReportInReply(replies[host.name])));
-                Finish(summary_);
-              });
+  parts_.peers.CallHosts(parts_.peers.Names(), FormatJson(request), kFollowSpecTimeoutMs,
+                         kSpecRetries, [this](HostReplies replies) {
+                           replies[parts_.config.this_host] =
+                               EncodeStruct(parts_.follower.report());
+                           for (const HostConfig& host : parts_.config.hosts)
+                             summary_.hosts.push_back(OutcomeOf(host.name, summary_.revision,
+                                                                ReportInReply(replies[host.name])));
+                           Finish(summary_);
+                         });
 }
 
 void SpecEditor::Finish(StatusOr<ChangeSummary> summary) {

@@ -19,7 +19,6 @@
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"
 #include "core/control/cluster/reconfigure/spec_follower.h"
-#include "core/control/host/peers/host_poll.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/supervisor/call.h"
 #include "core/control/host/supervisor/callbacks.h"
@@ -32,7 +31,6 @@ namespace sixfold::control {
 class SpecEditor {
  public:
   struct Dependencies {
-    EventLoop& loop;
     const Clock& clock;
     const ClusterConfig& config;
     SpecCatalog& specs;
@@ -46,8 +44,7 @@ class SpecEditor {
   static constexpr char kFollowCommand[] = "follow_spec";
 
   /// The dependencies must outlive the object.
-  explicit SpecEditor(const Dependencies& dependencies)
-      : parts_(dependencies), poll_(parts_.loop, parts_.peers) {}
+  explicit SpecEditor(const Dependencies& dependencies) : parts_(dependencies) {}
 
   /// Queues a change. The queue is bounded by the number of API clients and operations.
   void Submit(SpecChange change, ChangeCallback done);
@@ -80,7 +77,6 @@ class SpecEditor {
   const SpecChange& change() const { return requests_.front().change; }
 
   const Dependencies parts_;
-  HostPoll poll_;
   std::deque<Request> requests_;
   SpecProposal proposal_;  // This and `summary_` belong to the first request.
   ChangeSummary summary_;

@@ -71,7 +71,7 @@ class ClusterServiceTest : public testing::Test {
   Reconfigurer reconfigurer_{
       {loop_, clock_, config_, *state_, sockets_, supervisor_, failover_, resources_, events_}};
   SpecFollower follower_{{config_, specs_, reconfigurer_, *peers_, events_}, ""};
-  SpecEditor editor_{{loop_, clock_, config_, specs_, follower_, reconfigurer_, *peers_}};
+  SpecEditor editor_{{clock_, config_, specs_, follower_, reconfigurer_, *peers_}};
   ReaderScaling scaling_{
       {clock_, config_, supervisor_.instances(), failover_.election(), calls_, {}, {}, {}}};
   BackupMonitor backup_{

@@ -137,20 +137,17 @@ void Adoptions::Confirm(const std::string& id, const StatusCallback& done) {
 }
 
 void Adoptions::SearchAllHosts(const std::string& id, const CopiesFound& done) {
-  const auto all = std::make_shared<std::vector<FoundMount>>();
-  const auto awaited = std::make_shared<size_t>(peers_.Names().size() + 1);
-  const auto collect = [=](const std::vector<FoundMount>& mounts) {
-    all->insert(all->end(), mounts.begin(), mounts.end());
-    if (--*awaited == 0) done(*all);
-  };
-  SearchCopies(searches_, clusters_.owner(), id, collect);
-  for (const std::string& host : peers_.Names()) {
-    peers_.CallHost(host, FormatJson(nlohmann::json{{"cmd", kPeerCommand}, {"id", id}}),
-                    kFindCopiesTimeoutMs, [collect](const StatusOr<std::string>& reply) {
-                      collect(ParseStruct<std::vector<FoundMount>>(reply.value_or(""), "the reply")
-                                  .value_or(std::vector<FoundMount>()));
-                    });
-  }
+  SearchCopies(searches_, clusters_.owner(), id, [=, this](std::vector<FoundMount> all) {
+    const auto collect = [all, done](const HostReplies& replies) mutable {
+      for (const auto& [host, reply] : replies) {
+        const auto mounts = ParseStruct<std::vector<FoundMount>>(reply.value_or(""), "the reply");
+        if (mounts.ok()) all.insert(all.end(), mounts->begin(), mounts->end());
+      }
+      done(all);
+    };
+    const std::string request = FormatJson(nlohmann::json{{"cmd", kPeerCommand}, {"id", id}});
+    peers_.CallHosts(peers_.Names(), request, kFindCopiesTimeoutMs, /*retries=*/0, collect);
+  });
 }
 
 void Adoptions::AnswerPeer(const nlohmann::json& request, const Call::Done& answer) {

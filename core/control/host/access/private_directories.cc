@@ -23,6 +23,21 @@ Status CreateAndSecure(const std::string& directory, std::string_view key) {
   return WithContext(SecureDirectory(directory), key);
 }
 
+/// Disk errors are left to the storage daemon, which reports the copy as failed.
+Status SecureCopyDirectories(const ClusterConfig& config) {
+  for (const AzConfig& az : config.azs) {
+    for (uint32_t n = 0; n < 2 && config.IsLocal(az); ++n) {
+      const std::filesystem::path copy = config.CopyDir(az, n);
+      for (const auto& directory : {copy.parent_path(), copy}) {
+        const Status secured = SecureDirectoryTree(directory.string());
+        if (secured.code() == StatusCode::kFailedPrecondition)
+          return WithContext(secured, "AZ " + az.name);
+      }
+    }
+  }
+  return OkStatus();
+}
+
 }  // namespace
 
 Status SecureDataDirectory(const ClusterConfig& config) {
@@ -37,20 +52,6 @@ Status SecureDataDirectory(const ClusterConfig& config) {
        {"run", "control", "control-tls", "tmp", "load", "events", "history", "files", "backup"}) {
     const Status secured = SecureDirectoryTree(config.data_dir + "/" + name);
     RETURN_IF_ERROR(WithContext(IgnoreNotFound(secured), "data_dir"));
-  }
-  return OkStatus();
-}
-
-Status SecureCopyDirectories(const ClusterConfig& config) {
-  for (const AzConfig& az : config.azs) {
-    for (uint32_t n = 0; n < 2 && config.IsLocal(az); ++n) {
-      const std::filesystem::path copy = config.CopyDir(az, n);
-      for (const auto& directory : {copy.parent_path(), copy}) {
-        const Status secured = SecureDirectoryTree(directory.string());
-        if (secured.code() == StatusCode::kFailedPrecondition)
-          return WithContext(secured, "AZ " + az.name);
-      }
-    }
   }
   return OkStatus();
 }

@@ -11,11 +11,6 @@ namespace sixfold::control {
 /// private. Returns FailedPrecondition with a remedy if a directory belongs to another user.
 Status SecureDataDirectory(const ClusterConfig& config);
 
-/// Makes the existing copy directories on this host private. Creates nothing and does not change
-/// the mount points. Returns FailedPrecondition with a remedy if one belongs to another user. Disk
-/// errors are left to the storage daemon, which reports the copy as failed.
-Status SecureCopyDirectories(const ClusterConfig& config);
-
 /// Secures and checks the mounts of a cluster that is about to start, and blocks on them. Returns
 /// false if they hold no copies. It does not wait for the mounts of a cluster that is still
 /// running, which continues without a disk that has failed.

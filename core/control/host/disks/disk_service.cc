@@ -62,8 +62,7 @@ void DiskService::List(const std::function<void(const nlohmann::ordered_json&)>&
 }
 
 /// Returns the index of the AZ.
-StatusOr<size_t> DiskService::CheckRequest(const std::string& az, const std::string& path,
-                                           bool adding) const {
+StatusOr<size_t> DiskService::CheckRequest(const std::string& az, const std::string& path) const {
   const AzConfig* const found = config_.FindAz(az);
   if (found == nullptr) return NotFound("cluster {} has no AZ {}", config_.id, az);
   if (!path.starts_with('/') || path.ends_with('/') ||
@@ -77,17 +76,14 @@ StatusOr<size_t> DiskService::CheckRequest(const std::string& az, const std::str
                                 other.id, path);
     }
   }
-  const auto index = static_cast<size_t>(found - config_.azs.data());
-  const auto& status = dependencies_.storage.monitor().last(index);
-  if (config_.IsLocal(*found) || (status && (status->FindDisk(path) != nullptr) == adding))
-    return index;
+  if (config_.IsLocal(*found)) return static_cast<size_t>(found - config_.azs.data());
   return FailedPrecondition("AZ {0} is on host {1}. Add target_host={1} to the request", az,
                             found->host);
 }
 
 StatusOr<ClusterConfig> DiskService::WithMount(const std::string& az,
                                                const std::string& path) const {
-  ASSIGN_OR_RETURN(const size_t index, CheckRequest(az, path, /*adding=*/true));
+  ASSIGN_OR_RETURN(const size_t index, CheckRequest(az, path));
   const AzConfig& running = config_.azs[index];
   ClusterConfig wanted = config_;
   const auto position = std::ranges::find(running.mounts, path);
@@ -113,7 +109,7 @@ void DiskService::Add(const std::string& az, const std::string& path,
 
 StatusOr<OperationRecord> DiskService::Remove(const std::string& az, const std::string& path,
                                               bool force) {
-  ASSIGN_OR_RETURN(const size_t index, CheckRequest(az, path, /*adding=*/false));
+  ASSIGN_OR_RETURN(const size_t index, CheckRequest(az, path));
   const AzConfig& running = config_.azs[index];
   if (!ListsMount(running, path)) {
     return NotFound("AZ {} has no mount {}; its mounts are {}", az, path,

@@ -5,8 +5,7 @@
 // Invariants
 // 1. A mount is in the applied configuration before it receives a group, and leaves it only after
 //    its last group. A storage daemon that restarts therefore finds all of its groups.
-// 2. Only the host of an AZ changes its disks. On the other hosts, a command only updates the
-//    spec to match.
+// 2. Only the host of an AZ changes its disks.
 //
 // All methods run on the event loop's thread.
 #pragma once
@@ -35,7 +34,7 @@ class DiskService {
   void Poll(uint64_t now_ms);
 
  private:
-  StatusOr<size_t> CheckRequest(const std::string& az, const std::string& path, bool adding) const;
+  StatusOr<size_t> CheckRequest(const std::string& az, const std::string& path) const;
   Status CheckChange(const AzConfig& running, const AzConfig& wanted) const;
   /// Returns the configuration with the mount, unless a check that needs no disk refuses that.
   StatusOr<ClusterConfig> WithMount(const std::string& az, const std::string& path) const;

@@ -85,8 +85,6 @@ void DiskTask::Schedule() {
 void DiskTask::Step() {
   if (az_index_ == dependencies_.config.azs.size())
     return context_.Finish(NotFound("the cluster no longer has an AZ {}", request_.az));
-  if (!dependencies_.config.IsLocal(az()))
-    return listed() == adding_ ? Finish() : EditConfig(adding_);
   if (!dependencies_.storage.monitor().answers(az_index_))
     return Wait("waiting for the storage daemon", 0, 0);
   if (!failure_.ok()) return listed() ? EditConfig(false) : context_.Finish(failure_);
@@ -175,8 +173,6 @@ void DiskTask::Finish() {
         nlohmann::ordered_json{{"az", request_.az}, {"path", request_.path}, {key, value}}));
   };
   if (adding_) return finish("groups", disk() != nullptr ? disk()->groups : 0);
-  if (!dependencies_.config.IsLocal(az()))
-    return finish("other_clusters", nlohmann::ordered_json::array());
   listing_.Run("the mount was removed, but the search for other clusters on it",
                kListClustersTimeoutMs, std::bind_front(OtherClustersOn, request_.path),
                [this, finish](const auto& ids) {

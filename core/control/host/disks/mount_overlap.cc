@@ -47,7 +47,7 @@ std::string NameOfMountOwner(const ClusterConfig& cluster, const std::string& na
   return (cluster.FindAz(name) != nullptr ? "AZ " : "storage node ") + name;
 }
 
-Status CheckIsNoOtherMount(const ClusterConfig& cluster, const AzConfig& wanted,
+Status CheckIsNoOtherMount(const ClusterConfig& cluster, const StorageNodeConfig& wanted,
                            const std::string& path) {
   for (const StorageNodeConfig& node : cluster.StorageNodes()) {
     if (!cluster.IsLocal(node)) continue;
@@ -64,9 +64,7 @@ Status CheckIsNoOtherMount(const ClusterConfig& cluster, const AzConfig& wanted,
   return OkStatus();
 }
 
-}  // namespace
-
-Status CheckMountDoesNotOverlap(const ClusterConfig& cluster, const AzConfig& wanted,
+Status CheckMountDoesNotOverlap(const ClusterConfig& cluster, const StorageNodeConfig& wanted,
                                 const std::string& path) {
   RETURN_IF_ERROR(CheckIsNoOtherMount(cluster, wanted, path));
   std::error_code error;
@@ -86,6 +84,8 @@ Status CheckMountDoesNotOverlap(const ClusterConfig& cluster, const AzConfig& wa
   return OkStatus();
 }
 
+}  // namespace
+
 Status CheckAddedMounts(const ClusterConfig& running, const ClusterConfig& wanted) {
   for (const StorageNodeConfig& node : wanted.StorageNodes()) {
     const std::optional<StorageNodeConfig> before = running.FindStorageNode(node.name);
@@ -97,8 +97,7 @@ Status CheckAddedMounts(const ClusterConfig& running, const ClusterConfig& wante
       if (!std::filesystem::is_directory(path, error))
         return FailedPrecondition("{}: {} is not a directory; mount the disk there first", owner,
                                   path);
-      RETURN_IF_ERROR(
-          CheckMountDoesNotOverlap(wanted, {.name = node.name, .mounts = node.mounts}, path));
+      RETURN_IF_ERROR(CheckMountDoesNotOverlap(wanted, node, path));
       const std::string copies = encryption::CopiesDirectory(path, wanted);
       if (!before && !std::filesystem::is_empty(copies, error) && !error)
         return FailedPrecondition(

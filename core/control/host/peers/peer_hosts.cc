@@ -5,6 +5,7 @@
 namespace sixfold::control {
 namespace {
 
+constexpr uint64_t kCallRetryUs = 200'000;
 constexpr uint64_t kAnnounceTimeoutMs = 1'000;
 
 }  // namespace
@@ -55,17 +56,34 @@ Call PeerHosts::CallStorage(const StorageNodeConfig& node, const std::string& re
                              timeout_ms, std::move(done));
 }
 
-void PeerHosts::Announce(std::string_view request, const std::function<void()>& done) {
-  const auto awaited = std::make_shared<size_t>(1);  // The other hosts and this function.
-  const auto arrive = [awaited, done] {
-    if (--*awaited == 0) done();
-  };
-  for (const HostConfig& host : config_.hosts) {
-    if (host.name == config_.this_host) continue;
-    ++*awaited;
-    CallHost(host.name, request, kAnnounceTimeoutMs, [arrive](const auto&) { arrive(); });
+void PeerHosts::CallHosts(const std::vector<std::string>& hosts, const std::string& request,
+                          uint64_t timeout_ms, int retries,
+                          const std::function<void(HostReplies)>& done) {
+  if (hosts.empty()) return done({});
+  const auto replies = std::make_shared<HostReplies>();
+  for (const std::string& host : hosts) {
+    CallWithRetries(host, request, timeout_ms, retries, [=](StatusOr<std::string> reply) {
+      replies->emplace(host, std::move(reply));
+      if (replies->size() == hosts.size()) done(std::move(*replies));
+    });
   }
-  arrive();
+}
+
+void PeerHosts::CallWithRetries(const std::string& host, const std::string& request,
+                                uint64_t timeout_ms, int retries, const Call::Done& done) {
+  CallHost(host, request, timeout_ms, [=, this](StatusOr<std::string> reply) {
+    if (!absl::IsUnavailable(reply.status()) || retries == 0 || report(host) == nullptr)
+      return done(std::move(reply));
+    const auto timer = retries_.emplace(retries_.end());
+    *timer = loop_.After(kCallRetryUs, [=, this] {
+      CallWithRetries(host, request, timeout_ms, retries - 1, done);
+      retries_.erase(timer);
+    });
+  });
+}
+
+void PeerHosts::Announce(const std::string& request, const std::function<void()>& done) {
+  CallHosts(Names(), request, kAnnounceTimeoutMs, /*retries=*/0, [done](const auto&) { done(); });
 }
 
 void PeerHosts::AnnounceTopologyChange() {

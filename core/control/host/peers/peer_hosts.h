@@ -7,6 +7,7 @@
 #pragma once
 
 #include <functional>
+#include <list>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -23,6 +24,9 @@ namespace sixfold::control {
 inline constexpr char kSixfolddRecipient[] = "sixfoldd";
 /// The recipient of requests for a storage daemon is this prefix followed by its node's name.
 inline constexpr std::string_view kStorageRecipientPrefix = "storage-";
+
+/// Maps each host to its reply, or to the reason why there is none.
+using HostReplies = std::map<std::string, StatusOr<std::string>>;
 
 class PeerHosts {
  public:
@@ -51,12 +55,16 @@ class PeerHosts {
   /// connection.
   void CallHost(const std::string& host, std::string_view request, uint64_t timeout_ms,
                 Call::Done done);
+  /// Calls each of `hosts`, and runs `done` when all have replied or failed. A request that fails
+  /// while its host counts as reachable is repeated every 200 ms, up to `retries` times.
+  void CallHosts(const std::vector<std::string>& hosts, const std::string& request,
+                 uint64_t timeout_ms, int retries, const std::function<void(HostReplies)>& done);
   /// Sends a request to the daemon of a storage node, on this host or another.
   Call CallStorage(const StorageNodeConfig& node, const std::string& request, uint64_t timeout_ms,
                    Call::Done done);
   /// Sends a request to the sixfoldd of every other host, and ignores the replies. `done` runs when
   /// each has replied, has failed or has taken a second; on a single host it runs at once.
-  void Announce(std::string_view request, const std::function<void()>& done);
+  void Announce(const std::string& request, const std::function<void()>& done);
   /// Tells the other hosts to read the topology record now instead of at their next poll of etcd.
   void AnnounceTopologyChange();
   /// Returns an object that represents an instance of another host. It must not outlive this one.
@@ -66,12 +74,16 @@ class PeerHosts {
   PeerHosts(EventLoop& loop, const Clock& clock, const ClusterConfig& config)
       : loop_(loop), clock_(clock), config_(config) {}
 
+  void CallWithRetries(const std::string& host, const std::string& request, uint64_t timeout_ms,
+                       int retries, const Call::Done& done);
+
   EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
   std::unique_ptr<HostLinks> links_;  // Null on a single host.
   std::unique_ptr<HostWatch> watch_;  // Null on a single host.
   OpenCalls calls_;
+  std::list<EventLoop::Watch> retries_;
 };
 
 }  // namespace sixfold::control

@@ -12,7 +12,6 @@
 #include <string>
 
 #include "core/base/runtime/blocking_calls.h"
-#include "core/base/runtime/task_loop.h"
 #include "core/control/monitoring/load/os_document.h"
 #include "core/control/monitoring/load/os_sample.h"
 
