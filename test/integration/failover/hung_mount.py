@@ -88,8 +88,8 @@ class HungMount(IntegrationTest):
         api.run("POST", f"/v1/clusters/{old}/stop")
         new = str(self.disk.path / "clusters/new")
         self.server.rewrite(lambda cluster: cluster["azs"][0]["mounts"].append(new))
-        requests = [("POST", "/v1/disks", {"az": "az-a", "path": new}), ("POST", "/v1/apply", {}),
-                    ("POST", "/v1/nodes", {"name": "second", "az": "az-a", "mounts": [new]})]
+        requests = [("POST", "/v1/disks", {"az": "az-a", "path": new + "-disk"}), ("POST", "/v1/apply", {}),
+                    ("POST", "/v1/nodes", {"name": "second", "az": "az-a", "mounts": [new + "-node"]})]
         with concurrent.futures.ThreadPoolExecutor(len(requests)) as pool, self.unanswered(self.disk.path / "clusters"):
             api.call("POST", f"/v1/clusters/{old}/start")
             replies = [pool.submit(api.request, *request) for request in requests]

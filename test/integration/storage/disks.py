@@ -153,15 +153,14 @@ class Disks(IntegrationTest):
 
 class DisksOnThreeHosts(IntegrationTest):
     @slow
-    def test_a_disk_is_changed_on_its_own_host(self):
+    def test_a_disk_is_changed_through_another_host(self):
         if reason := three_hosts_skip_reason():
             raise unittest.SkipTest(reason)
         with ThreeHosts(self.build) as cluster:
-            own, other = cluster.hosts["host-a"], cluster.hosts["host-b"]
+            other = cluster.hosts["host-b"]
             path = new_disk(cluster, "third")
             for command, state in (("add", "ok"), ("remove", None)):
-                self.assertIn("is on host host-a", other.ctl("disk", command, "az-a", path, check=False).stderr)
-                own.ctl("disk", command, "az-a", path)
+                other.ctl("disk", command, "az-a", path)
                 eventually(lambda: (disk(other, path) or {}).get("state") == state, 20, "the other host to see the change")
                 self.assertEqual(path in configured_mounts(other), command == "add")
                 eventually(lambda: len({host["revision"] for host in other.hosts().values()}) == 1, 20, "all hosts to apply the change")
