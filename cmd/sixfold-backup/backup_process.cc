@@ -28,7 +28,8 @@ constexpr uint64_t kDamageCheckIntervalMs = 3'000;
 
 BackupOptions BackupOptionsOf(const ClusterConfig& cluster) {
   BackupOptions options;
-  options.cluster_id = cluster.id;
+  options.cluster_id = cluster.storage_id();
+  if (cluster.id != cluster.storage_id()) options.renamed_to = cluster.id;
   options.storage_addresses = StorageAddresses(cluster);
   options.list_additional_nodes = [&cluster] { return AdditionalNodeAddresses(cluster); };
   options.upload_interval_ms = cluster.settings.backup_interval_ms;

@@ -25,8 +25,9 @@ Status ReadServerProcess::Run() {
 }
 
 void ReadServerProcess::TryToStart() {
-  auto reader = MappedVolumeReader::OpenAzs({{cluster_.id, cluster_.data_dir, node_.name}}, clock_,
-                                            cluster_.settings.open_groups_max);
+  auto reader =
+      MappedVolumeReader::OpenAzs({{cluster_.storage_id(), cluster_.data_dir, node_.name}}, clock_,
+                                  cluster_.settings.open_groups_max);
   if (!reader.ok()) {
     if (!std::exchange(has_waited_, true))
       log::Info("waiting for the storage daemon: {}", MessageOf(reader.status()));
@@ -54,7 +55,7 @@ Status ReadServerProcess::Listen() {
 
 ReadServiceOptions ReadServerProcess::ServiceOptions() {
   return {
-      .cluster_id = cluster_.id,
+      .cluster_id = cluster_.storage_id(),
       .volume = reader_->volume(),
       .read_changes = [this](Lsn from, Lsn to) { return ReadRecentChanges(*reader_, from, to); },
       .evaluate = [this](const EvaluateRequest& request) { return Evaluate(request); },

@@ -72,7 +72,7 @@ Status ReplicatorProcess::Reload() {
 
 VolumeOptions ReplicatorProcess::OptionsOfVolume() const {
   VolumeOptions options;
-  options.cluster_id = cluster_.id;
+  options.cluster_id = cluster_.storage_id();
   options.runtime_dir = cluster_.data_dir;
   for (const AzConfig& az : cluster_.azs) {
     if (options.az.empty() && cluster_.IsLocal(az)) options.az = az.name;

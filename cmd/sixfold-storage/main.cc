@@ -121,7 +121,7 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   ASSIGN_OR_RETURN(const StorageNodeConfig node, FindOwnNode(cluster, arguments));
   const AzConfig disks{.mounts = node.mounts};
   storage::NodeOptions options;
-  options.cluster_id = cluster.id;
+  options.cluster_id = cluster.storage_id();
   options.az = node.name;
   options.data_dir = cluster.data_dir;
   options.address = cluster.StorageAddress(node);
@@ -132,8 +132,9 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.copies_on_file_system = {
       CopiesOnFileSystemOf(cluster, node.mounts.front()),
       CopiesOnFileSystemOf(cluster, node.mounts[1 % node.mounts.size()])};
-  options.borrows_disks = node.mounts.front().ends_with(RuntimeClusterSuffix(cluster.id));
-  options.mount_of_clone = [source = cluster.id](const std::string& mount, const std::string& id) {
+  options.borrows_disks = node.mounts.front().ends_with(RuntimeClusterSuffix(cluster.storage_id()));
+  options.mount_of_clone = [source = cluster.storage_id()](const std::string& mount,
+                                                           const std::string& id) {
     return InheritedMount(mount, source, id);
   };
   for (const AzConfig& az : cluster.azs) {

@@ -52,7 +52,7 @@ Instance::~Instance() {
 
 storage::VolumeOptions Instance::Options() const {
   storage::VolumeOptions options;
-  options.cluster_id = cluster_.id;
+  options.cluster_id = cluster_.storage_id();
   options.az = self_.az;
   options.runtime_dir = cluster_.data_dir;
   for (const AzConfig& az : cluster_.azs) {

@@ -19,7 +19,7 @@ std::vector<remote::ReadServerAddress> ReadServersOf(const ClusterConfig& cluste
 
 remote::RemoteReaderOptions RemoteOptionsOf(const ClusterConfig& cluster,
                                             const VolumeOptions& options) {
-  remote::RemoteReaderOptions remote_options{.cluster_id = cluster.id,
+  remote::RemoteReaderOptions remote_options{.cluster_id = cluster.storage_id(),
                                              .az = options.az,
                                              .servers = ReadServersOf(cluster),
                                              .tls = options.tls};

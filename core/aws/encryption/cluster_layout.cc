@@ -11,7 +11,7 @@ std::vector<std::string> StateDirectories(const ClusterConfig& cluster) {
   std::vector<std::string> directories;
   for (const char* name : {"run", "control", "control-tls", "tmp", "load", "files"})
     directories.push_back(cluster.data_dir + "/" + name);
-  if (!cluster.data_dir.ends_with(RuntimeClusterSuffix(cluster.id))) {
+  if (!cluster.data_dir.ends_with(RuntimeClusterSuffix(cluster.storage_id()))) {
     for (const char* name : {"events", "history", "clusters"})
       directories.push_back(cluster.data_dir + "/" + name);
   }
@@ -27,7 +27,7 @@ std::vector<std::string> LocalMounts(const ClusterConfig& cluster) {
 }
 
 std::string CopiesDirectory(const std::string& mount, const ClusterConfig& cluster) {
-  return mount + "/sixfold-" + cluster.id;
+  return mount + "/sixfold-" + cluster.storage_id();
 }
 
 std::vector<std::string> EncryptedDirectories(const ClusterConfig& cluster) {

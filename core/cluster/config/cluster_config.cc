@@ -256,7 +256,7 @@ std::string ClusterConfig::LogFile(std::string_view program, std::string_view na
                       : fmt::format("{}/{}-{}.log", LogDir(), program, name);
 }
 std::string ClusterConfig::CopyDir(const AzConfig& az, uint32_t n) const {
-  return fmt::format("{}/sixfold-{}/copy-{}", az.mounts[n % az.mounts.size()], id, n);
+  return fmt::format("{}/sixfold-{}/copy-{}", az.mounts[n % az.mounts.size()], storage_id(), n);
 }
 
 StatusOr<std::unique_ptr<TlsIdentity>> LoadTlsIdentity(const ClusterConfig& cluster) {

@@ -276,6 +276,7 @@ std::string_view ToString(UpgradePolicy policy);
 /// Holds the validated configuration of one cluster.
 struct ClusterConfig {
   std::string id;
+  std::string explicit_storage_id;  // Empty if storage_id() equals `id`.
   std::string master_user;
   std::string master_password;
   /// The master user's authentication plugin: mysql_native_password, which Aurora uses and every
@@ -375,6 +376,12 @@ struct ClusterConfig {
   /// multi-host cluster.
   std::string RelayAddress(const InstanceConfig& instance) const;
 
+  /// Returns the ID in the cluster's directories, copies, backup and internal protocols. Unlike
+  /// `id`, it stays the same when the cluster is renamed.
+  const std::string& storage_id() const {
+    return explicit_storage_id.empty() ? id : explicit_storage_id;
+  }
+
   std::string RunDir() const { return data_dir + "/run"; }
   std::string LogDir() const { return log_dir.empty() ? data_dir + "/log" : log_dir; }
   std::string ControlDir() const { return data_dir + "/control"; }
@@ -396,7 +403,7 @@ struct ClusterConfig {
   std::string TopologyFile() const { return RunDir() + "/topology"; }
   /// Returns <LogDir()>/<program>-<name>.log, or <LogDir()>/<program>.log if `name` is empty.
   std::string LogFile(std::string_view program, std::string_view name) const;
-  /// Returns the directory of copy `n` (0 or 1) of the AZ: <mount>/sixfold-<cluster>/copy-<n>.
+  /// Returns the directory of copy `n` (0 or 1) of the AZ: <mount>/sixfold-<storage ID>/copy-<n>.
   std::string CopyDir(const AzConfig& az, uint32_t n) const;
 };
 

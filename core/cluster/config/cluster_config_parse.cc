@@ -155,13 +155,18 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
        "instances", "endpoints", "parameters", "tags", "settings", "backup", "runtime_clusters",
        "deletion_protection", "database_name", "parameter_group", "annotations",
        "iam_authentication", "data_api", "local_write_forwarding", "global_write_forwarding",
-       "full_copies", "engine_mode", "side_effects", "override_persisted",
+       "full_copies", "engine_mode", "side_effects", "override_persisted", "storage_id",
        // External services.
        "aws", "encryption", "cloudwatch", "event_subscriptions", "region",
        // Changes that sixfoldd makes automatically.
        "auto_scaling", "maintenance_window", "serverless", "upgrade"}));
   ClusterConfig cluster;
   ASSIGN_OR_RETURN(cluster.id, Id(location, "id", "the cluster's id"));
+  if (Key(location, "storage_id").node.IsDefined()) {
+    ASSIGN_OR_RETURN(
+        cluster.explicit_storage_id,
+        Id(location, "storage_id", "the ID in the names of the cluster's directories"));
+  }
   ASSIGN_OR_RETURN(cluster.master_user, Text(location, "master_user", "the master user's name"));
   if (cluster.master_user.size() > 32)
     return Expected(Key(location, "master_user"), "a user name of at most 32 characters");

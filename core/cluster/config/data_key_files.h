@@ -10,7 +10,7 @@ namespace sixfold {
 
 /// Returns the path of the wrapped data key in `directory`, which is data_dir or a mount.
 inline std::string WrappedKeyFile(const std::string& directory, const ClusterConfig& cluster) {
-  return directory + "/" + cluster.id + ".wrapped-key";
+  return directory + "/" + cluster.storage_id() + ".wrapped-key";
 }
 
 /// Returns the file in which sixfoldd gives the storage daemons the ID of the data key.

@@ -24,15 +24,6 @@ namespace {
 
 constexpr char kIdentityFile[] = "/control/identity";
 
-/// Returns the data directory of the cluster that the configuration file defines.
-std::string OutermostDataDir(const ClusterConfig& cluster) {
-  const std::string& own = cluster.data_dir;
-  const std::string suffix = RuntimeClusterSuffix(cluster.id);
-  if (!own.ends_with(suffix)) return own;
-  const std::string outer = own.substr(0, own.size() - suffix.size());
-  return ::access((outer + "/control").c_str(), F_OK) == 0 ? outer : own;
-}
-
 std::string FirstWordOfFile(const std::string& path) {
   std::string word;
   std::ifstream(path) >> word;
@@ -119,7 +110,7 @@ StatusOr<DirectoryPlace> DirectoryPlace::Decode(std::string_view bytes) {
 }
 
 StatusOr<std::optional<DataDirIdentity>> LoadDataDirIdentity(const ClusterConfig& cluster) {
-  const std::string data_dir = OutermostDataDir(cluster);
+  const std::string data_dir = DeploymentDataDir(cluster);
   const std::string path = data_dir + kIdentityFile;
   const std::ifstream file(path, std::ios::binary);
   if (!file && errno != ENOENT) return ErrnoStatus(errno, "open " + path);
@@ -139,15 +130,23 @@ StatusOr<std::optional<DataDirIdentity>> LoadDataDirIdentity(const ClusterConfig
 
 Status AssignDataDirIdentity(const ClusterConfig& cluster) {
   ASSIGN_OR_RETURN(const auto existing, LoadDataDirIdentity(cluster));
-  if (existing || OutermostDataDir(cluster) != cluster.data_dir) return OkStatus();
+  if (existing || DeploymentDataDir(cluster) != cluster.data_dir) return OkStatus();
   ASSIGN_OR_RETURN(const DirectoryPlace place, PlaceOf(cluster.data_dir));
   SystemRandom random;
   std::string checksum, body;
   PutLengthPrefixed(&body, Uuid::Generate(random).ToString());
-  PutLengthPrefixed(&body, cluster.id);
+  PutLengthPrefixed(&body, cluster.storage_id());
   body += place.Encode();
   PutFixed(&checksum, Checksum64(body));
   return ReplaceFile(cluster.data_dir + kIdentityFile, checksum + body);
+}
+
+std::string DeploymentDataDir(const ClusterConfig& cluster) {
+  const std::string& own = cluster.data_dir;
+  const std::string suffix = RuntimeClusterSuffix(cluster.storage_id());
+  if (!own.ends_with(suffix)) return own;
+  const std::string outer = own.substr(0, own.size() - suffix.size());
+  return ::access((outer + "/control").c_str(), F_OK) == 0 ? outer : own;
 }
 
 }  // namespace sixfold::topology

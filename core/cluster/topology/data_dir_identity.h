@@ -47,4 +47,7 @@ StatusOr<std::optional<DataDirIdentity>> LoadDataDirIdentity(const ClusterConfig
 /// Gives the data directory a durable identity, unless it has one or is that of a run-time cluster.
 Status AssignDataDirIdentity(const ClusterConfig& cluster);
 
+/// Returns the data directory in the configuration file, which contains those of run-time clusters.
+std::string DeploymentDataDir(const ClusterConfig& cluster);
+
 }  // namespace sixfold::topology

@@ -20,7 +20,8 @@ std::vector<std::string> AppliedConfigs::BackupUrls() {
   std::set<std::string> visited, urls;
   if (ClustersOf(own_.AppliedConfigFile()).empty()) urls.insert(own_.backup.url);
   CollectBackupUrls(own_.data_dir, &visited, &urls);
-  if (const std::string suffix = RuntimeClusterSuffix(own_.id); own_.data_dir.ends_with(suffix)) {
+  if (const std::string suffix = RuntimeClusterSuffix(own_.storage_id());
+      own_.data_dir.ends_with(suffix)) {
     const std::string owner = own_.data_dir.substr(0, own_.data_dir.size() - suffix.size());
     CollectBackupUrls(owner, &visited, &urls);
   }

@@ -69,7 +69,7 @@ std::optional<CallSchedule::Failure> DurableCallSender::FailureOf(const std::str
 }
 
 void DurableCallSender::QueueChanged(std::string_view queue, uint64_t sequence) {
-  if (CallQueueName::Parse(queue).cluster != instance_.cluster().id) return;
+  if (CallQueueName::Parse(queue).cluster != instance_.cluster().storage_id()) return;
   MutexLock lock(mutex_);
   schedule_.RecordChange(queue, sequence);
   measurement_.outdated = woken_ = true;

@@ -61,7 +61,7 @@ class PermittedCall {
     session_.transaction_state().AwaitDependencies();
     const Uuid id = Uuid::Generate(session_.random());
     RequireWithinLimit(PayloadWithCallId(payload, id));
-    const CallQueueName queue{session_.server().instance().cluster().id, text_};
+    const CallQueueName queue{session_.server().instance().cluster().storage_id(), text_};
     try {
       txn::Outbox::Add(session_.transaction(), {.queue = queue.ToString(),
                                                 .id = id,

@@ -10,8 +10,9 @@ namespace sixfold::storage::backup {
 
 namespace {
 
-/// Takes the place of a gap's cause in a head.
+/// These tags take the place of a gap's cause in a head.
 constexpr uint8_t kClockSegmentTag = 128;
+constexpr uint8_t kRenamedTag = 129;
 
 void PutLsn(std::string* out, Lsn lsn) { PutFixed(out, lsn.value()); }
 Lsn ReadLsn(ByteReader& reader) { return Lsn(reader.Fixed<uint64_t>()); }
@@ -55,9 +56,13 @@ bool CoversAllKeys(const ExportManifest& manifest) {
   return true;
 }
 
-/// Reads a gap or a clock segment.
+/// Reads a gap, a clock segment or the cluster's ID.
 Status ReadHeadEntry(ByteReader& reader, Head* head) {
   const auto tag = reader.Fixed<uint8_t>();
+  if (tag == kRenamedTag) {
+    head->renamed_to = reader.LengthPrefixed();
+    return OkStatus();
+  }
   if (tag == kClockSegmentTag) {
     const std::optional<ClockSegment> segment = ClockSegment::Decode(reader);
     if (!segment) return Corrupt("one of its clock segments is malformed");
@@ -259,6 +264,10 @@ std::string Head::Encode() const {
   for (const ClockSegment& segment : clocks.segments()) {
     PutFixed(&body, kClockSegmentTag);
     segment.EncodeTo(&body);
+  }
+  if (!renamed_to.empty()) {
+    PutFixed(&body, kRenamedTag);
+    PutLengthPrefixed(&body, renamed_to);
   }
   return body;
 }

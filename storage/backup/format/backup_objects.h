@@ -102,7 +102,12 @@ struct Head {
   uint64_t uploader = 0;  // The random ID of the process that maintains the timeline; 0 if unknown.
   std::vector<Gap> gaps;  // Those with the same cause do not overlap.
   ClockHistory clocks;    // It also covers the earlier timelines of the volume.
+  std::string renamed_to;  // The cluster's ID, if that is not the storage ID in `timeline`.
 
+  /// Returns the ID that the cluster had when it wrote the head.
+  const std::string& cluster_id() const {
+    return renamed_to.empty() ? timeline.cluster : renamed_to;
+  }
   /// Returns the times that can be restored, in ascending order.
   std::vector<Period> Periods() const;
   bool restorable() const { return !Periods().empty(); }

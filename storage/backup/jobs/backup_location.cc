@@ -46,7 +46,7 @@ StatusOr<BackupLocation> BackupLocation::Open(const std::string& url, const Clus
   if (identity && IsPartOfDirectory(url, identity->current.path))
     role = LocationRole::kInsideDataDir;
   location.owned_ =
-      std::make_unique<OwnedStore>(*location.stored_objects_, cluster.id, identity, role);
+      std::make_unique<OwnedStore>(*location.stored_objects_, cluster.storage_id(), identity, role);
   location.store_ = std::make_unique<EncryptedStore>(*location.owned_, std::move(master_keys), use);
   return location;
 }

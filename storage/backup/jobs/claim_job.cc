@@ -16,7 +16,7 @@ constexpr std::chrono::milliseconds kOwnerPollInterval{500};
 
 /// Returns true if a process stores one of the cluster's heads in the next few seconds.
 StatusOr<bool> IsBackupAdvancing(const JobContext& job) {
-  const std::string path = job.cluster.id + "/";
+  const std::string path = job.cluster.storage_id() + "/";
   ASSIGN_OR_RETURN(const auto before, LoadHeads(job.store, path));
   const uint64_t end_ms =
       job.clock.MonotonicMillis() + kOwnerSilenceMs + job.cluster.settings.backup_interval_ms;

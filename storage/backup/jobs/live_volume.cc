@@ -73,7 +73,7 @@ LiveVolume::LiveVolume(const ClusterConfig& cluster, std::unique_ptr<TlsIdentity
     : cluster_(cluster),
       tls_(std::move(tls)),
       network_(loop_, tls_.get()),
-      source_(network_, clock_, cluster.id, StorageAddresses(cluster)),
+      source_(network_, clock_, cluster.storage_id(), StorageAddresses(cluster)),
       tick_(loop_.Every(kSourceTickUs, [this] { source_.Tick(); })) {}
 
 LiveVolume::~LiveVolume() = default;
@@ -115,7 +115,7 @@ StatusOr<Head> LiveVolume::WaitForBackup(ObjectStore& store,
   uint64_t healthy_ms = advanced_ms;
   std::pair<int64_t, Lsn> seen;
   while (clock_.MonotonicMillis() - advanced_ms < stall_ms) {
-    ASSIGN_OR_RETURN(const auto heads, LoadHeads(store, VolumePath(cluster_.id, id())));
+    ASSIGN_OR_RETURN(const auto heads, LoadHeads(store, VolumePath(cluster_.storage_id(), id())));
     if (!heads.empty()) {
       const Head& head = heads.back();
       if (head.restorable() && reached(head)) return head;

@@ -19,17 +19,18 @@ constexpr int kClockTieRetries = 3;
 
 using HeadsByVolume = std::map<Uuid, std::vector<Head>>;
 
-bool MatchesSource(const TimelineId& id, const std::string& source) {
-  return source.empty() || id.cluster == source || id.volume == Uuid::Parse(source);
+bool MatchesSource(const std::string& cluster, const Uuid& volume, const std::string& source) {
+  return source.empty() || cluster == source || volume == Uuid::Parse(source);
 }
 
 /// Returns the restorable timelines whose cluster or volume is `source`, or all if it is empty.
 HeadsByVolume SelectTimelines(const std::vector<Head>& heads, const std::string& source) {
   HeadsByVolume volumes;
-  for (const Head& head : heads) {
-    const TimelineId& id = head.timeline;
-    if (head.restorable() && MatchesSource(id, source)) volumes[id.volume].push_back(head);
-  }
+  for (const Head& head : heads)
+    if (head.restorable()) volumes[head.timeline.volume].push_back(head);
+  std::erase_if(volumes, [&source](const auto& entry) {
+    return !MatchesSource(entry.second.back().cluster_id(), entry.first, source);
+  });
   return volumes;
 }
 
@@ -37,7 +38,7 @@ std::string DescribeVolumes(const HeadsByVolume& volumes) {
   std::vector<std::string> lines;
   for (const auto& [volume, heads] : volumes) {
     lines.push_back(fmt::format("volume {} of cluster {} ({})", volume.ToString(),
-                                heads[0].timeline.cluster, DescribePeriods(heads)));
+                                heads.back().cluster_id(), DescribePeriods(heads)));
   }
   return fmt::format("{}", fmt::join(lines, "; "));
 }
@@ -50,7 +51,8 @@ Status NoSuchBackup(const ObjectStore& store, const std::string& source, const H
                                  source.empty() ? "" : " of " + source);
   std::vector<std::string> names;
   for (const Snapshot& snapshot : snapshots) {
-    if (MatchesSource(snapshot.point.timeline, source)) names.push_back(snapshot.name);
+    const TimelineId& timeline = snapshot.point.timeline;
+    if (MatchesSource(timeline.cluster, timeline.volume, source)) names.push_back(snapshot.name);
   }
   if (!names.empty())
     text += fmt::format(". Use --snapshot with one of these snapshots: {}", fmt::join(names, ", "));
@@ -71,6 +73,8 @@ class RestorePlanner {
   /// Returns the members of the plan that describe the encryption of the point's backup.
   StatusOr<Json> PlanEncryption(const RecoveryPoint& point);
   const std::vector<std::string>& warnings() const { return warnings_; }
+  /// Returns the ID of the cluster to which the result of FindPoint() belongs.
+  const std::string& cluster() const { return cluster_; }
 
  private:
   StatusOr<RecoveryPoint> FindSnapshot();
@@ -86,6 +90,7 @@ class RestorePlanner {
 
   const JobContext& job_;
   std::string source_;
+  std::string cluster_;
   std::optional<int64_t> time_us_;
   bool live_ = false;
   std::string displacement_;   // The error of a backup process that another one has displaced.
@@ -97,9 +102,11 @@ StatusOr<RecoveryPoint> RestorePlanner::FindSnapshot() {
   ASSIGN_OR_RETURN(const Snapshot snapshot,
                    LoadSnapshot(job_.store, TextOf(job_.request, "snapshot")));
   RecoveryPoint point = snapshot.point;
-  if (!MatchesSource(point.timeline, source_)) {
+  ASSIGN_OR_RETURN(const Json description, DescribeSnapshot(job_.store, snapshot));
+  cluster_ = TextOf(description, "cluster");
+  if (!MatchesSource(cluster_, point.timeline.volume, source_)) {
     return InvalidArgument("snapshot {} belongs to cluster {}, not to {}; omit --source",
-                           snapshot.name, point.timeline.cluster, source_);
+                           snapshot.name, cluster_, source_);
   }
   ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(job_.store, point.timeline));
   const Status damage = index.CheckObjects(point.manifest, point.last_log);
@@ -159,6 +166,15 @@ Status RestorePlanner::CheckClocks(const ClockComparison& clocks) {
 }
 
 HeadsByVolume RestorePlanner::SelectSource(const std::vector<Head>& heads) const {
+  if (!job_.request.contains("url") && (source_.empty() || source_ == job_.cluster.id) &&
+      job_.cluster.id != job_.cluster.storage_id()) {
+    // The heads of a cluster that was renamed while it was stopped still have its former ID.
+    HeadsByVolume volumes = SelectTimelines(heads, "");
+    std::erase_if(volumes, [this](const auto& entry) {
+      return entry.second.back().timeline.cluster != job_.cluster.storage_id();
+    });
+    return volumes;
+  }
   const HeadsByVolume own = SelectTimelines(heads, source_.empty() ? job_.cluster.id : source_);
   return own.empty() ? SelectTimelines(heads, source_) : own;
 }
@@ -215,6 +231,7 @@ StatusOr<RecoveryPoint> RestorePlanner::FindPoint() {
   if (FlagOf(request, "live") && (source_.empty() || source_ == job_.cluster.id))
     RETURN_IF_ERROR(CatchUpWithLiveVolume());
   ASSIGN_OR_RETURN(const auto heads, FindTimelines());
+  cluster_ = heads.back().cluster_id();
   for (const Head& head : heads) {
     if (head.derived()) warnings_.push_back(DerivedHeadWarning(job_.store, head));
   }
@@ -261,6 +278,7 @@ StatusOr<Json> PlanRestoreJob(const JobContext& job) {
   ASSIGN_OR_RETURN(const Json encryption, planner.PlanEncryption(point));
   plan.update(encryption);
   plan.update(PlanJson(job.store.url(), point));
+  plan["cluster"] = planner.cluster();
   if (!planner.warnings().empty()) plan["warnings"] = planner.warnings();
   return plan;
 }

@@ -80,8 +80,8 @@ StatusOr<std::vector<NewCopy>> PrepareCopies(Disk& disk, const ClusterConfig& cl
       NewCopy copy{node, AzIndexOf(cluster, node), n, cluster.CopyDir({.mounts = node.mounts}, n)};
       const bool has_log_only = cluster.full_copies < kCopies;
       if (has_log_only && n == 1) copy.role = CopyRole::kLogOnly;
-      ASSIGN_OR_RETURN(copy.base, PrepareBaseOptions({cluster.id, node.name, node.mounts, volume,
-                                                      cluster.settings.open_groups_max},
+      ASSIGN_OR_RETURN(copy.base, PrepareBaseOptions({cluster.storage_id(), node.name, node.mounts,
+                                                      volume, cluster.settings.open_groups_max},
                                                      n, copy.directory, has_log_only));
       RETURN_IF_ERROR(PrepareCopy(disk, cluster, &copy));
       copies.push_back(std::move(copy));
@@ -278,7 +278,7 @@ StatusOr<Json> RestoreJob(const JobContext& job) {
         placement->version == 0 ? progress : NamingNode(group.copies[0].node.name, progress);
     RETURN_IF_ERROR(RestoreGroup(job, point, *placement, loop, of_group, warn, &group));
     for (const NewCopy& copy : group.copies)
-      RETURN_IF_ERROR(SeedNewCopy(disk, job.cluster.id, copy, point));
+      RETURN_IF_ERROR(SeedNewCopy(disk, job.cluster.storage_id(), copy, point));
   }
   return result;
 }
@@ -327,7 +327,7 @@ StatusOr<Json> VerifyJob(const JobContext& job) {
     bytes += *restored;
     ranges += part.ranges.size();
   }
-  RETURN_IF_ERROR(CheckAllObjects(job.store, job.cluster.id, volume->id(), progress));
+  RETURN_IF_ERROR(CheckAllObjects(job.store, job.cluster.storage_id(), volume->id(), progress));
   return Json{{"lsn", lsn.value()}, {"bytes", bytes}, {"ranges", ranges}};
 }
 

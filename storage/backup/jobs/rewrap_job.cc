@@ -24,11 +24,12 @@ StatusOr<std::set<std::string>> MasterKeyIdsOf(VolumeKeys& keys, const std::stri
 /// Returns the cluster's volumes whose keys it can unwrap. The others belong to earlier clusters
 /// that had the same ID. Fails if the volume whose backup has advanced last is not among them.
 StatusOr<std::vector<std::string>> OwnVolumes(const JobContext& job) {
-  const std::string path = job.cluster.id + "/";
+  const std::string path = job.cluster.storage_id() + "/";
   ASSIGN_OR_RETURN(const auto heads, LoadHeads(job.store, path));
   if (const auto last = std::ranges::max_element(heads, {}, &Head::latest_us); last != heads.end())
-    RETURN_IF_ERROR(
-        job.store.keys().Find(VolumePath(job.cluster.id, last->timeline.volume)).status());
+    RETURN_IF_ERROR(job.store.keys()
+                        .Find(VolumePath(job.cluster.storage_id(), last->timeline.volume))
+                        .status());
   ASSIGN_OR_RETURN(const auto listed, job.store.keys().ListVolumes(path));
   std::vector<std::string> volumes;
   for (const std::string& volume : listed) {
@@ -46,7 +47,7 @@ StatusOr<std::set<std::string>> RetainedVolumes(const JobContext& job) {
   std::set<std::string> volumes;
   for (const Snapshot& snapshot : listing.snapshots) {
     const TimelineId& timeline = snapshot.point.timeline;
-    if (timeline.cluster != job.cluster.id)
+    if (timeline.cluster != job.cluster.storage_id())
       volumes.insert(VolumePath(timeline.cluster, timeline.volume));
   }
   ASSIGN_OR_RETURN(const auto maintained, ListTimelines(job.store, ""));
@@ -60,7 +61,8 @@ StatusOr<std::set<std::string>> RetainedVolumes(const JobContext& job) {
 StatusOr<std::vector<std::string>> AdoptedVolumes(const JobContext& job,
                                                   const std::vector<std::string>& own) {
   std::vector<std::string> volumes;
-  if (job.cluster.data_dir.ends_with(RuntimeClusterSuffix(job.cluster.id))) return volumes;
+  if (job.cluster.data_dir.ends_with(RuntimeClusterSuffix(job.cluster.storage_id())))
+    return volumes;
   VolumeKeys& keys = job.store.keys();
   std::set<std::string> own_ids;
   for (const std::string& volume : own) {

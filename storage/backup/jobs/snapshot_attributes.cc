@@ -18,7 +18,8 @@ std::string AttributesObjectName(const Snapshot& snapshot) {
 Json AttributesOfCluster(const ClusterConfig& cluster) {
   Json azs = Json::array();
   for (const AzConfig& az : cluster.azs) azs.push_back(az.name);
-  return {{"master_user", cluster.master_user},
+  return {{"cluster", cluster.id},
+          {"master_user", cluster.master_user},
           {"master_auth_plugin", cluster.master_auth_plugin},
           {"database_name", cluster.database_name},
           {"iam_authentication", cluster.iam_authentication},
@@ -46,7 +47,9 @@ StatusOr<Json> DescribeSnapshot(EncryptedStore& store, const Snapshot& snapshot)
   if (!json["tags"].is_object()) json["tags"] = Json::object();
   ASSIGN_OR_RETURN(const Json encryption, DescribeEncryption(store, snapshot.point.timeline));
   json.update(encryption);
+  const std::string cluster = TextOf(json, "cluster");
   json.update(SnapshotJson(snapshot));
+  if (!cluster.empty()) json["cluster"] = cluster;
   return json;
 }
 

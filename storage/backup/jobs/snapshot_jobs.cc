@@ -138,7 +138,7 @@ StatusOr<Json> ListBackupsJob(const JobContext& job) {
       {"volumes", Json::array()}, {"snapshots", Json::array()}, {"damaged", Json::array()}};
   for (const auto& [id, timelines] : by_volume) {
     ASSIGN_OR_RETURN(Json volume, DescribeEncryption(job.store, timelines[0].timeline));
-    volume.update({{"cluster", id.first},
+    volume.update({{"cluster", timelines.back().cluster_id()},
                    {"volume", id.second.ToString()},
                    {"intervals", IntervalsJson(TimeMapOf(timelines).SafePeriods())}});
     result["volumes"].push_back(volume);
@@ -248,11 +248,11 @@ StatusOr<Json> DeleteSnapshotJob(const JobContext& job) {
 }
 
 StatusOr<Json> PurgeJob(const JobContext& job) {
-  std::string path = job.cluster.id + "/";
+  std::string path = job.cluster.storage_id() + "/";
   if (const std::string text = TextOf(job.request, "volume"); !text.empty()) {
     const auto volume = Uuid::Parse(text);
     if (!volume) return InvalidArgument("volume {} is not a UUID", text);
-    path = VolumePath(job.cluster.id, *volume);
+    path = VolumePath(job.cluster.storage_id(), *volume);
   }
   ASSIGN_OR_RETURN(const auto heads, job.store.List(kHeadsPrefix + path));
   for (const cloud::ObjectInfo& head : heads) RETURN_IF_ERROR(job.store.Delete(head.name));

@@ -20,7 +20,8 @@ struct BackupDisk {
 };
 
 struct BackupOptions {
-  std::string cluster_id;
+  std::string cluster_id;                      // The storage ID.
+  std::string renamed_to;                      // The cluster's ID, if that differs.
   std::vector<std::string> storage_addresses;  // One for each AZ.
   /// Returns the current addresses of the additional storage nodes. It may be null.
   std::function<std::vector<std::string>()> list_additional_nodes;

@@ -49,7 +49,8 @@ std::optional<Head> LogUploader::Claim() const {
   const uint64_t number = next_head_.timeline.number + (buffer_ ? 0 : 1);
   return Head{.timeline = {options_.cluster_id, source_.volume(), number},
               .uploader = id_,
-              .clocks = next_head_.clocks};
+              .clocks = next_head_.clocks,
+              .renamed_to = options_.renamed_to};
 }
 
 void LogUploader::Fail(const Status& error) {
@@ -126,6 +127,7 @@ void LogUploader::OnResumed(Resumed&& resumed) {
   resumed_ = true;
   if (resumed.head) {
     stored_head_ = next_head_ = *resumed.head;
+    next_head_.renamed_to = options_.renamed_to;
     writer_clock_.ContinueFrom(next_head_);
     if (resumed.buffer.ok()) {
       buffer_ = *std::move(resumed.buffer);
@@ -177,7 +179,8 @@ Status LogUploader::StartTimeline() {
                 .complete_from = best->applied,
                 .gap_us = next_head_.gap_us,
                 .uploader = id_,
-                .clocks = next_head_.clocks};
+                .clocks = next_head_.clocks,
+                .renamed_to = options_.renamed_to};
   buffer_ = LogBuffer::StartingAt(best->log_start, best->applied);
   source_.PinLog(best->log_start);
   return OkStatus();

@@ -28,7 +28,7 @@ std::vector<DirectoryPath> ManagedDirectoriesOf(const ClusterConfig& cluster) {
   for (const StorageNodeConfig& node : cluster.StorageNodes()) {
     if (!cluster.IsLocal(node)) continue;
     for (const std::string& mount : node.mounts) {
-      directories.emplace_back(mount + "/sixfold-" + cluster.id);
+      directories.emplace_back(mount + "/sixfold-" + cluster.storage_id());
       directories.emplace_back(mount + "/clusters");
     }
   }

@@ -40,7 +40,7 @@ EtcdTopologyStore::EtcdTopologyStore(TaskLoop& loop, const Clock& clock,
 }
 
 std::string EtcdTopologyStore::Key(const std::string& name) const {
-  return "/sixfold/" + config_.id + "/" + name;
+  return "/sixfold/" + config_.storage_id() + "/" + name;
 }
 
 std::string EtcdTopologyStore::LeaderValue() const { return config_.this_host + " " + lease_; }

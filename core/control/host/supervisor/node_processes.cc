@@ -20,10 +20,12 @@ std::string CreationMarker(const ClusterConfig& config, const std::string& node)
 }
 
 Status RemoveNodeFiles(const ClusterConfig& config, const StorageNodeConfig& node) {
-  Status first_error = SharedMemoryDirectories(config.id, config.data_dir, node.name).Remove();
+  Status first_error =
+      SharedMemoryDirectories(config.storage_id(), config.data_dir, node.name).Remove();
   std::vector<std::string> paths = {CreationMarker(config, node.name)};
   for (const std::string& mount : node.mounts)
-    paths.insert(paths.end(), {mount + "/sixfold-" + config.id, WrappedKeyFile(mount, config)});
+    paths.insert(paths.end(),
+                 {mount + "/sixfold-" + config.storage_id(), WrappedKeyFile(mount, config)});
   for (const std::string& path : paths) {
     std::error_code error;
     std::filesystem::remove_all(path, error);
@@ -31,7 +33,7 @@ Status RemoveNodeFiles(const ClusterConfig& config, const StorageNodeConfig& nod
   }
   // The mounts that a run-time cluster has inherited are directories of its own.
   for (const std::string& mount : node.mounts)
-    if (mount.ends_with(RuntimeClusterSuffix(config.id))) ::rmdir(mount.c_str());
+    if (mount.ends_with(RuntimeClusterSuffix(config.storage_id()))) ::rmdir(mount.c_str());
   return first_error;
 }
 

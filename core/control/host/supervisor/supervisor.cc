@@ -29,7 +29,8 @@ constexpr int kCannotWorkStatus = 2;  // A child's exit status for invalid confi
 void RemoveSharedMemory(const ClusterConfig& config) {
   for (const StorageNodeConfig& node : config.StorageNodes()) {
     if (!config.IsLocal(node)) continue;
-    const Status removed = SharedMemoryDirectories(config.id, config.data_dir, node.name).Remove();
+    const Status removed =
+        SharedMemoryDirectories(config.storage_id(), config.data_dir, node.name).Remove();
     if (!removed.ok()) log::Warning("cannot remove shared memory: {}", MessageOf(removed));
   }
 }

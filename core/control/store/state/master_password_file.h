@@ -19,7 +19,7 @@ class MasterPasswordFile {
   static MasterPasswordFile PendingIn(const ClusterConfig& cluster) {
     // Only the subdirectories of data_dir are encrypted. Those of a run-time cluster may be locked
     // or not yet encrypted, and its configuration file is next to this one anyway.
-    const bool is_runtime = cluster.data_dir.ends_with(RuntimeClusterSuffix(cluster.id));
+    const bool is_runtime = cluster.data_dir.ends_with(RuntimeClusterSuffix(cluster.storage_id()));
     const bool encrypts = cluster.encryption.enabled() && !is_runtime;
     return MasterPasswordFile((encrypts ? cluster.ControlDir() : cluster.data_dir) +
                               "/pending_master_password");

@@ -55,7 +55,7 @@ Status CheckMount(const ClusterConfig& config, const std::string& az, const std:
   std::error_code error;
   for (const auto& entry : fs::directory_iterator(mount, error)) {
     const std::string name = entry.path().filename().string();
-    if (name.starts_with("sixfold-") && name != "sixfold-" + config.id)
+    if (name.starts_with("sixfold-") && name != "sixfold-" + config.storage_id())
       return FailedPrecondition(
           "AZ {}: mount {} holds a volume of another cluster ({}). Configure another directory, or "
           "move "

@@ -98,7 +98,7 @@ exec::StatementResult ShowVolumeStatus(StatementContext& context) {
   // are omitted, and the counters are available in the status of their storage daemon.
   const Instance& instance = context.server.instance();
   const auto corruptions = storage::ReadVolumeCorruption(
-      instance.cluster().id, instance.cluster().data_dir, instance.az());
+      instance.cluster().storage_id(), instance.cluster().data_dir, instance.az());
   if (corruptions.ok()) {
     rows.Add({"Corruptions_found", std::to_string(corruptions->found)});
     rows.Add({"Corruptions_repaired", std::to_string(corruptions->repaired)});

@@ -56,7 +56,7 @@ void SendLambdaCall(Session& session, const txn::OutboxMessage& call,
   const Instance& instance = session.server().instance();
   const CallQueueName name = CallQueueName::Parse(call.queue);
   row.Text(call.id.ToString()).Text(name.function).Uint(call.sequence);
-  row.Text(name.cluster == instance.cluster().id ? "PENDING" : "HELD").Text(name.cluster);
+  row.Text(name.cluster == instance.cluster().storage_id() ? "PENDING" : "HELD").Text(name.cluster);
   row.Text(call.account).Datetime(LocalDatetimeOfMicros(session, call.created_us));
   if (!instance.is_writer()) {
     row.Nulls(2);
