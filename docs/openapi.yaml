@@ -12,8 +12,8 @@ info:
     can do everything. `x-query-roles` lists the query parameters that require a higher role, and `x-command-roles` lists
     the commands that an operation forwards, each with its role.
 
-    The API of a cluster in the configuration file also reaches its run-time clusters: add the query parameter
-    `target_cluster=ID` to any request. The same roles apply. The status is 404 if that cluster is not running.
+    A request concerns the cluster that has the ID in the configuration file. For another cluster, add the query parameter
+    `target_cluster=ID`. The status is 404 if that cluster does not exist, and 409 if the request needs it to be running.
 
     On several hosts, the query parameter `target_host=NAME` lets that host handle any request. Without it, the lists of
     operations, logs and the event history cover all hosts: each entry has a `host`, and the object `unreachable_hosts`, if present, has the
@@ -163,7 +163,6 @@ paths:
       tags: [monitoring]
       operationId: showUsage
       summary: Report what each cluster has used in a period
-      description: Only a cluster of the configuration file serves this request. It includes its run-time clusters.
       x-role: viewer
       parameters:
         - {name: cluster_id, in: query, schema: {type: string}, description: "Default: all clusters with usage in the period."}
@@ -189,7 +188,7 @@ paths:
       tags: [monitoring]
       operationId: showHistory
       summary: Show the history of metrics
-      description: Only a cluster of the configuration file serves this request. A response has at most 100800 steps in all.
+      description: A response has at most 100800 steps in all.
       x-role: viewer
       parameters:
         - {name: metrics, in: query, required: true, schema: {type: string}, description: "Names of metrics, separated by commas."}
@@ -222,7 +221,6 @@ paths:
       tags: [monitoring]
       operationId: listHistoryMetrics
       summary: List the metrics that have a history
-      description: Only a cluster of the configuration file serves this request. It includes its run-time clusters.
       x-role: viewer
       responses:
         "200":
@@ -1225,7 +1223,6 @@ paths:
       tags: [monitoring]
       operationId: listClusters
       summary: List this cluster and its run-time clusters
-      description: Only a cluster of the configuration file serves `/v1/clusters` and `/v1/restore`.
       x-role: viewer
       responses:
         "200":
@@ -1318,7 +1315,7 @@ paths:
     delete:
       tags: [operations]
       operationId: deleteCluster
-      summary: Delete a run-time cluster, its data and its continuous backup
+      summary: Delete a cluster, its data and its continuous backup
       description: |
         Exactly one of the two parameters is required. They may also be members of the body. The result of the operation
         has `pending_hosts`, and may have `final_snapshot` and `warning`.
@@ -1332,11 +1329,11 @@ paths:
 
   /v1/clusters/{id}/stop:
     parameters:
-      - {name: id, in: path, required: true, description: The ID of a run-time cluster., schema: {type: string}}
+      - {name: id, in: path, required: true, description: The ID of a cluster., schema: {type: string}}
     post:
       tags: [operations]
       operationId: stopCluster
-      summary: Stop a run-time cluster and keep its data
+      summary: Stop a cluster and keep its data
       x-role: admin
       responses:
         "200": {$ref: "#/components/responses/Operation"}
@@ -1344,12 +1341,32 @@ paths:
 
   /v1/clusters/{id}/start:
     parameters:
-      - {name: id, in: path, required: true, description: The ID of a run-time cluster., schema: {type: string}}
+      - {name: id, in: path, required: true, description: The ID of a cluster., schema: {type: string}}
     post:
       tags: [operations]
       operationId: startCluster
-      summary: Start a stopped run-time cluster
+      summary: Start a stopped cluster
       x-role: admin
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/clusters/{id}/rename:
+    parameters:
+      - {name: id, in: path, required: true, description: The ID of a cluster., schema: {type: string}}
+    post:
+      tags: [operations]
+      operationId: renameCluster
+      summary: Change the ID of a cluster
+      description: The cluster has its new ID when the response arrives. The operation waits until it has restarted.
+      x-role: admin
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                new_id: {type: string}
       responses:
         "200": {$ref: "#/components/responses/Operation"}
         default: {$ref: "#/components/responses/Error"}
@@ -1398,7 +1415,7 @@ paths:
       tags: [monitoring]
       operationId: listGlobalClusters
       summary: List the global clusters and the other regions
-      description: Only a cluster of the configuration file serves `/v1/global_clusters`. Every region lists all global clusters.
+      description: Every region lists all global clusters.
       x-role: viewer
       responses:
         "200":
@@ -2183,7 +2200,6 @@ paths:
         default: {$ref: "#/components/responses/Error"}
 
   /v1/parameter_groups:
-    description: Only the API of a file-defined cluster serves the routes of parameter groups.
     get:
       tags: [monitoring]
       operationId: listParameterGroups
@@ -2790,6 +2806,7 @@ components:
       required: [id, origin, state, deletion_protection, endpoints]
       properties:
         id: {type: string}
+        storage_id: {type: string, description: The ID in the names of its directories. A renaming does not change it.}
         origin: {type: string, description: "`file` for the cluster of the configuration file, or `empty`, `restored`, `cloned` or `adopted`."}
         state: {type: string, enum: [creating, starting, available, stopped, closed, deleting]}
         deletion_protection: {type: boolean}
@@ -3419,7 +3436,7 @@ components:
       properties:
         unfinished:
           type: array
-          description: The snapshots that this host is creating. Only a cluster of the configuration file lists them.
+          description: The snapshots that this host is creating.
           items: {$ref: "#/components/schemas/UnfinishedSnapshot"}
         ok: {type: boolean}
         url: {type: string}

@@ -18,7 +18,6 @@ struct Arguments {
   std::string config;
   std::string cluster;
   std::string host;
-  std::string history_socket;
   int64_t since_us = 0;
 };
 
@@ -40,7 +39,7 @@ Status Run(const Arguments& arguments) {
   RETURN_IF_ERROR(cluster.SelectHost(arguments.host));
   log::Init("publisher", log::LevelOf(cluster.settings.log_level));
   const SystemClock clock;
-  Publisher publisher(cluster, clock, arguments.history_socket);
+  Publisher publisher(cluster, clock);
   RETURN_IF_ERROR(publisher.Start(arguments.since_us));
   while (::sigtimedwait(&stop_signals, nullptr, &kStatusInterval) < 0) publisher.WriteStatus();
   publisher.Stop();
@@ -59,9 +58,6 @@ int main(int argc, char** argv) {
   app.add_option("--cluster", arguments.cluster,
                  "ID of the cluster, if the configuration file defines several");
   app.add_option("--host", arguments.host, "Name of this host, if the cluster has several");
-  app.add_option("--history-socket", arguments.history_socket,
-                 "Path of the API socket that serves the history of metrics")
-      ->required();
   app.add_option("--since", arguments.since_us,
                  "Unix time in microseconds from which a new channel publishes")
       ->required();

@@ -143,7 +143,7 @@ class Daemon {
     for (const Cluster& cluster : clusters_) cluster.deployment->ReloadConfig();
   }
 
-  void PrintEndpoints(const ClusterControl& cluster) const {
+  void PrintEndpoints(const ManagedCluster& cluster) const {
     // Secrets are printed only to a terminal, so that they stay out of logs and the journal.
     const bool with_secrets = ::isatty(STDOUT_FILENO) != 0;
     const ClusterDescription description = cluster.view().Describe();
@@ -159,16 +159,17 @@ class Daemon {
   void Watch() {
     if (stopping_) return;
     for (Cluster& cluster : clusters_) {
+      ManagedCluster* const first = cluster.deployment->first();
+      cluster.announced |= first == nullptr;
       if (cluster.announced) continue;
-      if (const auto problem = cluster.deployment->first().supervisor().FatalProblem();
-          problem && !IsUpgrading()) {
+      if (const auto problem = first->supervisor().FatalProblem(); problem && !IsUpgrading()) {
         Fail(*problem);
         return Stop();
       }
-      const auto health = cluster.deployment->first().view().CheckHealth();
+      const auto health = first->view().CheckHealth();
       if (health.missing.empty()) {
         cluster.deployment->RecordStarted();
-        PrintEndpoints(cluster.deployment->first());
+        PrintEndpoints(*first);
         cluster.announced = true;
         continue;
       }
@@ -176,9 +177,8 @@ class Daemon {
       if (cluster.last_warning_ms == 0) cluster.last_warning_ms = now_ms;
       if (now_ms - cluster.last_warning_ms < kStartupWarningIntervalMs) continue;
       cluster.last_warning_ms = now_ms;
-      const std::string text =
-          fmt::format("cluster {}: still waiting: {}", cluster.deployment->first().config().id,
-                      fmt::join(health.missing, "; "));
+      const std::string text = fmt::format("cluster {}: still waiting: {}", first->config().id,
+                                           fmt::join(health.missing, "; "));
       log::Warning("{}", text);
       service_manager_.ExtendStartTimeout(text, 3 * kStartupWarningIntervalMs * 1000);
     }

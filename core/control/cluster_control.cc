@@ -7,7 +7,6 @@
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/cluster/config/feature_conflicts.h"
-#include "core/control/api/host_relay.h"
 #include "core/control/api/http_servers.h"
 #include "core/control/api/native_api.h"
 #include "core/control/cluster/backtrack/backtracks.h"
@@ -26,7 +25,7 @@
 #include "core/control/cluster/service/peer_request_handler.h"
 #include "core/control/cluster/service/pending_password.h"
 #include "core/control/cluster/view/cluster_view.h"
-#include "core/control/fleet/credentials/credentials.h"
+#include "core/control/fleet/credentials/cluster_access.h"
 #include "core/control/fleet/gateway/gateway.h"
 #include "core/control/fleet/lifecycle/cluster_definition.h"
 #include "core/control/fleet/lifecycle/runtime_clusters.h"
@@ -62,13 +61,12 @@ constexpr uint64_t kPausedPollUs = 1'000'000;
 }  // namespace
 
 ClusterControl::ClusterControl(const DeploymentContext& context, const ClusterConfig& config,
-                               ControlOptions options)
+                               std::optional<RuntimeStart> start)
     : context_(context),
-      options_(std::move(options)),
+      start_(std::move(start)),
       loop_(context.loop),
       clock_(context.clock),
-      config_(config),
-      data_dir_(options_.data_dir) {}
+      config_(config) {}
 
 ClusterControl::~ClusterControl() {
   if (operations_ != nullptr) operations_->Suspend();
@@ -76,42 +74,34 @@ ClusterControl::~ClusterControl() {
 
 StatusOr<std::unique_ptr<ClusterControl>> ClusterControl::Open(const DeploymentContext& context,
                                                                const DefinedCluster& cluster,
-                                                               ControlOptions options) {
+                                                               std::optional<RuntimeStart> start) {
   std::unique_ptr<ClusterControl> control(
-      new ClusterControl(context, cluster.config, std::move(options)));
+      new ClusterControl(context, cluster.config, std::move(start)));
   RETURN_IF_ERROR(control->OpenParts(cluster.text));
   return control;
 }
 
 Status ClusterControl::OpenParts(const std::string& text) {
   RETURN_IF_ERROR(context_.keys.CheckUnlocked(config_));
-  if (data_dir_ == nullptr) {
+  if (config_.storage_id() != context_.config.storage_id()) {
     RETURN_IF_ERROR(SecureDataDirectory(config_));
-    ASSIGN_OR_RETURN(data_dir_, DataDirectory::Open(config_, clock_.MonotonicMillis()));
+    ASSIGN_OR_RETURN(own_data_dir_, DataDirectory::Open(config_, clock_.MonotonicMillis()));
+    data_dir_ = own_data_dir_.get();
   }
   // Only the first cluster opens before the event loop runs, and so may wait for its mounts.
-  const StatusOr<bool> has_copies =
-      options_.runtime ? options_.runtime->has_copies : PrepareMounts(config_);
+  const StatusOr<bool> has_copies = start_ ? start_->has_copies : PrepareMounts(config_);
   ASSIGN_OR_RETURN(feature_level_, OpenFeatureLevel(config_, has_copies.value_or(true)));
   ASSIGN_OR_RETURN(recorded_, ClaimProcesses(config_, data_dir_->state()));
   RETURN_IF_ERROR(EndOrphanedProcesses(data_dir_->state(), &recorded_));
   if (!ResumeAppliedConfig()) RETURN_IF_ERROR(UpdateTextFile(config_.AppliedConfigFile(), text));
   RETURN_IF_ERROR(PublishTrustedHosts(config_, context_.specs.store()));
   if (!AnyProcessAlive(recorded_)) RETURN_IF_ERROR(has_copies.status());
-  if (!AnyProcessAlive(recorded_)) RETURN_IF_ERROR(Gateway::Check(config_.region));
+  if (!start_ && !AnyProcessAlive(recorded_)) RETURN_IF_ERROR(Gateway::Check(config_.region));
   RETURN_IF_ERROR(OpenSockets());
   RETURN_IF_ERROR(JoinCluster());
   backup_jobs_ = std::make_unique<BackupJobs>(loop_, config_, context_.program_dir);
   ASSIGN_OR_RETURN(operations_, Operations::Open(loop_, clock_, data_dir_->state()));
 
-  // The event loop does not run again before Start(), so no request arrives before api_ is set.
-  ASSIGN_OR_RETURN(http_,
-                   HttpServers::Open(loop_, clock_, config_, data_dir_->state(),
-                                     context_.specs.file().first().LogFile(kAdminAuditProgram, ""),
-                                     [this](const ApiRequest& request, const ApiReply& reply) {
-                                       if (request.method != "GET") poll_.Hurry();
-                                       relay_->Handle(request, reply);
-                                     }));
   storage_ = std::make_unique<StorageDaemons>(loop_, clock_, config_, *peers_);
   CreateSupervisor();
   ASSIGN_OR_RETURN(monitoring_, Monitoring::Open(loop_, config_, *supervisor_));
@@ -119,7 +109,7 @@ Status ClusterControl::OpenParts(const std::string& text) {
   return RecordDataFormat(config_, feature_level_);
 }
 
-void ClusterControl::Start(RuntimeClusters& clusters) {
+void ClusterControl::Start(RuntimeClusters& clusters, const HttpServers& http, NativeApi& api) {
   const bool adopted = AnyProcessAlive(recorded_);
   const std::optional<PauseRecord> pause = RecoverPause();
   pause ? supervisor_->StartSuspended() : supervisor_->Start(recorded_, accepts_clients());
@@ -130,9 +120,14 @@ void ClusterControl::Start(RuntimeClusters& clusters) {
   CreateUpgrade(adopted);
   CreateNodeService();
   CreatePauseControl(pause);
-  CreateServices();
-  CreateCredentials();
+  CreateServices(http);
+  PublishAccess();
   CreateMembership(clusters);
+  api_services_ = std::make_shared<ClusterServices>(
+      ClusterServices{*service_, *operations_, *backtracks_, *backup_service_, *disks_, *nodes_,
+                      *encryption_, *membership_, *pending_password_, *upgrade_, *pause_,
+                      *publisher_, [this] { poll_.Hurry(); }});
+  api.AddCluster(config_.id, api_services_);
   if (!volume_->in_progress()) failover_->election().AllowPromotion();
   // GlobalClusters decides whether a member may have a writer.
   if (supervisor_->replicator().settings()) election().SetWriterPolicy(WriterPolicy::kHold);
@@ -166,18 +161,15 @@ Status ClusterControl::OpenSockets() {
 
 /// Connects to the other hosts and the cluster store, and decides whether to create the volume.
 Status ClusterControl::JoinCluster() {
-  const auto handle = [this](const std::string& to, const std::string& request,
-                             const Call::Done& answer) {
-    // Requests can arrive early, because VolumeCreation::Decide() runs the event loop.
-    if (peer_requests_ == nullptr) return answer(Unavailable("sixfoldd is starting"));
-    peer_requests_->Handle(to, request, answer);
-  };
-  ASSIGN_OR_RETURN(peers_, PeerHosts::Open(loop_, clock_, config_, handle));
+  peers_ =
+      std::make_unique<PeerHosts>(loop_, clock_, config_, context_.links, config_.storage_id());
   topology_ = std::make_unique<TopologyPublisher>(loop_, clock_, config_, *peers_);
   volume_ = std::make_unique<VolumeCreation>(config_, data_dir_->state(), *topology_);
-  if (options_.runtime)
-    return volume_->Assign(options_.runtime->volume, options_.runtime->format_copies);
-  return volume_->Decide(loop_, clock_);
+  if (!start_) return volume_->Decide(loop_, clock_);
+  if (!start_->volume.empty()) return volume_->Assign(start_->volume, start_->format_copies);
+  // The first cluster may have been stopped during its creation.
+  const std::string volume = RecordedVolume(data_dir_->state());
+  return volume_->Assign(volume, /*format=*/!volume.empty());
 }
 
 void ClusterControl::CreateSupervisor() {
@@ -199,10 +191,8 @@ void ClusterControl::CreateSupervisor() {
 }
 
 void ClusterControl::CreatePublisher() {
-  publisher_ = std::make_unique<PublisherProcess>(
-      PublisherProcess::Dependencies{clock_, config_, supervisor_->processes(), topology_->store(),
-                                     context_.events},
-      context_.specs.file().first().ApiSocket());
+  publisher_ = std::make_unique<PublisherProcess>(PublisherProcess::Dependencies{
+      clock_, config_, supervisor_->processes(), topology_->store(), context_.events});
 }
 
 void ClusterControl::StartRecordingEvents(bool adopted) {
@@ -234,7 +224,7 @@ void ClusterControl::CreateControllers(RuntimeClusters& clusters) {
   follower_ = std::make_unique<SpecFollower>(
       SpecFollower::Dependencies{config_, context_.specs, *reconfigurer_, *peers_, context_.events,
                                  before_change},
-      options_.runtime ? options_.runtime->volume : "");
+      start_ ? start_->volume : "");
   editor_ = std::make_unique<SpecEditor>(SpecEditor::Dependencies{
       clock_, config_, context_.specs, *follower_, *reconfigurer_, *peers_});
   reconfigurer_->AddFileObserver(
@@ -268,7 +258,7 @@ void ClusterControl::CreateBackupControl() {
       BackupMonitor::Dependencies{clock_, config_, data_dir_->state(), supervisor_->processes(),
                                   topology_->store(), *peers_, context_.events});
   backup_service_ = std::make_unique<BackupService>(BackupService::Dependencies{
-      loop_, clock_, config_, *operations_, *backup_jobs_, *backup_monitor_});
+      loop_, clock_, config_, *operations_, *backup_jobs_, backup_monitor_.get()});
   backup_service_->set_check_snapshot(
       [this] { return supervisor_->replicator().CheckNotSeeding(); });
 }
@@ -336,56 +326,39 @@ void ClusterControl::CreatePauseControl(const std::optional<PauseRecord>& record
 }
 
 /// Creates the parts that answer the requests of users and of other hosts.
-void ClusterControl::CreateServices() {
-  static const std::string kNoUrl;
+void ClusterControl::CreateServices(const HttpServers& http) {
   view_ = std::make_unique<ClusterView>(ClusterView::Sources{
       config_, *supervisor_, context_.groups, *sockets_, *storage_, *volume_, *peers_,
       topology_->store(), failover_->election(), *backtracks_, reconfigurer_->maintenance(),
-      *scaling_, *backup_monitor_, http_->metrics_address(), http_->console_address(),
-      options_.rds_api_url != nullptr ? *options_.rds_api_url : kNoUrl,
-      [this] { return pause_->Describe(); }, [this] { return encryption_->Describe(); },
-      &nodes_->monitor()});
-  peer_requests_ = std::make_unique<PeerRequestHandler>(
-      loop_, clock_, config_, *supervisor_, *topology_, *failover_, reconfigurer_->maintenance(),
-      *backup_monitor_, *upgrade_);
-  peer_requests_->AddCommand(
-      NodeRoster::kPeerCommand, [this](const nlohmann::json& request, const Call::Done& answer) {
-        nodes_->roster().SetDraining(request.at("node"), request.at("draining"));
-        answer("{}");
-      });
-  peer_requests_->AddCommand(SpecEditor::kValidateCommand,
-                             std::bind_front(&SpecEditor::AnswerValidate, editor_.get()));
-  peer_requests_->AddCommand(SpecEditor::kFollowCommand,
-                             std::bind_front(&SpecEditor::AnswerFollow, editor_.get()));
+      *scaling_, *backup_monitor_, http.metrics_address(), http.console_address(),
+      context_.rds_api_url, [this] { return pause_->Describe(); },
+      [this] { return encryption_->Describe(); }, &nodes_->monitor()});
+  peer_requests_ = std::make_unique<PeerRequestHandler>(clock_, config_, *supervisor_, *topology_,
+                                                        *failover_, reconfigurer_->maintenance(),
+                                                        *backup_monitor_, *upgrade_);
+  peer_requests_->AddCommandsTo(*peers_);
+  peers_->AddCommand(NodeRoster::kPeerCommand,
+                     [this](const nlohmann::json& request, const Call::Done& answer) {
+                       nodes_->roster().SetDraining(request.at("node"), request.at("draining"));
+                       answer("{}");
+                     });
+  peers_->AddCommand(SpecEditor::kValidateCommand,
+                     std::bind_front(&SpecEditor::AnswerValidate, editor_.get()));
+  peers_->AddCommand(SpecEditor::kFollowCommand,
+                     std::bind_front(&SpecEditor::AnswerFollow, editor_.get()));
   service_ = std::make_unique<ClusterService>(
       ClusterService::Dependencies{loop_, clock_, config_, *supervisor_, *storage_, *failover_,
                                    *editor_, *monitoring_, *view_, context_.events});
-  api_ = std::make_unique<NativeApi>(clock_, *service_, http_->tokens());
-  relay_ = std::make_unique<HostRelay>(*peers_, config_.this_host,
-                                       std::bind_front(&NativeApi::Handle, api_.get()));
-  peer_requests_->AddCommand(HostRelay::kPeerCommand,
-                             std::bind_front(&HostRelay::AnswerPeer, relay_.get()));
-  api_->features().backtracks = backtracks_.get();
-  api_->features().backup = backup_service_.get();
-  api_->features().events = &context_.events;
-  api_->features().resources = &context_.resources;
-  api_->features().disks = disks_.get();
-  api_->features().nodes = nodes_.get();
-  api_->features().encryption = encryption_.get();
-  api_->features().upgrade = upgrade_.get();
-  api_->features().pause = pause_.get();
-  api_->features().publisher = publisher_.get();
-  api_->features().operations = operations_.get();
-  api_->features().backup_jobs = backup_jobs_.get();
 }
 
-void ClusterControl::CreateCredentials() {
-  credentials_ = std::make_unique<Credentials>(
-      Credentials::Dependencies{loop_, clock_, config_, *sockets_, context_.resources},
-      topology::AccessKeysFile(context_.file_clusters.front()));
-  reconfigurer_->AddFileObserver(std::bind_front(&Credentials::Apply, credentials_.get()));
-  api_->features().access_keys = credentials_->access_keys();
-  api_->features().secrets = credentials_->secrets();
+void ClusterControl::PublishAccess() {
+  access_ = std::make_unique<ClusterAccessPublisher>(
+      loop_, config_, *sockets_, topology::AccessKeysFile(context_.file_clusters.front()));
+  access_->Publish().IgnoreError();  // It logs a failure and tries again.
+  reconfigurer_->AddFileObserver([this](const Config&, ChangeSummary* summary) {
+    if (const Status published = access_->Publish(); !published.ok())
+      summary->warnings.emplace_back(MessageOf(published));
+  });
 }
 
 Election& ClusterControl::election() { return failover_->election(); }
@@ -405,9 +378,6 @@ void ClusterControl::CreateMembership(RuntimeClusters& clusters) {
   creation_times_ = CreationTimes::Load(config_);
   reconfigurer_->parameters().set_substitute(
       std::bind_front(&RuntimeClusters::CheckParameters, &clusters));
-  api_->features().clusters = &clusters;
-  api_->features().membership = membership_.get();
-  api_->features().pending_password = pending_password_.get();
 }
 
 void ClusterControl::CheckParameters(const std::vector<ParameterChange>& changes,
@@ -499,6 +469,7 @@ void ClusterControl::Stop(std::function<void()> done) {
   context_.events.RecordCluster(config_.id, EventCategory::kNotification, "DB cluster stopped.");
   supervisor_->BeginStop();
   poll_.Stop();
+  peers_->Stop();
   pause_->Stop();
   operations_->Suspend();
   failover_->election().Stop();

@@ -1,7 +1,7 @@
 // ClusterControl is one cluster under sixfoldd. It creates the parts of the control plane, connects
 // them, and polls them periodically. README.md lists them.
 //
-//   start: data directory -> listening sockets -> other hosts -> volume -> HTTP servers ->
+//   start: data directory -> listening sockets -> other hosts -> volume ->
 //          storage daemons and proxy -> instances -> election of a writer
 //
 // When sixfoldd exits unexpectedly, its children keep running. The next sixfoldd adopts them,
@@ -38,14 +38,14 @@ class BackupService;
 class ClusterService;
 class ClusterView;
 class ClusterUpgrade;
-class Credentials;
+class ClusterAccessPublisher;
+struct ClusterServices;
 class DataDirectory;
 class DiskService;
 class EncryptionService;
 class EndpointSockets;
 class FailoverCoordinator;
 class HealthEvents;
-class HostRelay;
 class HttpServers;
 class Membership;
 class InstanceEvents;
@@ -64,23 +64,18 @@ class StorageDaemons;
 class TopologyPublisher;
 class VolumeCreation;
 
-struct ControlOptions {
-  std::optional<RuntimeStart> runtime;  // Set for a run-time cluster.
-  /// The deployment's data directory if the cluster shares it, and otherwise null.
-  std::shared_ptr<DataDirectory> data_dir = nullptr;
-  const std::string* rds_api_url = nullptr;  // It is shown in the status, and may be null.
-};
-
 class ClusterControl final : public ManagedCluster {
  public:
   /// Does everything that can fail, and starts no process. The cluster must have been unlocked.
+  /// Without `start`, this is the first cluster at the start of sixfoldd, which may create its
+  /// volume.
   static StatusOr<std::unique_ptr<ClusterControl>> Open(const DeploymentContext& context,
                                                         const DefinedCluster& cluster,
-                                                        ControlOptions options);
+                                                        std::optional<RuntimeStart> start);
   ~ClusterControl() override;
 
   /// Starts or adopts the processes. Call it before the event loop runs again.
-  void Start(RuntimeClusters& clusters);
+  void Start(RuntimeClusters& clusters, const HttpServers& http, NativeApi& api);
   void Stop(std::function<void()> done) override;
 
   void CheckParameters(const std::vector<ParameterChange>& changes,
@@ -103,17 +98,12 @@ class ClusterControl final : public ManagedCluster {
   EndpointSockets& sockets() override { return *sockets_; }
   PeerHosts& peers() override { return *peers_; }
 
-  /// The deployment offers its own services through these parts of its first cluster.
-  Operations& operations() { return *operations_; }
-  FailoverCoordinator& failover() { return *failover_; }
+  FailoverCoordinator& failover() override { return *failover_; }
   Reconfigurer& reconfigurer() { return *reconfigurer_; }
-  PeerRequestHandler& peer_requests() { return *peer_requests_; }
-  HttpServers& http() { return *http_; }
-  NativeApi& api() { return *api_; }
 
  private:
   ClusterControl(const DeploymentContext& context, const ClusterConfig& config,
-                 ControlOptions options);
+                 std::optional<RuntimeStart> start);
 
   /// `text` is the configuration file for the processes.
   Status OpenParts(const std::string& text);
@@ -131,19 +121,19 @@ class ClusterControl final : public ManagedCluster {
   void CreateBackupControl();
   void CreateNodeService();
   void CreateUpgrade(bool adopted);
-  void CreateServices();
-  void CreateCredentials();
+  void CreateServices(const HttpServers& http);
+  void PublishAccess();
   void CreateMembership(RuntimeClusters& clusters);
   /// Returns the record of a pause that outlasts the start of this sixfoldd, and deletes any other.
   std::optional<PauseRecord> RecoverPause();
   void CreatePauseControl(const std::optional<PauseRecord>& record);
-  bool accepts_clients() const { return !options_.runtime || options_.runtime->accept_clients; }
+  bool accepts_clients() const { return !start_ || start_->accept_clients; }
   /// Polls the parts, and returns the time until the next poll in microseconds.
   uint64_t Poll();
   void PollProcesses();
 
   const DeploymentContext& context_;
-  const ControlOptions options_;
+  const std::optional<RuntimeStart> start_;
   EventLoop& loop_;
   const Clock& clock_;
   ClusterConfig config_;
@@ -151,7 +141,8 @@ class ClusterControl final : public ManagedCluster {
   uint32_t feature_level_ = 0;
 
   // A part holds references only to the parts above it. Its callbacks may reach later ones.
-  std::shared_ptr<DataDirectory> data_dir_;
+  std::unique_ptr<DataDirectory> own_data_dir_;  // Null for the first cluster.
+  DataDirectory* data_dir_ = &context_.data_dir;
   std::unique_ptr<EndpointSockets> sockets_;
   std::unique_ptr<PeerHosts> peers_;
   std::unique_ptr<TopologyPublisher> topology_;
@@ -170,7 +161,7 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<Reconfigurer> reconfigurer_;
   std::unique_ptr<SpecFollower> follower_;
   std::unique_ptr<SpecEditor> editor_;
-  std::unique_ptr<Credentials> credentials_;
+  std::unique_ptr<ClusterAccessPublisher> access_;
   std::unique_ptr<DiskService> disks_;
   std::unique_ptr<NodeService> nodes_;
   std::unique_ptr<EncryptionService> encryption_;
@@ -187,9 +178,7 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<Membership> membership_;
   std::unique_ptr<PendingPassword> pending_password_;
   CreationTimes creation_times_;
-  std::unique_ptr<HttpServers> http_;
-  std::unique_ptr<NativeApi> api_;
-  std::unique_ptr<HostRelay> relay_;
+  std::shared_ptr<const ClusterServices> api_services_;
   PollTimer poll_{loop_, clock_, [this] { return Poll(); }};
 };
 

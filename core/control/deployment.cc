@@ -1,32 +1,65 @@
 #include "core/control/deployment.h"
 
+#include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/cluster/release/feature_level.h"
 #include "core/control/api/http_servers.h"
 #include "core/control/api/native_api.h"
+#include "core/control/cluster/backup/backup_service.h"
 #include "core/control/cluster/service/peer_request_handler.h"
+#include "core/control/fleet/credentials/credentials.h"
 #include "core/control/fleet/global/global_clusters.h"
 #include "core/control/fleet/global/global_service.h"
 #include "core/control/fleet/groups/parameter_groups.h"
 #include "core/control/fleet/import/file_import.h"
 #include "core/control/fleet/import/legacy_import.h"
+#include "core/control/fleet/lifecycle/cluster_directories.h"
 #include "core/control/fleet/lifecycle/cluster_lifecycle.h"
 #include "core/control/fleet/lifecycle/cluster_modification.h"
 #include "core/control/fleet/table_restore/table_restores.h"
 #include "core/control/fleet/takeover/adoptions.h"
 #include "core/control/host/access/private_directories.h"
+#include "core/control/host/access/process_ownership.h"
 #include "core/control/host/peers/etcd_client.h"
 #include "core/control/host_membership.h"
 #include "core/control/monitoring/metering/metering.h"
 #include "core/control/store/host_store.h"
+#include "core/control/store/operations/operation_events.h"
 #include "core/control/store/operations/operations.h"
 
 namespace sixfold::control {
 
+constexpr uint64_t kFollowSettingsUs = 1'000'000;
+
+/// Holds the services that work on several clusters.
+struct Deployment::FleetServices {
+  FleetServices(RuntimeClusters& clusters, Operations& operations, PeerHosts& peers)
+      : lifecycle(clusters, operations),
+        adoptions(lifecycle, peers),
+        table_restores(lifecycle, operations),
+        parameter_groups(clusters),
+        global_clusters(clusters),
+        global(global_clusters, lifecycle, operations),
+        jobs(clusters.loop(), clusters.owner(), clusters.program_dir()),
+        snapshots({clusters.loop(), clusters.clock(), clusters.owner(), operations, jobs, nullptr}),
+        defaults_on_mounts(clusters.owner()) {}
+
+  ClusterLifecycle lifecycle;
+  Adoptions adoptions;
+  TableRestores table_restores;
+  ParameterGroups parameter_groups;
+  GlobalClusters global_clusters;
+  GlobalService global;
+  BackupJobs jobs;
+  BackupService snapshots;
+  /// Keeps a host that has lost the store from creating a deleted first cluster again.
+  MountKeeper defaults_on_mounts;
+};
+
 Deployment::Deployment(EventLoop& loop) : keys_(loop) {}
 
 Deployment::~Deployment() {
-  if (first_ != nullptr) first_->operations().Suspend();  // Its tasks refer to the services.
+  if (operations_ != nullptr) operations_->Suspend();  // Its tasks refer to the services.
 }
 
 StatusOr<std::unique_ptr<Deployment>> Deployment::Start(const DaemonContext& daemon,
@@ -35,10 +68,13 @@ StatusOr<std::unique_ptr<Deployment>> Deployment::Start(const DaemonContext& dae
   std::unique_ptr<Deployment> deployment(new Deployment(daemon.loop));
   RETURN_IF_ERROR(deployment->OpenStore(daemon, file, first));
   ASSIGN_OR_RETURN(const DefinedCluster cluster, deployment->file_import_->Choose());
+  deployment->config_ = cluster.config;
   RETURN_IF_ERROR(deployment->StartStore());
-  RETURN_IF_ERROR(deployment->StartFirstCluster(cluster));
-  deployment->CreateServices();
-  if (first.is_multi_host()) deployment->ConnectHosts();
+  RETURN_IF_ERROR(deployment->ConnectHosts());
+  ASSIGN_OR_RETURN(auto control, deployment->OpenFirstCluster(cluster));
+  RETURN_IF_ERROR(deployment->OpenOwnState());
+  RETURN_IF_ERROR(deployment->OpenListeners());
+  deployment->StartServices(std::move(control));
   return deployment;
 }
 
@@ -49,11 +85,14 @@ Status Deployment::OpenStore(const DaemonContext& daemon, const Config& file,
   ASSIGN_OR_RETURN(data_dir_, DataDirectory::Open(first, daemon.clock.MonotonicMillis()));
   RETURN_IF_ERROR(CheckThisRelease(first.id, first.data_dir));
   ControlState& state = data_dir_->state();
+  ASSIGN_OR_RETURN(own_state_, ControlState::Open(first.ControlDir() + "/deployment"));
+  RETURN_IF_ERROR(MoveDeploymentOperations(state, *own_state_));
   ASSIGN_OR_RETURN(store_, HostStore::Open(daemon.loop, daemon.clock, first, state));
   events_ = std::make_unique<EventHistory>(daemon.loop, daemon.clock, first.data_dir + "/events");
   specs_ = std::make_unique<SpecCatalog>(store_->replica(), state, HostFile(file, first));
   resources_ = std::make_unique<ResourceStore>(store_->replica());
-  context_.emplace(DeploymentContext{daemon, keys_, *events_, *specs_, *resources_});
+  context_.emplace(DeploymentContext{daemon, keys_, *events_, *specs_, *resources_, config_,
+                                     *data_dir_, nullptr, rds_api_.url()});
   const ClusterKeys::Entry* const key = keys_.Find(first);
   file_import_ = std::make_unique<FileImport>(
       *specs_, state, key != nullptr ? key->cluster.encryption : first.encryption);
@@ -65,11 +104,12 @@ Status Deployment::OpenStore(const DaemonContext& daemon, const Config& file,
 Status Deployment::StartStore() {
   const ClusterConfig& first = specs_->file().first();
   StoreReplica& store = store_->replica();
-  store.hooks().repaired = [this, id = first.id](size_t entries) {
+  store.hooks().repaired = [this](size_t entries) {
     const std::string text = fmt::format(
         "The store was lost or rolled back. This host has restored {} of its entries.", entries);
     log::Warning("{}", text);
-    events_->RecordCluster(id, EventCategory::kFailure, text, EventScope::kThisHost);
+    events_->RecordCluster(specs_->default_id(), EventCategory::kFailure, text,
+                           EventScope::kThisHost);
   };
   const auto add = [this](StoreTransaction& transaction) {
     if (legacy_import_ != nullptr) RETURN_IF_ERROR(legacy_import_->AddTo(transaction));
@@ -85,77 +125,148 @@ Status Deployment::StartStore() {
   return store.problem();
 }
 
-Status Deployment::StartFirstCluster(const DefinedCluster& cluster) {
-  const bool runs_rds_api = context_->file_clusters.front().id == cluster.config.id;
-  RETURN_IF_ERROR(keys_.UnlockAllMounts(cluster.config));
-  ASSIGN_OR_RETURN(first_,
-                   ClusterControl::Open(*context_, cluster,
-                                        {.data_dir = data_dir_, .rds_api_url = &rds_api_.url()}));
-  if (runs_rds_api) RETURN_IF_ERROR(rds_api_.Open(first_->config()));
-  ASSIGN_OR_RETURN(metering_, Metering::Open(context_->loop, context_->clock, first_->config()));
-
-  clusters_ = std::make_unique<RuntimeClusters>(
-      *context_, *first_, std::bind_front(&Deployment::StartRuntimeCluster, this));
-  first_->Start(*clusters_);
-  rds_api_.Start(first_->supervisor().processes());
-  if (runs_rds_api)
-    first_->reconfigurer().AddFileObserver(std::bind_front(&RdsApiProcess::Apply, &rds_api_));
+Status Deployment::ConnectHosts() {
+  if (config_.is_multi_host()) {
+    RETURN_IF_ERROR(PublishTrustedHosts(config_, store_->replica()));
+    ASSIGN_OR_RETURN(links_, HostLinks::Open(context_->loop, context_->clock, config_));
+    context_->links = links_.get();
+  }
+  peers_ = std::make_unique<PeerHosts>(context_->loop, context_->clock, config_, links_.get(),
+                                       "deployment/" + config_.storage_id());
+  resources_->set_announce([this](const std::function<void()>& done) {
+    peers_->Announce(fmt::format(R"({{"cmd":"{}"}})", ResourceStore::kPeerCommand), done);
+  });
+  peers_->AddCommand(ResourceStore::kPeerCommand,
+                     [this](const nlohmann::json&, const Call::Done& answer) {
+                       resources_->Refresh(ReplyOnSuccess(answer, "{}"));
+                     });
   return OkStatus();
 }
 
-StatusOr<std::unique_ptr<ManagedCluster>> Deployment::StartRuntimeCluster(
-    const DefinedCluster& cluster, const RuntimeStart& start) {
-  ASSIGN_OR_RETURN(auto control, ClusterControl::Open(*context_, cluster, {start}));
-  control->Start(*clusters_);
+StatusOr<std::unique_ptr<ClusterControl>> Deployment::OpenFirstCluster(
+    const DefinedCluster& cluster) {
+  RETURN_IF_ERROR(keys_.UnlockAllMounts(config_));
+  const StoreEntry* const entry =
+      store_->replica().Find(kClusterRecordPrefix + config_.storage_id());
+  const bool runs = entry == nullptr ? config_.id != kDefaultsId
+                                     : ParseClusterRecord(config_.storage_id(), entry->value)
+                                               .value_or(ClusterRecord())
+                                               .state == ClusterState::kAvailable;
+  const ClusterConfig former = LoadAppliedCluster(config_);
+  if (former.id != config_.id && former.storage_id() == config_.storage_id()) {
+    // Its reconciler starts the cluster again under the new ID.
+    ASSIGN_OR_RETURN(const auto processes, ClaimProcesses(config_, data_dir_->state()));
+    RETURN_IF_ERROR(KillLeftoverProcesses(config_, processes).status());
+  } else if (runs) {
+    return ClusterControl::Open(*context_, cluster, std::nullopt);
+  }
+  RETURN_IF_ERROR(UpdateTextFile(config_.AppliedConfigFile(), cluster.text));
+  return nullptr;
+}
+
+Status Deployment::OpenOwnState() {
+  const DeploymentContext& context = *context_;
+  ASSIGN_OR_RETURN(RecordedProcesses recorded, ClaimProcesses(config_, *own_state_));
+  RETURN_IF_ERROR(EndOrphanedProcesses(*own_state_, &recorded));
+  processes_ = std::make_unique<ProcessTable>(context.loop, context.clock, config_, *own_state_,
+                                              context.program_dir, recorded);
+  ASSIGN_OR_RETURN(operations_, Operations::Open(context.loop, context.clock, *own_state_));
+  operations_->set_observer(
+      [this](const OperationRecord& operation) { RecordOperationEvent(*events_, operation); });
+  ASSIGN_OR_RETURN(metering_, Metering::Open(context.loop, context.clock, config_));
+  return OkStatus();
+}
+
+Status Deployment::OpenListeners() {
+  const DeploymentContext& context = *context_;
+  ASSIGN_OR_RETURN(http_,
+                   HttpServers::Open(context.loop, context.clock, config_, data_dir_->state()));
+  if (context.file_clusters.front().storage_id() != config_.storage_id()) return OkStatus();
+  ASSIGN_OR_RETURN(const Config applied,
+                   LoadConfig(config_.AppliedConfigFile(), MissingPassword::kIgnore));
+  credentials_ = std::make_unique<Credentials>(context.loop, context.clock, *resources_,
+                                               topology::AccessKeysFile(config_), applied);
+  return rds_api_.Open(applied);
+}
+
+void Deployment::StartServices(std::unique_ptr<ClusterControl> first) {
+  ClusterControl* const opened = first.get();
+  clusters_ = std::make_unique<RuntimeClusters>(
+      *context_, *peers_, std::move(first),
+      RuntimeClusters::Hooks{std::bind_front(&Deployment::OpenCluster, this),
+                             std::bind_front(&Deployment::FollowSpec, this)});
+  metering_->Start(*clusters_);
+  fleet_ = std::make_unique<FleetServices>(*clusters_, *operations_, *peers_);
+  peers_->AddCommand(Adoptions::kPeerCommand,
+                     std::bind_front(&Adoptions::AnswerPeer, &fleet_->adoptions));
+  if (links_ != nullptr) hosts_ = std::make_unique<HostMembership>(*clusters_, *store_, *peers_);
+  api_ = std::make_unique<NativeApi>(
+      context_->clock,
+      DeploymentServices{http_->tokens(), *events_, *resources_, *operations_, *clusters_,
+                         fleet_->lifecycle, fleet_->adoptions, fleet_->table_restores,
+                         fleet_->global, fleet_->parameter_groups, *metering_, fleet_->snapshots,
+                         hosts_ ? &hosts_->service() : nullptr,
+                         credentials_ ? &credentials_->access_keys() : nullptr,
+                         credentials_ ? &credentials_->secrets() : nullptr});
+  http_->Serve(*api_, *peers_);
+  if (opened != nullptr) StartCluster(*opened);
+  rds_api_.Start(*processes_);
+  const auto follow = [this] {
+    ChangeSummary unreported;
+    FollowSpec(&unreported);
+  };
+  follow_ = context_->loop.Every(kFollowSettingsUs, follow);
+  store_->replica().Watch(kSpecPrefix, follow);
+}
+
+StatusOr<std::unique_ptr<ManagedCluster>> Deployment::OpenCluster(const DefinedCluster& cluster,
+                                                                  const RuntimeStart& start) {
+  ASSIGN_OR_RETURN(auto control, ClusterControl::Open(*context_, cluster, start));
+  StartCluster(*control);
   return control;
 }
 
-void Deployment::CreateServices() {
-  Operations& operations = first_->operations();
-  lifecycle_ = std::make_unique<ClusterLifecycle>(*clusters_, operations);
-  adoptions_ = std::make_unique<Adoptions>(*lifecycle_, first_->peers());
-  table_restores_ = std::make_unique<TableRestores>(*lifecycle_, operations);
-  metering_->Start(*clusters_);
-  parameter_groups_ = std::make_unique<ParameterGroups>(*clusters_);
-  global_clusters_ = std::make_unique<GlobalClusters>(*clusters_);
-  global_service_ = std::make_unique<GlobalService>(*global_clusters_, *lifecycle_, operations);
-  first_->reconfigurer().AddFileObserver([this](const Config&, ChangeSummary* summary) {
-    if (const Status applied = global_clusters_->ApplyConfig(); !applied.ok())
-      summary->warnings.emplace_back(MessageOf(applied));
-  });
-
-  ApiFeatures& features = first_->api().features();
-  features.lifecycle = lifecycle_.get();
-  features.adoptions = adoptions_.get();
-  features.table_restores = table_restores_.get();
-  features.metering = metering_.get();
-  features.parameter_groups = parameter_groups_.get();
-  features.global = global_service_.get();
-  first_->http().ForwardTo([this](const std::string& id) -> const HttpServers* {
-    auto* const control = dynamic_cast<ClusterControl*>(clusters_->FindRunning(id));
-    return control == nullptr ? nullptr : &control->http();
-  });
+void Deployment::StartCluster(ClusterControl& cluster) {
+  cluster.Start(*clusters_, *http_, *api_);
+  if (cluster.config().storage_id() != config_.storage_id()) return;
+  cluster.reconfigurer().AddFileObserver(
+      std::bind_front(&Deployment::ApplySettings, this, std::cref(cluster.config())));
 }
 
-void Deployment::ConnectHosts() {
-  hosts_ = std::make_unique<HostMembership>(*context_, *store_, *first_);
-  first_->api().features().hosts = &hosts_->service();
-  resources_->set_announce([this](const std::function<void()>& done) {
-    first_->peers().Announce(fmt::format(R"({{"cmd":"{}"}})", ResourceStore::kPeerCommand), done);
-  });
-  PeerRequestHandler& requests = first_->peer_requests();
-  requests.AddCommand(ResourceStore::kPeerCommand,
-                      [this](const nlohmann::json&, const Call::Done& answer) {
-                        resources_->Refresh(ReplyOnSuccess(answer, "{}"));
-                      });
-  requests.AddCommand(Adoptions::kPeerCommand,
-                      std::bind_front(&Adoptions::AnswerPeer, adoptions_.get()));
+void Deployment::FollowSpec(ChangeSummary* summary) {
+  const SpecCatalog::Cluster latest = specs_->Find(specs_->first_id()).value_or(nullptr);
+  if (!follow_.active() || !store_->replica().known() || first() != nullptr || latest == nullptr)
+    return;
+  if (latest->config.id == kDefaultsId)
+    fleet_->defaults_on_mounts.Poll(*latest, context_->clock.MonotonicMillis());
+  if (latest == followed_) return;
+  const Status written = UpdateTextFile(config_.AppliedConfigFile(), latest->text);
+  const auto file =
+      written.ok() ? ParseConfigText(latest->text, config_.AppliedConfigFile()) : written;
+  if (!file.ok()) return summary->warnings.push_back(std::string(MessageOf(file.status())));
+  followed_ = latest;
+  ApplySettings(latest->config, *file, summary);
 }
+
+void Deployment::ApplySettings(const ClusterConfig& first, const Config& file,
+                               ChangeSummary* summary) {
+  config_ = first;
+  for (const Status& status :
+       {PublishTrustedHosts(config_, store_->replica()), fleet_->global_clusters.ApplyConfig()})
+    if (!status.ok()) summary->warnings.emplace_back(MessageOf(status));
+  peers_->SyncHosts();
+  if (links_ != nullptr) links_->SyncHosts();
+  if (credentials_ == nullptr) return WarnOfUnappliedKeys(file, summary);
+  credentials_->Apply(file, summary);
+  rds_api_.Apply(file, summary);
+}
+
+ManagedCluster* Deployment::first() const { return clusters_->FindRunning(specs_->first_id()); }
 
 void Deployment::RecordStarted() { file_import_->RecordStarted(); }
 
 void Deployment::ReloadConfig() {
-  ApplyFileToCluster(*clusters_, {.cluster = first_->config().id, .only_if_edited = true},
+  ApplyFileToCluster(*clusters_, {.cluster = specs_->file().first().id, .only_if_edited = true},
                      [this](const StatusOr<ChangeSummary>& summary) {
                        if (!summary.ok())
                          log::Error("cannot apply {}: {}", specs_->file().path(),
@@ -164,20 +275,24 @@ void Deployment::ReloadConfig() {
 }
 
 void Deployment::Stop(std::function<void()> done) {
-  const auto one_stopped = [left = std::make_shared<int>(3), done = std::move(done)] {
+  const auto one_stopped = [left = std::make_shared<int>(2), done = std::move(done)] {
     if (--*left == 0) done();
   };
   keys_.LockWhenDestroyed();
   metering_->Stop();
-  global_clusters_->Stop();
-  first_->Stop(one_stopped);
-  first_->supervisor().processes().Stop({ProcessKind::kRdsApi}, one_stopped);
+  api_->Stop();
+  peers_->Stop();
+  follow_.Cancel();
+  if (hosts_ != nullptr) hosts_->Stop();
+  operations_->Suspend();
+  fleet_->global_clusters.Stop();
+  processes_->Stop({ProcessKind::kRdsApi}, one_stopped);
   clusters_->Stop(one_stopped);
 }
 
 void Deployment::KillAll() {
   clusters_->KillAll();
-  first_->supervisor().processes().KillAll();
+  processes_->KillAll();
 }
 
 }  // namespace sixfold::control

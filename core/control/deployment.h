@@ -1,11 +1,11 @@
 // Deployment is this host's part of a set of hosts that share one store. It opens the store, runs
 // the clusters in it, and owns the services that belong to no single cluster.
+// Each entry of the configuration file describes a deployment and its first cluster. The two share
+// a data directory and a spec, but the deployment needs none of the cluster's parts, so that
+// cluster can be stopped, renamed and deleted like any other.
 //
-// Each cluster of the configuration file is the first cluster of a deployment. The deployment keeps
-// its state in that cluster's data directory, and uses its API socket and its links to the other
-// hosts.
-//
-//   start: keys -> data directory -> store -> import of the file -> first cluster -> other clusters
+//   start: keys -> data directory -> store -> import of the file -> links -> first cluster ->
+//          listeners -> services -> other clusters
 //
 // All methods run on the event loop's thread.
 #pragma once
@@ -30,17 +30,12 @@
 
 namespace sixfold::control {
 
-class Adoptions;
-class ClusterLifecycle;
+class Credentials;
 class FileImport;
-class GlobalClusters;
-class GlobalService;
 class HostMembership;
 class HostStore;
 class LegacyImport;
 class Metering;
-class ParameterGroups;
-class TableRestores;
 
 class Deployment {
  public:
@@ -51,7 +46,8 @@ class Deployment {
                                                      const ClusterConfig& first);
   ~Deployment();
 
-  ClusterControl& first() { return *first_; }
+  /// Returns the first cluster, or null if it is not running.
+  ManagedCluster* first() const;
 
   /// Records that the first cluster has come up, so that later starts ignore edits of the file.
   void RecordStarted();
@@ -63,38 +59,53 @@ class Deployment {
   void KillAll();
 
  private:
+  struct FleetServices;
+
   explicit Deployment(EventLoop& loop);
 
   Status OpenStore(const DaemonContext& daemon, const Config& file, const ClusterConfig& first);
   /// Imports what the store lacks, and then follows it. On several hosts this completes later.
   Status StartStore();
-  Status StartFirstCluster(const DefinedCluster& cluster);
-  StatusOr<std::unique_ptr<ManagedCluster>> StartRuntimeCluster(const DefinedCluster& cluster,
-                                                                const RuntimeStart& start);
-  void CreateServices();
-  void ConnectHosts();
+  Status ConnectHosts();
+  /// Returns null if the cluster is not meant to run. An error prevents the start of sixfoldd.
+  StatusOr<std::unique_ptr<ClusterControl>> OpenFirstCluster(const DefinedCluster& cluster);
+  Status OpenOwnState();
+  Status OpenListeners();
+  void StartServices(std::unique_ptr<ClusterControl> first);
+  StatusOr<std::unique_ptr<ManagedCluster>> OpenCluster(const DefinedCluster& cluster,
+                                                        const RuntimeStart& start);
+  void StartCluster(ClusterControl& cluster);
+
+  /// Follows the spec of the first cluster, unless that cluster is running and does so itself.
+  void FollowSpec(ChangeSummary* summary);
+  void ApplySettings(const ClusterConfig& first, const Config& file, ChangeSummary* summary);
 
   // A part holds references only to the parts above it.
   ClusterKeys keys_;  // It locks the directories after all files are closed.
-  std::shared_ptr<DataDirectory> data_dir_;
+  ClusterConfig config_;
+  std::unique_ptr<DataDirectory> data_dir_;
   std::unique_ptr<EventHistory> events_;
   std::unique_ptr<HostStore> store_;
   std::unique_ptr<SpecCatalog> specs_;
   std::unique_ptr<ResourceStore> resources_;
+  std::unique_ptr<HostLinks> links_;  // Null on a single host.
+  std::unique_ptr<PeerHosts> peers_;
   std::optional<DeploymentContext> context_;
   std::unique_ptr<FileImport> file_import_;
   std::unique_ptr<LegacyImport> legacy_import_;  // Null if this host has used the store before.
-  RdsApiProcess rds_api_;                        // Only the file's first deployment runs it.
-  std::unique_ptr<ClusterControl> first_;
+  std::unique_ptr<ControlState> own_state_;      // The deployment's processes and operations.
+  std::unique_ptr<ProcessTable> processes_;
+  std::unique_ptr<HttpServers> http_;
+  std::unique_ptr<Operations> operations_;
+  RdsApiProcess rds_api_;
+  std::unique_ptr<Credentials> credentials_;  // Only the deployment that runs the RDS API has them.
   std::unique_ptr<RuntimeClusters> clusters_;
-  std::unique_ptr<ClusterLifecycle> lifecycle_;
-  std::unique_ptr<Adoptions> adoptions_;
-  std::unique_ptr<TableRestores> table_restores_;
-  std::unique_ptr<GlobalClusters> global_clusters_;
-  std::unique_ptr<GlobalService> global_service_;
-  std::unique_ptr<HostMembership> hosts_;  // Null on a single host.
   std::unique_ptr<Metering> metering_;
-  std::unique_ptr<ParameterGroups> parameter_groups_;
+  std::unique_ptr<FleetServices> fleet_;
+  std::unique_ptr<HostMembership> hosts_;  // Null on a single host.
+  std::unique_ptr<NativeApi> api_;
+  SpecCatalog::Cluster followed_;
+  EventLoop::Watch follow_;
 };
 
 }  // namespace sixfold::control

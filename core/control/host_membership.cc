@@ -2,47 +2,100 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <csignal>
 
 #include "core/base/log.h"
 #include "core/control/cluster/failover/failover_coordinator.h"
-#include "core/control/cluster/service/peer_request_handler.h"
+#include "core/control/fleet/lifecycle/cluster_modification.h"
+#include "core/control/host/enrollment/host_certificates.h"
+#include "core/control/host/supervisor/supervisor.h"
 
 namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kMembershipPollUs = 100'000;
+constexpr uint64_t kHostRemovalDrainMs = 5'000;
+
+/// Returns the instance that should replace a writer on the host, or an empty string if the
+/// writer is elsewhere.
+StatusOr<std::string> SuccessorOfWriterOn(const std::string& host, ManagedCluster& cluster) {
+  const ClusterConfig& config = cluster.config();
+  const InstanceConfig* const writer = config.FindInstance(cluster.election().topology().writer);
+  if (writer == nullptr || config.HostOf(*writer) != host) return std::string();
+  const InstanceConfig* best = nullptr;
+  for (const InstanceConfig& instance : config.instances)
+    if (config.HostOf(instance) != host &&
+        cluster.supervisor().instances().Find(instance.id)->ready() &&
+        (best == nullptr || instance.tier < best->tier))
+      best = &instance;
+  if (best != nullptr) return best->id;
+  return FailedPrecondition(
+      "it runs the writer of cluster {}, and no instance on another host is ready", config.id);
+}
 
 }  // namespace
 
-HostMembership::HostMembership(const DeploymentContext& context, HostStore& store,
-                               ClusterControl& first)
-    : store_(store),
-      first_(first),
-      keys_(first.config(), store, first.peers()),
-      issuer_(context.loop, context.clock, first.config(), context.specs, context.events),
-      service_({context.clock, first.config(), first.supervisor().instances(), first.peers(),
-                first.failover(), first.editor(), context.specs, first.follower()}),
-      timer_(context.loop.Every(kMembershipPollUs, [this] { Poll(); })) {
+HostMembership::HostMembership(RuntimeClusters& clusters, HostStore& store, PeerHosts& peers)
+    : clusters_(clusters),
+      config_(clusters.owner()),
+      peers_(peers),
+      keys_(config_, store, peers),
+      issuer_(clusters.loop(), clusters.clock(), config_, clusters.specs(), clusters.events()),
+      service_({clusters.clock(), config_, peers, clusters.specs(), [this] { return MakeReport(); },
+                [this](const SpecChange& change, const ChangeCallback& done) {
+                  ChangeCluster(clusters_, config_.id, change, done);
+                },
+                [this](const std::string& host, const StatusCallback& done) {
+                  MoveWriters(clusters_.specs().Ids(), host, done);
+                }}),
+      timer_(clusters.loop().Every(kMembershipPollUs, [this] { Poll(); })) {
   store.replica().hooks().fetch_keys = std::bind_front(&KeyExchange::Exchange, &keys_);
-  PeerRequestHandler& requests = first.peer_requests();
-  requests.AddCommand(KeyExchange::kPeerCommand, std::bind_front(&KeyExchange::Answer, &keys_));
-  requests.set_complete_report(std::bind_front(&HostService::CompleteReport, &service_));
+  peers.AddCommand(KeyExchange::kPeerCommand, std::bind_front(&KeyExchange::Answer, &keys_));
+  peers.AddCommand("report", [this](const nlohmann::json&, const Call::Done& answer) {
+    answer(EncodeHostReport(MakeReport()));
+  });
+}
+
+HostReport HostMembership::MakeReport() const {
+  ManagedCluster* const by_default = clusters_.FindRunning(clusters_.specs().default_id());
+  const ManagedCluster* const first = clusters_.FindRunning(config_.id);
+  return {.host = config_.this_host,
+          .is_leader = by_default != nullptr && by_default->failover().is_leader(),
+          .resources = MeasureHostResources(),
+          .revision = first != nullptr ? first->follower().report()
+                                       : RevisionReport{service_.latest_revision()},
+          .has_ca_key = HasCaKey(config_.tls)};
+}
+
+void HostMembership::MoveWriters(std::vector<std::string> ids, const std::string& host,
+                                 const StatusCallback& done) {
+  if (ids.empty()) return done(OkStatus());
+  ManagedCluster* const cluster = clusters_.FindRunning(ids.back());
+  ids.pop_back();
+  const auto next = [=, this](const auto& result) {
+    result.ok() ? MoveWriters(ids, host, done) : done(result.status());
+  };
+  const auto successor = cluster != nullptr ? SuccessorOfWriterOn(host, *cluster) : std::string();
+  if (successor.value_or("").empty()) return next(successor);
+  cluster->failover().Failover(*successor, kHostRemovalDrainMs, next);
 }
 
 void HostMembership::Poll() {
-  if (first_.supervisor().stopping()) return;
-  const ClusterConfig& config = first_.config();
-  const StoreReplica& store = store_.replica();
+  const StoreReplica& store = clusters_.store();
   // This host's own copy is outdated if the host has been added again.
-  if (store.Matches(kHostRecordPrefix + config.this_host) &&
-      ReadHostRecords(store)[config.this_host].departed) {
-    log::Warning("host {} has been removed from cluster {}; shutting down", config.this_host,
-                 config.id);
+  if (store.Matches(kHostRecordPrefix + config_.this_host) &&
+      ReadHostRecords(store)[config_.this_host].departed) {
+    log::Warning("host {} has been removed from cluster {}; shutting down", config_.this_host,
+                 config_.id);
     ::kill(::getpid(), SIGTERM);
-    return timer_.Cancel();
+    return Stop();
   }
-  keys_.Poll(first_.failover().is_leader());
+  peers_.Poll(/*is_leader=*/false);
+  // It does no harm if two hosts begin the same round of keys.
+  keys_.Poll(/*is_leader=*/std::ranges::none_of(peers_.Names(), [this](const std::string& host) {
+    return host < config_.this_host && peers_.report(host) != nullptr;
+  }));
   issuer_.Poll();
 }
 

@@ -9,12 +9,6 @@
 
 namespace sixfold::control {
 
-Status RdsApiProcess::Open(const ClusterConfig& owner) {
-  ASSIGN_OR_RETURN(const Config applied,
-                   LoadConfig(owner.AppliedConfigFile(), MissingPassword::kIgnore));
-  return Listen(applied.rds_api);
-}
-
 Status RdsApiProcess::Listen(const std::optional<RdsApiConfig>& wanted) {
   const bool same_address = settings_ && wanted && settings_->listen == wanted->listen;
   UniqueFd socket = std::move(socket_);

@@ -1,5 +1,5 @@
 // RdsApiProcess runs `sixfold-rds-api` while the applied configuration has the section `rds_api`.
-// It belongs to the first cluster of the configuration file.
+// It belongs to the first deployment of the configuration file.
 //
 // sixfoldd owns the listening socket, so clients wait in its queue while the process restarts. The
 // process has no durable state and can do nothing without sixfoldd. It is therefore never adopted:
@@ -21,7 +21,7 @@ struct ChangeSummary;
 class RdsApiProcess {
  public:
   /// Listens on the address in the applied configuration. Returns AlreadyExists if it is in use.
-  Status Open(const ClusterConfig& owner);
+  Status Open(const Config& file) { return Listen(file.rds_api); }
   /// Adds the process to `table`, and starts it if the API is enabled.
   void Start(ProcessTable& table);
   /// Follows a change of `rds_api` in the applied configuration, and describes it in `summary`.

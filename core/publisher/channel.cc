@@ -8,11 +8,11 @@
 
 namespace sixfold::publisher {
 
-StatusOr<nlohmann::json> QueryDaemon(const std::string& socket, const std::string& path,
+StatusOr<nlohmann::json> QueryDaemon(const ClusterConfig& cluster, const std::string& path,
                                      std::map<std::string, std::string> query) {
   constexpr uint64_t kTimeoutMs = 5'000;
   const auto response = control::CallApi(
-      socket, {.method = "GET", .path = path, .body = "", .query = std::move(query)}, kTimeoutMs);
+      cluster, {.method = "GET", .path = path, .body = "", .query = std::move(query)}, kTimeoutMs);
   if (!response.ok()) return WithContext(response.status(), "cannot reach sixfoldd");
   auto body = ParseJsonText(response->body);
   if (response->http_status != 200)
@@ -22,7 +22,7 @@ StatusOr<nlohmann::json> QueryDaemon(const std::string& socket, const std::strin
 
 StatusOr<Leader> FindLeader(const ClusterConfig& config) {
   if (!config.is_multi_host()) return Leader::kThisHost;
-  ASSIGN_OR_RETURN(const nlohmann::json report, QueryDaemon(config.ApiSocket(), "/v1/publishing"));
+  ASSIGN_OR_RETURN(const nlohmann::json report, QueryDaemon(config, "/v1/publishing"));
   if (report.at("leader").get<bool>()) return Leader::kThisHost;
   return report.at("has_leader").get<bool>() ? Leader::kOtherHost : Leader::kUnknown;
 }

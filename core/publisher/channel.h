@@ -25,7 +25,6 @@ struct ChannelContext {
   const Clock& clock;
   cloud::AwsClient& aws;
   cloud::CallLimits limits;
-  std::string history_socket;  // The API socket that serves the cluster's history of metrics.
 };
 
 /// Describes one call of Channel::Publish(), whether or not it succeeded.
@@ -46,7 +45,7 @@ class Channel {
 };
 
 /// Sends a GET request to the native API of sixfoldd, and returns the JSON response.
-StatusOr<nlohmann::json> QueryDaemon(const std::string& socket, const std::string& path,
+StatusOr<nlohmann::json> QueryDaemon(const ClusterConfig& cluster, const std::string& path,
                                      std::map<std::string, std::string> query = {});
 
 /// The host that publishes the data that all hosts have.

@@ -135,7 +135,7 @@ std::vector<Event> SelectPendingEvents(const std::vector<Event>& events, Leader 
 StatusOr<EventChannel::History> EventChannel::ReadHistory(const Cursor& cursor) const {
   const int64_t from_us = std::min(HandledUntil(cursor, false), HandledUntil(cursor, true)) + 1;
   ASSIGN_OR_RETURN(const nlohmann::json response,
-                   QueryDaemon(context_.config.ApiSocket(), "/v1/event_history",
+                   QueryDaemon(context_.config, "/v1/event_history",
                                {{"cluster_id", context_.config.id},
                                 {"from_us", std::to_string(from_us)},
                                 {"target_host", context_.config.this_host}}));

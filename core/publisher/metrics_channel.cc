@@ -101,7 +101,7 @@ StatusOr<std::vector<MetricsChannel::Datum>> MetricsChannel::ReadHistory(int64_t
                                                 {"to", std::to_string(to_s)}};
     if (!role.empty()) query["role"] = role;
     ASSIGN_OR_RETURN(const nlohmann::json history,
-                     QueryDaemon(context_.history_socket, "/v1/history", std::move(query)));
+                     QueryDaemon(context_.config, "/v1/history", std::move(query)));
     for (const nlohmann::json& series : history.at("series")) AddSeries(series, role, &data);
   }
   std::ranges::stable_sort(data, {}, &Datum::minute_s);

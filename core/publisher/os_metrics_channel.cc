@@ -19,9 +19,8 @@ StatusOr<int64_t> SampleTimeUs(const nlohmann::json& sample) {
 
 Status OsMetricsChannel::Publish(Cursor& cursor, Round* round) {
   const int64_t next_s = cursor.Get(kNextSampleKey, cursor.since_us() / 1'000'000);
-  ASSIGN_OR_RETURN(const nlohmann::json response,
-                   QueryDaemon(context_.config.ApiSocket(), "/v1/os-metrics",
-                               {{"from", std::to_string(next_s)}}));
+  ASSIGN_OR_RETURN(const nlohmann::json response, QueryDaemon(context_.config, "/v1/os-metrics",
+                                                              {{"from", std::to_string(next_s)}}));
   const nlohmann::json& samples = response.at("metrics");
   round->backlog = samples.size();
   if (samples.empty()) return OkStatus();

@@ -38,13 +38,10 @@ void RemoveOtherCursors(const std::string& directory, const std::vector<ChannelS
 
 }  // namespace
 
-Publisher::Publisher(const ClusterConfig& config, const Clock& clock, std::string history_socket)
-    : aws_(config.aws),
-      context_{config,
-               clock,
-               aws_,
-               {.cancelled = [this, &clock] { return clock.MonotonicMillis() >= deadline_ms_; }},
-               std::move(history_socket)} {}
+Publisher::Publisher(const ClusterConfig& config, const Clock& clock)
+    : aws_(config.aws), context_{config, clock, aws_, {.cancelled = [this, &clock] {
+                                   return clock.MonotonicMillis() >= deadline_ms_;
+                                 }}} {}
 
 std::unique_ptr<Channel> Publisher::MakeChannel(const ChannelSpec& spec) const {
   if (spec.kind == ChannelKind::kLog)

@@ -13,9 +13,8 @@ namespace sixfold::publisher {
 
 class Publisher {
  public:
-  /// Starts nothing. `config` and `clock` must outlive the object. `history_socket` is the API
-  /// socket that serves the cluster's history of metrics.
-  Publisher(const ClusterConfig& config, const Clock& clock, std::string history_socket);
+  /// Starts nothing. `config` and `clock` must outlive the object.
+  Publisher(const ClusterConfig& config, const Clock& clock);
 
   /// Starts the channels, and deletes the cursors of those that are no longer configured. A channel
   /// without a cursor publishes the data from the Unix time `since_us` on.

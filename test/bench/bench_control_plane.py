@@ -42,8 +42,8 @@ class Cluster(Sixfold):
         connection = http.client.HTTPConnection("sixfold", timeout=TIMEOUT_S)
         connection.sock = socket.socket(socket.AF_UNIX)
         with contextlib.closing(connection):
-            connection.sock.connect(str((self.run.parent / "clusters" / at / "run" if at else self.run) / "api.sock"))
-            connection.request(method, path, None if body is None else json.dumps(body))
+            connection.sock.connect(str(self.run / "api.sock"))
+            connection.request(method, f"{path}?target_cluster={at}" if at else path, None if body is None else json.dumps(body))
             response = json.load(connection.getresponse())
         if not response["ok"]:
             raise RuntimeError(f"{method} {path}: {response['error']}")

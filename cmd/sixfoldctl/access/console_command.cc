@@ -16,7 +16,8 @@ ConsoleCommand::ConsoleCommand(CLI::App& app)
 }
 
 int ConsoleCommand::Run(const Invocation& call) {
-  const auto status = RequestJson(call.owner, "GET", "/v1/status");
+  auto status = RequestJson(call.cluster, "GET", "/v1/status");
+  if (!status.ok()) status = RequestJson(call.owner, "GET", "/v1/status");
   if (!status.ok()) return ReportFailure(status.status());
   const std::string address = status->value("console", "");
   if (address.empty())

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/change_request.h"
 #include "cmd/sixfoldctl/command/follow_operation.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
@@ -69,22 +70,6 @@ std::string RestoredClusterText(const std::string& result) {
                      WarningLines(plan) + WarningLines(json), CopiedClusterText(result));
 }
 
-std::string ModifiedClusterText(const Json& response, std::optional<bool> deletion_protection) {
-  auto lines = response.at("changes").get<std::vector<std::string>>();
-  if (deletion_protection)
-    lines.push_back(fmt::format("deletion protection of cluster {} is {}",
-                                response.at("cluster").value("id", ""),
-                                *deletion_protection ? "on" : "off"));
-  for (const Json& line : response.at("pending"))
-    lines.push_back("pending: " + line.get<std::string>());
-  for (const Json& line : response.at("warnings"))
-    lines.push_back("warning: " + line.get<std::string>());
-  for (const Json& host : response.value("hosts", Json::array()))
-    if (host.at("state") != "applied")
-      lines.push_back(fmt::format("pending on {}: {}", Cell(host, "name"), Cell(host, "detail")));
-  return lines.empty() ? "no changes" : fmt::format("{}", fmt::join(lines, "\n"));
-}
-
 std::string PendingHostsText(const Json& json) {
   const auto pending = json.value("pending_hosts", std::vector<std::string>());
   if (pending.empty()) return "";
@@ -134,10 +119,10 @@ ClusterCommands::ClusterCommands(CLI::App& app)
       show_(*cluster_, {"cluster", "/v1/clusters", "/clusters", "id"}),
       create_(cluster_->add_subcommand("create",
                                        "Create an empty cluster with the same configuration")),
-      stop_(cluster_->add_subcommand("stop", "Stop a run-time cluster and keep its data")),
-      start_(cluster_->add_subcommand("start", "Start a stopped run-time cluster")),
+      stop_(cluster_->add_subcommand("stop", "Stop a cluster and keep its data")),
+      start_(cluster_->add_subcommand("start", "Start a stopped cluster")),
       modify_(cluster_->add_subcommand("modify", "Change the configuration of a cluster")),
-      delete_(cluster_->add_subcommand("delete", "Delete a run-time cluster and its data")),
+      delete_(cluster_->add_subcommand("delete", "Delete a cluster and its data")),
       restore_(app.add_subcommand("restore", "Create a new cluster from a backup")),
       clone_(app.add_subcommand("clone", "Create a copy-on-write clone of the cluster")),
       takeover_(*cluster_) {
@@ -238,8 +223,11 @@ int ClusterCommands::Modify(const ClusterConfig& owner, bool as_json) const {
   const auto response = SendApiRequest(owner, "PUT", "/v1/clusters/" + id_, FormatJsonLossy(body),
                                        kModifyClusterTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json json = ParseJsonText<Json>(*response);
-  return ReportSuccess(as_json, json, ModifiedClusterText(json, deletion_protection_));
+  Json json = ParseJsonText<Json>(*response);
+  if (deletion_protection_ && !as_json)
+    json["changes"].push_back(fmt::format("deletion protection of cluster {} is {}", id_,
+                                          *deletion_protection_ ? "on" : "off"));
+  return ReportChanges(json, as_json);
 }
 
 int ClusterCommands::Delete(const ClusterConfig& owner, bool as_json) const {

@@ -1,5 +1,6 @@
 #include "cmd/sixfoldctl/cluster/config_commands.h"
 
+#include <algorithm>
 #include <filesystem>
 
 #include "cmd/sixfoldctl/command/api_request.h"
@@ -37,14 +38,13 @@ std::string DifferenceText(const std::string& path, const SpecValue& value) {
   return value.is_string() ? value.get<std::string>() : FormatJsonLossy(value);
 }
 
-int PrintDifferences(const Invocation& call, const Config& file, const std::string& id) {
+int PrintDifferences(const Invocation& call, const ClusterSpec& file, const std::string& id) {
   const auto response = RequestExport(call, id);
   const auto current =
       response.ok() ? ParseConfigText(response->at("yaml"), "the stored spec") : response.status();
   if (!current.ok()) return ReportFailure(current.status());
   Json differences = Json::array();
-  for (const auto& [path, stored, in_file] :
-       CompareWithFile(SpecInFile(*current, id), SpecInFile(file, id)))
+  for (const auto& [path, stored, in_file] : CompareWithFile(SpecInFile(*current, id), file))
     differences.push_back({{"key", path},
                            {"cluster", DifferenceText(path, stored)},
                            {"file", DifferenceText(path, in_file)}});
@@ -104,14 +104,20 @@ int ConfigCommands::Run(const Invocation& call) {
   if (export_->parsed()) return PrintExport(call);
   const auto file = LoadConfig(file_.empty() ? call.config_path : file_, MissingPassword::kIgnore);
   if (!file.ok()) return ReportFailure(file.status());
-  const std::string& id =
-      !call.named && file->clusters.size() == 1 ? file->clusters[0].id : call.cluster.id;
-  if (!file->Cluster(id).ok())
+  const bool by_entry = !call.named && file->clusters.size() == 1;
+  const std::string& id = by_entry ? file->clusters[0].id : call.cluster.id;
+  // The entry in sixfoldd's own file describes the first cluster, whatever its ID is by now.
+  const auto entry =
+      std::ranges::find(file->clusters, call.owner.data_dir, &ClusterConfig::data_dir);
+  const bool is_first = entry != file->clusters.end() && (by_entry || id == call.owner.id);
+  if (!is_first && !file->Cluster(id).ok())
     return ReportFailure(
         fmt::format("{0} does not define cluster {1}. `sixfoldctl --cluster {1} config export` "
                     "prints a file that does",
                     file->path, id));
-  if (diff_->parsed()) return PrintDifferences(call, *file, id);
+  if (diff_->parsed())
+    return PrintDifferences(call, SpecInFile(*file, is_first ? entry->id : id),
+                            is_first ? call.owner.id : id);
   return at_next_start_ ? ApplyAtNextStart(call) : Apply(call, *file, id);
 }
 

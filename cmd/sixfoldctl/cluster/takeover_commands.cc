@@ -10,15 +10,20 @@ namespace sixfold::control {
 TakeoverCommands::TakeoverCommands(CLI::App& cluster)
     : adopt_(cluster.add_subcommand(
           "adopt", "Start the intact copies of a cluster after data_dir or the store was lost")),
+      rename_(cluster.add_subcommand("rename", "Change the ID of a cluster, which restarts it")),
       swap_(cluster.add_subcommand("swap-endpoints", "Exchange the addresses of two clusters")) {
-  adopt_->add_option("ID", id_, "ID that the cluster had")->required();
+  adopt_->add_option("ID", id_, "Name of the cluster's directory in `clusters` on the mounts")
+      ->required();
   adopt_->add_flag(
       "--confirm", confirm_,
       "Confirm that the original cluster is gone, and resume its backup and side effects");
   adopt_->add_flag("--without-quorum", without_quorum_,
                    "Start fewer than four copies, in order to declare the others lost");
   AddNoWaitFlag(*adopt_, no_wait_);
-  swap_->add_option("ID", id_, "Cluster ID, as shown by `cluster list`")->required();
+  for (CLI::App* const command : {rename_, swap_})
+    command->add_option("ID", id_, "Cluster ID, as shown by `cluster list`")->required();
+  rename_->add_option("NEW_ID", other_, "New ID of the cluster")->required();
+  AddNoWaitFlag(*rename_, no_wait_);
   swap_->add_option("OTHER_ID", other_, "ID of the other cluster")->required();
 }
 
@@ -40,14 +45,23 @@ int TakeoverCommands::Adopt(const Invocation& call) const {
       {call.as_json, no_wait_ || without_quorum_}, describe);
 }
 
+int TakeoverCommands::Rename(const Invocation& call) const {
+  const Json body{{"new_id", other_}};
+  return RunOperation(
+      call.owner, {"POST", "/v1/clusters/" + PercentEncode(id_) + "/rename", SerializeJson(body)},
+      {call.as_json, no_wait_}, [this](const std::string&) {
+        return fmt::format("renamed cluster {} to {}; its addresses are unchanged", id_, other_);
+      });
+}
+
 int TakeoverCommands::Swap(const Invocation& call) const {
   auto response =
       RequestJson(call.owner, "POST", "/v1/clusters/" + PercentEncode(id_) + "/swap_endpoints",
                   {{"with", other_}}, kChangeTimeoutMs);
   if (!response.ok()) return ReportFailure(response.status());
   (*response)["warnings"].push_back(
-      "open connections stay with their cluster until they reconnect; `sixfoldctl --cluster ID "
-      "reboot --all` closes them");
+      "open connections stay with the cluster that accepted them; `sixfoldctl cluster stop` and "
+      "`cluster rename` close them");
   return ReportChanges(*response, call.as_json);
 }
 

@@ -1,4 +1,4 @@
-// `sixfoldctl cluster adopt` and `cluster swap-endpoints`, which put recovered data into service.
+// `sixfoldctl cluster adopt`, `rename` and `swap-endpoints`, which put recovered data into service.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -13,14 +13,18 @@ class TakeoverCommands final : public Command {
   /// Adds the commands below the command `cluster`.
   explicit TakeoverCommands(CLI::App& cluster);
 
-  bool parsed() const override { return adopt_->parsed() || swap_->parsed(); }
-  int Run(const Invocation& call) override { return adopt_->parsed() ? Adopt(call) : Swap(call); }
+  bool parsed() const override { return adopt_->parsed() || rename_->parsed() || swap_->parsed(); }
+  int Run(const Invocation& call) override {
+    return adopt_->parsed() ? Adopt(call) : rename_->parsed() ? Rename(call) : Swap(call);
+  }
 
  private:
   int Adopt(const Invocation& call) const;
+  int Rename(const Invocation& call) const;
   int Swap(const Invocation& call) const;
 
   CLI::App* const adopt_;
+  CLI::App* const rename_;
   CLI::App* const swap_;
   std::string id_;
   std::string other_;

@@ -7,7 +7,6 @@
 
 #include "core/aws/signature/signature_v4.h"
 #include "core/base/json_text.h"
-#include "core/cluster/config/runtime_mounts.h"
 #include "core/control/api/api_server.h"
 
 namespace sixfold::control {
@@ -15,16 +14,11 @@ namespace sixfold::control {
 StatusOr<std::string> SendApiRequest(const ClusterConfig& cluster, const std::string& method,
                                      const std::string& path, const std::string& body,
                                      uint64_t timeout_ms, const std::function<void()>& on_wait) {
-  const auto response = CallApi(cluster.ApiSocket(), {method, path, body}, timeout_ms, on_wait);
-  if (!response.ok() && ::access(cluster.ApiSocket().c_str(), W_OK) != 0 && errno == EACCES)
+  const auto response = CallApi(cluster, {method, path, body}, timeout_ms, on_wait);
+  if (!response.ok() && ::access(ApiSocketOf(cluster).c_str(), W_OK) != 0 && errno == EACCES)
     return FailedPrecondition(
         "permission denied for {}. Run sixfoldctl as root or as the user that runs sixfoldd",
-        cluster.ApiSocket());
-  if (!response.ok() && cluster.data_dir.ends_with(RuntimeClusterSuffix(cluster.id)))
-    return Unavailable(
-        "cluster {} is not running: {}. `sixfoldctl cluster list` shows its state, and `sixfoldctl "
-        "cluster start` starts it",
-        cluster.id, MessageOf(response.status()));
+        ApiSocketOf(cluster));
   if (!response.ok())
     return Unavailable(
         "cannot reach sixfoldd of cluster {}: {}. Is it running? Start it with `sixfoldd --config "

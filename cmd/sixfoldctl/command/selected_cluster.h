@@ -11,12 +11,12 @@ namespace sixfold::control {
 struct SelectedCluster {
   ClusterConfig cluster;
   std::string config_path;  // sixfoldd's configuration file.
-  /// The cluster of the configuration file that manages `cluster`, which may be itself. Requests
-  /// that create, stop, start or delete clusters go to its API.
+  /// The first cluster of the deployment, which may be `cluster` itself and need not run.
   ClusterConfig owner;
 };
 
-/// Returns the cluster with this ID. An empty ID selects the file's only cluster.
+/// Returns the cluster with this ID. An empty ID selects the cluster that has the ID of the file's
+/// only entry, or else the cluster that this entry has created.
 StatusOr<SelectedCluster> SelectCluster(const Config& config, const std::string& id);
 
 }  // namespace sixfold::control

@@ -45,9 +45,8 @@ StatusOr<std::string> ReadLog(const ClusterConfig& cluster, const HostLog& log, 
                               uint64_t bytes) {
   if (log.host.empty()) return ReadLogFile(cluster.LogDir(), log.name, offset, bytes);
   const std::string path = fmt::format("{}{}?from={}&bytes={}", kLogPath, log.name, offset, bytes);
-  ASSIGN_OR_RETURN(
-      const ApiResponse response,
-      CallApi(cluster.ApiSocket(), {"GET", OnHost(path, log.host)}, kDefaultRequestTimeoutMs));
+  ASSIGN_OR_RETURN(const ApiResponse response,
+                   CallApi(cluster, {"GET", OnHost(path, log.host)}, kDefaultRequestTimeoutMs));
   if (response.http_status == 200) return response.body;
   return Unavailable("cannot read {} on host {}: {}", log.name, log.host, response.body);
 }

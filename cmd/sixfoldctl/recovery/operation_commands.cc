@@ -92,10 +92,7 @@ OperationCommands::OperationCommands(CLI::App& app)
 
 int OperationCommands::Run(const Invocation& call) {
   if (list_->parsed()) return PrintOperations(call.cluster, call.as_json);
-  // Operations that create or delete clusters belong to the cluster of the configuration file.
-  const bool in_owner = call.owner.id != call.cluster.id &&
-                        RequestOperation(call.owner, {"GET", "/v1/operations/" + id_}).ok();
-  const ClusterConfig& cluster = in_owner ? call.owner : call.cluster;
+  const ClusterConfig& cluster = call.cluster;
   if (show_->parsed()) return ShowOperation(cluster, id_, call.as_json);
   if (cancel_->parsed()) return CancelAndFollow(cluster, id_, {call.as_json, no_wait_});
   return RunOperation(cluster, {"GET", "/v1/operations/" + id_}, {call.as_json},

@@ -119,8 +119,7 @@ RecoveryState PollRecovery(const ClusterConfig& cluster, const std::vector<AzCon
     state.members = members.size() - static_cast<size_t>(std::ranges::count(members, 0u));
     state.changing = !membership.at("next").empty();
   }
-  const auto health =
-      CallApi(cluster.ApiSocket(), {"GET", "/v1/health", ""}, kStoragePollTimeoutMs);
+  const auto health = CallApi(cluster, {"GET", "/v1/health", ""}, kStoragePollTimeoutMs);
   if (!health.ok()) return state;
   const auto json = TryParseJsonText(health->body);
   state.writable = json.is_object() && json.value("writable", false);

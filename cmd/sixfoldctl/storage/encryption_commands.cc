@@ -34,9 +34,7 @@ StatusOr<std::vector<ClusterConfig>> EncryptedClustersOf(const ClusterConfig& ow
   std::vector<ClusterConfig> clusters;
   for (const Json& cluster : response.at("clusters")) {
     if (cluster.value("config", Json::object()).value("encryption", Json()).is_null()) continue;
-    const std::string id = cluster.at("id");
-    clusters.push_back(
-        id == owner.id ? owner : ClusterConfig{.id = id, .data_dir = RuntimeDataDir(owner, id)});
+    clusters.push_back({.id = cluster.at("id"), .data_dir = owner.data_dir});
   }
   if (clusters.empty()) return FailedPrecondition("no cluster is encrypted");
   return clusters;

@@ -9,9 +9,8 @@ StatusOr<std::string> StorageCall(const ClusterConfig& cluster, const AzConfig& 
                                   const std::string& request, uint64_t timeout_ms) {
   if (!cluster.is_multi_host())
     return topology::ControlCall(cluster.StorageControlSocket(az.name), request, timeout_ms);
-  ASSIGN_OR_RETURN(
-      const ApiResponse response,
-      CallApi(cluster.ApiSocket(), {"POST", "/v1/storage/" + az.name, request}, timeout_ms));
+  ASSIGN_OR_RETURN(const ApiResponse response,
+                   CallApi(cluster, {"POST", "/v1/storage/" + az.name, request}, timeout_ms));
   if (response.http_status != 200)
     return Unavailable("storage daemon of {}: {}", az.name, response.body);
   return response.body;

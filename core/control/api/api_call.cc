@@ -3,6 +3,8 @@
 #include "core/aws/cloud/http_client.h"
 #include "core/aws/signature/signature_v4.h"
 #include "core/base/clock.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/data_dir_identity.h"
 #include "core/control/api/api_server.h"
 
 namespace sixfold::control {
@@ -42,6 +44,20 @@ StatusOr<ApiResponse> CallApi(const std::string& socket, const ApiRequest& reque
     return DeadlineExceeded("{}: no response within {} ms", socket, timeout_ms);
   RETURN_IF_ERROR(WithContext(response.status(), socket));
   return ApiResponse{response->code, std::move(response->body)};
+}
+
+std::string ApiSocketOf(const ClusterConfig& cluster) {
+  return ClusterConfig{.data_dir = topology::DeploymentDataDir(cluster)}.ApiSocket();
+}
+
+StatusOr<ApiResponse> CallApi(const ClusterConfig& cluster, ApiRequest request, uint64_t timeout_ms,
+                              const std::function<void()>& on_wait) {
+  if (request.path.find('?') == std::string::npos) {
+    request.query[kTargetParameter] = cluster.id;
+  } else {
+    request.path += fmt::format("&{}={}", kTargetParameter, cluster.id);
+  }
+  return CallApi(ApiSocketOf(cluster), request, timeout_ms, on_wait);
 }
 
 }  // namespace sixfold::control

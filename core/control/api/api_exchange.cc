@@ -76,7 +76,7 @@ bool HasFlag(const Exchange& call, const char* key) {
 }
 
 void HandleWhenRunning(Exchange& call, void (*handle)(Exchange& call)) {
-  PauseController& pause = *call.features.pause;
+  PauseController& pause = call.cluster->pause;
   const auto hold = std::make_shared<PauseController::Hold>(pause.KeepRunning());
   const ApiReply reply = [hold, reply = call.reply](int http_status, const std::string& body) {
     hold->reset();
@@ -85,8 +85,8 @@ void HandleWhenRunning(Exchange& call, void (*handle)(Exchange& call)) {
   pause.WhenRunning(fmt::format("the request {} {}", call.request.method, call.request.path),
                     [call, request = call.request, reply, handle](const Status& resumed) {
                       if (!resumed.ok()) return SendError(reply, resumed);
-                      Exchange later{call.service, call.features, call.tokens, call.clock,
-                                     request,      reply,         call.name,   call.body};
+                      Exchange later{call.deployment, call.cluster_id, call.cluster, call.clock,
+                                     request,         reply,           call.name,    call.body};
                       CallHandler(later, handle);
                     });
 }

@@ -24,9 +24,9 @@ using OrderedJson = nlohmann::ordered_json;
 
 /// One request, and the objects that its handler works with.
 struct Exchange {
-  ClusterService& service;
-  const ApiFeatures& features;
-  ApiTokens& tokens;
+  const DeploymentServices& deployment;
+  std::string cluster_id;          // The target of the request.
+  const ClusterServices* cluster;  // Null if that is not running; see RouteNeed.
   const Clock& clock;
   const ApiRequest& request;
   const ApiReply& reply;
@@ -36,15 +36,16 @@ struct Exchange {
 
 /// What a handler needs in addition to the caller's role.
 enum class RouteNeed {
-  kNothing,
+  kCluster,      // The target is open on this host. It may be paused.
   kProcesses,    // A paused cluster resumes. For changes of the spec, Reconfigurer decides that.
-  kDeployment,   // The features that a run-time cluster lacks.
-  kCredentials,  // The access keys and secrets, to which other clusters' tokens give no access.
+  kDeployment,   // The target need not exist.
+  kSnapshots,    // The target is open, or has the deployment's backup location.
+  kCredentials,  // The access keys and secrets, to which other deployments' tokens give no access.
 };
 
 struct RouteHandler : ApiRoute {
   void (*handle)(Exchange& call);
-  RouteNeed need = RouteNeed::kNothing;
+  RouteNeed need = RouteNeed::kCluster;
 };
 
 /// Serializes JSON. Invalid UTF-8, which the configuration file or a client can supply, is

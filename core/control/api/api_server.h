@@ -20,8 +20,9 @@
 struct ssl_ctx_st;
 
 namespace sixfold {
+struct ClusterConfig;
 struct ClusterSettings;
-}
+}  // namespace sixfold
 
 namespace sixfold::control {
 
@@ -45,6 +46,9 @@ inline constexpr char kCallerHeader[] = "x-sixfold-caller";
 /// The header in which a client of the Unix socket limits its request to the role of its own
 /// caller.
 inline constexpr char kRoleHeader[] = "x-sixfold-role";
+/// The query parameter that names the cluster for which a request is meant.
+inline constexpr char kTargetParameter[] = "target_cluster";
+
 // Paths whose successful responses are not JSON.
 inline constexpr char kMetricsPath[] = "/metrics";
 inline constexpr char kOpenApiPath[] = "/v1/openapi";
@@ -106,5 +110,11 @@ struct ApiResponse {
 /// contain line breaks.
 StatusOr<ApiResponse> CallApi(const std::string& socket, const ApiRequest& request,
                               uint64_t timeout_ms, const std::function<void()>& on_wait = {});
+
+/// Returns the socket of the deployment to which a cluster belongs.
+std::string ApiSocketOf(const ClusterConfig& cluster);
+/// Sends a request for one cluster to that socket.
+StatusOr<ApiResponse> CallApi(const ClusterConfig& cluster, ApiRequest request, uint64_t timeout_ms,
+                              const std::function<void()>& on_wait = {});
 
 }  // namespace sixfold::control

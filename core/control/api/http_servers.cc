@@ -29,24 +29,6 @@ bool IsAuditedRequest(const ApiRequest& request) {
          request.path.ends_with("/values");
 }
 
-/// Returns a handler that records the audited requests before it passes them to `api`.
-ApiHandler WithAuditLog(const AdminAuditLog& audit, const std::string& cluster, ApiHandler api) {
-  return [audit, cluster, api = std::move(api)](const ApiRequest& request, const ApiReply& reply) {
-    if (!IsAuditedRequest(request)) return api(request, reply);
-    const std::string id = NewRequestId();
-    // A viewer's request is refused. Its body is left out, because it could flood the log.
-    audit.RecordRequest(id, {.caller = request.caller,
-                             .address = request.address,
-                             .action = request.method + " " + request.path,
-                             .cluster = cluster,
-                             .parameters = request.role > ApiRole::kViewer ? request.body : ""});
-    api(request, [audit, id, reply](int http_status, const std::string& body) {
-      audit.RecordResult(id, http_status, ErrorTextOf(http_status, body));
-      reply(http_status, body);
-    });
-  };
-}
-
 /// File permissions protect the Unix socket, so a client has every role unless it asks for less.
 ApiRole RoleOnUnixSocket(const ApiRequest& request) {
   const auto limit = request.headers.find(kRoleHeader);
@@ -56,21 +38,17 @@ ApiRole RoleOnUnixSocket(const ApiRequest& request) {
 
 }  // namespace
 
-HttpServers::HttpServers(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                         const std::string& audit_file, ApiHandler api)
+HttpServers::HttpServers(EventLoop& loop, const Clock& clock, const ClusterConfig& config)
     : loop_(loop),
       clock_(clock),
       config_(config),
-      api_(WithAuditLog(AdminAuditLog(clock, audit_file), config.id, std::move(api))) {}
+      audit_(clock, config.LogFile(kAdminAuditProgram, "")) {}
 HttpServers::~HttpServers() = default;
 
 StatusOr<std::unique_ptr<HttpServers>> HttpServers::Open(EventLoop& loop, const Clock& clock,
                                                          const ClusterConfig& config,
-                                                         ControlState& state,
-                                                         const std::string& audit_file,
-                                                         ApiHandler api) {
-  std::unique_ptr<HttpServers> servers(
-      new HttpServers(loop, clock, config, audit_file, std::move(api)));
+                                                         ControlState& state) {
+  std::unique_ptr<HttpServers> servers(new HttpServers(loop, clock, config));
   ASSIGN_OR_RETURN(servers->tokens_, ApiTokens::Open(state));
   const auto dispatch = [self = servers.get()](ApiRequest request, const ApiReply& reply) {
     request.role = RoleOnUnixSocket(request);
@@ -97,7 +75,7 @@ StatusOr<std::unique_ptr<ApiServer>> HttpServers::ServeAt(const ListenAddress& l
 Status HttpServers::ServeMetrics() {
   const auto serve = [this](ApiRequest request, const ApiReply& reply) {
     request.role = ApiRole::kViewer;
-    if (request.method == "GET" && request.path == kMetricsPath) return api_(request, reply);
+    if (request.method == "GET" && request.path == kMetricsPath) return Dispatch(request, reply);
     reply(404, R"({"error": "not found; this address serves only GET /metrics"})");
   };
   ASSIGN_OR_RETURN(metrics_,
@@ -123,14 +101,26 @@ Status HttpServers::ServeConsole() {
   return OkStatus();
 }
 
+void HttpServers::Serve(NativeApi& api, PeerHosts& peers) {
+  api_ = &api;
+  relay_ = std::make_unique<HostRelay>(peers, config_.this_host,
+                                       std::bind_front(&NativeApi::Handle, &api));
+  peers.AddCommand(HostRelay::kPeerCommand, std::bind_front(&HostRelay::AnswerPeer, relay_.get()));
+}
+
 void HttpServers::Dispatch(const ApiRequest& request, const ApiReply& reply) const {
-  const auto target = request.query.find("target_cluster");
-  if (target == request.query.end() || target->second == config_.id) return api_(request, reply);
-  const HttpServers* const servers = find_servers_ ? find_servers_(target->second) : nullptr;
-  if (servers != nullptr) return servers->api_(request, reply);
-  SendError(reply, NotFound("cluster {} does not exist or is not running; `sixfoldctl cluster "
-                            "list` shows the clusters and their states",
-                            target->second));
+  if (!IsAuditedRequest(request)) return relay_->Handle(request, reply);
+  const std::string id = NewRequestId();
+  // A viewer's request is refused. Its body is left out, because it could flood the log.
+  audit_.RecordRequest(id, {.caller = request.caller,
+                            .address = request.address,
+                            .action = request.method + " " + request.path,
+                            .cluster = api_->TargetOf(request),
+                            .parameters = request.role > ApiRole::kViewer ? request.body : ""});
+  relay_->Handle(request, [audit = audit_, id, reply](int http_status, const std::string& body) {
+    audit.RecordResult(id, http_status, ErrorTextOf(http_status, body));
+    reply(http_status, body);
+  });
 }
 
 void HttpServers::OnConsole(ApiRequest request, const ApiReply& reply) {

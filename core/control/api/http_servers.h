@@ -1,12 +1,9 @@
-// HttpServers owns a cluster's three HTTP servers:
+// HttpServers owns a deployment's three HTTP servers:
 //
 // - The Unix socket serves the whole API to any user who can open it.
 // - The `metrics` address, if configured, serves only the Prometheus metrics.
 // - The `console` address, if configured, serves the console's files without authentication and the
 //   API to clients that have a token.
-//
-// A request with the query parameter `target_cluster` is passed to the API of that run-time
-// cluster, with the role and the identity that the caller has here.
 #pragma once
 
 #include <memory>
@@ -16,6 +13,10 @@
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/api/api_server.h"
 #include "core/control/api/api_tokens.h"
+#include "core/control/api/host_relay.h"
+#include "core/control/api/native_api.h"
+#include "core/control/host/access/admin_audit_log.h"
+#include "core/control/host/peers/peer_hosts.h"
 
 namespace sixfold::protocol {
 class KeyPair;
@@ -25,19 +26,15 @@ namespace sixfold::control {
 
 class HttpServers {
  public:
-  /// Opens the servers and passes authenticated requests to `api`. Requests that can change
-  /// something are recorded in `audit_file`. The loop, clock, configuration and state must outlive
-  /// the result.
+  /// Opens the servers. The arguments must outlive the result.
   static StatusOr<std::unique_ptr<HttpServers>> Open(EventLoop& loop, const Clock& clock,
                                                      const ClusterConfig& config,
-                                                     ControlState& state,
-                                                     const std::string& audit_file, ApiHandler api);
+                                                     ControlState& state);
   ~HttpServers();
 
-  /// Returns the servers of a run-time cluster if it is running, and otherwise null.
-  using FindServers = std::function<const HttpServers*(const std::string& cluster)>;
-  /// Lets requests reach the run-time clusters that `find` knows.
-  void ForwardTo(FindServers find) { find_servers_ = std::move(find); }
+  /// Passes the authenticated requests to `api` on this host or, through `peers`, on another. Call
+  /// it before the event loop runs again.
+  void Serve(NativeApi& api, PeerHosts& peers);
 
   ApiTokens& tokens() { return *tokens_; }
   /// Returns the address of the metrics server, or an empty string if it is not configured.
@@ -46,8 +43,7 @@ class HttpServers {
   const std::string& console_address() const { return console_address_; }
 
  private:
-  HttpServers(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-              const std::string& audit_file, ApiHandler api);
+  HttpServers(EventLoop& loop, const Clock& clock, const ClusterConfig& config);
 
   /// Opens a server and stores its actual address in `address`. Returns null if `listen` is empty.
   StatusOr<std::unique_ptr<ApiServer>> ServeAt(const ListenAddress& listen, const char* name,
@@ -55,15 +51,16 @@ class HttpServers {
                                                std::string* address);
   Status ServeMetrics();
   Status ServeConsole();
-  /// Passes an authenticated request to the API of the cluster that it is meant for.
+  /// Passes an authenticated request to the API, and records it in the audit log if necessary.
   void Dispatch(const ApiRequest& request, const ApiReply& reply) const;
   void OnConsole(ApiRequest request, const ApiReply& reply);
 
   EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
-  const ApiHandler api_;
-  FindServers find_servers_;  // Empty in a run-time cluster.
+  const AdminAuditLog audit_;
+  const NativeApi* api_ = nullptr;
+  std::unique_ptr<HostRelay> relay_;
   std::unique_ptr<ApiTokens> tokens_;
   InvalidTokenLimiter invalid_tokens_;
   std::string metrics_address_;

@@ -4,6 +4,7 @@
 
 #include "core/control/api/api_exchange.h"
 #include "core/control/cluster/service/cluster_service.h"
+#include "core/control/fleet/lifecycle/runtime_clusters.h"
 
 namespace sixfold::control {
 
@@ -62,12 +63,39 @@ Status AuthorizeBody(ApiRole role, const ApiRoute& route, const OrderedJson& bod
   return AuthorizeCommand(role, route, command, arguments);
 }
 
+Status CheckWorksWithoutCluster(const Exchange& call, RouteNeed need) {
+  if (need == RouteNeed::kDeployment || need == RouteNeed::kCredentials) return OkStatus();
+  const RuntimeClusters& clusters = call.deployment.clusters;
+  ASSIGN_OR_RETURN(const SpecCatalog::Cluster target, clusters.specs().Find(call.cluster_id));
+  if (need == RouteNeed::kSnapshots && target->config.backup.url == clusters.owner().backup.url)
+    return OkStatus();
+  if (call.cluster_id == kDefaultsId)
+    return NotFound(
+        "cluster {} has been deleted; select one from `sixfoldctl cluster list` with --cluster",
+        clusters.specs().file().first().id);
+  return FailedPrecondition(
+      "cluster {} is not running. `sixfoldctl cluster list` shows its state, and `sixfoldctl "
+      "cluster start` starts it",
+      call.cluster_id);
+}
+
+/// A cluster that stops destroys the callbacks of its open requests, whose clients must not wait.
+ApiReply ReplyAtLatestWhenDestroyed(const ApiReply& reply) {
+  const std::shared_ptr<bool> sent(new bool(false), [reply](const bool* flag) {
+    if (!*flag) SendError(reply, Unavailable("the cluster was stopped during the request"));
+    delete flag;
+  });
+  return [sent, reply](int http_status, const std::string& body) {
+    if (!std::exchange(*sent, true)) reply(http_status, body);
+  };
+}
+
 void CallRoute(Exchange& call, const RouteHandler& route) {
-  if (route.need == RouteNeed::kDeployment && call.features.lifecycle == nullptr)
-    return SendError(call.reply, 409,
-                     "send this request to the cluster of the configuration file, which manages "
-                     "the run-time clusters");
-  if (route.need == RouteNeed::kCredentials && call.features.access_keys == nullptr)
+  if (call.cluster == nullptr)
+    if (const Status possible = CheckWorksWithoutCluster(call, route.need); !possible.ok())
+      return SendError(call.reply, possible);
+  if (call.cluster != nullptr && route.method != "GET") call.cluster->before_change();
+  if (route.need == RouteNeed::kCredentials && call.deployment.access_keys == nullptr)
     return SendError(call.reply, 409,
                      "access keys and secrets belong to the first cluster in the configuration "
                      "file; send the request to that cluster");
@@ -82,12 +110,28 @@ std::vector<ApiRoute> NativeApi::Routes() {
   return {routes.begin(), routes.end()};
 }
 
-void NativeApi::Handle(const ApiRequest& request, const ApiReply& reply) {
+void NativeApi::AddCluster(const std::string& id,
+                           const std::shared_ptr<const ClusterServices>& services) {
+  std::erase_if(clusters_, [](const auto& entry) { return entry.second.expired(); });
+  clusters_[id] = services;
+}
+
+std::string NativeApi::TargetOf(const ApiRequest& request) const {
+  const auto target = request.query.find(kTargetParameter);
+  return target != request.query.end() ? target->second : deployment_.clusters.specs().default_id();
+}
+
+void NativeApi::Handle(const ApiRequest& request, const ApiReply& send) {
+  const ApiReply reply = ReplyAtLatestWhenDestroyed(send);
   // The publisher needs these two routes to deliver the events of a cluster that is stopping.
   const bool for_publisher =
       request.path == "/v1/event_history" || request.path == "/v1/publishing";
-  if (const Status available = service_.CheckAvailable(); !available.ok() && !for_publisher)
-    return SendError(reply, available);
+  if (stopping_ && !for_publisher)
+    return SendError(reply, Unavailable("sixfoldd is shutting down"));
+  const std::string target = TargetOf(request);
+  const bool is_open = clusters_.contains(target) &&
+                       (for_publisher || deployment_.clusters.FindRunning(target) != nullptr);
+  const ClusterServices* const cluster = is_open ? clusters_[target].lock().get() : nullptr;
   std::string known_routes;
   for (const RouteHandler& route : AllRoutes()) {
     known_routes +=
@@ -97,8 +141,8 @@ void NativeApi::Handle(const ApiRequest& request, const ApiReply& reply) {
     if (const Status permitted = AuthorizeRoute(request.role, route, request.query);
         !permitted.ok())
       return SendError(reply, 403, MessageOf(permitted));
-    Exchange call{service_, features_, tokens_, clock_,
-                  request,  reply,     *name,   ParseBody(request.body)};
+    Exchange call{deployment_, target, cluster, clock_,
+                  request,     reply,  *name,   ParseBody(request.body)};
     if (!call.body.is_object())
       return SendError(
           reply, 400,

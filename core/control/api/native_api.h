@@ -1,7 +1,7 @@
-// NativeApi is Sixfold's own HTTP API (docs/internals/formats/control-api.md), a front end of
-// ClusterService. It routes a request, checks the caller's role, parses the arguments, calls the
-// service and renders the result as JSON. Its only operations of its own are those on its access
-// tokens.
+// NativeApi is Sixfold's own HTTP API (docs/internals/formats/control-api.md), for all
+// clusters of a deployment. It routes a request, checks the caller's role, parses the arguments,
+// calls the service and renders the result as JSON. Its only operations of its own are those on its
+// access tokens.
 //
 // All methods run on the event loop's thread.
 #pragma once
@@ -18,7 +18,6 @@ namespace sixfold::control {
 class AccessKeys;
 class Adoptions;
 class Backtracks;
-class BackupJobs;
 class ClusterLifecycle;
 class BackupService;
 class ClusterService;
@@ -41,43 +40,55 @@ class RuntimeClusters;
 class Secrets;
 class TableRestores;
 
-/// Points to the services of the features that have routes of their own (api_exchange.h).
-struct ApiFeatures {
-  AccessKeys* access_keys = nullptr;  // Null except in the first cluster of the file.
-  Secrets* secrets = nullptr;         // Null except in the first cluster of the file.
-  Backtracks* backtracks = nullptr;
-  BackupService* backup = nullptr;
-  EventHistory* events = nullptr;
-  ResourceStore* resources = nullptr;
-  DiskService* disks = nullptr;
-  NodeService* nodes = nullptr;
-  EncryptionService* encryption = nullptr;
-  Membership* membership = nullptr;
-  PendingPassword* pending_password = nullptr;
-  ClusterUpgrade* upgrade = nullptr;
-  Metering* metering = nullptr;  // Null in a run-time cluster.
-  Operations* operations = nullptr;
-  BackupJobs* backup_jobs = nullptr;
-  PauseController* pause = nullptr;
-  PublisherProcess* publisher = nullptr;
-  RuntimeClusters* clusters = nullptr;
-  Adoptions* adoptions = nullptr;               // Null in a run-time cluster.
-  HostService* hosts = nullptr;                 // Null on a single host and in a run-time cluster.
-  ClusterLifecycle* lifecycle = nullptr;        // Null in a run-time cluster.
-  TableRestores* table_restores = nullptr;      // Null in a run-time cluster.
-  GlobalService* global = nullptr;              // Null in a run-time cluster.
-  ParameterGroups* parameter_groups = nullptr;  // Null in a run-time cluster.
+/// The services that do not depend on a running cluster.
+struct DeploymentServices {
+  ApiTokens& tokens;
+  EventHistory& events;
+  ResourceStore& resources;
+  Operations& operations;
+  RuntimeClusters& clusters;
+  ClusterLifecycle& lifecycle;
+  Adoptions& adoptions;
+  TableRestores& table_restores;
+  GlobalService& global;
+  ParameterGroups& parameter_groups;
+  Metering& metering;
+  BackupService& snapshots;
+  HostService* hosts;       // Null on a single host.
+  AccessKeys* access_keys;  // These two are null except in the first deployment of the file.
+  Secrets* secrets;
+};
+
+/// The services of a cluster that is open on this host.
+struct ClusterServices {
+  ClusterService& service;
+  Operations& operations;
+  Backtracks& backtracks;
+  BackupService& backup;
+  DiskService& disks;
+  NodeService& nodes;
+  EncryptionService& encryption;
+  Membership& membership;
+  PendingPassword& pending_password;
+  ClusterUpgrade& upgrade;
+  PauseController& pause;
+  PublisherProcess& publisher;
+  std::function<void()> before_change;
 };
 
 class NativeApi {
  public:
-  /// The arguments must outlive the object.
-  NativeApi(const Clock& clock, ClusterService& service, ApiTokens& tokens)
-      : clock_(clock), service_(service), tokens_(tokens) {}
+  /// The services must outlive the object.
+  NativeApi(const Clock& clock, const DeploymentServices& deployment)
+      : clock_(clock), deployment_(deployment) {}
 
-  /// Returns the features, which the owner sets before the first request.
-  ApiFeatures& features() { return features_; }
+  /// Serves a cluster for as long as `services` exists.
+  void AddCluster(const std::string& id, const std::shared_ptr<const ClusterServices>& services);
+  /// Refuses further requests, because sixfoldd is stopping.
+  void Stop() { stopping_ = true; }
 
+  /// Returns the cluster that the query parameter `target_cluster` names, or the default one.
+  std::string TargetOf(const ApiRequest& request) const;
   /// Handles a request whose role is already established. `reply` runs once, possibly later.
   void Handle(const ApiRequest& request, const ApiReply& reply);
 
@@ -86,9 +97,9 @@ class NativeApi {
 
  private:
   const Clock& clock_;
-  ClusterService& service_;
-  ApiTokens& tokens_;
-  ApiFeatures features_;
+  const DeploymentServices deployment_;
+  std::map<std::string, std::weak_ptr<const ClusterServices>> clusters_;  // By ID.
+  bool stopping_ = false;
 };
 
 }  // namespace sixfold::control

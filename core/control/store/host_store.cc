@@ -24,7 +24,8 @@ HostStore::HostStore(EventLoop& loop, const Clock& clock, const ClusterConfig& f
           random_),
       lmdb_(state),
       etcd_(first.is_multi_host()
-                ? std::make_unique<EtcdStore>(std::make_unique<EtcdClient>(loop, first), first.id)
+                ? std::make_unique<EtcdStore>(std::make_unique<EtcdClient>(loop, first),
+                                              first.storage_id())
                 : nullptr),
       replica_({loop, clock, random_, keys_, etcd_ != nullptr ? *etcd_ : lmdb_, lmdb_}) {}
 

@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include "core/aws/signature/signature_v4.h"
+#include "core/control/store/spec/stored_spec.h"
 
 namespace sixfold::rds {
 namespace {
@@ -72,6 +73,11 @@ std::string InstanceResourceId(const Json& cluster, const Json& instance) {
 
 std::string EndpointResourceId(const Json& cluster, const Json& endpoint) {
   return DerivedResourceId("cluster-endpoint", cluster, endpoint.at("name"));
+}
+
+Json ReadDefaults(const ControlClient& control, const std::string& owner) {
+  return control.Send(owner, {.path = std::string("/v1/clusters/") + control::kDefaultsId})
+      .at("cluster");
 }
 
 }  // namespace sixfold::rds

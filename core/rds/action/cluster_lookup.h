@@ -39,4 +39,8 @@ std::string InstanceResourceId(const Json& cluster, const Json& instance);
 /// Returns the `DBClusterEndpointResourceIdentifier` of an endpoint.
 std::string EndpointResourceId(const Json& cluster, const Json& endpoint);
 
+/// Returns the cluster from which the new clusters of a deployment inherit. It may have been
+/// deleted.
+Json ReadDefaults(const ControlClient& control, const std::string& owner);
+
 }  // namespace sixfold::rds

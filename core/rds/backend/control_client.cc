@@ -50,13 +50,7 @@ const std::string& PathSegment(const std::string& name, ErrorCode not_found) {
 
 const ClusterConfig& ControlClient::OwnerConfig(const std::string& cluster) const {
   PathSegment(cluster, kClusterNotFound);
-  for (const ClusterConfig& owner : config_.clusters)
-    if (owner.id == cluster) return owner;
-  for (const ClusterConfig& owner : config_.clusters) {
-    std::error_code error;
-    if (std::filesystem::exists(control::RuntimeDataDir(owner, cluster), error)) return owner;
-  }
-  // A cluster that is being created or deleted has a record but no directory.
+  if (config_.clusters.size() == 1) return config_.clusters.front();
   for (const ClusterConfig& owner : config_.clusters)
     for (const Json& summary : ClustersOf(owner))
       if (summary.at("id") == cluster) return owner;
@@ -64,17 +58,19 @@ const ClusterConfig& ControlClient::OwnerConfig(const std::string& cluster) cons
 }
 
 std::string ControlClient::OwnerOf(const std::string& cluster) const {
-  return OwnerConfig(cluster).id;
+  return OwnerConfig(cluster).data_dir;
 }
 
 std::string ControlClient::RunDir(const std::string& cluster) const {
-  const ClusterConfig& owner = OwnerConfig(cluster);
-  if (owner.id == cluster) return owner.RunDir();
-  return ClusterConfig{.data_dir = control::RuntimeDataDir(owner, cluster)}.RunDir();
+  PathSegment(cluster, kClusterNotFound);
+  for (const ClusterConfig& owner : config_.clusters)
+    if (const auto found = control::FindClusterOnDisk(owner, cluster); found.ok())
+      return found->RunDir();
+  throw AwsError(kClusterNotFound, "DBCluster {} not found.", cluster);
 }
 
 Json ControlClient::ClustersOf(const ClusterConfig& owner) const {
-  return Send(owner.id, {.path = "/v1/clusters"}).at("clusters");
+  return Send(owner.data_dir, {.path = "/v1/clusters"}).at("clusters");
 }
 
 std::vector<Json> ControlClient::ListClusters() const {
@@ -90,21 +86,18 @@ Json ControlClient::Send(const std::string& cluster, const ControlRequest& reque
 
 std::string ControlClient::SendForText(const std::string& cluster,
                                        const ControlRequest& request) const {
-  const ClusterConfig& owner = OwnerConfig(cluster);
-  const std::string socket =
-      owner.id == cluster
-          ? owner.ApiSocket()
-          : ClusterConfig{.data_dir = control::RuntimeDataDir(owner, cluster)}.ApiSocket();
-  const control::ApiRequest native{.method = request.method,
-                                   .path = request.path,
-                                   .body = request.body.is_null() ? "" : FormatJson(request.body),
-                                   .query = request.query,
-                                   .caller = caller_,
-                                   .headers = {{control::kRoleHeader, std::string(NameOf(role_))}}};
+  const auto named = std::ranges::find(config_.clusters, cluster, &ClusterConfig::data_dir);
+  const bool for_cluster = named == config_.clusters.end();
+  const std::string socket = (for_cluster ? OwnerConfig(cluster) : *named).ApiSocket();
+  control::ApiRequest native{.method = request.method,
+                             .path = request.path,
+                             .body = request.body.is_null() ? "" : FormatJson(request.body),
+                             .query = request.query,
+                             .caller = caller_,
+                             .headers = {{control::kRoleHeader, std::string(NameOf(role_))}}};
+  if (for_cluster) native.query[control::kTargetParameter] = cluster;
   auto response = control::CallApi(socket, native, request.timeout_ms);
   if (!response.ok()) {
-    if (owner.id != cluster && response.status().code() != StatusCode::kDeadlineExceeded)
-      throw AwsError(request.conflict, "DBCluster {} is not running.", cluster);
     throw AwsError(kServiceUnavailable, "sixfoldd did not respond: {}",
                    MessageOf(response.status()));
   }

@@ -43,11 +43,11 @@ class ControlClient {
   /// Returns a client with another role, for work that an action has to authorize itself.
   ControlClient WithRole(control::ApiRole role) const { return {config_, caller_, role}; }
 
-  /// Returns the ID of the first cluster in the configuration file. It owns the clusters that this
-  /// API creates, and stores the resources that belong to no cluster.
-  const std::string& default_owner() const { return config_.clusters.front().id; }
-  /// Returns the ID of the file-defined cluster whose API has the routes /v1/clusters/<cluster>.
-  /// That is `cluster` itself if the file defines it. Throws kClusterNotFound.
+  /// Returns the first deployment of the configuration file. It owns the clusters that this API
+  /// creates, and stores the resources that belong to no cluster. A deployment is identified by its
+  /// data directory, which Send() accepts in place of a cluster.
+  const std::string& default_owner() const { return config_.clusters.front().data_dir; }
+  /// Returns the deployment to which a cluster belongs. Throws kClusterNotFound.
   std::string OwnerOf(const std::string& cluster) const;
   /// Returns the directory of a cluster's Unix sockets. Throws kClusterNotFound.
   std::string RunDir(const std::string& cluster) const;

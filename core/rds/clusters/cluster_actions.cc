@@ -1,5 +1,7 @@
 #include "core/rds/clusters/cluster_actions.h"
 
+#include <absl/strings/match.h>
+
 #include "core/rds/action/cluster_lookup.h"
 #include "core/rds/action/engine.h"
 #include "core/rds/action/identifier.h"
@@ -40,20 +42,39 @@ Json DescribeDbClusters(const Call& call) {
   return Paginate(call.parameters, items, "DBClusters", "DBCluster");
 }
 
+/// Returns the identifier that the cluster is to have. Throws if it is invalid or in use.
+std::string RequestedNewId(const Call& call, const DbCluster& cluster) {
+  if (!call.parameters.Has("NewDBClusterIdentifier")) return cluster.id();
+  std::string id = NewIdentifier(call.parameters, "NewDBClusterIdentifier");
+  for (const Json& other : call.control.ListClusters())
+    if (other.at("id") != cluster.id() &&
+        absl::EqualsIgnoreCase(other.at("id").get<std::string>(), id))
+      throw AwsError(kClusterAlreadyExists, "DBCluster {} already exists.", id);
+  if (id != cluster.id() && !call.parameters.Bool("ApplyImmediately").value_or(false))
+    throw AwsError(kInvalidParameterCombination,
+                   "NewDBClusterIdentifier restarts the cluster, and requires ApplyImmediately.");
+  return id;
+}
+
 Json ModifyDbCluster(const Call& call) {
   LockedCluster cluster(call, RequestedCluster(call).id());
   cluster->CheckRunning();
+  const std::string new_id = RequestedNewId(call, *cluster);
   Json change = Json::object();
   if (const auto enabled = call.parameters.Bool("DeletionProtection");
       enabled && *enabled != cluster->json().at("deletion_protection"))
     change["deletion_protection"] = *enabled;
   const MasterPasswordChange password(call, cluster->id(), cluster->config().at("master_user"),
-                                      /*has_secret=*/!MasterUserSecretArn(*cluster).is_null());
+                                      MasterUserSecretArn(*cluster));
   password.Apply(ParseClusterOptions(call, *cluster), [&](const Json& config) {
     if (!config.empty()) change["config"] = config;
     if (!change.empty()) cluster.Modify(change);
   });
-  return ClusterResult(call.account, *cluster);
+  if (new_id == cluster->id()) return ClusterResult(call.account, *cluster);
+  call.control.Send(cluster->id(), {.method = "POST",
+                                    .path = "/v1/clusters/" + cluster->id() + "/rename",
+                                    .body = {{"new_id", new_id}}});
+  return ClusterResult(call.account, DbCluster(ReadCluster(call.control, new_id)), "renaming");
 }
 
 Json SetHttpEndpoint(const Call& call, bool enabled) {
@@ -112,10 +133,6 @@ Json FailoverDbCluster(const Call& call) {
 }
 
 void CheckClusterCanBeDeleted(const DbCluster& cluster) {
-  if (cluster.json().at("origin") == "file")
-    throw AwsError(kInvalidParameterCombination,
-                   "DBCluster {} cannot be deleted, because the configuration file defines it.",
-                   cluster.id());
   if (cluster.json().at("deletion_protection"))
     throw AwsError(
         kInvalidParameterCombination,
@@ -155,7 +172,7 @@ Json DeleteDbCluster(const Call& call) {
   CheckClusterCanBeDeleted(*cluster);
   cluster.StartOperation(
       {.method = "DELETE", .path = "/v1/clusters/" + cluster->id(), .body = body});
-  if (!MasterUserSecretArn(*cluster).is_null()) DeleteMasterUserSecret(call, cluster->id());
+  DeleteMasterUserSecret(call, MasterUserSecretArn(*cluster));
   return ClusterResult(call.account, *cluster, "deleting");
 }
 
@@ -171,7 +188,7 @@ void AddClusterActions(ActionTable& table) {
               ClusterOptionsAnd({"AllowMajorVersionUpgrade", "ApplyImmediately",
                                  "CloudwatchLogsExportConfiguration", "ManageMasterUserPassword",
                                  "MasterUserAuthenticationType", "MasterUserPassword",
-                                 "RotateMasterUserPassword"}),
+                                 "NewDBClusterIdentifier", "RotateMasterUserPassword"}),
               ModifyDbCluster},
              {"EnableHttpEndpoint", ApiRole::kAdmin, {"ResourceArn"}, EnableHttpEndpoint},
              {"DisableHttpEndpoint", ApiRole::kAdmin, {"ResourceArn"}, DisableHttpEndpoint},

@@ -19,7 +19,6 @@
 namespace sixfold::rds {
 namespace {
 
-constexpr ErrorCode kClusterAlreadyExists{"DBClusterAlreadyExistsFault"};
 constexpr ErrorCode kInvalidRestore{"InvalidRestoreFault"};
 
 /// Reserves the identifier of a new cluster, and sends the request that creates it.
@@ -107,21 +106,22 @@ ControlRequest NewMemberRequest(const Call& call, const GlobalCluster& global) {
 }
 
 /// Creates a cluster with an empty volume. It becomes the primary of `global`, if that is given.
-void CreateEmptyCluster(const Call& call, const NewCluster& cluster, const DbCluster& owner,
-                        Json config, const std::optional<GlobalCluster>& global) {
+void CreateEmptyCluster(const Call& call, const NewCluster& cluster, Json config,
+                        const std::optional<GlobalCluster>& global) {
   const std::string user = ParseMasterUsername(call.parameters);
   config["master_user"] = user;
   Json name = global ? global->Annotation("DatabaseName") : Json();
   if (const auto given = call.parameters.Text("DatabaseName"); given && !given->empty())
     name = *given;
   if (!name.is_null()) config["database_name"] = name;
-  const MasterPasswordChange password(call, cluster.id(), user, /*has_secret=*/false);
+  const MasterPasswordChange password(call, cluster.id(), user, /*secret_arn=*/nullptr);
   if (!password.sets_password())
     throw AwsError(kInvalidParameterValue,
                    "Specify either MasterUserPassword or ManageMasterUserPassword.");
   const ControlRequest standalone{.path = "/v1/clusters", .not_found = kInvalidParameterValue};
   password.Apply(std::move(config), [&](const Json& complete) {
-    cluster.Create(owner.id(), global ? NewMemberRequest(call, *global) : standalone, complete);
+    cluster.Create(call.control.default_owner(),
+                   global ? NewMemberRequest(call, *global) : standalone, complete);
   });
 }
 
@@ -139,7 +139,7 @@ void CheckSecondaryParameters(const Parameters& parameters) {
 Json CreateDbCluster(const Call& call) {
   call.parameters.RequiredText("Engine");
   const NewCluster cluster(call);
-  const DbCluster owner(ReadCluster(call.control, call.control.default_owner()));
+  const DbCluster owner(ReadDefaults(call.control, call.control.default_owner()));
   Json config = cluster.Configuration(owner);
   if (owner.has_backup()) config["backup"].emplace("retention_days", 1);
   std::optional<GlobalCluster> global;
@@ -149,9 +149,9 @@ Json CreateDbCluster(const Call& call) {
   if (source || (global && !global->members().empty())) {
     CheckSecondaryParameters(call.parameters);
     if (!global) global = GlobalClusterForReplicaOf(call, *source);
-    cluster.Create(owner.id(), NewMemberRequest(call, *global), config);
+    cluster.Create(call.control.default_owner(), NewMemberRequest(call, *global), config);
   } else {
-    CreateEmptyCluster(call, cluster, owner, std::move(config), global);
+    CreateEmptyCluster(call, cluster, std::move(config), global);
   }
   return cluster.Result();
 }
@@ -164,11 +164,11 @@ Json RestoreDbClusterFromSnapshot(const Call& call) {
       name && *name != snapshot.json.value("database_name", ""))
     throw AwsError(kInvalidParameterCombination,
                    "DatabaseName cannot be changed by a restore. Omit the parameter.");
-  const DbCluster owner(ReadCluster(call.control, snapshot.owner));
+  const DbCluster owner(ReadDefaults(call.control, snapshot.owner));
   Json config = cluster.Configuration(owner);
   if (const std::string key = snapshot.kms_key(); !key.empty())
     config.emplace("encryption", Json{{"kms_key", key}});
-  cluster.Create(owner.id(),
+  cluster.Create(snapshot.owner,
                  {.path = "/v1/restore",
                   .body = {{"snapshot", snapshot.name()}},
                   .not_found = kSnapshotNotFound,

@@ -13,6 +13,8 @@
 
 namespace sixfold::rds {
 
+inline constexpr ErrorCode kClusterAlreadyExists{"DBClusterAlreadyExistsFault"};
+
 /// Returns the cluster that the required parameter `DBClusterIdentifier` names.
 DbCluster RequestedCluster(const Call& call);
 

@@ -33,12 +33,12 @@ Json MasterUserSecretArn(const DbCluster& cluster) {
 }
 
 MasterPasswordChange::MasterPasswordChange(const Call& call, std::string cluster_id,
-                                           std::string user, bool has_secret)
+                                           std::string user, Json secret_arn)
     : call_(call),
       cluster_id_(std::move(cluster_id)),
       user_(std::move(user)),
-      has_secret_(has_secret),
-      wants_secret_(call.parameters.Bool("ManageMasterUserPassword").value_or(has_secret)),
+      secret_arn_(std::move(secret_arn)),
+      wants_secret_(call.parameters.Bool("ManageMasterUserPassword").value_or(has_secret_)),
       password_(call.parameters.Text("MasterUserPassword")) {
   const bool rotates = call.parameters.Bool("RotateMasterUserPassword").value_or(false);
   if (password_) CheckMasterPassword(*password_);
@@ -61,19 +61,19 @@ void MasterPasswordChange::Apply(Json config, const Sender& send) const {
   const bool drops_secret = has_secret_ && !wants_secret_;
   if (drops_secret) config["annotations"][kMasterSecretAnnotation] = nullptr;
   send(config);
-  if (drops_secret) DeleteMasterUserSecret(call_, cluster_id_);
-  if (wants_secret_) PutMasterUserSecret(call_, cluster_id_, user_, *password_);
+  if (drops_secret) DeleteMasterUserSecret(call_, secret_arn_);
+  if (wants_secret_) PutMasterUserSecret(call_, secret_arn_, cluster_id_, user_, *password_);
 }
 
 void MasterPasswordChange::ApplyWithNewSecret(Json config, const Sender& send) const {
   config["annotations"][kMasterSecretAnnotation] =
-      PutMasterUserSecret(call_, cluster_id_, user_, *password_);
+      PutMasterUserSecret(call_, secret_arn_, cluster_id_, user_, *password_);
   try {
     send(config);
   } catch (const AwsError& error) {
     // After a timeout or a server error, the cluster may have the new password.
     if (error.code().http_status < kInternalFailure.http_status)
-      DeleteMasterUserSecret(call_, cluster_id_);
+      DeleteMasterUserSecret(call_, config["annotations"][kMasterSecretAnnotation]);
     throw;
   }
 }

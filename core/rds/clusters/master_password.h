@@ -23,8 +23,9 @@ class MasterPasswordChange {
   /// Sends the member `config` of a native request that creates or modifies the cluster.
   using Sender = std::function<void(const Json& config)>;
 
-  /// Validates the parameters and changes nothing. `has_secret` is the cluster's present state.
-  MasterPasswordChange(const Call& call, std::string cluster_id, std::string user, bool has_secret);
+  /// Validates the parameters and changes nothing. `secret_arn` is that of the present secret, or
+  /// null.
+  MasterPasswordChange(const Call& call, std::string cluster_id, std::string user, Json secret_arn);
 
   bool sets_password() const { return password_.has_value(); }
   /// Adds the password to `config`, sends that, and brings the secret up to date.
@@ -36,7 +37,8 @@ class MasterPasswordChange {
   const Call& call_;
   const std::string cluster_id_;
   const std::string user_;
-  const bool has_secret_;
+  const Json secret_arn_;
+  const bool has_secret_ = !secret_arn_.is_null();
   const bool wants_secret_;
   std::optional<std::string> password_;
 };

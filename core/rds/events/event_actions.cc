@@ -96,7 +96,7 @@ Json DescribeEvents(const Call& call) {
   KeyedItems items;
   for (const ClusterConfig& owner : call.config.clusters) {
     const Json history = call.control.Send(
-        owner.id,
+        owner.data_dir,
         {.path = "/v1/event_history", .query = {{"from_us", std::to_string(selection.from_us)}}});
     for (const Json& event : history.at("events")) {
       const auto* const source =

@@ -44,10 +44,11 @@ std::vector<MetricDimensions> CloudWatchCatalog::Source::DimensionSets() const {
 CloudWatchCatalog::CloudWatchCatalog(const ControlClient& control, const Config& config)
     : control_(control) {
   for (const ClusterConfig& owner : config.clusters) {
-    const Json response = control.Send(owner.id, {.path = "/v1/history/metrics"});
+    const Json response = control.Send(owner.data_dir, {.path = "/v1/history/metrics"});
     for (const Json& source : response.at("sources"))
-      sources_.push_back({owner.id, source.at("cluster"), source.at("instance"), source.at("role"),
-                          source.at("last"), source.at("metrics").get<std::set<std::string>>()});
+      sources_.push_back({owner.data_dir, source.at("cluster"), source.at("instance"),
+                          source.at("role"), source.at("last"),
+                          source.at("metrics").get<std::set<std::string>>()});
   }
 }
 

@@ -5,6 +5,8 @@
 #include <map>
 #include <optional>
 
+#include "core/rds/action/cluster_lookup.h"
+
 namespace sixfold::rds {
 namespace {
 
@@ -29,13 +31,14 @@ std::string Snapshot::kms_key() const {
 std::vector<Snapshot> ListSnapshots(const Call& call) {
   std::map<std::string, Snapshot> by_name;
   for (const ClusterConfig& owner : call.config.clusters) {
-    const Json cluster = call.control.Send(owner.id, {.path = "/v1/clusters/" + owner.id});
-    if (cluster.at("cluster").at("config").at("backup").at("enabled") != true) continue;
-    const Json listing = call.control.Send(owner.id, {.path = "/v1/snapshots"});
+    if (ReadDefaults(call.control, owner.data_dir).at("config").at("backup").at("enabled") != true)
+      continue;
+    const Json listing = call.control.Send(owner.data_dir, {.path = "/v1/snapshots"});
     for (const char* list : {"snapshots", "unfinished"}) {
       for (Json snapshot : listing.at(list)) {
         snapshot.emplace("state", "available");
-        by_name.try_emplace(snapshot.at("name").get<std::string>(), Snapshot{owner.id, snapshot});
+        by_name.try_emplace(snapshot.at("name").get<std::string>(),
+                            Snapshot{owner.data_dir, snapshot});
       }
     }
   }

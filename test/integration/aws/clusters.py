@@ -128,15 +128,36 @@ class Clusters(DbClusterTest):
         with self.assertAwsError("DBClusterNotFoundFault"):
             cluster.describe()
 
-    def test_the_cluster_of_the_configuration_file_can_be_modified_but_not_removed(self):
+    def test_the_cluster_of_the_configuration_file_can_be_modified_and_stopped(self):
         cluster = DbCluster(self.rds, self.server.id)
         self.assertHas(cluster.describe(), Endpoint="127.0.0.1", Port=self.server.port(), ReaderEndpoint=f"127.0.0.1:{self.server.port('main-ro')}")
         cluster.modify(PreferredMaintenanceWindow="mon:01:00-mon:02:00")
         self.assertEqual(self.server.status()["maintenance_window"], "mon:01:00-mon:02:00")
-        with self.assertRefused("InvalidParameterCombination", "configuration file"):
+        with self.assertRefused("InvalidParameterCombination", "protected"):
             self.rds.delete_db_cluster(**cluster.key, SkipFinalSnapshot=True)
-        with self.assertRefused("InvalidDBClusterStateFault", "configuration file"):
-            self.rds.stop_db_cluster(**cluster.key)
+        self.rds.stop_db_cluster(**cluster.key)
+        cluster.wait_for_status("stopped")
+        self.assertIn("DBClusterSnapshots", self.rds.describe_db_cluster_snapshots())
+        self.rds.start_db_cluster(**cluster.key)
+        cluster.wait("db_cluster_available")
+
+    def test_a_renamed_cluster_keeps_its_secret_when_its_identifier_is_reused(self):
+        cluster, renamed = self.db_cluster("name"), self.db_cluster("renamed")
+
+        def create():
+            arn = self.send_query("CreateDBCluster", **cluster.key, Engine="aurora-mysql", MasterUsername="admin", ManageMasterUserPassword="true")["SecretArn"]
+            cluster.wait("db_cluster_available")
+            return arn
+        arn, before = create(), cluster.describe()
+        with self.assertRefused("DBClusterAlreadyExistsFault"):
+            cluster.modify(NewDBClusterIdentifier=self.main.id)
+        self.assertHas(cluster.modify(NewDBClusterIdentifier=renamed.id), Status="renaming", **renamed.key)
+        self.assertHas(renamed.wait("db_cluster_available").describe(), **{key: before[key] for key in ("Endpoint", "DbClusterResourceId")})
+        self.assertNotEqual(create(), arn)
+        cluster.delete()
+        password = json.loads(self.server.client("secretsmanager").get_secret_value(SecretId=arn)["SecretString"])["password"]
+        self.assertEqual(renamed.add_instance("a").query("SELECT 1", password=password), [1])
+        renamed.delete()
 
     def test_every_type_of_resource_has_tags(self):
         endpoint = self.rds.create_db_cluster_endpoint(**self.main.key, DBClusterEndpointIdentifier="tagged", EndpointType="ANY")

@@ -46,6 +46,31 @@ class EqualClusters(IntegrationTest):
         self.assertEqual([self.first.query("SHOW DATABASES LIKE 'shop'", host) for host in self.hosts], [(("shop",),)] * 3)
 
     @slow
+    def test_it_replaces_the_first_cluster_while_a_daemon_is_down(self):
+        a, b, c = self.hosts
+        first, old = self.first.id, self.first.id + "-old"
+        c.daemon.kill()
+        c.daemon.wait()
+        a.ctl("cluster", "swap-endpoints", first, self.shop, timeout_s=180)
+        b.ctl("cluster", "rename", first, old, timeout_s=180)
+        a.ctl("cluster", "rename", self.shop, first, timeout_s=180)
+        self.shop = first
+        self.first.allow_error("is in use by another program")  # One cluster may start before the other has stopped.
+        c.start_daemon()
+        for host in self.hosts:
+            eventually(lambda: self.first.query("SHOW DATABASES LIKE 'shop'", host), 90, f"the new cluster on {host.name}")
+        b.ctl("cluster", "modify", old, "--no-deletion-protection")
+        c.ctl("cluster", "delete", old, "--skip-final-snapshot", timeout_s=180)
+        self.assertEqual([list(listed(host)) for host in self.hosts], [[first]] * 3)
+
+        new = self.first.join(self.first.new_host("compute-1"), a)
+        eventually(lambda: self.query(new, "SHOW DATABASES LIKE 'shop'"), 90, "the cluster on the new host")
+        b.ctl("host", "remove", new.name)
+        new.wait_for_exit()
+        self.first.forget_host(new)
+        self.ctl(c, "failover")
+
+    @slow
     def test_hosts_join_leave_and_are_replaced(self):
         a, b, c = self.hosts
         new = self.first.join(self.first.new_host("compute-1"), a)

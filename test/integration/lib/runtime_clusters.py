@@ -4,12 +4,9 @@
 and a hyphen, so that the test cluster's clean-up also removes its shared memory.
 """
 import contextlib
-import http.client
 import json
-import os
 import pathlib
 import shutil
-import socket
 
 from lib.cluster import alive, eventually
 
@@ -107,19 +104,9 @@ class ClusterApi:
         self.owner = owner
 
     def request(self, method, path, body=None, at=None):
-        """Returns the HTTP status and the response of the owner's API, or of that of the run-time cluster `at`."""
-        run = self.owner.run if at is None else self.owner.directory / "var/clusters" / at / "run"
-        directory = os.open(run, os.O_PATH)  # The path of the socket may be too long for connect().
-        connection = http.client.HTTPConnection("sixfold", timeout=90)
-        connection.sock = socket.socket(socket.AF_UNIX)
-        with contextlib.closing(connection):
-            try:
-                connection.sock.connect(f"/proc/self/fd/{directory}/api.sock")
-            finally:
-                os.close(directory)
-            connection.request(method, path, None if body is None else json.dumps(body))
-            response = connection.getresponse()
-            return response.status, json.loads(response.read())
+        """Returns the HTTP status and the response for the default cluster, or for the cluster `at`."""
+        target = "" if at is None else f"{'&' if '?' in path else '?'}target_cluster={at}"
+        return self.owner.api(method, path + target, body)
 
     def call(self, method, path, body=None, at=None):
         """Returns the response to a request that must succeed."""

@@ -76,7 +76,7 @@ class RuntimeClusters(IntegrationTest):
                     (("create", parent), "already exists"), (("create", cluster.id), "already exists"),
                     (("create", "../up"), "invalid cluster ID"), (("create", "x" * 64), "at most 63 characters"),
                     (("stop", "unknown"), "does not exist"), (("delete", child), "--skip-final-snapshot"),
-                    (("delete", cluster.id, "--skip-final-snapshot"), "defined in the configuration file"),
+                    (("delete", cluster.id, "--skip-final-snapshot"), "deletion protection"),
                     (("delete", parent, "--skip-final-snapshot"), "deletion protection")]:
                 self.assertIn(message, self.refusal(cluster, "cluster", *arguments))
             self.assertEqual(len(ctl_json(cluster, "operation", "list")["operations"]), 2, "a refusal starts nothing")

@@ -9,14 +9,18 @@
 namespace sixfold::control {
 namespace {
 
-void ShowBackup(Exchange& call) {
-  SendOk(call.reply, {{"backup", call.features.backup->DescribeBackup()}});
+BackupService& SnapshotsOf(const Exchange& call) {
+  return call.cluster != nullptr ? call.cluster->backup : call.deployment.snapshots;
 }
 
-void VerifyBackup(Exchange& call) { OperationReply(call)(call.features.backup->VerifyBackup()); }
+void ShowBackup(Exchange& call) {
+  SendOk(call.reply, {{"backup", call.cluster->backup.DescribeBackup()}});
+}
+
+void VerifyBackup(Exchange& call) { OperationReply(call)(call.cluster->backup.VerifyBackup()); }
 
 void ClaimBackup(Exchange& call) {
-  OperationReply(call)(call.features.backup->ClaimBackup(QueryText(call, "from").value_or("")));
+  OperationReply(call)(SnapshotsOf(call).ClaimBackup(QueryText(call, "from").value_or("")));
 }
 
 /// Describes a kind of operation that creates a snapshot.
@@ -31,10 +35,9 @@ constexpr SnapshotOperation kSnapshotOperations[] = {
     {kCopySnapshotKind, "new_name", "copying"},
     {kDeleteClusterKind, "final_snapshot", "creating"}};
 
-void AppendUnfinishedSnapshots(const ManagedCluster* cluster, nlohmann::json& list) {
-  if (cluster == nullptr) return;
+void AppendUnfinishedSnapshots(const Operations& operations, nlohmann::json& list) {
   for (const SnapshotOperation& each : kSnapshotOperations) {
-    for (const OperationRecord& operation : cluster->operations().Unfinished(each.kind)) {
+    for (const OperationRecord& operation : operations.Unfinished(each.kind)) {
       const auto parameters = ParseJsonText(operation.parameters);
       const std::string name = parameters.value(each.name_parameter, "");
       if (name.empty()) continue;
@@ -48,11 +51,12 @@ void AppendUnfinishedSnapshots(const ManagedCluster* cluster, nlohmann::json& li
 }
 
 /// Lists the snapshots that operations on this host are still creating, for all clusters.
-nlohmann::json ListUnfinishedSnapshots(const RuntimeClusters& clusters) {
+nlohmann::json ListUnfinishedSnapshots(const DeploymentServices& deployment) {
   auto list = nlohmann::json::array();
-  AppendUnfinishedSnapshots(clusters.FindRunning(clusters.owner().id), list);
-  for (const auto& [id, record] : clusters.catalog().records())
-    AppendUnfinishedSnapshots(clusters.FindRunning(id), list);
+  AppendUnfinishedSnapshots(deployment.operations, list);
+  for (const auto& [id, record] : deployment.clusters.catalog().records())
+    if (const ManagedCluster* const cluster = deployment.clusters.FindRunning(id))
+      AppendUnfinishedSnapshots(cluster->operations(), list);
   return list;
 }
 
@@ -60,22 +64,21 @@ nlohmann::json ListUnfinishedSnapshots(const RuntimeClusters& clusters) {
 void SendBackupListing(Exchange& call, bool with_volumes) {
   const std::string url = QueryText(call, "from").value_or("");
   // These are listed first, so that a snapshot that is finished meanwhile is in at least one list.
-  ClusterLifecycle* const lifecycle = url.empty() ? call.features.lifecycle : nullptr;
   const auto unfinished =
-      lifecycle ? ListUnfinishedSnapshots(lifecycle->clusters()) : nlohmann::json::array();
+      url.empty() ? ListUnfinishedSnapshots(call.deployment) : nlohmann::json::array();
   const auto render = [with_volumes, unfinished](OrderedJson listing) {
     listing["unfinished"] = unfinished;
     if (!with_volumes) listing.erase("volumes");
     return listing;
   };
-  call.features.backup->ListBackups(url, RenderedReply(call, render));
+  SnapshotsOf(call).ListBackups(url, RenderedReply(call, render));
 }
 
 void ListBackups(Exchange& call) { SendBackupListing(call, /*with_volumes=*/true); }
 void ListSnapshots(Exchange& call) { SendBackupListing(call, /*with_volumes=*/false); }
 
 void ShowBackupSpec(Exchange& call) {
-  call.features.backup->ReadSpec(
+  call.cluster->backup.ReadSpec(
       QueryText(call, "from").value_or(""), QueryText(call, "source").value_or(""),
       QueryText(call, "snapshot").value_or(""), DocumentReply(call, "configuration"));
 }
@@ -87,12 +90,12 @@ void ShowSnapshot(Exchange& call) {
       if (snapshot["name"] == name) return SendOk(reply, {{"snapshot", snapshot}});
     SendError(reply, NotFound("snapshot {} does not exist; see `sixfoldctl snapshot list`", name));
   };
-  call.features.backup->ListBackups("", send);
+  SnapshotsOf(call).ListBackups("", send);
 }
 
 void CreateSnapshot(Exchange& call) {
-  OperationReply(call)(call.features.backup->CreateSnapshot(call.body.value("name", ""),
-                                                            call.body.value("tags", TextMap())));
+  OperationReply(call)(call.cluster->backup.CreateSnapshot(call.body.value("name", ""),
+                                                           call.body.value("tags", TextMap())));
 }
 
 void TagSnapshot(Exchange& call) {
@@ -104,7 +107,7 @@ void TagSnapshot(Exchange& call) {
     else
       set[name] = value.get<std::string>();
   }
-  call.features.backup->TagSnapshot(call.name, set, remove, DocumentReply(call, "snapshot"));
+  SnapshotsOf(call).TagSnapshot(call.name, set, remove, DocumentReply(call, "snapshot"));
 }
 
 void CopySnapshot(Exchange& call) {
@@ -113,25 +116,25 @@ void CopySnapshot(Exchange& call) {
                                     .url = call.body.value("from", ""),
                                     .to_url = call.body.value("to", ""),
                                     .tags = call.body.value("tags", TextMap())};
-  OperationReply(call)(call.features.backup->CopySnapshot(request));
+  OperationReply(call)(SnapshotsOf(call).CopySnapshot(request));
 }
 
 void ExportSnapshot(Exchange& call) {
   auto request = call.body.get<ExportSnapshotRequest>();
   request.name = call.name;
   request.url = call.body.value("from", "");
-  OperationReply(call)(call.features.backup->ExportSnapshot(request));
+  OperationReply(call)(SnapshotsOf(call).ExportSnapshot(request));
 }
 
 void DeleteSnapshot(Exchange& call) {
   const std::string url = QueryText(call, "from").value_or("");
-  OperationReply(call)(call.features.backup->DeleteSnapshot(call.name, url));
+  OperationReply(call)(SnapshotsOf(call).DeleteSnapshot(call.name, url));
 }
 
 // Backtracks.
 
 ResultCallback<BacktrackStatus> BacktrackReply(const Exchange& call) {
-  return RenderedReply(call, [window_s = call.features.backtracks->window_s()](const auto& status) {
+  return RenderedReply(call, [window_s = call.cluster->backtracks.window_s()](const auto& status) {
     return OrderedJson{{"backtrack", BacktrackStatusJson(status, window_s, /*with_history=*/true)}};
   });
 }
@@ -143,13 +146,13 @@ void RequestBacktracks(Exchange& call) {
     if (!parsed.ok()) return SendError(call.reply, parsed.status());
     target_us = *parsed;
   }
-  call.features.backtracks->Describe(target_us, BacktrackReply(call));
+  call.cluster->backtracks.Describe(target_us, BacktrackReply(call));
 }
 
 /// A paused cluster answers with the writer's last report if that is enough.
 void ListBacktracks(Exchange& call) {
-  if (call.features.pause->state() == PauseState::kRunning) return RequestBacktracks(call);
-  const Backtracks& backtracks = *call.features.backtracks;
+  if (call.cluster->pause.state() == PauseState::kRunning) return RequestBacktracks(call);
+  const Backtracks& backtracks = call.cluster->backtracks;
   if (QueryText(call, "to") || (!backtracks.latest() && backtracks.window_s() != 0))
     return HandleWhenRunning(call, RequestBacktracks);
   BacktrackReply(call)(backtracks.latest().value_or(BacktrackStatus()));
@@ -161,7 +164,7 @@ void StartBacktrack(Exchange& call) {
   const StatusOr<int64_t> target_us =
       ParseAbsoluteOrRelativeTime(call.body["to"].get<std::string>(), call.clock.WallMicros());
   if (!target_us.ok()) return SendError(call.reply, target_us.status());
-  call.features.backtracks->Start(*target_us, OperationReply(call));
+  call.cluster->backtracks.Start(*target_us, OperationReply(call));
 }
 
 }  // namespace
@@ -171,17 +174,17 @@ std::vector<RouteHandler> BackupRoutes() {
   using enum RouteNeed;
   return {
       {{"GET", "/v1/backup", kViewer}, ShowBackup},
-      {{"GET", "/v1/backup/contents", kViewer}, ListBackups},
+      {{"GET", "/v1/backup/contents", kViewer}, ListBackups, kSnapshots},
       {{"GET", "/v1/backup/configuration", kAdmin}, ShowBackupSpec},
       {{"POST", "/v1/backup/verify", kOperator}, VerifyBackup, kProcesses},
-      {{"POST", "/v1/backup/claim", kAdmin}, ClaimBackup},
-      {{"GET", "/v1/snapshots", kViewer}, ListSnapshots},
+      {{"POST", "/v1/backup/claim", kAdmin}, ClaimBackup, kSnapshots},
+      {{"GET", "/v1/snapshots", kViewer}, ListSnapshots, kSnapshots},
       {{"POST", "/v1/snapshots", kOperator}, CreateSnapshot, kProcesses},
-      {{"GET", "/v1/snapshots/*", kViewer}, ShowSnapshot},
-      {{"PUT", "/v1/snapshots/*/tags", kAdmin}, TagSnapshot},
-      {{"POST", "/v1/snapshots/*/copy", kAdmin}, CopySnapshot},
-      {{"POST", "/v1/snapshots/*/export", kAdmin}, ExportSnapshot},
-      {{"DELETE", "/v1/snapshots/*", kAdmin}, DeleteSnapshot},
+      {{"GET", "/v1/snapshots/*", kViewer}, ShowSnapshot, kSnapshots},
+      {{"PUT", "/v1/snapshots/*/tags", kAdmin}, TagSnapshot, kSnapshots},
+      {{"POST", "/v1/snapshots/*/copy", kAdmin}, CopySnapshot, kSnapshots},
+      {{"POST", "/v1/snapshots/*/export", kAdmin}, ExportSnapshot, kSnapshots},
+      {{"DELETE", "/v1/snapshots/*", kAdmin}, DeleteSnapshot, kSnapshots},
       {{"GET", "/v1/backtracks", kViewer}, ListBacktracks},
       {{"POST", "/v1/backtracks", kAdmin}, StartBacktrack, kProcesses},
   };

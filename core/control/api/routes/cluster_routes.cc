@@ -1,5 +1,7 @@
 // The routes that create, restore, clone, stop, start and delete clusters, and those of global
 // clusters and of long operations.
+#include <algorithm>
+
 #include "core/base/utc_time.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/fleet/global/global_description.h"
@@ -24,17 +26,17 @@ NewClusterRequest NewClusterOf(const Exchange& call) {
 }
 
 void ListClusters(Exchange& call) {
-  call.features.lifecycle->List(DocumentReply(call, "clusters"));
+  call.deployment.lifecycle.List(DocumentReply(call, "clusters"));
 }
 
 void ShowCluster(Exchange& call) {
-  call.features.lifecycle->Describe(call.name, DocumentReply(call, "cluster"));
+  call.deployment.lifecycle.Describe(call.name, DocumentReply(call, "cluster"));
 }
 
 /// Returns the service for a request that creates a cluster, or sends an error and returns null.
 ClusterLifecycle* LifecycleForCreation(const Exchange& call) {
   const std::string inherit = call.body.value("inherit", "all");
-  if (inherit == "all" || inherit == "storage") return call.features.lifecycle;
+  if (inherit == "all" || inherit == "storage") return &call.deployment.lifecycle;
   SendError(call.reply, 400, R"("inherit" must be "all" or "storage")");
   return nullptr;
 }
@@ -76,7 +78,7 @@ void RestoreTable(Exchange& call) {
                               .point = *point};
   if (call.body.contains("master_password"))
     request.master_password = call.body.value("master_password", "");
-  call.features.table_restores->Start(request, OperationReply(call));
+  call.deployment.table_restores.Start(request, OperationReply(call));
 }
 
 void CloneCluster(Exchange& call) {
@@ -87,19 +89,24 @@ void CloneCluster(Exchange& call) {
 void AdoptCluster(Exchange& call) {
   const AdoptRequest request{call.name, call.body.value("confirm", false),
                              call.body.value("without_quorum", false)};
-  call.features.adoptions->Adopt(request, OperationReply(call));
+  call.deployment.adoptions.Adopt(request, OperationReply(call));
 }
 
 void SwapClusterEndpoints(Exchange& call) {
-  SwapEndpoints(*call.features.clusters, call.name, call.body.value("with", ""), ChangeReply(call));
+  SwapEndpoints(call.deployment.clusters, call.name, call.body.value("with", ""),
+                ChangeReply(call));
+}
+
+void RenameCluster(Exchange& call) {
+  call.deployment.lifecycle.Rename(call.name, call.body.value("new_id", ""), OperationReply(call));
 }
 
 void StopRuntimeCluster(Exchange& call) {
-  call.features.lifecycle->Stop(call.name, OperationReply(call));
+  call.deployment.lifecycle.Stop(call.name, OperationReply(call));
 }
 
 void StartRuntimeCluster(Exchange& call) {
-  call.features.lifecycle->Start(call.name, OperationReply(call));
+  call.deployment.lifecycle.Start(call.name, OperationReply(call));
 }
 
 void ModifyCluster(Exchange& call) {
@@ -114,7 +121,7 @@ void ModifyCluster(Exchange& call) {
     json["cluster"] = ParseJsonText<OrderedJson>(result.cluster);
     return json;
   });
-  call.features.lifecycle->Modify({call.name, values.deletion_protection, values.config}, send);
+  call.deployment.lifecycle.Modify({call.name, values.deletion_protection, values.config}, send);
 }
 
 /// Many HTTP clients cannot send a body with DELETE, so the arguments may also be in the query.
@@ -122,7 +129,7 @@ void DeleteCluster(Exchange& call) {
   const DeleteClusterRequest request{
       call.name, call.body.value("final_snapshot", QueryText(call, "final_snapshot").value_or("")),
       HasFlag(call, "skip_final_snapshot")};
-  call.features.lifecycle->Delete(request, OperationReply(call));
+  call.deployment.lifecycle.Delete(request, OperationReply(call));
 }
 
 // Global clusters.
@@ -132,62 +139,75 @@ MemberRequest GlobalMemberOf(const Exchange& call) {
 }
 
 void ListGlobalClusters(Exchange& call) {
-  SendOk(call.reply, DescribeGlobalClusters(call.features.global->clusters()));
+  SendOk(call.reply, DescribeGlobalClusters(call.deployment.global.clusters()));
 }
 
 void ShowGlobalCluster(Exchange& call) {
-  MemberReply(call, "global_cluster")(call.features.global->Describe(call.name));
+  MemberReply(call, "global_cluster")(call.deployment.global.Describe(call.name));
 }
 
 void CreateGlobalCluster(Exchange& call) {
-  call.features.global->Create(call.body.get<GlobalClusterChanges>(), call.body.value("source", ""),
-                               MemberReply(call, "global_cluster"));
+  call.deployment.global.Create(call.body.get<GlobalClusterChanges>(),
+                                call.body.value("source", ""), MemberReply(call, "global_cluster"));
 }
 
 void ModifyGlobalCluster(Exchange& call) {
-  call.features.global->Modify(call.name, call.body.get<GlobalClusterChanges>(),
-                               MemberReply(call, "global_cluster"));
+  call.deployment.global.Modify(call.name, call.body.get<GlobalClusterChanges>(),
+                                MemberReply(call, "global_cluster"));
 }
 
 void DeleteGlobalCluster(Exchange& call) {
-  call.features.global->Delete(call.name, StatusReply(call));
+  call.deployment.global.Delete(call.name, StatusReply(call));
 }
 
 void AddClusterToGlobal(Exchange& call) {
   if (LifecycleForCreation(call) == nullptr) return;
-  call.features.global->AddMember(
+  call.deployment.global.AddMember(
       {call.name, NewClusterOf(call), call.body.value("existing", false),
        call.body.value("replace_data", false), call.body.value("annotations", TextMap())},
       OperationReply(call));
 }
 
 void DetachFromGlobal(Exchange& call) {
-  call.features.global->Detach(GlobalMemberOf(call), call.body.value("force", false),
-                               OperationReply(call));
+  call.deployment.global.Detach(GlobalMemberOf(call), call.body.value("force", false),
+                                OperationReply(call));
 }
 
 void SwitchOverGlobal(Exchange& call) {
-  call.features.global->ChangePrimary(GlobalMemberOf(call), PrimaryChange::kSwitchover,
-                                      OperationReply(call));
+  call.deployment.global.ChangePrimary(GlobalMemberOf(call), PrimaryChange::kSwitchover,
+                                       OperationReply(call));
 }
 
 void FailOverGlobal(Exchange& call) {
-  call.features.global->ChangePrimary(GlobalMemberOf(call), PrimaryChange::kFailover,
-                                      OperationReply(call));
+  call.deployment.global.ChangePrimary(GlobalMemberOf(call), PrimaryChange::kFailover,
+                                       OperationReply(call));
 }
 
 // Operations.
 
+/// Lists the target's own operations, and those of the deployment, such as restores.
 void ListOperations(Exchange& call) {
-  SendOk(call.reply, {{"operations", call.features.operations->List()}});
+  std::vector<OperationRecord> records = call.deployment.operations.List();
+  if (call.cluster_id != call.deployment.clusters.specs().default_id())
+    std::erase_if(records, [&call](const OperationRecord& record) {
+      return record.cluster != call.cluster_id &&
+             MemberOf(TryParseJsonText(record.parameters), "source") != call.cluster_id;
+    });
+  if (call.cluster != nullptr)
+    std::ranges::copy(call.cluster->operations.List(), std::back_inserter(records));
+  std::ranges::sort(records, {}, &OperationRecord::started_us);
+  SendOk(call.reply, {{"operations", records}});
 }
 
-void ShowOperation(Exchange& call) {
-  OperationReply(call)(call.features.operations->Find(call.name));
+Operations& OwnerOfOperation(const Exchange& call) {
+  const bool of_cluster = call.cluster != nullptr && call.cluster->operations.Find(call.name).ok();
+  return of_cluster ? call.cluster->operations : call.deployment.operations;
 }
+
+void ShowOperation(Exchange& call) { OperationReply(call)(OwnerOfOperation(call).Find(call.name)); }
 
 void CancelOperation(Exchange& call) {
-  if (const Status requested = call.features.operations->Cancel(call.name); !requested.ok())
+  if (const Status requested = OwnerOfOperation(call).Cancel(call.name); !requested.ok())
     return SendError(call.reply, requested);
   ShowOperation(call);
 }
@@ -205,8 +225,9 @@ std::vector<RouteHandler> ClusterRoutes() {
       {{"DELETE", "/v1/clusters/*", kAdmin}, DeleteCluster, kDeployment},
       {{"POST", "/v1/clusters/*/stop", kAdmin}, StopRuntimeCluster, kDeployment},
       {{"POST", "/v1/clusters/*/start", kAdmin}, StartRuntimeCluster, kDeployment},
+      {{"POST", "/v1/clusters/*/rename", kAdmin}, RenameCluster, kDeployment},
       {{"POST", "/v1/clusters/*/adopt", kAdmin}, AdoptCluster, kDeployment},
-      {{"POST", "/v1/clusters/*/swap_endpoints", kAdmin}, SwapClusterEndpoints},
+      {{"POST", "/v1/clusters/*/swap_endpoints", kAdmin}, SwapClusterEndpoints, kDeployment},
       {{"POST", "/v1/restore", kAdmin}, RestoreCluster, kDeployment},
       {{"POST", "/v1/restore_table", kAdmin}, RestoreTable, kDeployment},
       {{"POST", "/v1/clones", kAdmin}, CloneCluster, kDeployment},
@@ -219,9 +240,9 @@ std::vector<RouteHandler> ClusterRoutes() {
       {{"POST", "/v1/global_clusters/*/detach", kAdmin}, DetachFromGlobal, kDeployment},
       {{"POST", "/v1/global_clusters/*/switchover", kOperator}, SwitchOverGlobal, kDeployment},
       {{"POST", "/v1/global_clusters/*/failover", kAdmin}, FailOverGlobal, kDeployment},
-      {{"GET", "/v1/operations", kViewer}, ListOperations},
-      {{"GET", "/v1/operations/*", kViewer}, ShowOperation},
-      {{"POST", "/v1/operations/*/cancel", kAdmin}, CancelOperation},
+      {{"GET", "/v1/operations", kViewer}, ListOperations, kDeployment},
+      {{"GET", "/v1/operations/*", kViewer}, ShowOperation, kDeployment},
+      {{"POST", "/v1/operations/*/cancel", kAdmin}, CancelOperation, kDeployment},
   };
 }
 

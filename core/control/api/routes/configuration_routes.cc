@@ -25,7 +25,7 @@ void ModifyWithBody(const Exchange& call, const OrderedJson& patch) {
     if (value.is_structured())
       return SendError(
           call.reply, InvalidArgument("{}: expected a string, a number, true, false or null", key));
-  call.service.Modify(patch, ChangeReply(call));
+  call.cluster->service.Modify(patch, ChangeReply(call));
 }
 
 // Failover and reboot.
@@ -37,21 +37,20 @@ void FailOver(Exchange& call) {
   const auto render = [](const FailoverResult& result) {
     return JSON_MEMBERS(result, epoch, writer);
   };
-  call.service.Failover(request, RenderedReply(call, render));
+  call.cluster->service.Failover(request, RenderedReply(call, render));
 }
 
 void RebootInstance(Exchange& call) {
   const RebootRequest request{call.name, DrainTimeoutSeconds(call)};
-  call.service.RebootInstance(request, StatusReply(call, {{"instance", call.name}}));
+  call.cluster->service.RebootInstance(request, StatusReply(call, {{"instance", call.name}}));
 }
 
 void PauseCluster(Exchange& call) {
-  call.features.pause->Pause(StatusReply(call, {{"state", "paused"}}));
+  call.cluster->pause.Pause(StatusReply(call, {{"state", "paused"}}));
 }
 
 void ResumeCluster(Exchange& call) {
-  call.features.pause->WhenRunning("a request to resume",
-                                   StatusReply(call, {{"state", "running"}}));
+  call.cluster->pause.WhenRunning("a request to resume", StatusReply(call, {{"state", "running"}}));
 }
 
 // Configuration.
@@ -75,32 +74,32 @@ void ChangeResource(Exchange& call, const char* name_key, Service& service,
 }
 
 void AddInstance(Exchange& call) {
-  ChangeResource(call, "id", *call.features.membership, &Membership::AddInstance);
+  ChangeResource(call, "id", call.cluster->membership, &Membership::AddInstance);
 }
 void ChangeInstance(Exchange& call) {
-  ChangeResource(call, "id", call.service, &ClusterService::ModifyInstance);
+  ChangeResource(call, "id", call.cluster->service, &ClusterService::ModifyInstance);
 }
 void RemoveInstance(Exchange& call) {
   if (HasFlag(call, "cascade"))
-    return call.features.membership->RemoveInstance(call.name, ChangeReply(call));
-  ChangeResource(call, "id", call.service, &ClusterService::DeleteInstance);
+    return call.cluster->membership.RemoveInstance(call.name, ChangeReply(call));
+  ChangeResource(call, "id", call.cluster->service, &ClusterService::DeleteInstance);
 }
 void AddEndpoint(Exchange& call) {
-  ChangeResource(call, "name", *call.features.membership, &Membership::AddEndpoint);
+  ChangeResource(call, "name", call.cluster->membership, &Membership::AddEndpoint);
 }
 void ChangeEndpoint(Exchange& call) {
-  ChangeResource(call, "name", call.service, &ClusterService::ModifyEndpoint);
+  ChangeResource(call, "name", call.cluster->service, &ClusterService::ModifyEndpoint);
 }
 void RemoveEndpoint(Exchange& call) {
-  ChangeResource(call, "name", call.service, &ClusterService::DeleteEndpoint);
+  ChangeResource(call, "name", call.cluster->service, &ClusterService::DeleteEndpoint);
 }
 
 void ShowParameters(Exchange& call) {
-  SendOk(call.reply, {{"parameters", call.service.GetClusterParameters()}});
+  SendOk(call.reply, {{"parameters", call.cluster->service.GetClusterParameters()}});
 }
 
 void ShowInstanceParameters(Exchange& call) {
-  call.service.GetInstanceParameters(call.name, DocumentReply(call));
+  call.cluster->service.GetInstanceParameters(call.name, DocumentReply(call));
 }
 
 void ChangeParameters(Exchange& call) { ModifyWithBody(call, {{"parameters", call.body}}); }
@@ -114,11 +113,11 @@ void ChangeTags(Exchange& call) { ModifyWithBody(call, {{"tags", call.body}}); }
 void ChangeAutoScaling(Exchange& call) { ModifyWithBody(call, {{"auto_scaling", call.body}}); }
 
 void DisableAutoScaling(Exchange& call) {
-  call.service.Modify({{"auto_scaling", nullptr}}, ChangeReply(call));
+  call.cluster->service.Modify({{"auto_scaling", nullptr}}, ChangeReply(call));
 }
 
 void ShowServerless(Exchange& call) {
-  call.service.DescribeCluster([reply = call.reply](const ClusterDescription& cluster) {
+  call.cluster->service.DescribeCluster([reply = call.reply](const ClusterDescription& cluster) {
     SendOk(reply, ServerlessJson(cluster));
   });
 }
@@ -130,18 +129,19 @@ void ChangeServerless(Exchange& call) {
 }
 
 void DisableServerless(Exchange& call) {
-  call.service.Modify({{"serverless", nullptr}}, ChangeReply(call));
+  call.cluster->service.Modify({{"serverless", nullptr}}, ChangeReply(call));
 }
 
 void ChangeWindow(Exchange& call) {
   const OrderedJson& window = call.body["window"];
   if (!window.is_string())
     return SendError(call.reply, 400, R"(expected {"window": "sun:03:00-sun:04:00"})");
-  call.service.Modify({{"maintenance_window", window.get<std::string>()}}, ChangeReply(call));
+  call.cluster->service.Modify({{"maintenance_window", window.get<std::string>()}},
+                               ChangeReply(call));
 }
 
 void RemoveWindow(Exchange& call) {
-  call.service.Modify({{"maintenance_window", nullptr}}, ChangeReply(call));
+  call.cluster->service.Modify({{"maintenance_window", nullptr}}, ChangeReply(call));
 }
 
 // The routes that apply a configuration file and export a spec. The parameter "cluster" selects
@@ -157,20 +157,20 @@ bool RefuseIfRemote(const Exchange& call) {
 }
 
 void ApplyConfiguration(Exchange& call) {
-  const ApplyRequest request{.cluster = call.body.value("cluster", call.service.id()),
+  const ApplyRequest request{.cluster = call.body.value("cluster", call.cluster_id),
                              .path = call.body.value("config", ""),
                              .text = call.body.value("yaml", ""),
                              .permissions = {.force = HasFlag(call, "force"),
                                              .overwrite = call.body.value("overwrite", false)},
                              .dry_run = call.body.value("check", false)};
   if (!request.text.empty() && !request.dry_run && RefuseIfRemote(call)) return;
-  ApplyFileToCluster(*call.features.clusters, request, ChangeReply(call));
+  ApplyFileToCluster(call.deployment.clusters, request, ChangeReply(call));
 }
 
 void ExportConfiguration(Exchange& call) {
   if (RefuseIfRemote(call)) return;
-  const SpecCatalog& specs = call.features.clusters->specs();
-  const std::string id = QueryText(call, "cluster").value_or(call.service.id());
+  const SpecCatalog& specs = call.deployment.clusters.specs();
+  const std::string id = QueryText(call, "cluster").value_or(call.cluster_id);
   specs.store().Refresh([&specs, id, reply = call.reply](const Status& read) {
     const auto cluster = specs.Find(id);
     if (!cluster.ok()) return SendError(reply, read.ok() ? cluster.status() : read);
@@ -212,8 +212,8 @@ std::vector<RouteHandler> ConfigurationRoutes() {
       {{"DELETE", "/v1/endpoints/*", kAdmin}, RemoveEndpoint},
       {{"POST", "/v1/pause", kOperator}, PauseCluster},
       {{"POST", "/v1/resume", kOperator}, ResumeCluster},
-      {{"POST", "/v1/apply", kAdmin}, ApplyConfiguration},
-      {{"GET", "/v1/configuration", kAdmin}, ExportConfiguration},
+      {{"POST", "/v1/apply", kAdmin}, ApplyConfiguration, kDeployment},
+      {{"GET", "/v1/configuration", kAdmin}, ExportConfiguration, kDeployment},
   };
 }
 

@@ -39,13 +39,13 @@ OrderedJson AccessKeyJson(const AccessKeyEntry& entry) {
 }
 
 void ListAccessKeys(Exchange& call) {
-  const auto entries = call.features.access_keys->List();
+  const auto entries = call.deployment.access_keys->List();
   if (!entries.ok()) return SendError(call.reply, entries.status());
   SendOk(call.reply, {{"keys", JsonArray(*entries, AccessKeyJson)}});
 }
 
 void ShowAccessKey(Exchange& call) {
-  const auto entry = call.features.access_keys->Find(call.name);
+  const auto entry = call.deployment.access_keys->Find(call.name);
   if (!entry.ok()) return SendError(call.reply, entry.status());
   SendOk(call.reply, {{"key", AccessKeyJson(*entry)}});
 }
@@ -60,11 +60,11 @@ void CreateAccessKey(Exchange& call) {
     json["key"]["secret_key"] = entry.key.secret_key;
     return json;
   });
-  call.features.access_keys->Create(call.body.value("role", "viewer"), db_users, created);
+  call.deployment.access_keys->Create(call.body.value("role", "viewer"), db_users, created);
 }
 
 void RevokeAccessKey(Exchange& call) {
-  call.features.access_keys->Revoke(call.name, StatusReply(call));
+  call.deployment.access_keys->Revoke(call.name, StatusReply(call));
 }
 
 // Secrets.
@@ -98,17 +98,17 @@ StatusOr<SecretChange> SecretChangeOf(const OrderedJson& body) {
 }
 
 void ListSecrets(Exchange& call) {
-  const auto secrets = call.features.secrets->List(QueryText(call, "name").value_or(""));
+  const auto secrets = call.deployment.secrets->List(QueryText(call, "name").value_or(""));
   if (!secrets.ok()) return SendError(call.reply, secrets.status());
   OrderedJson list = OrderedJson::array();
   for (const Secret& secret : *secrets) list.push_back(SecretJson(secret, /*with_values=*/false));
   SendOk(call.reply, {{"secrets", std::move(list)}});
 }
 
-void ShowSecret(Exchange& call) { SecretReply(call)(call.features.secrets->Find(call.name)); }
+void ShowSecret(Exchange& call) { SecretReply(call)(call.deployment.secrets->Find(call.name)); }
 
 void ShowSecretValues(Exchange& call) {
-  SecretReply(call, /*with_values=*/true)(call.features.secrets->Find(call.name));
+  SecretReply(call, /*with_values=*/true)(call.deployment.secrets->Find(call.name));
 }
 
 void CreateSecret(Exchange& call) {
@@ -117,8 +117,8 @@ void CreateSecret(Exchange& call) {
     return;
   const auto contents = SecretChangeOf(call.body);
   if (!contents.ok()) return SendError(call.reply, contents.status());
-  call.features.secrets->Create(call.body.value("name", ""), call.body.value("managed_by", ""),
-                                *contents, SecretReply(call));
+  call.deployment.secrets->Create(call.body.value("name", ""), call.body.value("managed_by", ""),
+                                  *contents, SecretReply(call));
 }
 
 void ModifySecret(Exchange& call) {
@@ -127,17 +127,19 @@ void ModifySecret(Exchange& call) {
     return;
   const auto change = SecretChangeOf(call.body);
   if (!change.ok()) return SendError(call.reply, change.status());
-  call.features.secrets->Change(call.name, *change, SecretReply(call));
+  call.deployment.secrets->Change(call.name, *change, SecretReply(call));
 }
 
 void DeleteSecret(Exchange& call) {
   if (!HasOnlyMembers(call, {"recovery_days"})) return;
-  call.features.secrets->Delete(call.name,
-                                call.body.value("recovery_days", Secrets::kDefaultRecoveryDays),
-                                SecretReply(call));
+  call.deployment.secrets->Delete(call.name,
+                                  call.body.value("recovery_days", Secrets::kDefaultRecoveryDays),
+                                  SecretReply(call));
 }
 
-void RestoreSecret(Exchange& call) { call.features.secrets->Restore(call.name, SecretReply(call)); }
+void RestoreSecret(Exchange& call) {
+  call.deployment.secrets->Restore(call.name, SecretReply(call));
+}
 
 // Tokens.
 
@@ -153,14 +155,14 @@ void IssueToken(Exchange& call) {
             "\"role\" must be viewer, operator or admin, and \"hours\" must be from 1 to {}",
             kTokenHoursMax));
   const int64_t until_s = NowSeconds(call) + hours * 3600;
-  const auto issued = call.tokens.Issue(*role, until_s, NowSeconds(call));
+  const auto issued = call.deployment.tokens.Issue(*role, until_s, NowSeconds(call));
   if (!issued.ok()) return SendError(call.reply, issued.status());
   SendOk(call.reply, {{"id", issued->id}, {"token", issued->token}, {"until", until_s}});
 }
 
 void ListTokens(Exchange& call) {
   OrderedJson tokens = OrderedJson::array();
-  for (const ApiTokens::Entry& token : call.tokens.List(NowSeconds(call)))
+  for (const ApiTokens::Entry& token : call.deployment.tokens.List(NowSeconds(call)))
     tokens.push_back({{"id", token.id}, {"role", NameOf(token.role)}, {"until", token.until_s}});
   SendOk(call.reply, {{"tokens", std::move(tokens)}});
 }
@@ -168,8 +170,8 @@ void ListTokens(Exchange& call) {
 /// Revokes the token that the path names, or all tokens if it names none.
 void RevokeTokens(Exchange& call) {
   const std::string& id = call.name;
-  const Status revoked =
-      id.empty() ? call.tokens.RevokeAll() : call.tokens.Revoke(id, NowSeconds(call));
+  const Status revoked = id.empty() ? call.deployment.tokens.RevokeAll()
+                                    : call.deployment.tokens.Revoke(id, NowSeconds(call));
   if (!revoked.ok()) return SendError(call.reply, revoked);
   log::Info("revoked {}", id.empty() ? "all API tokens" : "API token " + id);
   SendOk(call.reply);
@@ -181,7 +183,8 @@ void ListSessions(Exchange& call) {
   uint64_t after = 0;
   if (const auto text = QueryText(call, "after"); text && !absl::SimpleAtoi(*text, &after))
     return SendError(call.reply, 400, "the parameter \"after\" must be a session id");
-  call.service.ListSessions(QueryText(call, "instance").value_or(""), after, DocumentReply(call));
+  call.cluster->service.ListSessions(QueryText(call, "instance").value_or(""), after,
+                                     DocumentReply(call));
 }
 
 void KillSession(Exchange& call) {
@@ -190,16 +193,17 @@ void KillSession(Exchange& call) {
     return SendError(call.reply, 400, "expected a numeric session id");
   request.query_only = call.body.value("query_only", false);
   request.instance = call.body.value("instance", "");
-  call.service.KillSession(request, DocumentReply(call));
+  call.cluster->service.KillSession(request, DocumentReply(call));
 }
 
 void ResetMasterPassword(Exchange& call) {
   const OrderedJson& password = call.body["password"];
   if (!password.is_string())
     return SendError(call.reply, 400, R"(expected {"password": "<string>"})");
-  if (!call.features.pending_password->must_wait())
-    return call.service.ResetMasterPassword(password.get<std::string>(), DocumentReply(call));
-  call.features.pending_password->Set(password, [reply = call.reply](const StatusOr<bool>& set) {
+  if (!call.cluster->pending_password.must_wait())
+    return call.cluster->service.ResetMasterPassword(password.get<std::string>(),
+                                                     DocumentReply(call));
+  call.cluster->pending_password.Set(password, [reply = call.reply](const StatusOr<bool>& set) {
     if (!set.ok()) return SendError(reply, set.status());
     SendOk(reply, {{"pending", !*set}});
   });
@@ -211,10 +215,10 @@ std::vector<RouteHandler> CredentialRoutes() {
   using enum ApiRole;
   using enum RouteNeed;
   return {
-      {{"POST", "/v1/tokens", kAdmin}, IssueToken},
-      {{"GET", "/v1/tokens", kAdmin}, ListTokens},
-      {{"DELETE", "/v1/tokens", kAdmin}, RevokeTokens},
-      {{"DELETE", "/v1/tokens/*", kAdmin}, RevokeTokens},
+      {{"POST", "/v1/tokens", kAdmin}, IssueToken, kDeployment},
+      {{"GET", "/v1/tokens", kAdmin}, ListTokens, kDeployment},
+      {{"DELETE", "/v1/tokens", kAdmin}, RevokeTokens, kDeployment},
+      {{"DELETE", "/v1/tokens/*", kAdmin}, RevokeTokens, kDeployment},
       {{"GET", "/v1/sessions", kOperator}, ListSessions},
       {{"POST", "/v1/sessions/*/kill", kOperator}, KillSession},
       {{"PUT", "/v1/master_password", kAdmin}, ResetMasterPassword, kProcesses},

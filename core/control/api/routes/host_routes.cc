@@ -15,11 +15,11 @@ constexpr uint64_t kDefaultJoinTokenValidityS = 3'600;
 
 /// Returns the service, or sends an error and returns null.
 HostService* HostServiceOf(const Exchange& call) {
-  if (call.features.hosts == nullptr)
-    SendError(call.reply, FailedPrecondition(
-                              "this cluster runs on one host or was created at run time, so it has "
-                              "no hosts to manage; see the guide \"Adding and removing hosts\""));
-  return call.features.hosts;
+  if (call.deployment.hosts == nullptr)
+    SendError(call.reply,
+              FailedPrecondition("this cluster runs on one host, so it has no hosts to manage; see "
+                                 "the guide \"Adding and removing hosts\""));
+  return call.deployment.hosts;
 }
 
 OrderedJson HostEntryJson(const HostEntry& host) {
@@ -39,7 +39,7 @@ OrderedJson HostEntryJson(const HostEntry& host) {
 
 void ListHosts(Exchange& call) {
   OrderedJson json{{"ok", true}, {"revision", 0}, {"hosts", OrderedJson::array()}};
-  if (const HostService* const hosts = call.features.hosts) {
+  if (const HostService* const hosts = call.deployment.hosts) {
     json["revision"] = hosts->latest_revision();
     for (const HostEntry& host : hosts->List()) json["hosts"].push_back(HostEntryJson(host));
   }
@@ -98,25 +98,21 @@ OrderedJson UpgradeJson(const UpgradeStatus& status) {
 }
 
 void ShowUpgrade(Exchange& call) {
-  ClusterUpgrade& upgrade = *call.features.upgrade;
+  ClusterUpgrade& upgrade = call.cluster->upgrade;
   const UpgradeStatus status = upgrade.Describe();
   OrderedJson json = UpgradeSummaryJson(status);
   json.update(UpgradeJson(status));
   json["other_clusters"] = OrderedJson::array();
-  // The tokens of a run-time cluster give no access to other clusters.
   for (const ClusterUpgrade* const other : upgrade.host().clusters()) {
-    if (other == &upgrade || call.features.lifecycle == nullptr) continue;
+    if (other == &upgrade) continue;
     json["other_clusters"].push_back(UpgradeSummaryJson(other->Describe()));
   }
   SendOk(call.reply, json);
 }
 
 void StartUpgrade(Exchange& call) {
-  ClusterUpgrade& upgrade = *call.features.upgrade;
+  ClusterUpgrade& upgrade = call.cluster->upgrade;
   const bool all = call.body.value("all", false);
-  if (all && call.features.lifecycle == nullptr)
-    return SendError(call.reply, 400,
-                     "only a cluster of the configuration file can upgrade all clusters");
   for (ClusterUpgrade* const cluster : upgrade.host().clusters()) {
     if (cluster != &upgrade && !all) continue;
     if (const Status started = cluster->Start(); !started.ok())
@@ -128,70 +124,70 @@ void StartUpgrade(Exchange& call) {
 // Storage. An unknown AZ is reported before any error in the body.
 
 void SendStorageCommand(Exchange& call) {
-  if (const auto az = call.service.FindAz(call.name); !az.ok())
+  if (const auto az = call.cluster->service.FindAz(call.name); !az.ok())
     return SendError(call.reply, az.status());
   const std::string command = call.body.value("cmd", "");
   if (command != "detach" || HasFlag(call, "force")) {
     // The command may refer to a disk that was mounted a moment ago, or to one that hangs.
-    return call.features.encryption->UnlockDisks([&service = call.service, az = call.name,
-                                                  body = Serialize(call.body),
-                                                  done = DocumentReply(call)](const Status&) {
+    return call.cluster->encryption.UnlockDisks([&service = call.cluster->service, az = call.name,
+                                                 body = Serialize(call.body),
+                                                 done = DocumentReply(call)](const Status&) {
       service.SendStorageCommand(az, body, done);
     });
   }
   const OrderedJson& copy = call.body["copy"];
   if (!copy.is_number_unsigned())
     return SendError(call.reply, 400, R"("copy" must be the numeric id of a copy)");
-  call.service.DetachCopy(call.name, copy.get<uint64_t>(), DocumentReply(call));
+  call.cluster->service.DetachCopy(call.name, copy.get<uint64_t>(), DocumentReply(call));
 }
 
 void DeclareLost(Exchange& call) {
-  if (const auto az = call.service.FindAz(call.name); !az.ok())
+  if (const auto az = call.cluster->service.FindAz(call.name); !az.ok())
     return SendError(call.reply, az.status());
   DeclareLostRequest request;
   request.az = call.name;
   request.copies = call.body.value("copies", std::vector<uint64_t>());
   request.confirm = call.body.value("confirm", false);
-  call.service.DeclareCopiesLost(request, DocumentReply(call));
+  call.cluster->service.DeclareCopiesLost(request, DocumentReply(call));
 }
 
 void ListDisks(Exchange& call) {
-  call.features.disks->List([reply = call.reply](const auto& disks) {
+  call.cluster->disks.List([reply = call.reply](const auto& disks) {
     SendOk(reply, {{"disks", disks}});
   });
 }
 
 void AddDisk(Exchange& call) {
-  call.features.disks->Add(call.body.value("az", ""), call.body.value("path", ""),
-                           OperationReply(call));
+  call.cluster->disks.Add(call.body.value("az", ""), call.body.value("path", ""),
+                          OperationReply(call));
 }
 
 void RemoveDisk(Exchange& call) {
-  OperationReply(call)(call.features.disks->Remove(
+  OperationReply(call)(call.cluster->disks.Remove(
       call.body.value("az", ""), call.body.value("path", ""), call.body.value("force", false)));
 }
 
-void ListStorageNodes(Exchange& call) { call.features.nodes->List(MemberReply(call, "nodes")); }
+void ListStorageNodes(Exchange& call) { call.cluster->nodes.List(MemberReply(call, "nodes")); }
 
 void AddStorageNode(Exchange& call) {
   for (const char* port : {"port", "read_port"}) {
     if (call.body.value(port, uint64_t{0}) > UINT16_MAX)
       return SendError(call.reply, InvalidArgument("{} must be at most {}", port, UINT16_MAX));
   }
-  call.features.nodes->Add(call.body.get<StorageNodeConfig>(), OperationReply(call));
+  call.cluster->nodes.Add(call.body.get<StorageNodeConfig>(), OperationReply(call));
 }
 
 void RemoveStorageNode(Exchange& call) {
   OperationReply(call)(
-      call.features.nodes->Remove(call.body.value("name", ""), call.body.value("lost", false)));
+      call.cluster->nodes.Remove(call.body.value("name", ""), call.body.value("lost", false)));
 }
 
 void GetEncryption(Exchange& call) {
-  SendOk(call.reply, {{"encryption", call.features.encryption->Describe()}});
+  SendOk(call.reply, {{"encryption", call.cluster->encryption.Describe()}});
 }
 
 void RotateMasterKey(Exchange& call) {
-  EncryptionService* const service = call.features.encryption;
+  EncryptionService* const service = &call.cluster->encryption;
   service->Rotate(RenderedReply(call, [service](const RotationResult& result) {
     OrderedJson json = JSON_MEMBERS(result, backup_rotated, needed_keys);
     json["encryption"] = service->Describe();
@@ -207,9 +203,9 @@ std::vector<RouteHandler> HostRoutes() {
   return {
       {{"POST", "/v1/storage/*", kOperator}, SendStorageCommand, kProcesses},
       {{"POST", "/v1/storage/*/declare-lost", kAdmin}, DeclareLost, kProcesses},
-      {{"GET", "/v1/hosts", kViewer}, ListHosts},
-      {{"POST", "/v1/hosts", kAdmin}, AddHost},
-      {{"DELETE", "/v1/hosts/*", kAdmin}, RemoveHost},
+      {{"GET", "/v1/hosts", kViewer}, ListHosts, kDeployment},
+      {{"POST", "/v1/hosts", kAdmin}, AddHost, kDeployment},
+      {{"DELETE", "/v1/hosts/*", kAdmin}, RemoveHost, kDeployment},
       {{"GET", "/v1/upgrade", kViewer}, ShowUpgrade},
       {{"POST", "/v1/upgrade", kAdmin}, StartUpgrade},
       {{"GET", "/v1/disks", kViewer}, ListDisks},

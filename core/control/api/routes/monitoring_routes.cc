@@ -42,28 +42,40 @@ StatusOr<std::optional<int64_t>> QuerySeconds(const Exchange& call, std::string_
 // Status and monitoring.
 
 void ShowStatus(Exchange& call) {
-  call.service.DescribeCluster([reply = call.reply](const ClusterDescription& cluster) {
+  call.cluster->service.DescribeCluster([reply = call.reply](const ClusterDescription& cluster) {
     reply(200, Serialize(StatusJson(cluster)));
   });
 }
 
 void ShowHealth(Exchange& call) {
-  call.service.CheckHealth([reply = call.reply](const Health& health) {
+  call.cluster->service.CheckHealth([reply = call.reply](const Health& health) {
     reply(health.degraded() ? 503 : 200, Serialize(health));
   });
 }
 
+/// The metrics of the deployment accompany those of its default cluster.
+std::string DeploymentMetrics(const Exchange& call) {
+  const DeploymentServices& services = call.deployment;
+  if (call.cluster_id != services.clusters.specs().default_id()) return "";
+  MetricsText credentials(call.cluster_id);
+  if (services.access_keys != nullptr)
+    AddMetrics(*services.access_keys, *services.secrets, &credentials);
+  return credentials.text() + (services.hosts != nullptr ? services.hosts->Metrics() : "") +
+         GlobalClusterMetrics(services.global.clusters()) +
+         RuntimeClusterMetrics(services.clusters);
+}
+
 void ShowMetrics(Exchange& call) {
-  const ApiFeatures& features = call.features;
-  MetricsText own(call.service.id());
-  AddMetrics(features.upgrade->Describe(), &own);
-  AddMetrics(features.publisher->Describe(), &own);
-  if (features.access_keys != nullptr) AddMetrics(*features.access_keys, *features.secrets, &own);
-  std::string rest = own.text();
-  if (features.hosts != nullptr) rest += features.hosts->Metrics();
-  if (features.global != nullptr) rest += GlobalClusterMetrics(features.global->clusters());
-  if (features.lifecycle != nullptr) rest += RuntimeClusterMetrics(*features.clusters);
-  call.service.CollectMetrics([reply = call.reply, rest](auto text) { reply(200, text + rest); });
+  const std::string shared = DeploymentMetrics(call);
+  if (call.cluster == nullptr)
+    return shared.empty()
+               ? SendError(call.reply, NotFound("cluster {} is not running", call.cluster_id))
+               : call.reply(200, shared);
+  MetricsText own(call.cluster_id);
+  AddMetrics(call.cluster->upgrade.Describe(), &own);
+  AddMetrics(call.cluster->publisher.Describe(), &own);
+  call.cluster->service.CollectMetrics(
+      [reply = call.reply, rest = own.text() + shared](auto text) { reply(200, text + rest); });
 }
 
 void ShowLoad(Exchange& call) {
@@ -82,7 +94,7 @@ void ShowLoad(Exchange& call) {
   request.to_s = QueryNumber(call, "to");
   request.max_series = QueryNumber(call, "limit");
   for (size_t i = 0; i < kLoadDimensions; ++i) request.filters[i] = QueryText(call, kBy[i]);
-  const auto load = call.service.GetLoad(request);
+  const auto load = call.cluster->service.GetLoad(request);
   if (!load.ok()) return SendError(call.reply, load.status());
   OrderedJson json = JSON_MEMBERS(*load, instance, step_s, series);
   json.update({{"by", by}, {"from", load->from_s}});
@@ -96,7 +108,7 @@ void ShowOsMetrics(Exchange& call) {
   if (!from_s.ok()) return SendError(call.reply, from_s.status());
   const auto to_s = QuerySeconds(call, "to");
   if (!to_s.ok()) return SendError(call.reply, to_s.status());
-  const OsMetricsReport report = call.service.GetOsMetrics({*from_s, *to_s});
+  const OsMetricsReport report = call.cluster->service.GetOsMetrics({*from_s, *to_s});
   call.reply(200, fmt::format(R"({{"ok":true,"interval_s":{},"metrics":{}}})", report.interval_s,
                               report.samples));
 }
@@ -113,7 +125,7 @@ void ShowEvents(Exchange& call) {
 
 void ShowLogs(Exchange& call) {
   OrderedJson logs = OrderedJson::array();
-  for (const LogFileInfo& log : call.service.ListLogs())
+  for (const LogFileInfo& log : call.cluster->service.ListLogs())
     logs.push_back(
         OrderedJson{{"name", log.name}, {"bytes", log.bytes}, {"written", log.written_s}});
   SendOk(call.reply, {{"logs", std::move(logs)}});
@@ -123,7 +135,7 @@ void ShowLog(Exchange& call) {
   ReadLogRequest request{.name = call.name, .max_bytes = QueryNumber(call, "bytes")};
   if (const auto from = QueryText(call, "from"))
     request.offset = std::strtoull(from->c_str(), nullptr, 10);
-  DocumentReply(call)(call.service.ReadLog(request));
+  DocumentReply(call)(call.cluster->service.ReadLog(request));
 }
 
 void ShowOpenApi(Exchange& call) { call.reply(200, std::string(OpenApiText())); }
@@ -132,14 +144,14 @@ void ShowEventHistory(Exchange& call) {
   int64_t from_us = 0;
   if (const auto text = QueryText(call, "from_us"); text && !absl::SimpleAtoi(*text, &from_us))
     return SendError(call.reply, 400, "expected from_us=<microseconds since 1970, UTC>");
-  const EventHistory& history = *call.features.events;
+  const EventHistory& history = call.deployment.events;
   const std::optional<std::string> cluster = QueryText(call, "cluster_id");
   SendOk(call.reply, {{"events", history.List(cluster, from_us)},
                       {"discarded", history.ListDiscarded(cluster, from_us)}});
 }
 
 void ShowPublishing(Exchange& call) {
-  const PublishingReport report = call.features.publisher->Describe();
+  const PublishingReport report = call.cluster->publisher.Describe();
   SendOk(call.reply, JSON_MEMBERS(report, leader, has_leader, pid, channels));
 }
 
@@ -151,7 +163,7 @@ void ListInstanceClasses(Exchange& call) {
 }
 
 void ShowCaCertificate(Exchange& call) {
-  MemberReply(call, "certificate")(call.service.ReadCaCertificate());
+  MemberReply(call, "certificate")(call.cluster->service.ReadCaCertificate());
 }
 
 // Usage and the history of metrics.
@@ -178,7 +190,7 @@ StatusOr<OrderedJson> UsageJson(const Exchange& call) {
   UsageRequest request{.cluster = QueryText(call, "cluster_id")};
   ASSIGN_OR_RETURN(request.from_s, QuerySeconds(call, "from"));
   ASSIGN_OR_RETURN(request.to_s, QuerySeconds(call, "to"));
-  ASSIGN_OR_RETURN(const UsageReport report, call.features.metering->GetUsage(request));
+  ASSIGN_OR_RETURN(const UsageReport report, call.deployment.metering.GetUsage(request));
   OrderedJson clusters = OrderedJson::array();
   for (const ClusterUsage& usage : report.clusters)
     clusters.push_back(ClusterUsageJson(usage, report.to_s - report.from_s));
@@ -209,7 +221,7 @@ StatusOr<OrderedJson> HistoryJson(const Exchange& call) {
   ASSIGN_OR_RETURN(request.from_s, QuerySeconds(call, "from"));
   ASSIGN_OR_RETURN(request.to_s, QuerySeconds(call, "to"));
   ASSIGN_OR_RETURN(request.step_s, QuerySeconds(call, "step_s"));
-  ASSIGN_OR_RETURN(const HistoryReport report, call.features.metering->GetHistory(request));
+  ASSIGN_OR_RETURN(const HistoryReport report, call.deployment.metering.GetHistory(request));
   OrderedJson series = OrderedJson::array();
   for (const auto& one : report.series) series.push_back(HistorySeriesJson(one));
   return OrderedJson{{"cluster", report.query.cluster},
@@ -220,7 +232,7 @@ StatusOr<OrderedJson> HistoryJson(const Exchange& call) {
 }
 
 StatusOr<OrderedJson> HistorySourcesJson(const Exchange& call) {
-  ASSIGN_OR_RETURN(const auto sources, call.features.metering->ListSources());
+  ASSIGN_OR_RETURN(const auto sources, call.deployment.metering.ListSources());
   OrderedJson list = OrderedJson::array();
   for (const auto& [source, summary] : sources) {
     OrderedJson names = OrderedJson::array();
@@ -250,14 +262,14 @@ std::vector<RouteHandler> MonitoringRoutes() {
   return {
       {{"GET", "/v1/status", kViewer}, ShowStatus},
       {{"GET", "/v1/health", kViewer}, ShowHealth},
-      {{"GET", kMetricsPath, kViewer}, ShowMetrics},
+      {{"GET", kMetricsPath, kViewer}, ShowMetrics, kDeployment},
       {{"GET", "/v1/load", kViewer}, ShowLoad},
       {{"GET", "/v1/os-metrics", kViewer}, ShowOsMetrics},
-      {{"GET", "/v1/events", kViewer}, ShowEvents},
-      {{"GET", kOpenApiPath, kViewer}, ShowOpenApi},
+      {{"GET", "/v1/events", kViewer}, ShowEvents, kDeployment},
+      {{"GET", kOpenApiPath, kViewer}, ShowOpenApi, kDeployment},
       {{"GET", "/v1/logs", kOperator}, ShowLogs},
       {{"GET", "/v1/logs/*", kOperator}, ShowLog},
-      {{"GET", "/v1/event_history", kViewer}, ShowEventHistory},
+      {{"GET", "/v1/event_history", kViewer}, ShowEventHistory, kDeployment},
       {{"GET", "/v1/publishing", kViewer}, ShowPublishing},
       {{"GET", "/v1/instance_classes", kViewer}, ListInstanceClasses},
       {{"GET", "/v1/ca_certificate", kViewer}, ShowCaCertificate},

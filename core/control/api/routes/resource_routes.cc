@@ -16,7 +16,7 @@ void WithGroupId(Exchange& call) {
   const std::string type = call.body.value("type", QueryText(call, "type").value_or("cluster"));
   if (type != "cluster" && type != "instance")
     return SendError(call.reply, 400, R"("type" must be "cluster" or "instance")");
-  Handle(call, *call.features.parameter_groups,
+  Handle(call, call.deployment.parameter_groups,
          {type == "cluster" ? ParameterGroupType::kCluster : ParameterGroupType::kInstance,
           call.name.empty() ? call.body.value("name", "") : call.name});
 }
@@ -101,7 +101,7 @@ void ListEngineParameters(Exchange& call, ParameterGroups& groups, const Paramet
 std::string AnnotationKind(const Exchange& call) { return "annotation/" + call.name; }
 
 void ListAnnotations(Exchange& call) {
-  ResourceStore& store = *call.features.resources;
+  ResourceStore& store = call.deployment.resources;
   store.Refresh([&store, kind = AnnotationKind(call), reply = call.reply](const Status& status) {
     if (!status.ok()) return SendError(reply, status);
     OrderedJson annotations = OrderedJson::object();
@@ -117,14 +117,14 @@ void PutAnnotation(Exchange& call) {
     return SendError(call.reply, 400, R"(expected {"name": "<name>", "value": {...}})");
   const auto write =
       call.body.value("if_absent", false) ? &ResourceStore::Create : &ResourceStore::Put;
-  (call.features.resources->*write)(AnnotationKind(call), name, Serialize(call.body["value"]),
-                                    StatusReply(call));
+  (call.deployment.resources.*write)(AnnotationKind(call), name, Serialize(call.body["value"]),
+                                     StatusReply(call));
 }
 
 void DeleteAnnotation(Exchange& call) {
   const auto name = QueryText(call, "name");
   if (!name) return SendError(call.reply, 400, "expected the query parameter \"name\"");
-  call.features.resources->Delete(AnnotationKind(call), *name, StatusReply(call));
+  call.deployment.resources.Delete(AnnotationKind(call), *name, StatusReply(call));
 }
 
 }  // namespace
@@ -139,9 +139,9 @@ std::vector<RouteHandler> ResourceRoutes() {
       {{"PUT", "/v1/parameter_groups/*", kAdmin}, WithGroupId<ModifyGroup>, kDeployment},
       {{"DELETE", "/v1/parameter_groups/*", kAdmin}, WithGroupId<DeleteGroup>, kDeployment},
       {{"GET", "/v1/engine_parameters", kViewer}, WithGroupId<ListEngineParameters>, kDeployment},
-      {{"GET", "/v1/annotations/*", kViewer}, ListAnnotations},
-      {{"PUT", "/v1/annotations/*", kOperator}, PutAnnotation},
-      {{"DELETE", "/v1/annotations/*", kOperator}, DeleteAnnotation},
+      {{"GET", "/v1/annotations/*", kViewer}, ListAnnotations, kDeployment},
+      {{"PUT", "/v1/annotations/*", kOperator}, PutAnnotation, kDeployment},
+      {{"DELETE", "/v1/annotations/*", kOperator}, DeleteAnnotation, kDeployment},
   };
 }
 

@@ -74,7 +74,7 @@ BackupService::BackupService(const Dependencies& dependencies)
     return std::make_unique<ExportTask>(loop, config_, jobs_, context);
   });
   operations_.Register(kVerifyBackupKind, [this, &loop = dependencies.loop](auto& context) {
-    return std::make_unique<VerifyTask>(loop, clock_, config_, jobs_, monitor_, context);
+    return std::make_unique<VerifyTask>(loop, clock_, config_, jobs_, *monitor_, context);
   });
 }
 
@@ -92,8 +92,9 @@ void BackupService::RegisterJob(const std::string& kind, const std::string& job)
 StatusOr<std::string> BackupService::ResolveLocation(const std::string& url) const {
   if (url.empty() && !config_.backup.enabled())
     return FailedPrecondition(
-        "cluster {} has no backup, because backup.enabled is false or backup.url is not set. Edit "
-        "the configuration file and run `sixfoldctl apply`. To read an existing backup, use --from",
+        "cluster {} has no backup, because backup.enabled is false or backup.url is not set. "
+        "Change that with `sixfoldctl config export` and `apply`. To read an existing backup, use "
+        "--from",
         config_.id);
   if (url.empty()) return config_.backup.url;
   std::string location = url.starts_with('/') ? "file://" + url : url;
@@ -219,8 +220,8 @@ void BackupService::Poll(uint64_t now_ms) {
   if (config_.backup.verify_interval_s == 0 || now_ms < next_schedule_check_ms_) return;
   next_schedule_check_ms_ = now_ms + kScheduleCheckMs;
   const int64_t now_us = clock_.WallMicros();
-  if (!monitor_.runs_here() || !operations_.Unfinished(kVerifyBackupKind).empty() ||
-      !IsVerificationDue(monitor_.Describe(), last_scheduled_us_, now_us))
+  if (!monitor_->runs_here() || !operations_.Unfinished(kVerifyBackupKind).empty() ||
+      !IsVerificationDue(monitor_->Describe(), last_scheduled_us_, now_us))
     return;
   last_scheduled_us_ = now_us;
   if (const auto started = VerifyBackup(); !started.ok())

@@ -43,7 +43,7 @@ class BackupService {
     const ClusterConfig& config;
     Operations& operations;
     BackupJobs& jobs;
-    BackupMonitor& monitor;
+    BackupMonitor* monitor;  // If null, the service only works on existing snapshots.
   };
 
   /// Registers the kinds of operations. The dependencies must outlive the service.
@@ -52,7 +52,7 @@ class BackupService {
   /// Sets a function that can refuse a new snapshot.
   void set_check_snapshot(std::function<Status()> check) { check_snapshot_ = std::move(check); }
 
-  BackupStatus DescribeBackup() const { return monitor_.Describe(); }
+  BackupStatus DescribeBackup() const { return monitor_->Describe(); }
   /// Lists the backups and snapshots of all clusters in a location. `done` receives the result of
   /// the `list` job (docs/internals/formats/backup-jobs.md), with the key `url` added.
   void ListBackups(const std::string& url, const ResultCallback<nlohmann::ordered_json>& done);
@@ -88,7 +88,7 @@ class BackupService {
   const ClusterConfig& config_;
   Operations& operations_;
   BackupJobs& jobs_;
-  BackupMonitor& monitor_;
+  BackupMonitor* const monitor_;
   std::function<Status()> check_snapshot_ = OkStatus;
   uint64_t next_schedule_check_ms_ = 0;
   int64_t last_scheduled_us_ = 0;  // Keeps a cancelled verification from starting again at once.

@@ -127,7 +127,7 @@ StatusOr<bool> ClusterKeys::PollUnlock(const ClusterConfig& cluster, const std::
           "cluster {} belongs to an encrypted cluster, so it needs the section `encryption`",
           cluster.id);
     // A deleted cluster with this ID may have left its key, which a clone must not inherit.
-    if (const auto stale = entries_.find(cluster.id); stale != entries_.end())
+    if (const auto stale = entries_.find(cluster.storage_id()); stale != entries_.end())
       stale->second.deleted = true;
   }
   Attempt& attempt = attempts_[volume];
@@ -203,9 +203,9 @@ void ClusterKeys::UnwrapLater(const std::string& id) {
 
 void ClusterKeys::Install(const Entry& entry) {
   if (entry.key.id.empty()) return;
-  encryption::DataKey& key = (entries_[entry.cluster.id] = entry).key;
+  encryption::DataKey& key = (entries_[entry.cluster.storage_id()] = entry).key;
   if (key.bytes.empty() && owner_key_ && owner_key_->id == key.id) key.bytes = owner_key_->bytes;
-  if (key.bytes.empty() && key.stored) UnwrapLater(entry.cluster.id);
+  if (key.bytes.empty() && key.stored) UnwrapLater(entry.cluster.storage_id());
 }
 
 std::function<Status()> ClusterKeys::DirectoryProtection(const ClusterConfig& cluster) {
@@ -218,7 +218,7 @@ std::function<Status()> ClusterKeys::DirectoryProtection(const ClusterConfig& cl
 }
 
 Status ClusterKeys::CheckUnlocked(const ClusterConfig& cluster) {
-  const auto found = entries_.find(cluster.id);
+  const auto found = entries_.find(cluster.storage_id());
   const bool has_key = found != entries_.end() && !found->second.deleted;
   if (has_key == cluster.encryption.enabled()) return OkStatus();
   return FailedPrecondition("cluster {}: the section `encryption` cannot be added or removed",
@@ -226,7 +226,7 @@ Status ClusterKeys::CheckUnlocked(const ClusterConfig& cluster) {
 }
 
 ClusterKeys::Entry* ClusterKeys::Find(const ClusterConfig& cluster) {
-  const auto found = entries_.find(cluster.id);
+  const auto found = entries_.find(cluster.storage_id());
   return found == entries_.end() || !cluster.encryption.enabled() ? nullptr : &found->second;
 }
 

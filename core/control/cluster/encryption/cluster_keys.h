@@ -84,9 +84,9 @@ class ClusterKeys {
 
   EventLoop& loop_;
   std::optional<encryption::DataKey> owner_key_;     // It has no stored form.
-  std::map<std::string, Entry> entries_;             // By cluster ID.
+  std::map<std::string, Entry> entries_;             // By storage ID.
   std::map<std::string, Attempt> attempts_;          // By volume.
-  std::map<std::string, EventLoop::Watch> retries_;  // By cluster ID.
+  std::map<std::string, EventLoop::Watch> retries_;  // By storage ID.
   bool lock_ = false;
   std::unique_ptr<WorkerThread> worker_;  // It is started on demand.
 };

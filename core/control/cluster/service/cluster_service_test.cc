@@ -53,7 +53,8 @@ class ClusterServiceTest : public testing::Test {
   ControlGroups groups_{directory_ / "no/groups"};
   std::unique_ptr<ControlState> state_ = ControlState::Open(config_.ControlDir()).value();
   EndpointSockets sockets_{loop_, config_, *state_};
-  std::unique_ptr<PeerHosts> peers_ = PeerHosts::Open(loop_, clock_, config_, {}).value();
+  std::unique_ptr<PeerHosts> peers_ =
+      std::make_unique<PeerHosts>(loop_, clock_, config_, nullptr, "");
   TopologyPublisher topology_{loop_, clock_, config_, *peers_};
   VolumeCreation volume_{config_, *state_, topology_};
   OpenCalls calls_;

@@ -18,8 +18,6 @@ using Json = nlohmann::json;
 
 namespace {
 
-constexpr uint64_t kRelayTimeoutMs = 660'000;  // The requesting host has a shorter timeout.
-
 ProcessReport ReportOf(const Supervised& child) {
   const ProcessIdentity identity = child.identity();
   return {identity.pid, identity.start_time, child.restarts()};
@@ -27,50 +25,28 @@ ProcessReport ReportOf(const Supervised& child) {
 
 }  // namespace
 
-void PeerRequestHandler::Handle(const std::string& to, const std::string& request,
-                                const Call::Done& answer) {
-  if (supervisor_.stopping()) return answer(Unavailable("sixfoldd is shutting down"));
-  if (to == kSixfolddRecipient) return HandleCommand(request, answer);
-  std::string socket;
-  if (const InstanceConfig* const instance = config_.FindInstance(to);
-      instance != nullptr && config_.IsLocal(*instance))
-    socket = config_.ControlSocket(to);
-  const auto node = to.starts_with(kStorageRecipientPrefix)
-                        ? config_.FindStorageNode(to.substr(kStorageRecipientPrefix.size()))
-                        : std::nullopt;
-  if (node && config_.IsLocal(*node)) socket = config_.StorageControlSocket(node->name);
-  if (socket.empty()) return answer(NotFound("there is no {} on {}", to, config_.this_host));
-  calls_.Keep(Call::OnSocket(loop_, socket, request, kRelayTimeoutMs, answer));
-}
-
-void PeerRequestHandler::HandleCommand(const std::string& request, const Call::Done& answer) {
-  const Json json = TryParseJsonText(request);
-  if (!json.is_object()) return answer(InvalidArgument("expected a JSON object"));
-  try {
-    const std::string command = json.value("cmd", "");
-    if (command == "report") {
-      // Refresh the instances first. The requester assumes that the report is newer than its
-      // request, and an older state might not show a newly promoted writer.
-      const uint64_t now_ms = clock_.MonotonicMillis();
-      for (LocalInstance* const instance : supervisor_.instances().local()) instance->Poll(now_ms);
-      return answer(EncodeHostReport(MakeReport()));
-    }
-    if (command == "failover")
-      return Failover(json.value("to", ""), json.value("drain_timeout_ms", uint64_t{0}), answer);
-    if (command == "reboot")
-      return Reboot(json.at("instance").get<std::string>(), json.value("turn", ""),
-                    json.value("drain_timeout_ms", uint64_t{0}), answer);
-    if (command == "keep_writer")
-      return ReplyOnSuccess(
-          answer, "{}")(failover_.election().KeepWriter(json.at("instance").get<std::string>()));
-    if (const auto added = commands_.find(command); added != commands_.end())
-      return added->second(json, answer);
-    if (command != "look") return answer(InvalidArgument("unknown command \"{}\"", command));
+void PeerRequestHandler::AddCommandsTo(PeerHosts& peers) {
+  peers.AddCommand("report", [this](const Json&, const Call::Done& answer) {
+    // Refresh the instances first. The requester assumes that the report is newer than its
+    // request, and an older state might not show a newly promoted writer.
+    const uint64_t now_ms = clock_.MonotonicMillis();
+    for (LocalInstance* const instance : supervisor_.instances().local()) instance->Poll(now_ms);
+    answer(EncodeHostReport(MakeReport()));
+  });
+  peers.AddCommand("failover", [this](const Json& json, const Call::Done& answer) {
+    Failover(json.value("to", ""), json.value("drain_timeout_ms", uint64_t{0}), answer);
+  });
+  peers.AddCommand("reboot", [this](const Json& json, const Call::Done& answer) {
+    Reboot(json.at("instance"), json.value("turn", ""), json.value("drain_timeout_ms", uint64_t{0}),
+           answer);
+  });
+  peers.AddCommand("keep_writer", [this](const Json& json, const Call::Done& answer) {
+    ReplyOnSuccess(answer, "{}")(failover_.election().KeepWriter(json.at("instance")));
+  });
+  peers.AddCommand("look", [this](const Json&, const Call::Done& answer) {
     topology_.etcd()->ReadSoon();
     answer("{}");
-  } catch (const Json::exception& error) {
-    answer(InvalidArgument("{}", error.what()));
-  }
+  });
 }
 
 HostReport PeerRequestHandler::MakeReport() const {
@@ -95,7 +71,6 @@ HostReport PeerRequestHandler::MakeReport() const {
   report.backup = backup_.EncodeReport();
   report.upgrade = upgrade_.Report();
   report.resources = MeasureHostResources();
-  if (complete_report_) complete_report_(&report);
   return report;
 }
 

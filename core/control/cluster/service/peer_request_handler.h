@@ -1,6 +1,5 @@
 // PeerRequestHandler answers the requests of the other hosts' sixfoldds
-// (docs/internals/formats/host-links.md). It relays a request for an instance or a storage daemon
-// to that process's control socket, and executes the others itself. All methods run on the event
+// (docs/internals/formats/host-links.md). All methods run on the event
 // loop's thread.
 #pragma once
 
@@ -14,6 +13,7 @@
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/host/peers/host_report.h"
+#include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/supervisor/call.h"
 
 namespace sixfold::control {
@@ -28,12 +28,11 @@ class TopologyPublisher;
 class PeerRequestHandler {
  public:
   /// The arguments must outlive the object.
-  PeerRequestHandler(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                     Supervisor& supervisor, TopologyPublisher& topology,
-                     FailoverCoordinator& failover, Maintenance& maintenance,
-                     const BackupMonitor& backup, const ClusterUpgrade& upgrade)
-      : loop_(loop),
-        clock_(clock),
+  PeerRequestHandler(const Clock& clock, const ClusterConfig& config, Supervisor& supervisor,
+                     TopologyPublisher& topology, FailoverCoordinator& failover,
+                     Maintenance& maintenance, const BackupMonitor& backup,
+                     const ClusterUpgrade& upgrade)
+      : clock_(clock),
         config_(config),
         supervisor_(supervisor),
         topology_(topology),
@@ -42,28 +41,14 @@ class PeerRequestHandler {
         backup_(backup),
         upgrade_(upgrade) {}
 
-  /// Handles one request for the recipient `to`. `answer` receives NotFound if the recipient is not
-  /// on this host, and Unavailable if the cluster is stopping.
-  void Handle(const std::string& to, const std::string& request, const Call::Done& answer);
-
-  /// Executes a command that a feature has added. It may throw for a member of the wrong type.
-  using Command = std::function<void(const nlohmann::json& request, const Call::Done& answer)>;
-  void AddCommand(const std::string& name, Command command) {
-    commands_[name] = std::move(command);
-  }
-  /// Sets a function that completes each report of this host.
-  void set_complete_report(std::function<void(HostReport*)> complete) {
-    complete_report_ = std::move(complete);
-  }
+  void AddCommandsTo(PeerHosts& peers);
 
  private:
-  void HandleCommand(const std::string& request, const Call::Done& answer);
   HostReport MakeReport() const;
   void Failover(const std::string& target, uint64_t drain_timeout_ms, const Call::Done& answer);
   void Reboot(const std::string& id, const std::string& turn, uint64_t drain_timeout_ms,
               const Call::Done& answer);
 
-  EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
   Supervisor& supervisor_;
@@ -72,9 +57,6 @@ class PeerRequestHandler {
   Maintenance& maintenance_;
   const BackupMonitor& backup_;
   const ClusterUpgrade& upgrade_;
-  OpenCalls calls_;
-  std::map<std::string, Command> commands_;
-  std::function<void(HostReport*)> complete_report_;
 };
 
 }  // namespace sixfold::control

@@ -1,16 +1,17 @@
-// Credentials combines the parts that one cluster needs for IAM authentication and the Data API.
-// Every cluster publishes its own settings. The first cluster of the configuration file also keeps
-// the access keys and the secrets of all clusters.
-//
-// All methods run on the event loop's thread.
+// Credentials keeps the access keys and the secrets of all clusters. They belong to the first
+// deployment of the configuration file. All methods run on the event loop's thread.
 #pragma once
 
-#include <optional>
 #include <string>
+#include <vector>
 
+#include "core/base/clock.h"
+#include "core/base/runtime/event_loop.h"
+#include "core/cluster/config/cluster_config.h"
+#include "core/cluster/config/rds_api_config.h"
 #include "core/control/fleet/credentials/access_keys.h"
-#include "core/control/fleet/credentials/cluster_access.h"
 #include "core/control/fleet/credentials/secrets.h"
+#include "core/control/store/resources/resource_store.h"
 
 namespace sixfold::control {
 
@@ -18,30 +19,24 @@ struct ChangeSummary;
 
 class Credentials {
  public:
-  struct Dependencies {
-    EventLoop& loop;
-    const Clock& clock;
-    const ClusterConfig& config;
-    const EndpointSockets& sockets;
-    ResourceStore& resources;
-  };
-
-  /// Publishes the applied configuration. The dependencies must outlive the object. `keys_file` is
-  /// topology::AccessKeysFile() of the first cluster.
-  Credentials(const Dependencies& dependencies, const std::string& keys_file);
+  /// The references must outlive the object. `keys_file` is where the keys are published.
+  Credentials(EventLoop& loop, const Clock& clock, ResourceStore& resources,
+              const std::string& keys_file, const Config& file);
 
   /// Follows a change of the applied configuration, and describes the result in `summary`.
   void Apply(const Config& file, ChangeSummary* summary);
 
-  /// These two return null except in the first cluster.
-  AccessKeys* access_keys() { return keys_ ? &*keys_ : nullptr; }
-  Secrets* secrets() { return secrets_ ? &*secrets_ : nullptr; }
+  AccessKeys& access_keys() { return keys_; }
+  Secrets& secrets() { return secrets_; }
 
  private:
-  ClusterAccessPublisher access_;
-  std::optional<AccessKeys> keys_;
-  std::optional<Secrets> secrets_;
+  AccessKeys keys_;
+  Secrets secrets_;
   std::vector<AccessKey> file_keys_;
 };
+
+/// Warns someone who removes a key and applies the file to another deployment that it is still
+/// valid.
+void WarnOfUnappliedKeys(const Config& file, ChangeSummary* summary);
 
 }  // namespace sixfold::control

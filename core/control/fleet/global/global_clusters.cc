@@ -66,19 +66,14 @@ void GlobalClusters::Schedule(uint64_t delay_us) {
 }
 
 StatusOr<std::string> GlobalClusters::VolumeOf(const std::string& cluster) const {
-  if (cluster == clusters_.owner().id) {
-    const StorageStatus* const status =
-        clusters_.FindRunning(cluster)->storage().monitor().Newest();
-    if (owner_volume_.empty() && status != nullptr) owner_volume_ = status->volume_id;
-    if (owner_volume_.empty()) return Unavailable("the storage of cluster {} is starting", cluster);
-    return owner_volume_;
-  }
   if (!clusters_.catalog().known()) return Unavailable("the clusters have not been read yet");
   const auto found = clusters_.catalog().records().find(cluster);
   if (found == clusters_.catalog().records().end() ||
       found->second.state == ClusterState::kDeleting)
     return NotFound("cluster {} does not exist; see `sixfoldctl cluster list`", cluster);
-  return found->second.volume;
+  std::string volume = clusters_.VolumeOf(found->second);
+  if (volume.empty()) return Unavailable("the storage of cluster {} is starting", cluster);
+  return volume;
 }
 
 void GlobalClusters::Poll() {

@@ -58,8 +58,7 @@ class GlobalClusters {
   PeerRegions peers_;
   RouteBuilder routes_;
   std::map<std::string, LocalMember> members_;  // By key.
-  mutable std::string owner_volume_;
-  bool records_are_current_ = false;  // True once the peers have been asked for theirs.
+  bool records_are_current_ = false;            // True once the peers have been asked for theirs.
   bool status_files_due_ = false;
   uint64_t next_status_files_ms_ = 0;
   uint64_t busy_until_ms_ = 0;

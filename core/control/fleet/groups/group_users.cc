@@ -19,7 +19,6 @@ void AddGroupUsers(const ClusterConfig& cluster, GroupUsers& users) {
 
 GroupUsers FindGroupUsers(const RuntimeClusters& clusters) {
   GroupUsers users;
-  AddGroupUsers(clusters.owner(), users);
   if (!clusters.catalog().known())
     users.problem = Unavailable("the records of the run-time clusters have not been read yet");
   for (const auto& [id, record] : clusters.catalog().records()) {
@@ -41,7 +40,6 @@ void DeliverParametersToAll(const RuntimeClusters& clusters, std::function<void(
       cluster->DeliverParameters(
           [held = std::make_shared<std::shared_ptr<void>>(pending)] { held->reset(); });
   };
-  deliver(clusters.owner().id);
   for (const auto& [id, record] : clusters.catalog().records()) deliver(id);
 }
 

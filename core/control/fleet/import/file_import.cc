@@ -62,19 +62,22 @@ bool FileImport::MustApplyEdits(const EncryptionConfig& master_key) const {
 }
 
 std::optional<MountSpec> FileImport::Recover() const {
-  if (!absl::IsNotFound(specs_.Read(id_).status())) return NewerOnMounts(file_.first());
+  if (!absl::IsNotFound(specs_.Read(specs_.first_id()).status()))
+    return NewerOnMounts(specs_.first_id(), file_.first());
   if (auto legacy = LegacyRevision(state_, id_)) return MountSpec{.stored = *std::move(legacy)};
   return FindSpecOnMounts(file_.first(), /*volume=*/"", /*count=*/1);
 }
 
-std::optional<MountSpec> FileImport::NewerOnMounts(const ClusterConfig& cluster) const {
-  const auto stored = specs_.Read(cluster.id);
+std::optional<MountSpec> FileImport::NewerOnMounts(const std::string& id,
+                                                   const ClusterConfig& cluster) const {
+  const auto stored = specs_.Read(id);
   if (cluster.is_multi_host() || !stored.ok() ||
       AnyProcessAlive(state_.Processes().value_or(RecordedProcesses())))
     return std::nullopt;
   // A single disk may come from an earlier cluster with this ID.
   auto found = FindSpecOnMounts(cluster, stored->volume, LocalLogMounts(cluster).size() / 2 + 1);
-  if (!found || found->generation <= specs_.store().Find(kSpecPrefix + cluster.id)->generation)
+  if (!found ||
+      found->generation <= specs_.store().Find(kSpecPrefix + cluster.storage_id())->generation)
     return std::nullopt;
   log::Warning("cluster {}: the store was rolled back; using the newer configuration on the mounts",
                cluster.id);
@@ -87,7 +90,7 @@ std::optional<MountSpec> FileImport::NewerOnMounts(const ClusterConfig& cluster)
 }
 
 Status FileImport::MergeEdits(const ClusterSpec& base, StoredSpec& stored) const {
-  const auto before = file_.Define(id_, stored);
+  const auto before = Define(stored);
   MergedSpec merged = MergeSpecs(base, file_.spec(), WithoutScaledReaders(stored.spec));
   // A copy of a cluster must not keep a mount of the original that a command has added.
   for (SpecDifference& difference : CompareWithFile(merged.spec, file_.spec()))
@@ -112,10 +115,11 @@ Status FileImport::MergeEdits(const ClusterSpec& base, StoredSpec& stored) const
 
 StatusOr<DefinedCluster> FileImport::Choose() const {
   RETURN_IF_ERROR(CheckReservedNames(file_.spec()));
-  StatusOr<StoredSpec> stored = specs_.Read(id_);
+  StatusOr<StoredSpec> stored = specs_.Read(specs_.first_id());
   if (absl::IsNotFound(stored.status())) {
     stored = recovered_ ? recovered_->stored
                         : StoredSpec{.spec = file_.spec(), .applied_file = file_.spec()};
+    if (!recovered_) stored->SetIds(id_, file_.first().storage_id());
     if (recovered_) RETURN_IF_ERROR(MergeEdits(recovered_->stored.applied_file, *stored));
   } else {
     RETURN_IF_ERROR(stored.status());
@@ -126,10 +130,12 @@ StatusOr<DefinedCluster> FileImport::Choose() const {
   // A host that has been added again starts from its file, until it has read the store.
   const bool rejoins = file_.first().is_multi_host() &&
                        MemberOf(stored->spec["hosts"], file_.first().this_host).is_null();
-  if (rejoins && !specs_.store().Matches(kSpecPrefix + id_)) stored->spec = file_.spec();
-  ASSIGN_OR_RETURN(DefinedCluster cluster, file_.Define(id_, *std::move(stored)));
+  if (rejoins && !specs_.store().Matches(kSpecPrefix + file_.first().storage_id()))
+    stored->spec = file_.spec();
+  ASSIGN_OR_RETURN(DefinedCluster cluster, Define(*stored));
   if (applies_edits_ && !rejoins &&
-      specs_.Read(id_).value_or(cluster.stored).spec["hosts"] != cluster.stored.spec["hosts"]) {
+      specs_.Read(specs_.first_id()).value_or(cluster.stored).spec["hosts"] !=
+          cluster.stored.spec["hosts"]) {
     const StoreEntries none;
     StoreTransaction trial(none);
     RETURN_IF_ERROR(ShareHosts(specs_, cluster.config, SystemClock(), trial));
@@ -141,11 +147,11 @@ Status FileImport::AddTo(StoreTransaction& transaction, const Clock& clock) {
   if (ReadHostRecords(specs_.store())[file_.first().this_host].departed) return OkStatus();
   for (const std::string& id : specs_.Ids()) {
     const auto cluster = specs_.Find(id);
-    if (id == id_ || !cluster.ok()) continue;
-    if (const auto newer = NewerOnMounts((*cluster)->config))
-      PutSpec(transaction, id, newer->stored, newer->generation);
+    if (id == specs_.first_id() || !cluster.ok()) continue;
+    if (const auto newer = NewerOnMounts(id, (*cluster)->config))
+      PutSpec(transaction, (*cluster)->config.storage_id(), newer->stored, newer->generation);
   }
-  const auto before = specs_.Read(id_);
+  const auto before = specs_.Read(specs_.first_id());
   const auto chosen = Choose();
   if (!chosen.ok() && before.ok()) {  // Other hosts have changed the spec while this one was down.
     log::Error("{} is not applied: {}", file_.path(), MessageOf(chosen.status()));
@@ -153,14 +159,14 @@ Status FileImport::AddTo(StoreTransaction& transaction, const Clock& clock) {
     return OkStatus();
   }
   RETURN_IF_ERROR(chosen.status());
-  PutSpec(transaction, id_, chosen->stored, recovered_ ? recovered_->generation : 0);
+  PutSpec(transaction, chosen->config.id, chosen->stored, recovered_ ? recovered_->generation : 0);
   if (!before.ok() || before->spec["hosts"] == chosen->stored.spec["hosts"]) return OkStatus();
   return ShareHosts(specs_, chosen->config, clock, transaction);
 }
 
 void FileImport::Finish() {
-  const auto differences =
-      CompareSpecs(specs_.Read(id_).value_or(StoredSpec()).applied_file, file_.spec());
+  const auto differences = CompareSpecs(
+      specs_.Read(specs_.first_id()).value_or(StoredSpec()).applied_file, file_.spec());
   if (!differences.empty())
     log::Warning(
         "{} differs from the file that was last applied to cluster {} in: {}. This has no effect "

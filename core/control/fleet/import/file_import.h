@@ -50,12 +50,15 @@ class FileImport {
   void RecordStarted();
 
  private:
+  StatusOr<DefinedCluster> Define(const StoredSpec& stored) const {
+    return file_.Define(stored.id.empty() ? file_.first().storage_id() : stored.id, stored);
+  }
   bool MustApplyEdits(const EncryptionConfig& master_key) const;
   /// Returns the spec of the first cluster if the store has lost it or has an older one.
   std::optional<MountSpec> Recover() const;
   /// Returns the spec on a cluster's mounts if it shows that the store of a single host has been
   /// rolled back.
-  std::optional<MountSpec> NewerOnMounts(const ClusterConfig& cluster) const;
+  std::optional<MountSpec> NewerOnMounts(const std::string& id, const ClusterConfig& cluster) const;
   Status MergeEdits(const ClusterSpec& base, StoredSpec& stored) const;
 
   SpecCatalog& specs_;

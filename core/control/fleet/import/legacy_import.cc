@@ -10,6 +10,7 @@
 #include "core/control/fleet/lifecycle/cluster_directories.h"
 #include "core/control/fleet/lifecycle/cluster_record.h"
 #include "core/control/host/peers/etcd_client.h"
+#include "core/control/store/operations/operation_record.h"
 #include "core/control/store/resources/resource_store.h"
 #include "core/control/store/spec/host_record.h"
 #include "core/control/store/spec/spec_merge.h"
@@ -163,6 +164,19 @@ void LegacyImport::Finish() {
   RunEtcdTransaction(
       *etcd_, {.deletes = {EtcdKey("clusters"), EtcdKey("resources"), EtcdKey("configuration")}},
       [report](const auto& result) { report(result.status()); });
+}
+
+Status MoveDeploymentOperations(ControlState& from, ControlState& to) {
+  ASSIGN_OR_RETURN(const auto operations, from.List("operation/"));
+  for (const auto& [id, text] : operations) {
+    const std::string kind = ParseOperation(text).value_or(OperationRecord()).kind;
+    if (!kind.ends_with("_cluster") && !kind.starts_with("restore") && kind != "clone" &&
+        !kind.starts_with("global"))
+      continue;
+    RETURN_IF_ERROR(to.Put("operation/" + id, text));
+    RETURN_IF_ERROR(from.Delete("operation/" + id));
+  }
+  return OkStatus();
 }
 
 }  // namespace sixfold::control

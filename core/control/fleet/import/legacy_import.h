@@ -57,4 +57,7 @@ class LegacyImport {
   EventLoop::Watch retry_;
 };
 
+/// Moves the records of the deployment's operations out of the first cluster's control state.
+Status MoveDeploymentOperations(ControlState& from, ControlState& to);
+
 }  // namespace sixfold::control

@@ -34,8 +34,8 @@ class CloneStep final : public VolumeStep {
   CloneStep(RuntimeClusters& clusters, const VolumeStepArguments& arguments, const Uuid& volume)
       : clusters_(clusters),
         arguments_(arguments),
-        coordinator_(clusters.loop(), clusters.clock(), {arguments.record.id, volume}, Azs(),
-                     std::bind_front(&CloneStep::Send, this),
+        coordinator_(clusters.loop(), clusters.clock(), {arguments.record.storage_id, volume},
+                     Azs(), std::bind_front(&CloneStep::Send, this),
                      std::bind_front(&CloneStep::Finish, this)) {}
 
  private:
@@ -84,7 +84,7 @@ class CloneStep final : public VolumeStep {
 };
 
 Status CheckCanClone(const RuntimeClusters& clusters, const NewClusterRequest& request) {
-  const std::string& id = request.source.empty() ? clusters.owner().id : request.source;
+  const std::string& id = request.source.empty() ? clusters.specs().default_id() : request.source;
   ManagedCluster* const source = clusters.FindRunning(id);
   if (source == nullptr) return SourceIsNotRunning(id);
   RETURN_IF_ERROR(
@@ -95,11 +95,9 @@ Status CheckCanClone(const RuntimeClusters& clusters, const NewClusterRequest& r
 
 /// Returns the clone group that a clone joins. Its source must be running.
 std::string CloneGroupOf(const RuntimeClusters& clusters, const NewClusterRequest& request) {
-  const ClusterRecords& records = clusters.catalog().records();
-  const auto source = records.find(request.source);
-  if (source == records.end())
-    return clusters.FindRunning(clusters.owner().id)->view().Describe().volume.id;
-  return source->second.clone_group.empty() ? source->second.volume : source->second.clone_group;
+  const ClusterRecord& source = clusters.catalog().records().at(
+      request.source.empty() ? clusters.specs().default_id() : request.source);
+  return source.clone_group.empty() ? clusters.VolumeOf(source) : source.clone_group;
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "core/base/json_struct.h"
 #include "core/base/log.h"
 #include "core/control/store/spec/host_record.h"
+#include "core/control/store/spec/spec_catalog.h"
 #include "core/control/store/spec/stored_spec.h"
 
 namespace sixfold::control {
@@ -14,12 +15,27 @@ constexpr char kHostProgressPrefix[] = "lifecycle/hosts/";
 }  // namespace
 
 ClusterCatalog::ClusterCatalog(StoreReplica& store, std::function<void()> on_change)
-    : store_(store) {
+    : store_(store), ids_(ReadClusterIds(store)) {
   Load();
+  store_.Watch(kSpecPrefix, [this] {
+    ids_ = ReadClusterIds(store_);
+    Load();
+  });
   store_.Watch("lifecycle/", [this, on_change = std::move(on_change)] {
     Load();
     on_change();
   });
+}
+
+void ClusterCatalog::AddFirstCluster(const ClusterConfig& first) {
+  first_ = ClusterRecord{.id = first.id,
+                         .storage_id = first.storage_id(),
+                         .origin = kFileOrigin,
+                         .deletion_protection = true,
+                         .state = ClusterState::kAvailable,
+                         .has_run = true,
+                         .prepared_hosts = {first.this_host}};
+  Load();
 }
 
 void ClusterCatalog::Load() {
@@ -28,16 +44,26 @@ void ClusterCatalog::Load() {
       progress_[host] = *std::move(progress);
   for (const auto& [name, host] : ReadHostRecords(store_))
     if (host.departed) progress_.erase(name);
-  const auto stored = store_.List(kClusterRecordPrefix);
-  std::erase_if(records_, [&stored](const auto& entry) { return !stored.contains(entry.first); });
-  for (const auto& [id, text] : stored) {
-    auto record = ParseClusterRecord(id, text);
-    if (record.ok()) {
-      AddProgress(records_[id] = *std::move(record));
-    } else {
-      log::Error("{}; the cluster is left as it is", MessageOf(record.status()));
-    }
+  auto stored = store_.List(kClusterRecordPrefix);
+  if (first_) {
+    stored.try_emplace(first_->storage_id, EncodeClusterRecord(*first_));
+    ids_.try_emplace(first_->storage_id, first_->id);
   }
+  std::set<std::string> present;
+  for (const auto& [storage_id, text] : stored) {
+    const std::string& id = ids_.try_emplace(storage_id, storage_id).first->second;
+    if (id == kDefaultsId) continue;
+    present.insert(id);
+    auto record = ParseClusterRecord(storage_id, text);
+    if (!record.ok()) {
+      log::Error("{}; the cluster is left as it is", MessageOf(record.status()));
+      continue;
+    }
+    record->id = id;
+    if (first_ && record->origin == kFileOrigin) record->prepared_hosts = first_->prepared_hosts;
+    AddProgress(records_[id] = *std::move(record));
+  }
+  std::erase_if(records_, [&](const auto& entry) { return !present.contains(entry.first); });
 }
 
 void ClusterCatalog::AddProgress(ClusterRecord& record) const {
@@ -83,15 +109,18 @@ StoreReplica::Change ClusterCatalog::ChangeProgress(
 StoreReplica::Change ClusterCatalog::Erase(const std::string& id, const std::string& volume) const {
   return [=, this](StoreTransaction& transaction) {
     if (Find(id, volume) == nullptr) return OkStatus();
-    transaction.Delete(kClusterRecordPrefix + id);
-    transaction.Delete(kSpecPrefix + id);
-    transaction.ReleaseCluster(id);
+    const std::string& storage_id = records_.at(id).storage_id;
+    transaction.Delete(kClusterRecordPrefix + storage_id);
+    if (records_.at(id).origin == kFileOrigin)
+      return RenameSpec(store_, storage_id, kDefaultsId, transaction);
+    transaction.Delete(kSpecPrefix + storage_id);
+    transaction.ReleaseCluster(storage_id);
     return OkStatus();
   };
 }
 
 void ClusterCatalog::PutRecord(StoreTransaction& transaction, const ClusterRecord& record) {
-  transaction.Put(kClusterRecordPrefix + record.id, EncodeClusterRecord(record));
+  transaction.Put(kClusterRecordPrefix + record.storage_id, EncodeClusterRecord(record));
 }
 
 void ClusterCatalog::PutProgress(StoreTransaction& transaction, const std::string& host,

@@ -1,8 +1,8 @@
-// ClusterCatalog presents the records of the run-time clusters, which the store holds in these
+// ClusterCatalog presents the records of the clusters, which the store holds in these
 // keys:
 //
-//   lifecycle/clusters/<id>    a ClusterRecord
-//   lifecycle/hosts/<name>     the HostProgress of that host, by volume
+//   lifecycle/clusters/<storage ID>  a ClusterRecord
+//   lifecycle/hosts/<name>           the HostProgress of that host, by volume
 //
 // All methods run on the event loop's thread.
 #pragma once
@@ -27,6 +27,9 @@ class ClusterCatalog {
 
   /// `store` must outlive the object. `on_change` runs whenever records() has changed.
   ClusterCatalog(StoreReplica& store, std::function<void()> on_change);
+
+  /// Makes the deployment's first cluster `available` for as long as it has no stored record.
+  void AddFirstCluster(const ClusterConfig& first);
 
   /// Returns true once the store has been read. Until then, records() is from this host's copy.
   bool known() const { return store_.known(); }
@@ -53,6 +56,8 @@ class ClusterCatalog {
 
   StoreReplica& store_;
   ClusterRecords records_;
+  std::map<std::string, std::string> ids_;  // By storage ID.
+  std::optional<ClusterRecord> first_;
   std::map<std::string, ProgressByVolume> progress_;  // By host.
 };
 

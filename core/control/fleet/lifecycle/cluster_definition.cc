@@ -31,6 +31,9 @@ ClusterSpec InheritedKeys(const DefinedCluster& source, const ClusterOverrides& 
              "maintenance_window", "serverless", "iam_authentication", "data_api",
              "local_write_forwarding", "engine_mode", "upgrade", "cloudwatch",
              "event_subscriptions"});
+  // Deleting the new cluster must not delete the secret with its source's master password.
+  if (!spec["annotations"].is_null())
+    spec.Patch({{"annotations", {{"MasterUserSecretArn", nullptr}}}});
   spec.Set("backup", InheritedBackup(source.config.backup));
   // The new cluster is not under the operator's configuration management.
   spec.Patch({{"settings", {{"api_writes_config", nullptr}}}});
@@ -50,10 +53,11 @@ void RestrainCopiedData(const ClusterPatch& patch, ClusterSpec& spec) {
 }
 
 /// Returns the keys that the entries of AZs and of additional storage nodes have in common.
-SpecValue InheritedNode(const SpecValue& node, const ClusterRecord& record) {
+SpecValue InheritedNode(const SpecValue& node, const ClusterConfig& source,
+                        const ClusterRecord& record) {
   SpecValue entry{{"name", node["name"]}, {"host", MemberOf(node, "host")}};
   for (const SpecValue& mount : node["mounts"])
-    entry["mounts"].push_back(InheritedMount(mount, record.source, record.id));
+    entry["mounts"].push_back(InheritedMount(mount, source.storage_id(), record.storage_id));
   return entry;
 }
 
@@ -68,10 +72,11 @@ Status InheritStorage(ClusterSpec& spec, const ClusterRecord& record,
   SpecValue azs;
   std::map<std::string, size_t> ports_on_host;
   for (const SpecValue& az : source.stored.spec["azs"]) {
-    azs.push_back(InheritedNode(az, record));
+    azs.push_back(InheritedNode(az, source.config, record));
     for (const SpecValue& node : MemberOf(az, "nodes")) {
       if (!record.node_shares.contains(NameOfEntry(node))) continue;
-      SpecValue& entry = azs.back()["nodes"].emplace_back(InheritedNode(node, record));
+      SpecValue& entry =
+          azs.back()["nodes"].emplace_back(InheritedNode(node, source.config, record));
       if (!source.config.is_multi_host()) continue;
       const size_t taken = ports_on_host[node["host"]] += 2;
       if (kEndpointPortOffset + spec["endpoints"].size() + taken > kPortsPerCluster)

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <csignal>
 #include <cstring>
 #include <filesystem>
@@ -15,6 +16,7 @@
 #include "core/base/disk/shared_memory_directories.h"
 #include "core/cluster/config/data_key_files.h"
 #include "core/cluster/config/runtime_mounts.h"
+#include "core/cluster/topology/data_dir_identity.h"
 #include "core/cluster/topology/instance_status.h"
 #include "core/control/store/spec/mount_specs.h"
 #include "core/control/store/state/control_state.h"
@@ -30,7 +32,7 @@ std::vector<std::filesystem::path> DirectoriesOfCommonNodes(const ClusterConfig&
   for (const StorageNodeConfig& node : cluster.StorageNodes()) {
     if (!cluster.IsLocal(node) || !other.FindStorageNode(node.name)) continue;
     for (const std::string& mount : node.mounts)
-      directories.emplace_back(mount + "/sixfold-" + cluster.id);
+      directories.emplace_back(mount + "/sixfold-" + cluster.storage_id());
   }
   return directories;
 }
@@ -99,10 +101,10 @@ Status CheckDirectoriesAreUnused(const ClusterConfig& cluster) {
 Status RemoveFromMount(const ClusterConfig& cluster, const std::filesystem::path& directory) {
   const std::string mount = directory.parent_path();
   RETURN_IF_ERROR(RemoveDurably(directory));
-  RETURN_IF_ERROR(RemoveDurably(MountSpecFile(mount, cluster.id)));
+  RETURN_IF_ERROR(RemoveDurably(MountSpecFile(mount, cluster.storage_id())));
   // The wrapped key goes last, so that no encrypted directory remains without it.
   RETURN_IF_ERROR(RemoveDurably(WrappedKeyFile(mount, cluster)));
-  if (mount.ends_with(RuntimeClusterSuffix(cluster.id))) ::rmdir(mount.c_str());
+  if (mount.ends_with(RuntimeClusterSuffix(cluster.storage_id()))) ::rmdir(mount.c_str());
   return OkStatus();
 }
 
@@ -125,7 +127,7 @@ StatusOr<Config> ReadRuntimeConfig(const ClusterConfig& owner, const std::string
   RETURN_IF_ERROR(config.status());
   const ClusterConfig& cluster = config->clusters.front();
   std::error_code error;
-  if (config->clusters.size() != 1 || cluster.id != id ||
+  if (config->clusters.size() != 1 || cluster.storage_id() != id ||
       !std::filesystem::equivalent(cluster.data_dir, RuntimeDataDir(owner, id), error))
     return FailedPrecondition(
         "{0} does not describe cluster {1} in {2}. If the directory was copied or moved, correct "
@@ -160,7 +162,10 @@ std::vector<std::string> DirectoriesOnEmptyMounts(const ClusterConfig& owner,
   std::vector<std::string> directories;
   for (const std::filesystem::path& directory : DirectoriesOfCommonNodes(owner, cluster)) {
     if (!PathExists(directory).value_or(false))
-      directories.push_back(directory.parent_path().string() + RuntimeClusterSuffix(cluster.id));
+      directories.push_back(cluster.data_dir == owner.data_dir
+                                ? directory.string() + "/*"
+                                : directory.parent_path().string() +
+                                      RuntimeClusterSuffix(cluster.storage_id()));
   }
   return directories;
 }
@@ -177,7 +182,7 @@ Status CreateRuntimeDataDir(const ClusterConfig& owner, const ClusterConfig& clu
   RETURN_IF_ERROR(CreateDurably(cluster.data_dir, 2));
   RETURN_IF_ERROR(ReplaceFile(cluster.data_dir + "/volume", volume + "\n"));
   RETURN_IF_ERROR(CheckDataDir(cluster));
-  return ReplaceFile(RuntimeConfigFile(owner, cluster.id), text);
+  return ReplaceFile(RuntimeConfigFile(owner, cluster.storage_id()), text);
 }
 
 Status CreateCopyDirectories(const ClusterConfig& cluster) {
@@ -201,7 +206,8 @@ Status CheckBackupOutlivesCluster(const ClusterConfig& cluster) {
   if (!cluster.backup.url.starts_with("file://")) return OkStatus();
   const std::string location = ResolvedDirectory(cluster.backup.url.substr(std::strlen("file://")));
   std::vector<std::filesystem::path> removed = NodeDirectoriesOf(cluster);
-  removed.emplace_back(cluster.data_dir);
+  if (topology::DeploymentDataDir(cluster) != cluster.data_dir)
+    removed.emplace_back(cluster.data_dir);
   for (const std::filesystem::path& directory : removed) {
     if (!location.starts_with(ResolvedDirectory(directory))) continue;
     return FailedPrecondition(
@@ -238,6 +244,11 @@ StatusOr<bool> KillLeftoverProcesses(const ClusterConfig& cluster) {
   if (!has_state) return true;
   ASSIGN_OR_RETURN(const auto state, ControlState::Open(cluster.ControlDir()));
   ASSIGN_OR_RETURN(const auto processes, state->Processes());
+  return KillLeftoverProcesses(cluster, processes);
+}
+
+StatusOr<bool> KillLeftoverProcesses(const ClusterConfig& cluster,
+                                     const RecordedProcesses& processes) {
   bool all_ended = true;
   for (const auto& [name, process] : processes) {
     if (!topology::ProcessAlive(process.pid, process.start_time)) continue;
@@ -247,8 +258,47 @@ StatusOr<bool> KillLeftoverProcesses(const ClusterConfig& cluster) {
   if (!all_ended) return false;
   for (const StorageNodeConfig& node : cluster.StorageNodes())
     if (cluster.IsLocal(node))
-      RETURN_IF_ERROR(SharedMemoryDirectories(cluster.id, cluster.data_dir, node.name).Remove());
+      RETURN_IF_ERROR(
+          SharedMemoryDirectories(cluster.storage_id(), cluster.data_dir, node.name).Remove());
   return true;
+}
+
+Status EmptyCopyDirectories(const ClusterConfig& cluster) {
+  RETURN_IF_ERROR(CheckCopiesAreOwn(cluster));
+  for (const std::filesystem::path& directory : NodeDirectoriesOf(cluster)) {
+    std::error_code error;
+    for (std::filesystem::directory_iterator entry(directory, error), end; !error && entry != end;
+         entry.increment(error))
+      RETURN_IF_ERROR(RemoveDurably(entry->path()));
+    if (error == std::errc::no_such_file_or_directory) continue;
+    if (error) return ErrnoStatus(error.value(), "list " + directory.string());
+    RETURN_IF_ERROR(ReplaceFile(
+        directory / "deleted",
+        "Keep this directory. It shows the other clusters that this disk is mounted.\n"));
+  }
+  return OkStatus();
+}
+
+ClusterConfig LoadAppliedCluster(const ClusterConfig& in_file) {
+  const Config applied =
+      LoadConfig(in_file.AppliedConfigFile(), MissingPassword::kIgnore).value_or(Config());
+  const auto found =
+      std::ranges::find(applied.clusters, in_file.data_dir, &ClusterConfig::data_dir);
+  return found == applied.clusters.end() ? in_file : *found;
+}
+
+StatusOr<ClusterConfig> FindClusterOnDisk(const ClusterConfig& in_file, const std::string& id) {
+  if (ClusterConfig first = LoadAppliedCluster(in_file); first.id == id) return first;
+  const auto direct = ReadRuntimeConfig(in_file, id, MissingPassword::kIgnore);
+  if (direct.ok() && direct->clusters.front().id == id) return direct->clusters.front();
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(RuntimeDataDir(in_file, ""), error), end;
+       !error && entry != end; entry.increment(error)) {
+    const auto file =
+        ReadRuntimeConfig(in_file, entry->path().filename(), MissingPassword::kIgnore);
+    if (file.ok() && file->clusters.front().id == id) return file->clusters.front();
+  }
+  return direct.ok() ? NotFound("cluster {} has been renamed", id) : direct.status();
 }
 
 }  // namespace sixfold::control

@@ -1,5 +1,5 @@
 // Names, creates and removes the directories of a run-time cluster on this host. The "owner" is the
-// file-defined cluster whose catalog has the record.
+// deployment's first cluster, and `id` is a storage ID unless noted otherwise.
 //
 //   <data_dir of the owner>/clusters/<id>/              data_dir, with sixfold.yaml and volume
 //   <mount of the owner>/clusters/<id>/sixfold-<id>/    the copies on that mount
@@ -19,11 +19,16 @@
 #include <vector>
 
 #include "core/cluster/config/cluster_config.h"
+#include "core/control/host/supervisor/process_table.h"
 
 namespace sixfold::control {
 
 std::string RuntimeDataDir(const ClusterConfig& owner, const std::string& id);
 std::string RuntimeConfigFile(const ClusterConfig& owner, const std::string& id);
+/// Returns the file with the spec of any cluster that is not running.
+inline std::string StoppedConfigFile(const ClusterConfig& owner, const std::string& id) {
+  return id == owner.storage_id() ? owner.AppliedConfigFile() : RuntimeConfigFile(owner, id);
+}
 
 /// Reads the configuration file of a run-time cluster. Its only cluster has the owner's host
 /// selected. Returns NotFound if there is no file, and FailedPrecondition by invariant 3.
@@ -55,10 +60,20 @@ Status RemoveRuntimeDataDir(const ClusterConfig& owner, const std::string& id);
 /// Kills the processes that an earlier sixfoldd started for a cluster that is not open now. Returns
 /// true, and removes their shared memory, once none is left.
 StatusOr<bool> KillLeftoverProcesses(const ClusterConfig& cluster);
+StatusOr<bool> KillLeftoverProcesses(const ClusterConfig& cluster,
+                                     const RecordedProcesses& processes);
 
 /// Returns FailedPrecondition if removing the cluster would also remove its backup location.
 Status CheckBackupOutlivesCluster(const ClusterConfig& cluster);
 /// Returns FailedPrecondition if a backup location in the cluster's data directory has a snapshot.
 Status CheckDataDirHasNoSnapshots(const ClusterConfig& owner, const std::string& id);
+
+/// Works like RemoveCopyDirectories() for the first cluster, whose directories mark the disks.
+Status EmptyCopyDirectories(const ClusterConfig& cluster);
+
+/// Returns a cluster as sixfoldd has last run it, or `in_file` if the caller cannot read that.
+ClusterConfig LoadAppliedCluster(const ClusterConfig& in_file);
+/// Returns the cluster in the deployment of `in_file` whose current ID is `id`, or NotFound.
+StatusOr<ClusterConfig> FindClusterOnDisk(const ClusterConfig& in_file, const std::string& id);
 
 }  // namespace sixfold::control

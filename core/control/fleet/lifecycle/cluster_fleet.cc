@@ -26,10 +26,8 @@ void ClusterFleet::Poll() {
   RetireReconcilers();
   for (const auto& [id, record] : catalog_.records()) {
     if (stopping_) break;
-    auto& reconciler = reconcilers_[id];
-    if (reconciler == nullptr)
-      reconciler = std::make_unique<ClusterReconciler>(*this, record, OpenLocal(record));
-    if (reconciler->volume() != record.volume) continue;  // Its predecessor is still stopping.
+    ClusterReconciler* const reconciler = ReconcilerOf(record);
+    if (reconciler == nullptr) continue;
     reconciler->Poll(record);
     if (const std::string warning = reconciler->local().RemovalWarning(); !warning.empty()) {
       if (removal_warnings_.size() == kMaxRemovalWarnings) removal_warnings_.clear();
@@ -41,6 +39,22 @@ void ClusterFleet::Poll() {
   if (!reconcilers_.empty())
     return SchedulePoll(settled ? kSettledIntervalUs : kReconcileIntervalUs);
   if (stopped_) std::exchange(stopped_, nullptr)();
+}
+
+ClusterReconciler* ClusterFleet::ReconcilerOf(const ClusterRecord& record) {
+  if (const auto found = reconcilers_.find(record.id); found != reconcilers_.end())
+    return found->second->volume() == record.volume ? found->second.get() : nullptr;
+  for (const auto& [former_id, reconciler] : reconcilers_)
+    if (reconciler->volume() == record.volume) return nullptr;
+  auto reconciler = std::make_unique<ClusterReconciler>(*this, record, OpenLocal(record));
+  return (reconcilers_[record.id] = std::move(reconciler)).get();
+}
+
+LocalCluster* ClusterFleet::AddFirstCluster(const ClusterConfig& first) {
+  catalog_.AddFirstCluster(first);
+  if (first.id == kDefaultsId) return nullptr;
+  // If the store has another ID by now, the next poll stops the cluster under this one.
+  return &ReconcilerOf({.id = first.id, .storage_id = first.storage_id()})->local();
 }
 
 void ClusterFleet::RetireReconcilers() {
@@ -73,7 +87,9 @@ std::string ClusterFleet::TakeRemovalWarning(const std::string& volume) {
 
 LocalCluster* ClusterFleet::FindLocal(const std::string& id) const {
   const auto found = reconcilers_.find(id);
-  return found == reconcilers_.end() ? nullptr : &found->second->local();
+  if (found == reconcilers_.end() || catalog_.Find(id, found->second->volume()) == nullptr)
+    return nullptr;
+  return &found->second->local();
 }
 
 }  // namespace sixfold::control

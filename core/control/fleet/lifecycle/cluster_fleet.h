@@ -82,12 +82,16 @@ class ClusterFleet {
 
  protected:
   virtual std::unique_ptr<LocalCluster> OpenLocal(const ClusterRecord& record) = 0;
+  /// Adds the deployment's first cluster. Returns its object, or null if it has been deleted.
+  LocalCluster* AddFirstCluster(const ClusterConfig& first);
   /// Returns the object that OpenLocal() has created for a cluster, or null.
   LocalCluster* FindLocal(const std::string& id) const;
 
  private:
   void SchedulePoll(uint64_t delay_us);
   void Poll();
+  /// Returns the reconciler of a record, or null while one with its ID or volume is still stopping.
+  ClusterReconciler* ReconcilerOf(const ClusterRecord& record);
   /// Shuts down and removes the reconcilers whose records are gone, or all of them after Stop().
   void RetireReconcilers();
 

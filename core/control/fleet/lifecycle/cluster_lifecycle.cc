@@ -159,9 +159,10 @@ void ClusterLifecycle::AddOrigin(VolumeOrigin origin) {
 void ClusterLifecycle::List(const ResultCallback<std::string>& done) {
   clusters_.store().Refresh([this, done](const Status& refreshed) {
     if (!refreshed.ok()) return done(refreshed);
-    std::vector<std::string> summaries{SummarizeOwner(clusters_)};
+    std::vector<std::string> summaries;
     for (const auto& [id, record] : clusters_.catalog().records())
-      summaries.push_back(SummarizeCluster(clusters_, record));
+      summaries.insert(record.origin == kFileOrigin ? summaries.begin() : summaries.end(),
+                       SummarizeCluster(clusters_, record));
     done(fmt::format("[{}]", fmt::join(summaries, ",")));
   });
 }
@@ -172,7 +173,9 @@ void ClusterLifecycle::Describe(const std::string& id, const ResultCallback<std:
 }
 
 StatusOr<std::string> ClusterLifecycle::Summary(const std::string& id) const {
-  if (id == clusters_.owner().id) return SummarizeOwner(clusters_);
+  if (id == kDefaultsId)
+    return SummarizeCluster(
+        clusters_, {.id = clusters_.specs().default_id(), .state = ClusterState::kStopped});
   const ClusterRecords& records = clusters_.catalog().records();
   if (records.contains(id)) return SummarizeCluster(clusters_, records.at(id));
   return NotFound("cluster {} does not exist; see `sixfoldctl cluster list`", id);
@@ -275,9 +278,10 @@ StatusOr<ClusterConfig> ClusterLifecycle::CheckNewCluster(const NewClusterReques
 }
 
 Status ClusterLifecycle::CheckIdIsFree(const std::string& id) const {
+  if (id == kDefaultsId) return InvalidArgument("the ID {} is reserved; choose another ID", id);
   for (const ClusterConfig& other : clusters_.context().file_clusters)
-    if (other.id == id || (other.id != clusters_.owner().id &&
-                           PathExists(RuntimeConfigFile(other, id)).value_or(false)))
+    if (other.storage_id() != clusters_.owner().storage_id() &&
+        (other.id == id || FindClusterOnDisk(other, id).ok()))
       return AlreadyExists("cluster {} already exists; choose another ID", id);
   for (const OperationRecord& operation : operations_.List())
     if (operation.cluster == id && !operation.finished())
@@ -331,6 +335,55 @@ void ClusterLifecycle::Switch(const std::string& id, const std::string& kind, co
   });
 }
 
+void ClusterLifecycle::Rename(const std::string& id, const std::string& new_id,
+                              const Started& done) {
+  WithRecord(id, [=, this](const StatusOr<ClusterRecord>& record) {
+    if (!record.ok()) return done(record.status());
+    clusters_.store().Update(
+        std::bind_front(&ClusterLifecycle::AddRenaming, this, *record, new_id),
+        [=, this](const Status& stored) {
+          if (absl::IsUnavailable(stored))
+            return done(
+                Unavailable("{}. Check the IDs with `sixfoldctl cluster list` before you try again",
+                            MessageOf(stored)));
+          if (!stored.ok()) return done(WithContext(stored, "cannot rename cluster " + id));
+          for (const std::string& each : {id, new_id})
+            clusters_.events().RecordCluster(
+                each, EventCategory::kNotification,
+                fmt::format("Renamed DB cluster from {} to {}.", id, new_id));
+          record->state == ClusterState::kStopped ? Stop(new_id, done) : Start(new_id, done);
+        });
+  });
+}
+
+Status ClusterLifecycle::AddRenaming(const ClusterRecord& read, const std::string& new_id,
+                                     StoreTransaction& transaction) const {
+  const ClusterRecord* const record = clusters_.catalog().Find(read.id, read.volume);
+  if (record == nullptr || record->state != read.state || record->state == ClusterState::kClosed)
+    return FailedPrecondition("another operation is changing it; see `sixfoldctl operation list`");
+  RETURN_IF_ERROR(CheckCanSwitch(*record));
+  RETURN_IF_ERROR(CheckIdentifier("cluster ID", new_id));
+  RETURN_IF_ERROR(CheckIdIsFree(new_id));
+  RETURN_IF_ERROR(check_deletion_(read.id));
+  const ManagedCluster* const running = clusters_.FindRunning(read.id);
+  for (const auto& operations :
+       {operations_.List(),
+        running != nullptr ? running->operations().List() : std::vector<OperationRecord>()})
+    for (const OperationRecord& operation : operations)
+      if (operation.cluster == read.id && !operation.finished())
+        return FailedPrecondition("operation {} is using it; wait for that or cancel it",
+                                  operation.id);
+  for (auto [id, other] : clusters_.catalog().records()) {
+    if (id == new_id)
+      return AlreadyExists("cluster {} already exists; rename that cluster first", id);
+    if (other.source != read.id || id == read.id) continue;
+    if (other.state == ClusterState::kCreating) return CheckCanSwitch(other);
+    other.source = new_id;
+    ClusterCatalog::PutRecord(transaction, other);
+  }
+  return RenameSpec(clusters_.store(), record->storage_id, new_id, transaction);
+}
+
 void ClusterLifecycle::Delete(const DeleteClusterRequest& request, const Started& done) {
   WithRecord(request.id, [=, this](const StatusOr<ClusterRecord>& record) {
     if (!record.ok()) return done(record.status());
@@ -338,6 +391,11 @@ void ClusterLifecycle::Delete(const DeleteClusterRequest& request, const Started
       return done(InvalidArgument("specify either --final-snapshot NAME or --skip-final-snapshot"));
     if (const Status allowed = CheckCanDelete(*record, !request.skip_final_snapshot); !allowed.ok())
       return done(allowed);
+    if (record->origin == kFileOrigin && clusters_.owner().encryption.enabled())
+      return done(FailedPrecondition(
+          "cluster {0} cannot be deleted, because its data key encrypts all clusters on these "
+          "hosts. Drop its databases and run `sixfoldctl cluster stop {0}` instead",
+          request.id));
     if (const Status allowed = check_deletion_(request.id); !allowed.ok()) return done(allowed);
     CheckSnapshots(request, [=, this](const Status& possible) {
       if (!possible.ok()) return done(possible);
@@ -353,7 +411,7 @@ void ClusterLifecycle::CheckSnapshots(const DeleteClusterRequest& request, Statu
   const auto check = [request, owner = clusters_.owner(), spec = clusters_.FindSpec(request.id)] {
     if (spec.ok() && !request.skip_final_snapshot)
       RETURN_IF_ERROR(CheckBackupOutlivesCluster((*spec)->config));
-    return CheckDataDirHasNoSnapshots(owner, request.id);
+    return CheckDataDirHasNoSnapshots(owner, spec.ok() ? (*spec)->config.storage_id() : request.id);
   };
   mount_checks_.Run(
       "the check of the mounts", kMountCheckTimeoutMs, check, [=, this](const Status& safe) {
@@ -385,7 +443,6 @@ void ClusterLifecycle::Modify(const ModifyClusterRequest& request,
 
 void ClusterLifecycle::CheckCanModify(const ModifyClusterRequest& request,
                                       const StatusCallback& done) {
-  if (request.id == clusters_.owner().id && !request.deletion_protection) return done(OkStatus());
   WithRecord(request.id, [request, done](const StatusOr<ClusterRecord>& record) {
     if (!record.ok()) return done(record.status());
     if (request.config.empty() || record->state == ClusterState::kAvailable ||
@@ -413,11 +470,6 @@ void ClusterLifecycle::SetDeletionProtection(const ModifyClusterRequest& request
 }
 
 void ClusterLifecycle::WithRecord(const std::string& id, ResultCallback<ClusterRecord> next) {
-  if (std::ranges::count(clusters_.context().file_clusters, id, &ClusterConfig::id) != 0)
-    return next(
-        FailedPrecondition("cannot stop, start, modify or delete cluster {}, because it is defined "
-                           "in the configuration file",
-                           id));
   clusters_.store().Refresh([this, id, next = std::move(next)](const Status& refreshed) {
     if (!refreshed.ok()) return next(refreshed);
     const ClusterRecords& records = clusters_.catalog().records();
@@ -431,14 +483,14 @@ void ClusterLifecycle::RunJob(const std::string& id, const std::string& request,
                               ResultCallback<std::string> done) {
   const auto cluster = clusters_.LoadCluster(id);
   if (!cluster.ok()) return done(cluster.status());
-  JobSpec spec = BackupJobSpec(clusters_.program_dir(), cluster->config, clusters_.ConfigFileOf(id),
-                               request, "");
+  JobSpec spec = BackupJobSpec(clusters_.program_dir(), cluster->config,
+                               clusters_.ConfigFileOf(cluster->config), request, "");
   spec.timeout_ms = kValidationJobTimeoutMs;
   short_jobs_.Run(std::move(spec), std::move(done));
 }
 
 std::string ClusterLifecycle::SourceOf(const NewClusterRequest& request) const {
-  return request.source.empty() ? clusters_.owner().id : request.source;
+  return request.source.empty() ? clusters_.specs().default_id() : request.source;
 }
 
 }  // namespace sixfold::control

@@ -1,6 +1,6 @@
-// ClusterLifecycle offers the operations on run-time clusters that every API shares, with their
+// ClusterLifecycle offers the operations on clusters that every API shares, with their
 // validation and error messages. A request that is refused has changed nothing. One that is
-// accepted returns the record of a long operation of the file-defined cluster.
+// accepted returns the record of a long operation of the deployment.
 //
 // On several hosts any host accepts the requests, which fail with Unavailable while etcd is. All
 // methods run on the event loop's thread.
@@ -21,7 +21,7 @@ inline constexpr char kDeleteClusterKind[] = "delete_cluster";
 
 struct NewClusterRequest {
   std::string id;
-  std::string source;  // The cluster to inherit from. Default: the file-defined cluster.
+  std::string source;  // The cluster to inherit from. Default: SpecCatalog::default_id().
   /// Default: `deletion_protection` of the file-defined cluster.
   std::optional<bool> deletion_protection;
   bool inherit_all = true;                       // See ClusterOverrides.
@@ -75,7 +75,7 @@ class ClusterLifecycle {
 
   /// Makes an origin available to Create(). Call it before the event loop runs.
   void AddOrigin(VolumeOrigin origin);
-  /// Sets a function that can refuse the deletion of the cluster with the given ID.
+  /// Sets a function that can refuse the deletion or renaming of the cluster with the given ID.
   void set_check_deletion(std::function<Status(const std::string& id)> check) {
     check_deletion_ = std::move(check);
   }
@@ -84,9 +84,9 @@ class ClusterLifecycle {
 
   RuntimeClusters& clusters() { return clusters_; }
 
-  /// Returns a JSON array that describes the file-defined cluster and its run-time clusters.
+  /// Returns a JSON array that describes all clusters, beginning with the first.
   void List(const ResultCallback<std::string>& done);
-  /// Returns a JSON object that describes the file-defined cluster or a run-time cluster.
+  /// Returns a JSON object that describes a cluster, or with kDefaultsId the defaults.
   void Describe(const std::string& id, const ResultCallback<std::string>& done);
   /// Creates a cluster. It is listed by the time that `done` runs.
   void Create(const NewClusterRequest& request, const Started& done);
@@ -94,6 +94,8 @@ class ClusterLifecycle {
   void Restore(NewClusterRequest request, const RestorePoint& point, const Started& done);
   void Stop(const std::string& id, const Started& done);
   void Start(const std::string& id, const Started& done);
+  /// Changes the ID of a cluster. A running cluster restarts, and keeps its addresses.
+  void Rename(const std::string& id, const std::string& new_id, const Started& done);
   void Delete(const DeleteClusterRequest& request, const Started& done);
   /// Changes the configuration and the deletion protection of a cluster.
   void Modify(const ModifyClusterRequest& request, const ResultCallback<ModifiedCluster>& done);
@@ -106,6 +108,8 @@ class ClusterLifecycle {
   /// Runs `next` with the newest record of a run-time cluster, or with the reason why there is
   /// none.
   void WithRecord(const std::string& id, ResultCallback<ClusterRecord> next);
+  Status AddRenaming(const ClusterRecord& read, const std::string& new_id,
+                     StoreTransaction& transaction) const;
   void Switch(const std::string& id, const std::string& kind, const Started& done);
   /// Returns the configuration that a new cluster would have on this host, if it can be created.
   StatusOr<ClusterConfig> CheckNewCluster(const NewClusterRequest& request) const;

@@ -72,7 +72,8 @@ void StoreStopped(RuntimeClusters& clusters, const SpecProposal& proposal, bool 
       clusters.events().RecordCluster(id, EventCategory::kConfigurationChange,
                                       fmt::format("Configuration change applied: {}.", line));
     }
-    const std::string file = RuntimeConfigFile(clusters.owner(), id);
+    const std::string file =
+        RuntimeConfigFile(clusters.owner(), proposal.after.config.storage_id());
     if (replaces_file && PathExists(file).value_or(false))
       status = UpdateTextFile(file, proposal.after.text);
     status.ok() ? done(summary) : done(status);
@@ -91,10 +92,17 @@ void ChangeStopped(RuntimeClusters& clusters, const std::string& id, const SpecC
   clusters.CheckParameters(
       change->parameters, [=, &clusters](const StatusOr<ParameterFindings>& findings) {
         if (!findings.ok()) return done(findings.status());
-        const ChangeSummary summary{change->applied, change->pending, change->warnings};
+        ChangeSummary summary{change->applied, change->pending, change->warnings};
+        if (id == kDefaultsId)
+          summary.warnings.push_back(
+              "the cluster that this file has created was deleted, so the file sets only the "
+              "hosts, their settings and the defaults for new clusters");
         if (request.dry_run) return done(summary);
         StoreStopped(clusters, *proposal, request.file && request.permissions.force, summary,
-                     [=, &clusters](const StatusOr<ChangeSummary>& result) {
+                     [=, &clusters](StatusOr<ChangeSummary> result) {
+                       if (result.ok() && request.own_file)
+                         clusters.specs().SetAppliedFile(*request.own_file);
+                       if (result.ok()) clusters.hooks().follow_settings(&*result);
                        // Each repetition follows a successful change by another request.
                        absl::IsAborted(result.status()) ? ChangeCluster(clusters, id, request, done)
                                                         : done(result);
@@ -132,6 +140,12 @@ StatusOr<SpecChange> ChangeOfFile(const SpecCatalog& specs, const ApplyRequest& 
     return NotFound(
         "{0} does not define cluster {1}. Write its configuration to a file with `sixfoldctl "
         "--cluster {1} config export`, and apply that file",
+        file.path, request.cluster);
+  if (const auto target = specs.Find(request.cluster);
+      !is_own && target.ok() && (*target)->config.storage_id() != cluster->storage_id())
+    return FailedPrecondition(
+        "{0} describes another cluster that had the ID {1}. Start from the output of `sixfoldctl "
+        "--cluster {1} config export`",
         file.path, request.cluster);
   SpecChange change{.file = SpecInFile(file, request.cluster),
                     .permissions = request.permissions,
@@ -182,8 +196,26 @@ void ModifyClusterConfig(RuntimeClusters& clusters, const std::string& id,
 
 void ApplyFileToCluster(RuntimeClusters& clusters, const ApplyRequest& request,
                         const ChangeCallback& done) {
-  const StatusOr<SpecChange> change = ChangeOfFile(clusters.specs(), request);
-  change.ok() ? ChangeCluster(clusters, request.cluster, *change, done) : done(change.status());
+  const SpecCatalog& specs = clusters.specs();
+  const std::string& file_id = specs.file().first().id;
+  // The entry in sixfoldd's own file describes the first cluster, whatever its ID is by now.
+  const bool is_first =
+      request.text.empty() && (request.cluster == file_id || request.cluster == specs.first_id());
+  const std::string id = is_first ? specs.first_id() : request.cluster;
+  ApplyRequest in_file = request;
+  if (is_first) in_file.cluster = file_id;
+  const StatusOr<SpecChange> change = ChangeOfFile(specs, in_file);
+  if (!change.ok()) return done(change.status());
+  const bool edits_spec =
+      change->file && (request.permissions.overwrite ||
+                       change->file != specs.Read(id).value_or(StoredSpec()).applied_file);
+  if (edits_spec && id != request.cluster && specs.Read(request.cluster).ok())
+    return done(FailedPrecondition(
+        "the entry {0} in {1} describes the cluster that is now named {2}. To change that cluster, "
+        "run `sixfoldctl --cluster {2} apply`. To change the present cluster {0}, edit the output "
+        "of `sixfoldctl config export` and apply that file; nothing was changed",
+        file_id, specs.file().path(), id));
+  ChangeCluster(clusters, id, *change, done);
 }
 
 }  // namespace sixfold::control

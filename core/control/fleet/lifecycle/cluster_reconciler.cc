@@ -86,6 +86,7 @@ StatusOr<bool> ClusterReconciler::Advance(const ClusterRecord& record) {
 
 StatusOr<bool> ClusterReconciler::Configure(const ClusterRecord& record) {
   const auto spec = fleet_.FindSpec(record.id);
+  if (!spec.ok() && !fleet_.catalog().known()) return false;
   if (absl::IsNotFound(spec.status()) || (spec.ok() && (*spec)->stored.volume != volume_))
     return NotFound("the store has no spec for volume {}; start the other hosts", volume_);
   RETURN_IF_ERROR(spec.status());

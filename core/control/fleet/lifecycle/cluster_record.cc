@@ -62,9 +62,10 @@ StatusOr<ClusterRecord> ParseClusterRecord(const std::string& id, std::string_vi
   const auto state = std::ranges::find(kClusterStateNames, json.at("state").get<std::string>());
   // The ID becomes a part of paths that a deletion removes.
   if (state == std::end(kClusterStateNames) || id.empty() ||
-      id.find_first_of("./") != std::string::npos || !Uuid::Parse(record.volume))
+      id.find_first_of("./") != std::string::npos ||
+      (record.origin == kFileOrigin ? !record.volume.empty() : !Uuid::Parse(record.volume)))
     return Corrupt("the record of cluster {} has an invalid ID, volume or state", id);
-  record.id = id;
+  record.id = record.storage_id = id;
   record.state = static_cast<ClusterState>(state - std::begin(kClusterStateNames));
   return record;
 } catch (const nlohmann::json::exception& error) {

@@ -1,5 +1,4 @@
-// ClusterRecord describes one run-time cluster: a cluster that was created, restored or cloned by a
-// command instead of being defined in the configuration file. An operation sets the record's state.
+// ClusterRecord describes the state of one cluster. An operation sets the record's state.
 // Each host brings its own processes and files into that state, and then reports it.
 //
 // clang-format off
@@ -37,8 +36,13 @@ enum class ClusterState {
 };
 std::string_view ToString(ClusterState state);
 
+/// The origin of a deployment's first cluster. Its record has no volume, which that cluster chooses
+/// at its first start.
+inline constexpr char kFileOrigin[] = "file";
+
 struct ClusterRecord {
-  std::string id;
+  std::string id;  // It is taken from the spec.
+  std::string storage_id = id;
   std::string volume;  // The volume's UUID. It distinguishes clusters that had the same ID.
   std::string source;  // The cluster whose configuration it inherited.
   std::string origin;  // The name of a VolumeOrigin.

@@ -184,22 +184,23 @@ std::string ClusterProblem(const RuntimeClusters& clusters, const ClusterRecord&
   return health.writable ? "" : "it is not writable: " + health.reasons.front().text;
 }
 
-/// Describes a cluster. `record` stands in for one if the file defines the cluster.
 SummaryJson Summarize(const RuntimeClusters& clusters, const ClusterRecord& record,
                       const ClusterFacts& facts) {
+  const std::string volume = clusters.VolumeOf(record);
   SummaryJson json{
       {"id", record.id},
+      {"storage_id", record.storage_id},
       {"origin", record.origin},
       {"state", ToString(record.state)},
       {"state_reached", true},
       {"deletion_protection", record.deletion_protection},
       {"source", record.source},
-      {"volume", record.volume},
-      {"resource_id", ResourceIdOf(record.volume)},
-      {"clone_group", record.clone_group.empty() ? CloneGroupOfOriginal(clusters, record.volume)
-                                                 : record.clone_group},
-      {"created_us", record.created_us},
-      {"global_cluster", ParseJsonText<SummaryJson>(clusters.DescribeMembership(record.volume))},
+      {"volume", volume},
+      {"resource_id", ResourceIdOf(volume)},
+      {"clone_group",
+       record.clone_group.empty() ? CloneGroupOfOriginal(clusters, volume) : record.clone_group},
+      {"created_us", record.origin == kFileOrigin ? facts.times.cluster_us : record.created_us},
+      {"global_cluster", ParseJsonText<SummaryJson>(clusters.DescribeMembership(volume))},
       {"problem", ClusterProblem(clusters, record)},
       {"pending_hosts", SummaryJson::array()}};
   AddLiveSummary(facts, json);
@@ -215,19 +216,6 @@ std::string ResourceIdOf(std::string volume) {
   return "cluster-" + absl::AsciiStrToUpper(volume.substr(0, kResourceIdDigits));
 }
 
-std::string SummarizeOwner(const RuntimeClusters& clusters) {
-  const std::string& id = clusters.owner().id;
-  const ClusterFacts facts = CollectFacts(clusters, id, ClusterState::kAvailable);
-  return FormatJsonLossy(Summarize(clusters,
-                                   {.id = id,
-                                    .volume = facts.running->volume.id,
-                                    .origin = "file",
-                                    .created_us = facts.times.cluster_us,
-                                    .deletion_protection = true,
-                                    .state = ClusterState::kAvailable},
-                                   facts));
-}
-
 std::string SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecord& record) {
   SummaryJson json = Summarize(clusters, record, CollectFacts(clusters, record.id, record.state));
   json["state_reached"] = record.reports.contains(clusters.owner().this_host);
@@ -237,13 +225,13 @@ std::string SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecor
 }
 
 std::string RuntimeClusterMetrics(const RuntimeClusters& clusters) {
-  MetricsText text(clusters.owner().id);
-  text.Begin("sixfold_runtime_cluster_info", "Always 1. The labels describe a run-time cluster.");
+  MetricsText text(clusters.specs().default_id());
+  text.Begin("sixfold_runtime_cluster_info", "Always 1. The labels describe a cluster.");
   for (const auto& [id, record] : clusters.catalog().records())
     text.Add(
         {{"id", id}, {"origin", record.origin}, {"state", std::string(ToString(record.state))}}, 1);
   text.Begin("sixfold_runtime_cluster_failing",
-             "1 if a run-time cluster cannot reach its state or cannot commit, otherwise 0.");
+             "1 if a cluster cannot reach its state or cannot commit, otherwise 0.");
   for (const auto& [id, record] : clusters.catalog().records())
     text.Add({{"id", id}}, !ClusterProblem(clusters, record).empty());
   return text.text();

@@ -12,9 +12,7 @@ class RuntimeClusters;
 
 /// Returns the resource ID of the cluster whose volume has this UUID.
 std::string ResourceIdOf(std::string volume);
-/// Describes the file-defined cluster.
-std::string SummarizeOwner(const RuntimeClusters& clusters);
-/// Describes a run-time cluster.
+/// Describes a cluster.
 std::string SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecord& record);
 /// Returns the metrics of the run-time clusters in the Prometheus text format.
 std::string RuntimeClusterMetrics(const RuntimeClusters& clusters);

@@ -32,8 +32,7 @@ Status CheckCanAdd(const ClusterRecords& records, const std::string& id) {
     return AlreadyExists("cluster {} already exists (its state is {}); choose another ID", id,
                          ToString(records.at(id).state));
   if (records.size() < kMaxRuntimeClusters) return OkStatus();
-  return ResourceExhausted("there are already {} run-time clusters; delete one first",
-                           records.size());
+  return ResourceExhausted("there are already {} clusters; delete one first", records.size());
 }
 
 Status CreateClusterTask::CheckCancellable() const {
@@ -82,8 +81,10 @@ void CreateClusterTask::AddRecord() {
     RETURN_IF_ERROR(CheckCanAdd(fleet.catalog().records(), record.id));
     ASSIGN_OR_RETURN(const DefinedCluster cluster, fleet.Place(record, overrides));
     PutSpec(transaction, record.id, cluster.stored);
-    ClusterCatalog::PutRecord(transaction, record);
-    transaction.ClaimCluster(record.id, record.volume);
+    ClusterRecord placed = record;
+    if (!cluster.stored.storage_id.empty()) placed.storage_id = cluster.stored.storage_id;
+    ClusterCatalog::PutRecord(transaction, placed);
+    transaction.ClaimCluster(placed.storage_id, record.volume);
     return OkStatus();
   };
   Update(add, [this](const Status& refusal) { RecordFailure(refusal); });

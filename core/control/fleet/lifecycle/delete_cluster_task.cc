@@ -45,6 +45,9 @@ bool DeleteClusterTask::IsClosedByThis(const ClusterRecord* record) const {
 }
 
 void DeleteClusterTask::Advance(const ClusterRecord* record) {
+  for (const auto& [other_id, other] : fleet_.catalog().records())
+    if (record == nullptr && other.volume == volume_)
+      RecordFailure(Aborted("it has been renamed to {}", other_id));
   if (!Failure().ok()) return Reopen(record);
   if (!snapshot_name_.empty() && Saved("snapshot").empty()) {
     if (IsClosedByThis(record)) return TakeSnapshot(*record);

@@ -8,15 +8,30 @@
 #include "core/control/cluster/encryption/cluster_keys.h"
 #include "core/control/fleet/lifecycle/cluster_directories.h"
 #include "core/control/host/access/private_directories.h"
+#include "core/control/host/access/process_ownership.h"
+#include "core/control/host/peers/volume_creation.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/store/operations/backup_jobs.h"
 #include "core/control/store/state/preflight.h"
 
 namespace sixfold::control {
 
+void HostedCluster::Adopt(std::unique_ptr<ManagedCluster> cluster) {
+  cluster_ = std::move(cluster);
+  accepts_clients_ = true;
+  phase_ = Phase::kRunning;
+}
+
+StatusOr<ClusterConfig> HostedCluster::LoadConfigFile() const {
+  if (is_first()) return owner_;
+  ASSIGN_OR_RETURN(const Config file, LoadRuntimeConfig(owner_, storage_id_));
+  return file.clusters.front();
+}
+
 StatusOr<DataDirState> HostedCluster::InspectDataDir() const {
-  const std::string directory = RuntimeDataDir(owner_, id_);
-  if (HoldsOtherVolume(owner_, id_, volume_))
+  if (is_first()) return DataDirState::kUsed;
+  const std::string directory = RuntimeDataDir(owner_, storage_id_);
+  if (HoldsOtherVolume(owner_, storage_id_, volume_))
     return AlreadyExists("{} belongs to an earlier cluster with this ID; move it away", directory);
   ASSIGN_OR_RETURN(const bool exists, PathExists(directory));
   if (!exists) return DataDirState::kAbsent;
@@ -25,33 +40,35 @@ StatusOr<DataDirState> HostedCluster::InspectDataDir() const {
 }
 
 bool HostedCluster::HasConfig() const {
-  return ReadTextFile(RuntimeConfigFile(owner_, id_))
-      .value_or("")
-      .starts_with(kGeneratedFileHeader);
+  return is_first() || ReadTextFile(RuntimeConfigFile(owner_, storage_id_))
+                           .value_or("")
+                           .starts_with(kGeneratedFileHeader);
 }
 
 Status HostedCluster::WriteConfig(const DefinedCluster& cluster) {
-  const Status present = LoadRuntimeConfig(owner_, id_).status();
+  if (is_first()) return OkStatus();
+  const Status present = LoadRuntimeConfig(owner_, storage_id_).status();
   if (absl::IsFailedPrecondition(present)) return present;
   if (absl::IsNotFound(present))
     return CreateRuntimeDataDir(owner_, cluster.config, volume_, cluster.text);
-  return UpdateTextFile(RuntimeConfigFile(owner_, id_), cluster.text);
+  return UpdateTextFile(RuntimeConfigFile(owner_, storage_id_), cluster.text);
 }
 
 StatusOr<bool> HostedCluster::StartWork(MountWork work, const ClusterRecord& record) {
   if (work == MountWork::kRemove) return StartRemoval(record.has_run);
   ASSIGN_OR_RETURN(const SpecCatalog::Cluster defined, context_.specs.Find(id_));
   const ClusterConfig& cluster = defined->config;
+  // The source may have been deleted while this host was down.
+  const auto source_spec = context_.specs.Find(record.source);
+  const ClusterConfig& source = source_spec.ok() ? (*source_spec)->config : owner_;
   if (work == MountWork::kCheck) {
-    // The source may have been deleted while this host was down.
-    const auto source = context_.specs.Find(record.source);
-    work_.Start(
-        std::bind_front(CheckNewDirectories, source.ok() ? (*source)->config : owner_, cluster));
+    work_.Start(std::bind_front(CheckNewDirectories, source, cluster));
     return true;
   }
   const bool shares_files = !record.clone_group.empty() && record.state == ClusterState::kCreating;
-  ASSIGN_OR_RETURN(const bool unlocked,
-                   context_.keys.PollUnlock(cluster, volume_, shares_files ? record.source : ""));
+  ASSIGN_OR_RETURN(
+      const bool unlocked,
+      context_.keys.PollUnlock(cluster, volume_, shares_files ? source.storage_id() : ""));
   if (!unlocked) return false;
   work_.Start([cluster, work, protect = context_.keys.DirectoryProtection(cluster)] {
     if (work == MountWork::kRecreate) RETURN_IF_ERROR(RemoveCopyDirectories(cluster));
@@ -63,13 +80,13 @@ StatusOr<bool> HostedCluster::StartWork(MountWork work, const ClusterRecord& rec
 
 StatusOr<bool> HostedCluster::StartRemoval(bool has_run) {
   if (purge_ != nullptr && !purged_) return false;
-  const auto file = LoadRuntimeConfig(owner_, id_);
+  const auto file = LoadConfigFile();
   if (absl::IsNotFound(file.status())) {
-    work_.Start(std::bind_front(RemoveRuntimeDataDir, owner_, id_));
+    work_.Start(std::bind_front(RemoveRuntimeDataDir, owner_, storage_id_));
     return true;
   }
   RETURN_IF_ERROR(file.status());
-  const ClusterConfig& cluster = file->clusters.front();
+  const ClusterConfig& cluster = *file;
   if (!TryUnlock(cluster, ClusterState::kDeleting)) return false;
   if (!purged_ && has_run && cluster.backup.enabled()) {
     StartPurge(cluster);
@@ -77,8 +94,9 @@ StatusOr<bool> HostedCluster::StartRemoval(bool has_run) {
   }
   work_.Start([cluster, owner = owner_, hidden = hidden_] {
     *hidden = DirectoriesOnEmptyMounts(owner, cluster);
+    if (cluster.data_dir == owner.data_dir) return EmptyCopyDirectories(cluster);
     RETURN_IF_ERROR(RemoveCopyDirectories(cluster));
-    return RemoveRuntimeDataDir(owner, cluster.id);
+    return RemoveRuntimeDataDir(owner, cluster.storage_id());
   });
   return true;
 }
@@ -87,15 +105,16 @@ void HostedCluster::StartPurge(const ClusterConfig& cluster) {
   // An interrupted removal may have deleted the directories for the job's log and lock.
   CheckDataDir(cluster).IgnoreError();
   // Naming the volume protects the backups of earlier clusters that had the same ID.
-  const nlohmann::json request{{"job", "purge"}, {"volume", volume_}};
+  const std::string volume = is_first() ? RecordedVolume(context_.data_dir.state()) : volume_;
+  const nlohmann::json request{{"job", "purge"}, {"volume", volume}};
   purge_ = std::make_unique<Job>(
       context_.loop,
-      BackupJobSpec(context_.program_dir, cluster, RuntimeConfigFile(owner_, id_),
+      BackupJobSpec(context_.program_dir, cluster, StoppedConfigFile(owner_, storage_id_),
                     FormatJson(request), "purge"),
-      nullptr, [this, url = cluster.backup.url](const StatusOr<std::string>& result) {
+      nullptr, [this, volume, url = cluster.backup.url](const StatusOr<std::string>& result) {
         purged_ = true;
         if (result.ok()) return;
-        warning_ = fmt::format("the continuous backup of volume {} remains in {}: {}", volume_, url,
+        warning_ = fmt::format("the continuous backup of volume {} remains in {}: {}", volume, url,
                                MessageOf(result.status()));
         log::Warning("cluster {}: {}", id_, warning_);
       });
@@ -126,16 +145,19 @@ StatusOr<bool> HostedCluster::PollRunning(const DefinedCluster& cluster,
 }
 
 Status HostedCluster::PrepareStart(const ClusterConfig& cluster, bool accept_clients) {
-  if (cluster_ == nullptr) {
+  if (cluster_ == nullptr && !is_first()) {
     const StatusOr<bool> unlocked = context_.keys.PollUnlock(cluster, volume_, "");
     if (!unlocked.value_or(false)) return unlocked.status();
   }
-  // Adopted processes may have clients, so they are adopted only if clients are welcome.
-  if (phase_ != Phase::kUnknown || !accept_clients) {
+  // Adopted processes may have clients, so they are adopted only if clients are welcome. Those
+  // that have a former ID could not read their configuration again.
+  if (phase_ != Phase::kUnknown || !accept_clients ||
+      LoadAppliedCluster(cluster).id != cluster.id) {
     const StatusOr<bool> stopped = PollStopped();
     if (!stopped.value_or(false)) return stopped.status();
   }
-  RETURN_IF_ERROR(LoadRuntimeConfig(owner_, id_, MissingPassword::kRefuse).status());
+  if (!is_first())
+    RETURN_IF_ERROR(LoadRuntimeConfig(owner_, storage_id_, MissingPassword::kRefuse).status());
   constexpr uint64_t kTimeoutMs = 30'000;
   mount_check_.Run("the check of the mounts", kTimeoutMs, std::bind_front(PrepareMounts, cluster),
                    [this](const StatusOr<bool>& has_copies) { has_copies_ = has_copies; });
@@ -154,14 +176,18 @@ StatusOr<bool> HostedCluster::PollStopped() {
     phase_ = Phase::kUnknown;
   }
   if (phase_ != Phase::kUnknown) return phase_ == Phase::kStopped;
-  const auto file = LoadRuntimeConfig(owner_, id_);
-  if (!absl::IsNotFound(file.status())) {
-    RETURN_IF_ERROR(file.status());
-    ASSIGN_OR_RETURN(const bool ended, KillLeftoverProcesses(file->clusters.front()));
-    if (!ended) return false;
-  }
-  phase_ = Phase::kStopped;
-  return true;
+  ASSIGN_OR_RETURN(const bool ended, KillLeftovers());
+  if (ended) phase_ = Phase::kStopped;
+  return ended;
+}
+
+StatusOr<bool> HostedCluster::KillLeftovers() const {
+  const auto cluster = LoadConfigFile();
+  if (absl::IsNotFound(cluster.status())) return true;
+  RETURN_IF_ERROR(cluster.status());
+  if (!is_first()) return KillLeftoverProcesses(*cluster);
+  ASSIGN_OR_RETURN(const auto processes, ClaimProcesses(*cluster, context_.data_dir.state()));
+  return KillLeftoverProcesses(*cluster, processes);
 }
 
 void HostedCluster::KillAll() {

@@ -24,14 +24,17 @@ namespace sixfold::control {
 
 class HostedCluster final : public LocalCluster {
  public:
-  /// `owner` is the file-defined cluster. It and `context` must outlive the object.
-  HostedCluster(const DeploymentContext& context, const ClusterConfig& owner,
-                const ClusterRecord& record, StartCluster start)
+  /// `context` must outlive the object.
+  HostedCluster(const DeploymentContext& context, const ClusterRecord& record, StartCluster start)
       : context_(context),
-        owner_(owner),
+        owner_(context.config),
         id_(record.id),
+        storage_id_(record.storage_id),
         volume_(record.volume),
         start_(std::move(start)) {}
+
+  /// Takes over a cluster that sixfoldd has started together with the deployment.
+  void Adopt(std::unique_ptr<ManagedCluster> cluster);
 
   StatusOr<DataDirState> InspectDataDir() const override;
   bool HasConfig() const override;
@@ -59,6 +62,11 @@ class HostedCluster final : public LocalCluster {
 
   /// Takes the next step toward a start, of which the last is to begin `mount_check_`.
   Status PrepareStart(const ClusterConfig& cluster, bool accept_clients);
+  /// The first cluster's data_dir and configuration file belong to the deployment.
+  bool is_first() const { return storage_id_ == owner_.storage_id(); }
+  /// Returns the cluster as its configuration file describes it, or NotFound.
+  StatusOr<ClusterConfig> LoadConfigFile() const;
+  StatusOr<bool> KillLeftovers() const;
   StatusOr<bool> StartRemoval(bool has_run);
   void StartPurge(const ClusterConfig& cluster);
   /// Tries once in each state to unlock the directories of a cluster that does not run, which its
@@ -68,6 +76,7 @@ class HostedCluster final : public LocalCluster {
   const DeploymentContext& context_;
   const ClusterConfig& owner_;
   const std::string id_;
+  const std::string storage_id_;
   const std::string volume_;
   const StartCluster start_;
   Phase phase_ = Phase::kUnknown;

@@ -15,9 +15,9 @@ namespace sixfold::control {
 
 class ManagedCluster;
 
-/// Describes how the start of a run-time cluster differs from that of a file-defined one.
+/// Describes how a cluster is started.
 struct RuntimeStart {
-  std::string volume;                // The volume's UUID.
+  std::string volume;                // The volume's UUID; empty for the first cluster.
   bool format_copies = false;        // True if the storage daemons must create an empty volume.
   bool accept_clients = true;        // If false, the proxy is not started.
   StatusOr<bool> has_copies = true;  // The result of PrepareMounts().

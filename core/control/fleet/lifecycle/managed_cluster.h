@@ -15,6 +15,7 @@
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/store/spec/spec_catalog.h"
 #include "core/control/store/spec/stored_spec.h"
+#include "core/control/store/state/data_directory.h"
 
 namespace sixfold::control {
 
@@ -26,6 +27,7 @@ class BackupService;
 class ClusterKeys;
 class ClusterView;
 class Election;
+class FailoverCoordinator;
 class Operations;
 class PauseController;
 class EventHistory;
@@ -51,6 +53,12 @@ struct DeploymentContext : DaemonContext {
   EventHistory& events;
   SpecCatalog& specs;
   ResourceStore& resources;
+  /// The hosts, the region and the defaults for new clusters. They are part of the first cluster's
+  /// spec, and remain in effect if that cluster is stopped or deleted.
+  const ClusterConfig& config;
+  DataDirectory& data_dir;  // The first cluster keeps its state there too.
+  HostLinks* links;         // Null on a single host.
+  const std::string& rds_api_url;
 };
 
 class ManagedCluster {
@@ -65,6 +73,7 @@ class ManagedCluster {
   virtual Supervisor& supervisor() = 0;
   virtual StorageDaemons& storage() = 0;
   virtual Election& election() = 0;
+  virtual FailoverCoordinator& failover() = 0;
   virtual BackupService& backup_service() = 0;
   virtual SpecEditor& editor() = 0;
   virtual const SpecFollower& follower() const = 0;
@@ -83,7 +92,7 @@ class ManagedCluster {
   virtual void Stop(std::function<void()> done) = 0;
 };
 
-/// Starts a run-time cluster.
+/// Starts a cluster.
 using StartCluster = std::function<StatusOr<std::unique_ptr<ManagedCluster>>(
     const DefinedCluster& cluster, const RuntimeStart& start)>;
 

@@ -42,8 +42,8 @@ std::unique_ptr<VolumeStep> StartRestoreStep(const RuntimeClusters& clusters,
     arguments.done(result.status());
   };
   const JobSpec job =
-      BackupJobSpec(clusters.program_dir(), arguments.cluster, clusters.ConfigFileOf(record.id),
-                    FormatJson(request), "restore");
+      BackupJobSpec(clusters.program_dir(), arguments.cluster,
+                    clusters.ConfigFileOf(arguments.cluster), FormatJson(request), "restore");
   return std::make_unique<JobStep>(clusters.loop(), check, job, arguments.on_progress, finish);
 } catch (const nlohmann::json::exception& error) {
   arguments.done(Corrupt("the restore plan is malformed: {}", error.what()));

@@ -7,6 +7,7 @@
 #include "core/control/fleet/lifecycle/cluster_directories.h"
 #include "core/control/fleet/lifecycle/cluster_summary.h"
 #include "core/control/fleet/lifecycle/hosted_cluster.h"
+#include "core/control/host/peers/volume_creation.h"
 #include "core/control/host/supervisor/endpoint_sockets.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/store/operations/backup_jobs.h"
@@ -16,30 +17,35 @@
 
 namespace sixfold::control {
 
-RuntimeClusters::RuntimeClusters(const DeploymentContext& context, ManagedCluster& owner,
-                                 StartCluster start)
-    : ClusterFleet(context.loop, context.clock, context.specs.store(), owner.config().this_host),
+RuntimeClusters::RuntimeClusters(const DeploymentContext& context, const PeerHosts& peers,
+                                 std::unique_ptr<ManagedCluster> first, Hooks hooks)
+    : ClusterFleet(context.loop, context.clock, context.specs.store(), context.config.this_host),
       context_(context),
-      owner_(owner),
-      start_(std::move(start)) {
+      peers_(peers),
+      hooks_(std::move(hooks)) {
+  AddOrigin({.name = kFileOrigin});
+  auto* const local = static_cast<HostedCluster*>(AddFirstCluster(owner()));
+  if (first != nullptr) local->Adopt(std::move(first));
   store().Watch(kSpecPrefix, [this] { RefreshAddressClaims(); });
   RefreshAddressClaims();
 }
 
 std::unique_ptr<LocalCluster> RuntimeClusters::OpenLocal(const ClusterRecord& record) {
-  return std::make_unique<HostedCluster>(context_, owner(), record, start_);
+  return std::make_unique<HostedCluster>(context_, record, hooks_.start);
 }
 
 ManagedCluster* RuntimeClusters::FindRunning(const std::string& id) const {
-  if (id == owner().id) return &owner_;
   const LocalCluster* const local = FindLocal(id);
   return local == nullptr ? nullptr : local->running();
 }
 
-std::string RuntimeClusters::ConfigFileOf(const std::string& id) const {
-  const ManagedCluster* const running = FindRunning(id);
-  return running != nullptr ? running->config().AppliedConfigFile()
-                            : RuntimeConfigFile(owner(), id);
+std::string RuntimeClusters::ConfigFileOf(const ClusterConfig& cluster) const {
+  return FindRunning(cluster.id) != nullptr ? cluster.AppliedConfigFile()
+                                            : StoppedConfigFile(owner(), cluster.storage_id());
+}
+
+std::string RuntimeClusters::VolumeOf(const ClusterRecord& record) const {
+  return record.origin == kFileOrigin ? RecordedVolume(context_.data_dir.state()) : record.volume;
 }
 
 StatusOr<DefinedCluster> RuntimeClusters::LoadCluster(const std::string& id) const {
@@ -100,9 +106,14 @@ void RuntimeClusters::CheckParameters(const std::vector<ParameterChange>& change
   const auto has_writer = [](const ManagedCluster* cluster) {
     return cluster != nullptr && !cluster->view().writer().empty();
   };
-  ManagedCluster* cluster = &owner_;
+  if (changes.empty()) return done(ParameterFindings());
+  ManagedCluster* cluster = FindRunning(owner().id);
   for (const auto& [id, record] : catalog().records())
-    if (!has_writer(cluster) && has_writer(FindRunning(id))) cluster = FindRunning(id);
+    if (cluster == nullptr || (!has_writer(cluster) && has_writer(FindRunning(id))))
+      cluster = FindRunning(id);
+  if (cluster == nullptr)
+    return done(
+        FailedPrecondition("only a running cluster can check parameters; start a cluster first"));
   cluster->CheckParameters(changes, [done](StatusOr<ParameterFindings> findings) {
     if (findings.ok()) findings->warnings.clear();  // They concern the other cluster.
     done(std::move(findings));
@@ -115,10 +126,8 @@ std::vector<std::string> RuntimeClusters::Hosts() const {
 
 std::set<std::string> RuntimeClusters::UnreachableHosts() const {
   std::set<std::string> names;
-  if (!owner().is_multi_host()) return names;
-  const ClusterDescription description = owner_.view().Describe();
-  for (const HostDescription& host : description.hosts)
-    if (!host.reachable) names.insert(host.name);
+  for (const std::string& host : peers_.Names())
+    if (peers_.report(host) == nullptr) names.insert(host);
   return names;
 }
 
@@ -129,7 +138,10 @@ StatusOr<DefinedCluster> RuntimeClusters::Place(const ClusterRecord& record,
                            RefreshAddressClaims());
   };
   ASSIGN_OR_RETURN(const SpecCatalog::Cluster source, specs().Find(record.source));
-  ASSIGN_OR_RETURN(StoredSpec spec, DefineCluster(record, *source, overrides, assign));
+  ClusterRecord placed = record;
+  placed.storage_id = specs().NewStorageId(record.id);
+  ASSIGN_OR_RETURN(StoredSpec spec, DefineCluster(placed, *source, overrides, assign));
+  spec.SetIds(placed.id, placed.storage_id);
   if (const auto password = MasterPasswordFile::OfNewVolume(owner(), record.volume).Read())
     spec.master_password = *password;
   return specs().file().Define(record.id, std::move(spec));

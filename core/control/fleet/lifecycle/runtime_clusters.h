@@ -1,6 +1,5 @@
-// RuntimeClusters is the ClusterFleet of sixfoldd. It runs the run-time clusters of one
-// file-defined cluster, the "owner". ClusterLifecycle changes their records. All methods run on the
-// event loop's thread.
+// RuntimeClusters is the ClusterFleet of sixfoldd. It runs the clusters of one deployment.
+// ClusterLifecycle changes their records. All methods run on the event loop's thread.
 #pragma once
 
 #include <functional>
@@ -16,8 +15,19 @@ namespace sixfold::control {
 
 class RuntimeClusters final : public ClusterFleet {
  public:
-  /// The reference arguments must outlive the object.
-  RuntimeClusters(const DeploymentContext& context, ManagedCluster& owner, StartCluster start);
+  struct Hooks {
+    StartCluster start;
+    /// Applies the deployment's settings after a cluster that is not running has been changed.
+    std::function<void(ChangeSummary* summary)> follow_settings;
+  };
+
+  /// The references must outlive the object. `first` is the first cluster if it is open already.
+  RuntimeClusters(const DeploymentContext& context, const PeerHosts& peers,
+                  std::unique_ptr<ManagedCluster> first, Hooks hooks);
+
+  const Hooks& hooks() const { return hooks_; }
+  /// Returns the UUID of a cluster's volume, or an empty string if it is not known yet.
+  std::string VolumeOf(const ClusterRecord& record) const;
 
   /// Sets the function that describes the membership of a volume in a global cluster, as JSON.
   void set_describe_membership(std::function<std::string(const std::string& volume)> describe) {
@@ -27,11 +37,11 @@ class RuntimeClusters final : public ClusterFleet {
     return describe_membership_(volume);
   }
 
-  /// Returns the owner or a run-time cluster if it is running on this host, and otherwise null. The
+  /// Returns a cluster if it is running on this host, and otherwise null. The
   /// pointer is valid only until control returns to the event loop.
   ManagedCluster* FindRunning(const std::string& id) const;
   /// Returns the file with a cluster's current configuration: the applied one if it is running.
-  std::string ConfigFileOf(const std::string& id) const;
+  std::string ConfigFileOf(const ClusterConfig& cluster) const;
   /// Works like SpecCatalog::Find(), but reads the file with the master password again.
   StatusOr<DefinedCluster> LoadCluster(const std::string& id) const;
   /// Claims exactly the addresses that the clusters have now, and returns the claims. A further
@@ -66,7 +76,8 @@ class RuntimeClusters final : public ClusterFleet {
   /// Returns the time at which this sixfoldd created the object.
   int64_t started_us() const { return started_us_; }
   const std::string& program_dir() const { return context_.program_dir; }
-  const ClusterConfig& owner() const { return owner_.config(); }
+  /// Returns DeploymentContext::config.
+  const ClusterConfig& owner() const { return context_.config; }
   EventHistory& events() const { return context_.events; }
   ResourceStore& resources() const { return context_.resources; }
   SpecCatalog& specs() const { return context_.specs; }
@@ -76,8 +87,8 @@ class RuntimeClusters final : public ClusterFleet {
   std::unique_ptr<LocalCluster> OpenLocal(const ClusterRecord& record) override;
 
   const DeploymentContext& context_;
-  ManagedCluster& owner_;
-  const StartCluster start_;
+  const PeerHosts& peers_;
+  const Hooks hooks_;
   const int64_t started_us_ = clock().WallMicros();
   AddressClaims claims_;
   std::function<std::string(const std::string&)> describe_membership_ = [](const auto&) {

@@ -176,8 +176,7 @@ void TableRestoreTask::Follow(const Operations& operations, const std::string& k
 
 ManagedCluster* TableRestoreTask::AwaitCluster(const std::string& cluster_id) {
   const ClusterRecords& records = clusters_.catalog().records();
-  if (cluster_id != clusters_.owner().id &&
-      (!records.contains(cluster_id) || records.at(cluster_id).state != ClusterState::kAvailable)) {
+  if (!records.contains(cluster_id) || records.at(cluster_id).state != ClusterState::kAvailable) {
     step_->End(Aborted("cluster {} has been stopped or deleted", cluster_id));
     return nullptr;
   }

@@ -33,7 +33,7 @@ void TableRestores::Start(const RestoreTableRequest& request,
   const Status valid = CheckTableRestorePoint(request.point, clusters_.clock().WallMicros());
   if (!valid.ok()) return done(valid);
   const TableRestorePlan plan{
-      .cluster = request.cluster.empty() ? clusters_.owner().id : request.cluster,
+      .cluster = request.cluster.empty() ? clusters_.specs().default_id() : request.cluster,
       .name = request.name,
       .new_name = request.new_name.empty() ? request.name : request.new_name,
       .point = request.point,

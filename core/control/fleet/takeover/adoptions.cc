@@ -46,11 +46,19 @@ StatusOr<MountSpec> ChooseSpecToAdopt(const AdoptRequest& request,
       .spec;
 }
 
+/// Returns the ID of the adopted cluster with this storage ID, or an empty string.
+std::string FindAdopted(const ClusterRecords& records, const std::string& storage_id) {
+  for (const auto& [id, record] : records)
+    if (record.storage_id == storage_id && record.origin == kAdoptedOrigin) return id;
+  return "";
+}
+
 /// The spec on a duplicate of the disks names the mounts of the original, which must not be used.
 Status CheckMountsAreUnchanged(const ClusterConfig& first, const ClusterConfig& adopted) {
   const std::vector<std::string> wanted = LocalLogMounts(adopted);
   std::vector<std::string> searched = LocalLogMounts(first);
-  for (std::string& mount : searched) mount = InheritedMount(mount, first.id, adopted.id);
+  for (std::string& mount : searched)
+    mount = InheritedMount(mount, first.storage_id(), adopted.storage_id());
   if (wanted == searched) return OkStatus();
   return FailedPrecondition(
       "it used the mounts {}, but its copies are now in {}. Mount the disks at their former paths",
@@ -68,15 +76,13 @@ void Adoptions::Adopt(const AdoptRequest& request, const ClusterLifecycle::Start
   if (const Status valid = CheckIdentifier("cluster ID", request.id); !valid.ok())
     return done(valid);
   const auto start = [=, this](const Status& stored) {
-    stored.ok() ? lifecycle_.Start(request.id, done)
+    stored.ok() ? lifecycle_.Start(FindAdopted(clusters_.catalog().records(), request.id), done)
                 : done(WithContext(stored, "cannot adopt cluster " + request.id));
   };
   clusters_.store().Refresh([=, this](const Status& read) {
     if (!read.ok()) return done(read);
-    const ClusterRecords& records = clusters_.catalog().records();
-    if (request.confirm && records.contains(request.id) &&
-        records.at(request.id).origin == kAdoptedOrigin)
-      return Confirm(request.id, start);
+    const std::string adopted = FindAdopted(clusters_.catalog().records(), request.id);
+    if (request.confirm && !adopted.empty()) return Confirm(adopted, start);
     SearchAllHosts(request.id, [=, this](const std::vector<FoundMount>& mounts) {
       clusters_.store().Update(std::bind_front(&Adoptions::AddCluster, this, request, mounts),
                                start);
@@ -88,10 +94,13 @@ Status Adoptions::AddCluster(const AdoptRequest& request, const std::vector<Foun
                              StoreTransaction& transaction) const {
   const SpecCatalog& specs = clusters_.specs();
   const ClusterConfig& first = clusters_.owner();
-  if (specs.Read(request.id).ok())
+  if (specs.NewStorageId(request.id) != request.id)
     return AlreadyExists("it already exists; see `sixfoldctl cluster list`");
-  RETURN_IF_ERROR(lifecycle_.CheckIdIsFree(request.id));
   ASSIGN_OR_RETURN(MountSpec found, ChooseSpecToAdopt(request, mounts));
+  const std::string id = found.stored.id.empty() ? request.id : found.stored.id;
+  if (specs.Read(id).ok())
+    return AlreadyExists("another cluster has taken its ID {}; rename that cluster first", id);
+  RETURN_IF_ERROR(lifecycle_.CheckIdIsFree(id));
   ClusterSpec& spec = found.stored.spec;
   ASSIGN_OR_RETURN(const StoredSpec of_first, specs.Read(first.id));
   spec.Set("aws", of_first.spec["aws"]);
@@ -109,7 +118,7 @@ Status Adoptions::AddCluster(const AdoptRequest& request, const std::vector<Foun
         "it has log-only copies, so it cannot run without its backup. If the original cluster is "
         "gone, use --confirm");
   if (!request.confirm) spec.Patch({{"side_effects", false}, {"backup", {{"enabled", false}}}});
-  ASSIGN_OR_RETURN(const DefinedCluster cluster, specs.file().Define(request.id, found.stored));
+  ASSIGN_OR_RETURN(const DefinedCluster cluster, specs.file().Define(id, found.stored));
   RETURN_IF_ERROR(CheckMountsAreUnchanged(first, cluster.config));
   if (first.is_multi_host() && UsedPorts(specs).contains(cluster.config.azs[0].port))
     return FailedPrecondition(

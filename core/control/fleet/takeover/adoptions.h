@@ -28,7 +28,7 @@
 namespace sixfold::control {
 
 struct AdoptRequest {
-  std::string id;
+  std::string id;               // The storage ID.
   bool confirm = false;         // The original is gone. This also applies to an adopted cluster.
   bool without_quorum = false;  // Start fewer than four copies, so that `declare-lost` can be used.
 };
@@ -37,7 +37,7 @@ class Adoptions {
  public:
   static constexpr char kPeerCommand[] = "find_copies";
 
-  /// The arguments must outlive the object. `peers` are those of the first cluster.
+  /// The arguments must outlive the object. `peers` are those of the deployment.
   Adoptions(ClusterLifecycle& lifecycle, PeerHosts& peers);
 
   /// `done` receives the operation that starts the cluster.

@@ -51,8 +51,8 @@ void SearchCopies(BlockingCalls& calls, const ClusterConfig& first, const std::s
     for (size_t i = 0; first.IsLocal(az) && i < std::min(az.mounts.size(), kMountsWithLogs); ++i) {
       ++*awaited;
       calls.Run("the search of " + az.mounts[i], kCopySearchTimeoutMs,
-                std::bind_front(ExamineMount, InheritedMount(az.mounts[i], first.id, id), id,
-                                RuntimeDataDir(first, id), az.mounts.size() == 1 ? 2 : 1),
+                std::bind_front(ExamineMount, InheritedMount(az.mounts[i], first.storage_id(), id),
+                                id, RuntimeDataDir(first, id), az.mounts.size() == 1 ? 2 : 1),
                 collect);
     }
   }

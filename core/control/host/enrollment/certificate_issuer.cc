@@ -52,8 +52,10 @@ StatusOr<JoinReply> CertificateIssuer::MakeReply(const HostRecord& record,
                    IssueHostCertificate(config_.tls, *host, request.public_key, valid_from_s));
   ASSIGN_OR_RETURN(std::string ca, ReadTextFile(config_.tls.ca));
   ASSIGN_OR_RETURN(const SpecCatalog::Cluster cluster, specs_.Find(config_.id));
-  SpecValue file =
-      specs_.file().Export(config_.id, {.spec = WithoutScaledReaders(cluster->stored.spec)});
+  StoredSpec stored{.spec = WithoutScaledReaders(cluster->stored.spec)};
+  const std::string& id = specs_.file().first().id;
+  stored.SetIds(id, config_.storage_id());
+  SpecValue file = specs_.file().Export(id, stored);
   file.erase("rds_api");  // Its address, certificate and keys belong to this host.
   return JoinReply{std::move(ca), std::move(certificate), FormatYaml(file)};
 }

@@ -17,7 +17,6 @@ namespace {
 
 constexpr uint64_t kMaxTokenValidityS = 7 * 86'400;
 constexpr size_t kTokenSecretBytes = 16;
-constexpr uint64_t kHostRemovalDrainMs = 5'000;
 
 bool ReachesEtcdOnlyLocally(const ClusterConfig& config) {
   return std::ranges::all_of(config.etcd.endpoints, [](const std::string& endpoint) {
@@ -28,18 +27,11 @@ bool ReachesEtcdOnlyLocally(const ClusterConfig& config) {
 
 }  // namespace
 
-void HostService::CompleteReport(HostReport* report) const {
-  report->revision = parts_.follower.report();
-  report->has_ca_key = HasCaKey(parts_.config.tls);
-}
-
 HostEntry HostService::Describe(const HostConfig& host) const {
   const ClusterConfig& config = parts_.config;
   HostEntry entry{.config = host, .state = "up", .self = host.name == config.this_host};
   if (entry.self) {
-    entry.report.is_leader = parts_.failover.is_leader();
-    entry.report.resources = MeasureHostResources();
-    CompleteReport(&entry.report);
+    entry.report = parts_.own_report();
   } else if (const HostReport* const report = parts_.peers.report(host.name)) {
     entry.report = *report;
   } else {
@@ -70,7 +62,7 @@ uint64_t HostService::latest_revision() const {
 
 std::string HostService::Metrics() const {
   const std::vector<HostEntry> hosts = List();
-  MetricsText text(parts_.config.id);
+  MetricsText text(parts_.specs.default_id());
   text.Begin("sixfold_configuration_revision", "The latest revision of the shared configuration.");
   text.Add({}, static_cast<double>(latest_revision()));
   text.Begin("sixfold_host_applied_revision", "The revision that a reachable host has applied.");
@@ -121,27 +113,10 @@ void HostService::Add(const HostConfig& host, uint64_t valid_s,
       done(WithContext(stored, "the host was added without a token; repeat the command"));
     });
   };
-  parts_.editor.Edit(
-      [host](ClusterSpec& spec, const ClusterConfig& cluster) {
-        return AddHostTo(spec, cluster, host);
-      },
-      {}, invite);
-}
-
-StatusOr<std::string> HostService::SuccessorOfWriterOn(const std::string& host) const {
-  const ClusterConfig& config = parts_.config;
-  const InstanceConfig* const writer =
-      config.FindInstance(parts_.failover.election().topology().writer);
-  if (writer == nullptr || config.HostOf(*writer) != host) return std::string();
-  const InstanceConfig* best = nullptr;
-  for (const InstanceConfig& instance : config.instances)
-    if (config.HostOf(instance) != host && parts_.instances.Find(instance.id)->ready() &&
-        (best == nullptr || instance.tier < best->tier))
-      best = &instance;
-  if (best != nullptr) return best->id;
-  return FailedPrecondition(
-      "host {} cannot be removed: it runs the writer, and no instance on another host is ready",
-      host);
+  const auto add = [host](ClusterSpec& spec, const ClusterConfig& cluster) {
+    return AddHostTo(spec, cluster, host);
+  };
+  parts_.change_hosts({add}, invite);
 }
 
 void HostService::Remove(const std::string& name, const ChangeCallback& done) {
@@ -152,12 +127,10 @@ void HostService::Remove(const std::string& name, const ChangeCallback& done) {
   if (const Status allowed = plan(unused, parts_.config); !allowed.ok()) return done(allowed);
   if (name == parts_.config.this_host)
     return done(FailedPrecondition("host {} cannot remove itself; run this on another host", name));
-  const StatusOr<std::string> successor = SuccessorOfWriterOn(name);
-  if (!successor.ok()) return done(successor.status());
-  const auto edit = [=, this] { parts_.editor.Edit(plan, {.may_remove_writer = true}, done); };
-  if (successor->empty()) return edit();
-  parts_.failover.Failover(*successor, kHostRemovalDrainMs, [=](const auto& result) {
-    result.ok() ? edit() : done(WithContext(result.status(), "the host was not removed"));
+  parts_.move_writers(name, [=, this](const Status& moved) {
+    if (!moved.ok())
+      return done(WithContext(moved, fmt::format("host {} cannot be removed", name)));
+    parts_.change_hosts({.edit = plan, .permissions = {.may_remove_writer = true}}, done);
   });
 }
 

@@ -20,8 +20,6 @@
 
 namespace sixfold::control {
 
-class FailoverCoordinator;
-
 /// Describes a host for the operator.
 struct HostEntry {
   HostConfig config;  // Its `az` is also set for a host with storage.
@@ -43,12 +41,13 @@ class HostService {
   struct Dependencies {
     const Clock& clock;
     const ClusterConfig& config;
-    const InstanceList& instances;
     const PeerHosts& peers;
-    FailoverCoordinator& failover;
-    SpecEditor& editor;
     const SpecCatalog& specs;
-    const SpecFollower& follower;
+    std::function<HostReport()> own_report;
+    /// Changes the spec that lists the hosts. The other specs follow it.
+    std::function<void(const SpecChange& change, const ChangeCallback& done)> change_hosts;
+    /// Fails over each cluster whose writer runs on the host.
+    std::function<void(const std::string& host, const StatusCallback& done)> move_writers;
   };
 
   /// The dependencies must outlive the object.
@@ -65,16 +64,10 @@ class HostService {
   /// Removes a host with its instances. A writer among them fails over first.
   void Remove(const std::string& name, const ChangeCallback& done);
 
-  /// Adds this host's revision and CA key to its report.
-  void CompleteReport(HostReport* report) const;
-
  private:
   HostEntry Describe(const HostConfig& host) const;
   /// Returns a reachable host that has the CA's key, preferably this one.
   StatusOr<HostConfig> ChooseIssuer() const;
-  /// Returns the instance that should replace a writer on the host, or an empty string if the
-  /// writer is elsewhere.
-  StatusOr<std::string> SuccessorOfWriterOn(const std::string& host) const;
 
   const Dependencies parts_;
 };

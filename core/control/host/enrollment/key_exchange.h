@@ -19,7 +19,7 @@ class KeyExchange {
  public:
   static constexpr char kPeerCommand[] = "exchange_keys";
 
-  /// The arguments must outlive the object. `config` and `peers` are those of the first cluster.
+  /// The arguments must outlive the object. `config` and `peers` are those of the deployment.
   KeyExchange(const ClusterConfig& config, HostStore& store, PeerHosts& peers)
       : config_(config), store_(store), peers_(peers) {}
 

@@ -35,15 +35,14 @@ struct HostLinks::Peer : std::enable_shared_from_this<Peer> {
   std::map<uint64_t, std::weak_ptr<Call::State>> pending;  // The pending requests, by tag.
 };
 
-HostLinks::HostLinks(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                     Handler handler)
-    : loop_(loop), clock_(clock), config_(config), handler_(std::move(handler)) {}
+HostLinks::HostLinks(EventLoop& loop, const Clock& clock, const ClusterConfig& config)
+    : loop_(loop), clock_(clock), config_(config) {}
 
 HostLinks::~HostLinks() = default;
 
 StatusOr<std::unique_ptr<HostLinks>> HostLinks::Open(EventLoop& loop, const Clock& clock,
-                                                     const ClusterConfig& config, Handler handler) {
-  std::unique_ptr<HostLinks> links(new HostLinks(loop, clock, config, std::move(handler)));
+                                                     const ClusterConfig& config) {
+  std::unique_ptr<HostLinks> links(new HostLinks(loop, clock, config));
   ASSIGN_OR_RETURN(links->tls_, LoadTlsIdentity(config));
   links->network_ = std::make_unique<PosixNetwork>(loop, links->tls_.get());
   RETURN_IF_ERROR(links->Listen());
@@ -118,8 +117,9 @@ void HostLinks::Drop(Peer& peer, const Status& why) {
     Call::Finish(pending, Unavailable("host {}: {}", peer.host.name, MessageOf(why)));
 }
 
-Call HostLinks::SendRequest(const std::string& host, const std::string& to,
-                            std::string_view request, uint64_t timeout_ms, Call::Done done) {
+Call HostLinks::SendRequest(const std::string& channel, const std::string& host,
+                            const std::string& to, std::string_view request, uint64_t timeout_ms,
+                            Call::Done done) {
   const auto found = std::find_if(peers_.begin(), peers_.end(),
                                   [&](const auto& peer) { return peer->host.name == host; });
   if (found == peers_.end() || (*found)->connection == nullptr) {
@@ -131,7 +131,7 @@ Call HostLinks::SendRequest(const std::string& host, const std::string& to,
   const uint64_t tag = next_++;
   if (peer.sent_ms == 0) peer.sent_ms = clock_.MonotonicMillis();
   const Json message{
-      {"cluster", config_.id}, {"tag", tag}, {"to", to}, {"request", std::string(request)}};
+      {"cluster", channel}, {"tag", tag}, {"to", to}, {"request", std::string(request)}};
   peer.connection->Send(kRequest, FormatJson(message));
   Call call = Call::Expiring(
       loop_, timeout_ms,
@@ -191,10 +191,10 @@ void HostLinks::OnRequest(uint64_t incoming, std::string_view body) {
         }
         found->second->Send(kReply, FormatJsonLossy(response));
       });
-  if (json["cluster"] != config_.id)
-    return answer(InvalidArgument("the request is for another cluster; this host serves cluster {}",
-                                  config_.id));
-  handler_(json["to"].get<std::string>(), json["request"].get<std::string>(), answer);
+  const auto handler = handlers_.find(json["cluster"]);
+  if (handler == handlers_.end())
+    return answer(Unavailable("the cluster is not running on this host"));
+  handler->second(json["to"].get<std::string>(), json["request"].get<std::string>(), answer);
 }
 
 }  // namespace sixfold::control

@@ -2,9 +2,9 @@
 // mutual TLS (docs/internals/formats/host-links.md). A request is addressed to a sixfoldd itself or
 // to another process on its host, to which the handler forwards it.
 //
-// Each host maintains one outgoing connection to every other host. A connection that delivers no
-// reply for two seconds after a request is closed and reopened. All methods run on the event loop's
-// thread.
+// Each host maintains one outgoing connection to every other host, which all clusters share. A
+// connection that delivers no reply for two seconds after a request is closed and reopened. All
+// methods run on the event loop's thread.
 #pragma once
 
 #include <functional>
@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/base/net/network.h"
 #include "core/cluster/config/cluster_config.h"
@@ -36,14 +37,31 @@ class HostLinks {
   /// Starts listening on this host's address and connecting to the other hosts. Returns an error if
   /// the TLS identity cannot be loaded or the address cannot be bound.
   static StatusOr<std::unique_ptr<HostLinks>> Open(EventLoop& loop, const Clock& clock,
-                                                   const ClusterConfig& config, Handler handler);
+                                                   const ClusterConfig& config);
   ~HostLinks();
 
-  /// Sends a request to the recipient `to` on another host. `done` receives the reply, Unavailable
-  /// if there is no connection or the other host reports an error, or DeadlineExceeded. It never
-  /// runs before this function returns.
-  Call SendRequest(const std::string& host, const std::string& to, std::string_view request,
-                   uint64_t timeout_ms, Call::Done done);
+  /// Carries the requests of the deployment or of one cluster. It must not outlive the links.
+  class Channel {
+   public:
+    Channel(HostLinks& links, std::string name, Handler handler)
+        : links_(links), name_(std::move(name)) {
+      CHECK(links_.handlers_.emplace(name_, std::move(handler)).second);
+    }
+    Channel(const Channel&) = delete;
+    ~Channel() { links_.handlers_.erase(name_); }
+
+    /// Sends a request to the recipient `to` on another host. `done` receives the reply,
+    /// Unavailable if there is no connection or the other host reports an error, or
+    /// DeadlineExceeded. It never runs before this function returns.
+    Call SendRequest(const std::string& host, const std::string& to, std::string_view request,
+                     uint64_t timeout_ms, Call::Done done) {
+      return links_.SendRequest(name_, host, to, request, timeout_ms, std::move(done));
+    }
+
+   private:
+    HostLinks& links_;
+    const std::string name_;
+  };
 
   /// Follows a change of the configured hosts. If a host has left, all incoming connections are
   /// closed, and only the remaining hosts can open them again.
@@ -52,7 +70,9 @@ class HostLinks {
  private:
   struct Peer;
 
-  HostLinks(EventLoop& loop, const Clock& clock, const ClusterConfig& config, Handler handler);
+  HostLinks(EventLoop& loop, const Clock& clock, const ClusterConfig& config);
+  Call SendRequest(const std::string& channel, const std::string& host, const std::string& to,
+                   std::string_view request, uint64_t timeout_ms, Call::Done done);
   Status Listen();
   void KeepConnected(Peer& peer);
   void OnConnected(Peer& peer, StatusOr<std::unique_ptr<Connection>> made);
@@ -64,7 +84,7 @@ class HostLinks {
   EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
-  const Handler handler_;
+  std::map<std::string, Handler> handlers_;  // By channel.
   std::unique_ptr<TlsIdentity> tls_;
   std::unique_ptr<Network> network_;
   std::unique_ptr<Listener> listener_;

@@ -19,7 +19,7 @@ bool ReportsWriter(const HostReport* report) {
 
 }  // namespace
 
-HostWatch::HostWatch(const Clock& clock, const ClusterConfig& config, HostLinks& links)
+HostWatch::HostWatch(const Clock& clock, const ClusterConfig& config, HostLinks::Channel& links)
     : clock_(clock), config_(config), links_(links) {
   SyncHosts();
 }

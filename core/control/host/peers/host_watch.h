@@ -22,7 +22,7 @@ namespace sixfold::control {
 
 class HostWatch {
  public:
-  HostWatch(const Clock& clock, const ClusterConfig& config, HostLinks& links);
+  HostWatch(const Clock& clock, const ClusterConfig& config, HostLinks::Channel& links);
 
   /// Sends the report requests that are due.
   void Poll(bool is_leader = true);
@@ -52,7 +52,7 @@ class HostWatch {
 
   const Clock& clock_;
   const ClusterConfig& config_;
-  HostLinks& links_;
+  HostLinks::Channel& links_;
   std::map<std::string, Host> hosts_;
 };
 

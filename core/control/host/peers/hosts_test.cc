@@ -39,10 +39,10 @@ class HostsTest : public testing::Test {
       std::filesystem::create_directories(config.RunDir());
     }
   }
-  std::unique_ptr<HostLinks> Open(const std::string& host, HostLinks::Handler handler) {
-    auto links = HostLinks::Open(loop_, clock_, configs_[host], std::move(handler));
-    EXPECT_TRUE(links.ok()) << ToString(links.status());
-    return std::move(*links);
+  std::shared_ptr<HostLinks::Channel> Open(const std::string& host, HostLinks::Handler handler) {
+    const std::shared_ptr links = HostLinks::Open(loop_, clock_, configs_[host]).value();
+    return {new HostLinks::Channel(*links, "test", std::move(handler)),
+            [links](HostLinks::Channel* channel) { delete channel; }};
   }
   bool Until(const std::function<bool()>& condition) {
     const uint64_t end_ms = clock_.MonotonicMillis() + 20'000;
@@ -51,8 +51,8 @@ class HostsTest : public testing::Test {
     return condition();
   }
   /// Repeats a request until it succeeds, because the connection may not be established yet.
-  std::string SendUntilAnswered(HostLinks& links, const std::string& host, const std::string& to,
-                                const std::string& request) {
+  std::string SendUntilAnswered(HostLinks::Channel& links, const std::string& host,
+                                const std::string& to, const std::string& request) {
     std::string answer;
     Call call;
     EXPECT_TRUE(Until([&] {

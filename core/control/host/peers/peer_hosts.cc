@@ -1,5 +1,8 @@
 #include "core/control/host/peers/peer_hosts.h"
 
+#include <nlohmann/json.hpp>
+
+#include "core/base/json_text.h"
 #include "core/control/host/peers/remote_instance.h"
 
 namespace sixfold::control {
@@ -7,17 +10,43 @@ namespace {
 
 constexpr uint64_t kCallRetryUs = 200'000;
 constexpr uint64_t kAnnounceTimeoutMs = 1'000;
+constexpr uint64_t kRelayTimeoutMs = 660'000;  // The requesting host has a shorter timeout.
 
 }  // namespace
 
-StatusOr<std::unique_ptr<PeerHosts>> PeerHosts::Open(EventLoop& loop, const Clock& clock,
-                                                     const ClusterConfig& config,
-                                                     HostLinks::Handler handler) {
-  std::unique_ptr<PeerHosts> peers(new PeerHosts(loop, clock, config));
-  if (!config.is_multi_host()) return peers;
-  ASSIGN_OR_RETURN(peers->links_, HostLinks::Open(loop, clock, config, std::move(handler)));
-  peers->watch_ = std::make_unique<HostWatch>(clock, config, *peers->links_);
-  return peers;
+PeerHosts::PeerHosts(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
+                     HostLinks* links, const std::string& channel)
+    : loop_(loop), clock_(clock), config_(config) {
+  if (links == nullptr) return;
+  links_ = std::make_unique<HostLinks::Channel>(*links, channel,
+                                                std::bind_front(&PeerHosts::Handle, this));
+  watch_ = std::make_unique<HostWatch>(clock, config, *links_);
+}
+
+void PeerHosts::Handle(const std::string& to, const std::string& request,
+                       const Call::Done& answer) {
+  if (commands_.empty()) return answer(Unavailable("the cluster is starting or stopping"));
+  if (to == kSixfolddRecipient) return HandleCommand(request, answer);
+  std::string socket;
+  if (const InstanceConfig* const instance = config_.FindInstance(to);
+      instance != nullptr && config_.IsLocal(*instance))
+    socket = config_.ControlSocket(to);
+  const auto node = to.starts_with(kStorageRecipientPrefix)
+                        ? config_.FindStorageNode(to.substr(kStorageRecipientPrefix.size()))
+                        : std::nullopt;
+  if (node && config_.IsLocal(*node)) socket = config_.StorageControlSocket(node->name);
+  if (socket.empty()) return answer(NotFound("there is no {} on {}", to, config_.this_host));
+  calls_.Keep(Call::OnSocket(loop_, socket, request, kRelayTimeoutMs, answer));
+}
+
+void PeerHosts::HandleCommand(const std::string& request, const Call::Done& answer) try {
+  const nlohmann::json json = ParseJsonText(request);
+  const std::string name = json.at("cmd");
+  const auto command = commands_.find(name);
+  if (command == commands_.end()) return answer(InvalidArgument("unknown command \"{}\"", name));
+  command->second(json, answer);
+} catch (const nlohmann::json::exception& error) {
+  answer(InvalidArgument("{}", error.what()));
 }
 
 void PeerHosts::Poll(bool is_leader) {
@@ -31,9 +60,7 @@ std::vector<std::string> PeerHosts::Names() const {
 }
 
 void PeerHosts::SyncHosts() {
-  if (links_ == nullptr) return;
-  watch_->SyncHosts();
-  links_->SyncHosts();
+  if (watch_ != nullptr) watch_->SyncHosts();
 }
 
 std::optional<HostResources> PeerHosts::ResourcesOf(const std::string& host) const {

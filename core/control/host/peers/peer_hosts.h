@@ -1,6 +1,5 @@
-// PeerHosts owns this sixfoldd's connections to the sixfoldds of the other hosts and their most
-// recent reports (docs/internals/formats/host-links.md). It sends requests; PeerRequestHandler
-// answers them.
+// PeerHosts connects the deployment, or one cluster, with its counterparts on the other hosts, and
+// has their most recent reports (docs/internals/formats/host-links.md).
 //
 // A cluster on a single host has no peers. The object then opens nothing, and the methods that
 // name a host must not be called. All methods run on the event loop's thread.
@@ -9,6 +8,7 @@
 #include <functional>
 #include <list>
 #include <memory>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
 
@@ -30,11 +30,18 @@ using HostReplies = std::map<std::string, StatusOr<std::string>>;
 
 class PeerHosts {
  public:
-  /// Starts listening for the other hosts, whose requests go to `handler`. The other arguments must
-  /// outlive the result.
-  static StatusOr<std::unique_ptr<PeerHosts>> Open(EventLoop& loop, const Clock& clock,
-                                                   const ClusterConfig& config,
-                                                   HostLinks::Handler handler);
+  /// Executes a command of another host. It may throw for a member of the wrong type.
+  using Command = std::function<void(const nlohmann::json& request, const Call::Done& answer)>;
+
+  /// The arguments must outlive the object. `links` is null on a single host.
+  PeerHosts(EventLoop& loop, const Clock& clock, const ClusterConfig& config, HostLinks* links,
+            const std::string& channel);
+
+  void AddCommand(const std::string& name, Command command) {
+    commands_[name] = std::move(command);
+  }
+  /// Refuses all further requests of the other hosts.
+  void Stop() { commands_.clear(); }
 
   /// Requests new reports from the other hosts when they are due.
   void Poll(bool is_leader);
@@ -71,8 +78,9 @@ class PeerHosts {
   std::unique_ptr<Instance> MakeRemoteInstance(const InstanceConfig& instance);
 
  private:
-  PeerHosts(EventLoop& loop, const Clock& clock, const ClusterConfig& config)
-      : loop_(loop), clock_(clock), config_(config) {}
+  /// Executes a command, or relays a request to the control socket of one of the processes.
+  void Handle(const std::string& to, const std::string& request, const Call::Done& answer);
+  void HandleCommand(const std::string& request, const Call::Done& answer);
 
   void CallWithRetries(const std::string& host, const std::string& request, uint64_t timeout_ms,
                        int retries, const Call::Done& done);
@@ -80,10 +88,11 @@ class PeerHosts {
   EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
-  std::unique_ptr<HostLinks> links_;  // Null on a single host.
-  std::unique_ptr<HostWatch> watch_;  // Null on a single host.
+  std::unique_ptr<HostLinks::Channel> links_;  // Null on a single host.
+  std::unique_ptr<HostWatch> watch_;           // Null on a single host.
   OpenCalls calls_;
   std::list<EventLoop::Watch> retries_;
+  std::map<std::string, Command> commands_;
 };
 
 }  // namespace sixfold::control

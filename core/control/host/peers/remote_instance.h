@@ -17,7 +17,7 @@ namespace sixfold::control {
 class RemoteInstance final : public Instance {
  public:
   RemoteInstance(const Clock& clock, const ClusterConfig& config, const InstanceConfig& instance,
-                 HostWatch& watch, HostLinks& links)
+                 HostWatch& watch, HostLinks::Channel& links)
       : Instance(instance),
         clock_(clock),
         host_(config.HostOf(instance)),
@@ -45,7 +45,7 @@ class RemoteInstance final : public Instance {
   const std::string host_;
   const std::string page_path_;
   HostWatch& watch_;
-  HostLinks& links_;
+  HostLinks::Channel& links_;
   /// The status page for this host's proxy and instances.
   std::unique_ptr<topology::InstanceStatusWriter> mirror_;
   uint64_t mirrored_ms_ = 0;

@@ -70,6 +70,11 @@ Status VolumeCreation::AgreeOnVolume(EventLoop& loop, const Clock& clock) {
 }
 
 bool VolumeCreation::TryComplete(const StorageMonitor& storage) {
+  // Copies that were taken over without the control state supply the ID.
+  if (const auto* status = volume_id_.empty() ? storage.Newest() : nullptr;
+      status != nullptr && !status->volume_id.empty() &&
+      state_.Put("volume/id", status->volume_id).ok())
+    volume_id_ = status->volume_id;
   if (!creating_ || !storage.AllAnswer()) return false;
   for (size_t i = 0; i < config_.azs.size(); ++i) {
     const auto& status = storage.last(i);
@@ -83,6 +88,10 @@ bool VolumeCreation::TryComplete(const StorageMonitor& storage) {
   if (EtcdTopologyStore* const etcd = topology_.etcd()) etcd->RecordCreated();
   creating_ = false;
   return true;
+}
+
+std::string RecordedVolume(const ControlState& state) {
+  return state.Get("volume/id").value_or(std::nullopt).value_or("");
 }
 
 }  // namespace sixfold::control

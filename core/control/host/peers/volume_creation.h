@@ -23,6 +23,9 @@ class ControlState;
 class StorageMonitor;
 class TopologyPublisher;
 
+/// Returns the ID of the cluster's volume, or an empty string if it is not known yet.
+std::string RecordedVolume(const ControlState& state);
+
 class VolumeCreation {
  public:
   /// The arguments must outlive the object.
@@ -32,7 +35,7 @@ class VolumeCreation {
   /// Decides whether the volume has to be created. At the first start of a cluster with several
   /// hosts, runs `loop` until etcd answers, and returns Unavailable after two minutes.
   Status Decide(EventLoop& loop, const Clock& clock);
-  /// Replaces Decide() for a run-time cluster, whose record names the volume. The copies are
+  /// Replaces Decide() if the volume is known. The copies are
   /// formatted only if `format` is set and the volume has not been created before.
   Status Assign(const std::string& volume_id, bool format);
   /// Completes a creation in progress if every AZ reports its two copies. Returns true only from

@@ -12,7 +12,7 @@ class ProcessTableTest : public testing::Test {
  protected:
   ~ProcessTableTest() override {
     for (const auto& row : table_->rows())
-      if (row->running()) KillAndWait(row->identity());
+      if (row->running()) KillProcess(row->identity()).Wait();
   }
 
   std::unique_ptr<ProcessTable> OpenTable() {

@@ -116,17 +116,14 @@ void Metering::Tick() {
 
 void Metering::MeasureClusters(int64_t now_s, bool all) {
   const ClusterRecords& records = clusters_->catalog().records();
-  const std::string& owner = clusters_->owner().id;
   std::erase_if(meters_, [&](const auto& entry) {
     const auto& [id, meter] = entry;
     const auto record = records.find(id);
-    if (id == owner ||
-        (record != records.end() && record->second.created_us / 1'000'000 == meter->created_s()))
+    if (record != records.end() && record->second.created_us / 1'000'000 == meter->created_s())
       return false;
     meter->Measure(nullptr, now_s);
     return true;
   });
-  MeasureCluster(owner, 0, now_s, all);
   for (const auto& [id, record] : records)
     MeasureCluster(id, record.created_us / 1'000'000, now_s, all);
 }
@@ -146,7 +143,6 @@ void Metering::ReportWrite(const Status& status) {
 }
 
 std::string Metering::StateOf(const std::string& id) const {
-  if (id == clusters_->owner().id) return std::string(ToString(ClusterState::kAvailable));
   const ClusterRecords& records = clusters_->catalog().records();
   const auto record = records.find(id);
   return record == records.end() ? "deleted" : std::string(ToString(record->second.state));
@@ -178,7 +174,7 @@ StatusOr<UsageReport> Metering::GetUsage(const UsageRequest& request) {
 }
 
 StatusOr<HistoryReport> Metering::GetHistory(const HistoryRequest& request) const {
-  HistoryQuery query{.cluster = request.cluster.value_or(clusters_->owner().id),
+  HistoryQuery query{.cluster = request.cluster.value_or(clusters_->specs().default_id()),
                      .instance = request.instance,
                      .role = request.role,
                      .by_instance = request.by_instance || request.instance.has_value()};

@@ -15,9 +15,8 @@ constexpr int64_t kPublisherLingerUs = 5'000'000;
 
 }  // namespace
 
-PublisherProcess::PublisherProcess(const Dependencies& dependencies, std::string history_socket)
+PublisherProcess::PublisherProcess(const Dependencies& dependencies)
     : with_(dependencies),
-      history_socket_(std::move(history_socket)),
       settings_{with_.config.aws, with_.config.cloudwatch, with_.config.event_subscriptions,
                 with_.config.side_effects},
       configured_(!ConfiguredChannels(with_.config).empty()),
@@ -58,7 +57,7 @@ bool PublisherProcess::HasWorkWhilePaused() const {
 }
 
 void PublisherProcess::CompleteSpec(const Supervised&, ProcessSpec* spec) {
-  spec->AddArguments({"--history-socket", history_socket_, "--since", std::to_string(since_us_)});
+  spec->AddArguments({"--since", std::to_string(since_us_)});
   cursors_removed_ = false;
 }
 

@@ -46,9 +46,8 @@ class PublisherProcess {
     const EventHistory& events;
   };
 
-  /// Starts nothing. The dependencies must outlive the object. `history_socket` is the API socket
-  /// of the cluster that has this cluster's history of metrics.
-  PublisherProcess(const Dependencies& dependencies, std::string history_socket);
+  /// Starts nothing. The dependencies must outlive the object.
+  explicit PublisherProcess(const Dependencies& dependencies);
 
   /// Starts, replaces or stops the process as necessary. Call it periodically.
   void Poll(bool paused);
@@ -72,7 +71,6 @@ class PublisherProcess {
   void RemoveCursors();
 
   const Dependencies with_;
-  const std::string history_socket_;
 
   Settings settings_;
   bool configured_;   // True if `settings_` enable any channel.

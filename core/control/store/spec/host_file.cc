@@ -31,7 +31,7 @@ ClusterSpec SpecInFile(const Config& file, const std::string& id) {
   // The store replaces bytes that are not valid UTF-8. They must not count as a change later.
   ClusterSpec spec(ParseJsonText(FormatJsonLossy(MemberOf(DocumentOf(file)["clusters"], id))));
   for (const char* key : kHostKeys) spec.Set(key, nullptr);
-  spec.Set("id", nullptr);
+  for (const char* key : {"id", "storage_id"}) spec.Set(key, nullptr);
   return spec;
 }
 
@@ -50,11 +50,12 @@ HostFile::HostFile(const Config& file, ClusterConfig first)
 SpecValue HostFile::EntryOf(const std::string& id, const StoredSpec& stored) const {
   SpecValue entry = stored.spec.keys();
   entry["id"] = id;
+  if (!stored.storage_id.empty()) entry["storage_id"] = stored.storage_id;
   const SpecValue& own = MemberOf(document_["clusters"], first_.id);
   for (const char* key : kHostKeys)
     if (own.contains(key)) entry[key] = own[key];
-  if (id != first_.id) {
-    entry["data_dir"] = first_.data_dir + RuntimeClusterSuffix(id);
+  if (!IsFirst(id, stored)) {
+    entry["data_dir"] = first_.data_dir + RuntimeClusterSuffix(entry.value("storage_id", id));
     for (const char* key : {"log_dir", "metrics", "console"}) entry.erase(key);
   }
   if (!stored.master_password.empty()) {
@@ -65,17 +66,17 @@ SpecValue HostFile::EntryOf(const std::string& id, const StoredSpec& stored) con
 }
 
 SpecValue HostFile::Export(const std::string& id, const StoredSpec& stored) const {
-  SpecValue document = id == first_.id ? document_ : SpecValue::object();
+  SpecValue document = IsFirst(id, stored) ? document_ : SpecValue::object();
   document["clusters"] = SpecValue::array({EntryOf(id, stored)});
   return document;
 }
 
 StatusOr<DefinedCluster> HostFile::Define(const std::string& id, StoredSpec stored) const {
   SpecValue document = Export(id, stored);
-  if (id == first_.id) {  // The RDS API finds the other deployments of the file there.
+  if (IsFirst(id, stored)) {  // The RDS API finds the other deployments of the file there.
     document = document_;
     for (SpecValue& entry : document["clusters"])
-      if (NameOfEntry(entry) == id) entry = EntryOf(id, stored);
+      if (NameOfEntry(entry) == first_.id) entry = EntryOf(id, stored);
   }
   DefinedCluster cluster{.stored = std::move(stored),
                          .text = kGeneratedFileHeader + FormatYaml(document)};

@@ -51,6 +51,9 @@ class HostFile {
   SpecValue Export(const std::string& id, const StoredSpec& stored) const;
 
  private:
+  bool IsFirst(const std::string& id, const StoredSpec& stored) const {
+    return (stored.storage_id.empty() ? id : stored.storage_id) == first_.storage_id();
+  }
   SpecValue EntryOf(const std::string& id, const StoredSpec& stored) const;
 
   std::string path_;

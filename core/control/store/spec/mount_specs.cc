@@ -89,7 +89,7 @@ std::optional<MountSpec> FindSpecOnMounts(const ClusterConfig& cluster, const st
                                           size_t count) {
   std::multimap<uint64_t, MountSpec, std::greater<>> newest_first;
   for (const std::string& mount : LocalLogMounts(cluster))
-    if (const auto found = ReadMountSpec(mount, cluster.id);
+    if (const auto found = ReadMountSpec(mount, cluster.storage_id());
         found.ok() && found->stored.volume == volume)
       newest_first.emplace(found->generation, *found);
   if (newest_first.size() < count) return std::nullopt;
@@ -115,8 +115,8 @@ void MountKeeper::Poll(const DefinedCluster& cluster, uint64_t now_ms) {
                now_ms >= mount.next_ms) {
       const std::string text =
           std::ranges::count(with_logs, path) != 0 ? EncodeMountSpec(cluster) : "";
-      mount.call.Start(
-          std::bind_front(UpdateMount, path, cluster.config.id, first_id_, encrypts_, text));
+      mount.call.Start(std::bind_front(UpdateMount, path, cluster.config.storage_id(), first_id_,
+                                       encrypts_, text));
     }
   }
 }

@@ -1,5 +1,5 @@
-// Each mount that holds the log of a copy also has the file <id>.spec, with the cluster's spec. The
-// copies can therefore be started again after the loss of data_dir or of the whole store.
+// Each mount that holds the log of a copy also has the file <storage ID>.spec, with the cluster's
+// spec. The copies can therefore be started again after the loss of data_dir or of the whole store.
 //
 // If the deployment's first cluster is encrypted, the file is inside the encrypted directory
 // sixfold-<id>. Otherwise it is beside it, because it may name the master key that opens it. It
@@ -49,7 +49,7 @@ Status PublishSpecForBackup(const DefinedCluster& cluster);
 class MountKeeper {
  public:
   explicit MountKeeper(const ClusterConfig& first)
-      : first_id_(first.id), encrypts_(first.encryption.enabled()) {}
+      : first_id_(first.storage_id()), encrypts_(first.encryption.enabled()) {}
 
   /// `cluster` is the spec that is in effect.
   void Poll(const DefinedCluster& cluster, uint64_t now_ms);

@@ -16,7 +16,7 @@ Status CheckFileIsNotOutdated(const SpecCatalog& specs, const DefinedCluster& cl
                               const ClusterSpec& file) {
   const auto previous = specs.LastAppliedFile();
   if (!previous.ok()) return OkStatus();
-  const ClusterSpec base = SpecInFile(*previous, cluster.config.id);
+  const ClusterSpec base = SpecInFile(*previous, specs.file().first().id);
   const StoredSpec& stored = cluster.stored;
   const auto undone = CompareSpecs(MergeSpecs(base, file, stored.spec).spec,
                                    MergeSpecs(stored.applied_file, file, stored.spec).spec);
@@ -55,7 +55,7 @@ Status EditSpec(const SpecEdit& edit, const ClusterConfig& cluster, ClusterSpec&
 Status CheckHostsMayChange(const ClusterConfig& first, const DefinedCluster& before,
                            const ClusterSpec& spec) {
   if (spec["hosts"] == before.stored.spec["hosts"]) return OkStatus();
-  if (before.config.id != first.id)
+  if (before.config.storage_id() != first.storage_id())
     return FailedPrecondition(
         "hosts: all clusters have the same hosts; change them with `sixfoldctl host`");
   if (first.is_multi_host() && MemberOf(spec["hosts"], first.this_host).is_null())

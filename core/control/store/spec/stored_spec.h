@@ -1,5 +1,5 @@
-// StoredSpec is the value of the key specs/<id> in the store (docs/internals/formats/store.md).
-// Every cluster has one, however it was created.
+// StoredSpec is the value of the key specs/<storage ID> in the store
+// (docs/internals/formats/store.md). Every cluster has one, however it was created.
 #pragma once
 
 #include <string>
@@ -22,11 +22,23 @@ struct StoredSpec {
   std::string master_password = {};  // It is empty if each host takes it from its own file.
   /// For an adopted cluster, the patch that resumes its backup and its side effects.
   SpecValue resumption = {};
+  /// These two are empty if the cluster's ID is its storage ID.
+  std::string id = {};
+  std::string storage_id = {};
+
+  void SetIds(const std::string& new_id, const std::string& of_storage) {
+    id = new_id == of_storage ? "" : new_id;
+    storage_id = id.empty() ? "" : of_storage;
+  }
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StoredSpec, format, spec, applied_file, volume, master_password,
-                                   resumption)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(StoredSpec, format, spec, applied_file, volume,
+                                                master_password, resumption, id, storage_id)
 
 inline constexpr char kSpecPrefix[] = "specs/";
+
+/// The spec of the first cluster also has the hosts and the defaults for new clusters. When that
+/// cluster is deleted, its spec remains under this ID.
+inline constexpr char kDefaultsId[] = "sixfold_defaults";
 
 /// Holds a valid spec, and its meaning on this host.
 struct DefinedCluster {

@@ -19,7 +19,7 @@ const backtracks = new Polled(() => call("GET", "/v1/backtracks"), { backtrack: 
 function backupWarnings(backup) {
   return [
     backup.state === "disabled" &&
-      "The cluster has no backup, because backup.enabled is false or backup.url is not set. Edit the configuration file, and run sixfoldctl apply.",
+      "The cluster has no backup, because backup.enabled is false or backup.url is not set. Change that with sixfoldctl config export and sixfoldctl apply.",
     backup.error && `The backup is not advancing: ${backup.error}`,
     backup.state === "lagging" && `The backup is ${Math.round(backup.lag_us / kSecondUs)} s behind.`,
     backup.repeats_us && `The writer's clock went back, so the commits of the next ${Math.ceil(backup.repeats_us / kSecondUs)} s cannot be restored by time.`,

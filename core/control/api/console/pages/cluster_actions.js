@@ -1,4 +1,4 @@
-// The buttons and dialogs that clone, stop, start, protect and delete clusters.
+// The buttons and dialogs that clone, stop, start, rename, protect and delete clusters.
 
 import { callOwner, clusterId, url } from "../shared/api.js";
 import { showDestructiveDialog, showDialog } from "../shared/dialog.js";
@@ -35,6 +35,15 @@ function startCluster(id) {
   });
 }
 
+function renameCluster(id) {
+  showDialog({
+    title: `Rename ${id}`, ok: "Rename", fields: [{ name: "new_id", label: "New ID", required: true }],
+    text: "A running cluster restarts, which disconnects its clients. It keeps its addresses and its backup.",
+    act: (values) => callOwner("POST", url`/v1/clusters/${id}/rename`, values),
+    then: () => clusterId !== null && location.assign("/"),
+  });
+}
+
 function protectCluster(id, enabled) {
   showDialog({
     title: `Turn ${enabled ? "on" : "off"} the deletion protection of ${id}?`, ok: enabled ? "Turn on" : "Turn off",
@@ -66,13 +75,13 @@ function deleteCluster(id) {
 }
 
 /** Returns the buttons for an entry of GET /v1/clusters. `key` is given if they are part of a list. */
-export function clusterActions({ id, origin, state, config, deletion_protection: isProtected }, key) {
+export function clusterActions({ id, state, config, deletion_protection: isProtected }, key) {
   const button = (label, act, obstacle) => actionButton(label, "admin", () => act(id), { key, obstacle });
   const clone = button("Clone…", cloneCluster, state !== "available" && "Only an available cluster can be cloned.");
   const resume = state === "available" && config?.side_effects === false ? [button("Resume side effects…", resumeSideEffects)] : [];
-  if (origin === "file") return [...resume, clone];
   const busy = (state === "creating" || state === "deleting") && `The cluster is in the state ${state}.`;
   return [...resume, clone, state === "stopped" ? button("Start…", startCluster) : button("Stop…", stopCluster, busy),
+    button("Rename…", renameCluster, busy),
     button(isProtected ? "Unprotect…" : "Protect…", () => protectCluster(id, !isProtected), busy),
     button("Delete…", deleteCluster, busy || (isProtected && "The cluster has deletion protection."))];
 }

@@ -3,21 +3,12 @@
 import { call, callOwner, clusterId, Polled, url } from "../shared/api.js";
 import { showDialog } from "../shared/dialog.js";
 import { actionButton, actionsCell, element, nowrapCell, showList } from "../shared/elements.js";
-import { state } from "../shared/state.js";
 import { formatTime } from "./timeline.js";
 
 const kMaxFinishedOperations = 8;
 
-/** Returns the operations, each with the function that reaches the API that runs it. */
-async function requestOperations() {
-  const listed = async (send) => (await send("GET", "/v1/operations")).operations.map((operation) => ({ ...operation, send }));
-  const ofOwner = await listed(callOwner);
-  if (clusterId === null || state.cluster.origin === "file") return ofOwner;
-  // The owner runs the operations that create, stop, start and delete clusters.
-  const related = ofOwner.filter(({ cluster, parameters }) => cluster === clusterId || parameters.source === clusterId);
-  return [...related, ...(await listed(call))].sort((a, b) => a.started_us - b.started_us);
-}
-const operations = new Polled(requestOperations, []);
+const send = clusterId === null ? callOwner : call;
+const operations = new Polled(async () => (await send("GET", "/v1/operations")).operations, []);
 
 function isFinished(operation) {
   return operation.state !== "running" && operation.state !== "cancelling";
@@ -49,7 +40,7 @@ function cancelOperation(operation) {
   showDialog({
     title: `Cancel the operation "${operationName(operation)}" of ${operation.cluster}?`, ok: "Cancel the operation",
     text: "The work that it has done so far is undone.",
-    act: () => operation.send("POST", url`/v1/operations/${operation.id}/cancel`, {}),
+    act: () => send("POST", url`/v1/operations/${operation.id}/cancel`, {}),
   });
 }
 

@@ -19,7 +19,7 @@ export function hasRole(role) {
   return kRoles.indexOf(token().split("-")[1]) >= kRoles.indexOf(role);
 }
 
-/** Sends a request to the cluster that serves the console, which manages the others. Returns parsed JSON, or else text. */
+/** Sends a request that concerns no single cluster. Returns parsed JSON, or else text. */
 export async function callOwner(method, path, body) {
   const response = await fetch(path, {
     method,

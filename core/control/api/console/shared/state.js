@@ -1,7 +1,7 @@
 // Holds what every page knows about the clusters. console.js updates it before it refreshes the page that is shown.
 
 export const state = {
-  clusters: [], // The entries of GET /v1/clusters. The first is the cluster that serves the console.
+  clusters: [], // The entries of GET /v1/clusters.
   cluster: null, // The entry of the open cluster.
   status: null, // The response to GET /v1/status of the open cluster, or null if it is not running.
 };

@@ -1,0 +1,113 @@
+"""Tests that a restored cluster can replace the cluster of the configuration file."""
+import shutil
+
+from lib.backups import one_instance
+from lib.cluster import apply_edited_export, eventually, exported
+from lib.runtime_clusters import address_of, ctl_json, listed, processes_of, query_at
+from lib.test_case import IntegrationTest
+
+
+class Takeover(IntegrationTest):
+    def setUp(self):
+        first = self.cluster(change=one_instance)
+        first.rewrite(lambda config: config.update(backup={"url": str(first.directory / "bucket")}))
+        self.first = self.enterContext(first)
+        self.name, self.old, self.new = first.id, first.id + "-old", first.id + "-new"
+        self.address = address_of(first, self.name)
+        query_at(self.address, "CREATE DATABASE d_original")
+
+    def ctl(self, *arguments):
+        return self.first.ctl(*arguments, timeout_s=180).stdout
+
+    def refusal(self, *arguments):
+        done = self.first.ctl(*arguments, check=False)
+        self.assertEqual(done.returncode, 1, done.stdout)
+        return done.stderr
+
+    def databases(self, cluster_id=None):
+        return {name for (name,) in query_at(address_of(self.first, cluster_id) if cluster_id else self.address, "SHOW DATABASES LIKE 'd%'")}
+
+    def states(self):
+        return {name: entry["state"] for name, entry in listed(self.first).items()}
+
+    def start_daemon(self):
+        self.first.start_daemon()
+        eventually(lambda: listed(self.first) is not None, 60, "the API")
+
+    def take_over(self):
+        self.ctl("restore", self.new, "--latest")
+        query_at(address_of(self.first, self.new), "CREATE DATABASE d_restored")
+        self.ctl("cluster", "swap-endpoints", self.name, self.new)
+        for new_id, message in ((self.name, "already exists"), ("../up", "invalid cluster ID"), ("sixfold_defaults", "reserved")):
+            self.assertIn(message, self.refusal("cluster", "rename", self.new, new_id))
+        self.ctl("cluster", "rename", self.name, self.old)
+        self.ctl("cluster", "rename", self.new, self.name)
+        self.assertEqual(self.databases(), {"d_original", "d_restored"})
+
+    def test_the_deployment_works_while_no_cluster_runs(self):
+        self.ctl("snapshot", "create", "before")
+        self.ctl("cluster", "stop", self.name)
+        self.assertEqual(processes_of(self.name), set())
+        self.first.kill_daemon()
+        self.start_daemon()
+        self.assertEqual((self.states(), processes_of(self.name)), ({self.name: "stopped"}, set()))
+        self.assertIn("cluster start", self.refusal("status"))
+        self.assertIn('state="stopped"', self.first.api_text("GET", "/metrics")[1])
+        self.first.rewrite(lambda config: config.update(tags={"set": "stopped"}))
+        self.ctl("apply")
+        self.ctl("snapshot", "copy", "before", "copied")
+        self.ctl("restore", self.new, "--snapshot", "copied")
+        self.ctl("cluster", "start", self.name)
+        self.assertEqual((self.databases(), self.databases(self.new), self.first.status()["tags"]), ({"d_original"}, {"d_original"}, {"set": "stopped"}))
+
+    def test_commands_and_backups_follow_the_id(self):
+        self.take_over()
+        self.first.kill_daemon()
+        self.start_daemon()
+        self.ctl("wait")
+        self.ctl("snapshot", "create", "renamed")
+        self.ctl("--cluster", self.old, "snapshot", "create", "former")
+        contents = self.first.api("GET", "/v1/backup/contents")[1]
+        volumes = {name: entry["volume"] for name, entry in listed(self.first).items()}
+        for kind in ("snapshots", "volumes"):
+            self.assertEqual({entry["cluster"]: entry["volume"] for entry in contents[kind]}, volumes)
+
+        # The former ID is free, although directories still have it.
+        self.ctl("restore", self.new, "--latest", "--from", str(self.first.directory / "bucket"), "--source", self.name)
+        self.assertEqual(listed(self.first)[self.new]["storage_id"], self.new + "-2")
+        self.assertIn("d_restored", self.databases(self.new))
+        self.ctl("cluster", "delete", self.new, "--skip-final-snapshot")
+        self.ctl("clone", self.new)
+        self.assertEqual(self.databases(self.new), self.databases())
+        self.assertEqual(self.databases(self.old), {"d_original"})
+
+    def test_a_file_changes_only_the_cluster_that_it_describes(self):
+        outdated = self.first.directory / "outdated.yaml"
+        outdated.write_text(self.ctl("config", "export"))
+        self.take_over()
+        self.assertIn("another cluster that had the ID", self.refusal("apply", str(outdated), "--force"))
+        self.first.rewrite(lambda config: config.update(tags={"for": "old"}))
+        self.assertIn(f"--cluster {self.old} apply", self.refusal("apply"))
+        self.ctl("--cluster", self.old, "apply")
+        apply_edited_export(self.first, lambda config: config.update(tags={"for": "new"}))
+        self.assertEqual([exported(self.first, name)["tags"]["for"] for name in (self.old, self.name)], ["old", "new"])
+
+    def test_a_deleted_first_cluster_never_returns(self):
+        self.take_over()
+        self.ctl("cluster", "modify", self.old, "--no-deletion-protection")
+        self.ctl("cluster", "delete", self.old, "--final-snapshot", "final")
+        self.ctl("apply")
+        self.assertEqual(self.states(), {self.name: "available"})
+        self.assertEqual([entry["cluster"] for entry in ctl_json(self.first, "snapshot", "list")["snapshots"]], [self.old])
+        directory = self.first.directory
+        eventually(lambda: ["sixfold_defaults" in path.read_text() for path in directory.glob("az-*/*/*.spec")] == [True] * 6, what="the specs")
+
+        self.first.stop()
+        shutil.rmtree(directory / "var")
+        self.start_daemon()
+        self.assertEqual(self.states(), {})
+        self.assertIn("has been deleted", self.refusal("status"))
+        self.ctl("cluster", "adopt", self.new, "--confirm")
+        self.ctl("restore", self.old, "--snapshot", "final")
+        self.assertEqual((self.databases(self.name), self.databases(self.old)), ({"d_original", "d_restored"}, {"d_original"}))
+        self.assertEqual({path.name for path in directory.glob("az-*/*/sixfold-*/*")}, {"deleted"})
