@@ -8,8 +8,8 @@
 #include "core/base/log.h"
 #include "core/base/net/tls_identity.h"
 #include "core/base/runtime/worker_thread.h"
-#include "core/cluster/config/backup_spec_file.h"
 #include "core/cluster/messages/backup_progress.h"
+#include "core/cluster/topology/backup_spec_file.h"
 #include "storage/backup/format/spec_names.h"
 #include "storage/backup/jobs/backup_disk.h"
 #include "storage/backup/jobs/backup_location.h"
@@ -156,7 +156,7 @@ Status RunBackupProcess(const ClusterConfig& cluster) {
   };
   const auto publisher = loop.Every(kStatusIntervalUs, publish);
 
-  SpecUploader spec(loop, *store, BackupSpecFile(cluster));
+  SpecUploader spec(loop, *store, topology::BackupSpecFile(cluster));
   const auto spec_timer = loop.Every(kStatusIntervalUs, [&] {
     const BackupStatus status = backup.status();
     if (backup.head() != nullptr && !status.stands_by && status.error.ok())

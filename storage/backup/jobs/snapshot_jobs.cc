@@ -5,7 +5,7 @@
 
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
-#include "core/cluster/config/backup_spec_file.h"
+#include "core/cluster/topology/backup_spec_file.h"
 #include "storage/backup/catalog/garbage_collector.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/catalog/snapshot_store.h"
@@ -167,7 +167,8 @@ StatusOr<Json> CreateSnapshotJob(const JobContext& job) {
   RETURN_IF_ERROR(ReportIfDamaged(job.store, head, point.status()));
   snapshot.point = *point;
   snapshot.point.time_us = std::max(snapshot.point.time_us, survey_us);
-  RETURN_IF_ERROR(StoreSpec(job.store, snapshot.point, ReadTextFile(BackupSpecFile(job.cluster))));
+  RETURN_IF_ERROR(
+      StoreSpec(job.store, snapshot.point, ReadTextFile(topology::BackupSpecFile(job.cluster))));
   return CreateWithAttributes(job, job.store, snapshot, AttributesOfCluster(job.cluster), [&] {
     return CreateSnapshotOfRetainedPoint(job.store, job.clock, NewHoldName(), snapshot);
   });

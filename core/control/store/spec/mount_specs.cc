@@ -10,8 +10,8 @@
 #include "core/base/disk/text_file.h"
 #include "core/base/json_struct.h"
 #include "core/base/log.h"
-#include "core/cluster/config/backup_spec_file.h"
 #include "core/cluster/config/runtime_mounts.h"
+#include "core/cluster/topology/backup_spec_file.h"
 #include "core/control/store/spec/spec_change.h"
 
 namespace sixfold::control {
@@ -100,7 +100,7 @@ Status PublishSpecForBackup(const DefinedCluster& cluster) {
   ClusterSpec spec = WithoutScaledReaders(cluster.stored.spec);
   for (const char* key : kKeysWithSecrets) spec.Set(key, nullptr);
   spec.Set("id", cluster.config.id);
-  return UpdateTextFile(BackupSpecFile(cluster.config),
+  return UpdateTextFile(topology::BackupSpecFile(cluster.config),
                         FormatYaml({{"clusters", SpecValue::array({spec.keys()})}}));
 }
 

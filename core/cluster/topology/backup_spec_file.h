@@ -5,11 +5,11 @@
 
 #include "core/cluster/config/cluster_config.h"
 
-namespace sixfold {
+namespace sixfold::topology {
 
 /// Returns the path of the spec that is in effect, as YAML without secrets and host settings.
 inline std::string BackupSpecFile(const ClusterConfig& cluster) {
   return cluster.RunDir() + "/spec.yaml";
 }
 
-}  // namespace sixfold
+}  // namespace sixfold::topology
