@@ -15,7 +15,6 @@
 #include "core/control/cluster/encryption/encryption_service.h"
 #include "core/control/cluster/failover/failover_coordinator.h"
 #include "core/control/cluster/health/health_events.h"
-#include "core/control/cluster/health/instance_events.h"
 #include "core/control/cluster/pause/pause_conditions.h"
 #include "core/control/cluster/pause/pause_controller.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"

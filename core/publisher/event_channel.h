@@ -16,7 +16,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/control/monitoring/events/event.h"
+#include "core/control/monitoring/events/event_history.h"
 #include "core/publisher/channel.h"
 
 namespace sixfold::publisher {

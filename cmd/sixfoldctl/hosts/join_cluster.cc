@@ -14,7 +14,7 @@
 #include "core/base/disk/private_files.h"
 #include "core/base/disk/replace_file.h"
 #include "core/control/host/enrollment/host_certificates.h"
-#include "core/control/host/enrollment/join_client.h"
+#include "core/control/host/enrollment/join_protocol.h"
 #include "core/control/store/spec/cluster_spec.h"
 #include "core/control/store/spec/host_file.h"
 

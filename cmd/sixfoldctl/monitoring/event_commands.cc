@@ -7,7 +7,7 @@
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
-#include "core/control/monitoring/events/event.h"
+#include "core/control/monitoring/events/event_history.h"
 
 namespace sixfold::control {
 namespace {

@@ -12,7 +12,7 @@
 
 #include <set>
 
-#include "core/base/unique_fd.h"
+#include "core/cluster/config/cluster_config.h"
 #include "core/cluster/topology/unix_socket.h"
 #include "core/control/api/api_clients.h"
 

@@ -3,12 +3,11 @@
 #include <absl/strings/str_split.h>
 #include <openssl/crypto.h>
 #include <openssl/hmac.h>
-#include <openssl/rand.h>
 
 #include <algorithm>
-#include <charconv>
 #include <sstream>
 
+#include "core/aws/encryption/aead.h"
 #include "core/base/bytes.h"
 #include "core/control/store/state/control_state.h"
 
@@ -24,13 +23,6 @@ constexpr size_t kMaxValidTokens = 10'000;
 constexpr uint64_t kInvalidTokenWindowMs = 10'000;
 constexpr uint32_t kMaxInvalidTokens = 10;
 constexpr size_t kMaxTrackedAddresses = 10'000;  // Bounds the memory used by the counts.
-
-StatusOr<std::string> SecureRandomBytes(size_t count) {
-  std::string bytes(count, '\0');
-  if (RAND_bytes(reinterpret_cast<unsigned char*>(bytes.data()), static_cast<int>(count)) != 1)
-    return Internal("cannot generate an API token or key: the random number generator failed");
-  return bytes;
-}
 
 }  // namespace
 
@@ -69,7 +61,7 @@ StatusOr<std::unique_ptr<ApiTokens>> ApiTokens::Open(ControlState& state) {
 }
 
 Status ApiTokens::ReplaceKey() {
-  ASSIGN_OR_RETURN(std::string key, SecureRandomBytes(kKeyBytes));
+  std::string key = encryption::RandomBytes(kKeyBytes);
   RETURN_IF_ERROR(state_.Put(kStateKey, key));
   key_ = std::move(key);
   return OkStatus();
@@ -98,8 +90,7 @@ StatusOr<ApiTokens::Issued> ApiTokens::Issue(ApiRole role, int64_t until_s, int6
     return FailedPrecondition(
         "{} tokens are valid, which is the limit. Revoke some with `sixfoldctl token revoke`",
         entries.size());
-  ASSIGN_OR_RETURN(const std::string random, SecureRandomBytes(kTokenIdBytes));
-  const std::string id = ToHex(random);
+  const std::string id = ToHex(encryption::RandomBytes(kTokenIdBytes));
   entries.push_back({id, role, until_s});
   RETURN_IF_ERROR(Store(std::move(entries)));
   const std::string text = fmt::format("{}{}-{}-{}-", kPrefix, NameOf(role), until_s, id);

@@ -1,7 +1,6 @@
 // Renders a cluster's description for the native API.
 #pragma once
 
-#include "core/base/json_struct.h"
 #include "core/control/cluster/view/cluster_description.h"
 
 namespace sixfold::control {

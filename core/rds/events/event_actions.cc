@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "core/control/monitoring/events/event.h"
+#include "core/control/monitoring/events/event_history.h"
 #include "core/rds/action/action.h"
 #include "core/rds/protocol/pagination.h"
 

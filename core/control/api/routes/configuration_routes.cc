@@ -55,43 +55,44 @@ void ResumeCluster(Exchange& call) {
 
 // Configuration.
 
-/// Calls an operation on an instance or an endpoint, whose name is the body's member `name_key` in
-/// a POST request and a part of the path otherwise.
-template <typename Service>
-void ChangeResource(Exchange& call, const char* name_key, Service& service,
-                    void (Service::*operation)(const ResourceChange&, const ChangeCallback&)) {
-  ResourceChange change{call.name};
-  if (call.request.method == "POST") {
-    if (!call.body.contains(name_key) || !call.body[name_key].is_string())
-      return SendError(call.reply, 400,
-                       fmt::format("the request body must contain the string \"{}\"", name_key));
-    change.name = call.body[name_key].get<std::string>();
-  }
+/// Reads the change of an instance or an endpoint. The path names it, or else the member
+/// `name_key`.
+ResourceChange ResourceChangeOf(const Exchange& call, const char* name_key) {
+  ResourceChange change{call.name.empty() ? call.body.value(name_key, "") : call.name};
   for (const auto& [key, value] : call.body.items())
     if (key != name_key && key != "force") change.values[key] = value;
   change.force = HasFlag(call, "force");
-  (service.*operation)(change, ChangeReply(call));
+  return change;
+}
+
+/// Sends an error and returns false unless the body has the string `key`.
+bool HasString(const Exchange& call, const char* key) {
+  if (call.body.contains(key) && call.body[key].is_string()) return true;
+  SendError(call.reply, 400, fmt::format("the request body must contain the string \"{}\"", key));
+  return false;
 }
 
 void AddInstance(Exchange& call) {
-  ChangeResource(call, "id", call.cluster->membership, &Membership::AddInstance);
+  if (HasString(call, "id"))
+    call.cluster->membership.AddInstance(ResourceChangeOf(call, "id"), ChangeReply(call));
 }
 void ChangeInstance(Exchange& call) {
-  ChangeResource(call, "id", call.cluster->service, &ClusterService::ModifyInstance);
+  call.cluster->membership.Modify("instances", ResourceChangeOf(call, "id"), ChangeReply(call));
 }
 void RemoveInstance(Exchange& call) {
   if (HasFlag(call, "cascade"))
     return call.cluster->membership.RemoveInstance(call.name, ChangeReply(call));
-  ChangeResource(call, "id", call.cluster->service, &ClusterService::DeleteInstance);
+  call.cluster->membership.DeleteInstance(ResourceChangeOf(call, "id"), ChangeReply(call));
 }
 void AddEndpoint(Exchange& call) {
-  ChangeResource(call, "name", call.cluster->membership, &Membership::AddEndpoint);
+  if (HasString(call, "name"))
+    call.cluster->membership.AddEndpoint(ResourceChangeOf(call, "name"), ChangeReply(call));
 }
 void ChangeEndpoint(Exchange& call) {
-  ChangeResource(call, "name", call.cluster->service, &ClusterService::ModifyEndpoint);
+  call.cluster->membership.Modify("endpoints", ResourceChangeOf(call, "name"), ChangeReply(call));
 }
 void RemoveEndpoint(Exchange& call) {
-  ChangeResource(call, "name", call.cluster->service, &ClusterService::DeleteEndpoint);
+  call.cluster->membership.DeleteEndpoint(ResourceChangeOf(call, "name"), ChangeReply(call));
 }
 
 void ShowParameters(Exchange& call) {

@@ -4,7 +4,6 @@
 
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
-#include "core/control/cluster/backtrack/backtracks.h"
 #include "core/control/cluster/failover/election.h"
 #include "core/control/host/supervisor/instance_list.h"
 
@@ -25,16 +24,6 @@ StatusOr<int64_t> BacktrackTargetOf(const OperationRecord& record) {
 
 }  // namespace
 
-BacktrackTask::BacktrackTask(OperationContext& context, EventLoop& loop, const Clock& clock,
-                             const InstanceList& instances, const Election& election,
-                             Observer observer)
-    : context_(context),
-      loop_(loop),
-      clock_(clock),
-      instances_(instances),
-      election_(election),
-      observer_(std::move(observer)) {}
-
 Status BacktrackTask::CheckCancellable() const {
   if (!outcome_.has_value()) return OkStatus();
   return FailedPrecondition("the backtrack has completed already; a backtrack to {} undoes it",
@@ -52,11 +41,12 @@ void BacktrackTask::Step() {
   if (phase_ == Phase::kAwaitingReaders) return AwaitReaders();
   if (cancellation_pending_) return RequestCancellation();
   if (phase_ == Phase::kRequesting) return RequestStart();
-  AskForStatus(election_.topology().writer, [this](const auto& status) { OnWriterStatus(status); });
+  AskForStatus(parts_.election.topology().writer,
+               [this](const auto& status) { OnWriterStatus(status); });
 }
 
 void BacktrackTask::StepLater() {
-  timer_ = loop_.After(kBacktrackStepUs, [this] { Step(); });
+  timer_ = parts_.loop.After(kBacktrackStepUs, [this] { Step(); });
 }
 
 void BacktrackTask::RequestStart() {
@@ -65,10 +55,10 @@ void BacktrackTask::RequestStart() {
   if (!target_us.ok()) return context_.Finish(target_us.status());
   context_.ReportProgress({"waiting for the writer"});
   // The writer refuses the time 0, unless the backtrack with this id has begun already.
-  const bool expired = clock_.WallMicros() - record.started_us > kBacktrackBeginTimeoutUs;
+  const bool expired = parts_.clock.WallMicros() - record.started_us > kBacktrackBeginTimeoutUs;
   const nlohmann::json request{
       {"cmd", "backtrack"}, {"id", record.id}, {"target_us", expired ? 0 : *target_us}};
-  Send(election_.topology().writer, FormatJson(request), [this, expired](const auto& reply) {
+  Send(parts_.election.topology().writer, FormatJson(request), [this, expired](const auto& reply) {
     if (reply.ok()) phase_ = Phase::kFollowing;
     if (reply.ok() || absl::IsUnavailable(reply.status())) return StepLater();
     if (!expired) return context_.Finish(reply.status());
@@ -79,7 +69,7 @@ void BacktrackTask::RequestStart() {
 
 void BacktrackTask::RequestCancellation() {
   const nlohmann::json request{{"cmd", "cancel_backtrack"}, {"id", context_.record().id}};
-  Send(election_.topology().writer, FormatJson(request), [this](const auto& reply) {
+  Send(parts_.election.topology().writer, FormatJson(request), [this](const auto& reply) {
     if (absl::IsNotFound(reply.status())) return context_.Finish(OperationCancelled());
     if (reply.ok() || absl::IsFailedPrecondition(reply.status())) {
       cancellation_pending_ = false;
@@ -107,32 +97,32 @@ void BacktrackTask::OnWriterStatus(const StatusOr<BacktrackStatus>& status) {
   if (!status->serving) return;
   outcome_ = *finished;
   phase_ = Phase::kAwaitingReaders;
-  readers_deadline_ms_ = clock_.MonotonicMillis() + kReaderRestartTimeoutMs;
-  for (const auto& instance : instances_) unconfirmed_.push_back(instance->id());
+  readers_deadline_ms_ = parts_.clock.MonotonicMillis() + kReaderRestartTimeoutMs;
+  for (const auto& instance : parts_.instances) unconfirmed_.push_back(instance->id());
 }
 
 void BacktrackTask::AwaitReaders() {
   std::erase_if(unconfirmed_, [this](const std::string& id) {
-    const Instance* const instance = instances_.Find(id);
+    const Instance* const instance = parts_.instances.Find(id);
     return instance == nullptr || instance->unknown();
   });
-  const bool waits = clock_.MonotonicMillis() < readers_deadline_ms_;
+  const bool waits = parts_.clock.MonotonicMillis() < readers_deadline_ms_;
   // A restarted writer serves clients before the topology names it. Requests need that as well.
-  if (waits && election_.topology().writer.empty()) return StepLater();
+  if (waits && parts_.election.topology().writer.empty()) return StepLater();
   if (unconfirmed_.empty() || !waits) {
     if (outcome_->cancelled) return context_.Finish(OperationCancelled());
     return context_.Finish(FormatJson(BacktrackEntryJson(*outcome_)));
   }
   AskForStatus(unconfirmed_.back(), [this](const StatusOr<BacktrackStatus>& status) {
-    const Instance* const instance = instances_.Find(unconfirmed_.back());
+    const Instance* const instance = parts_.instances.Find(unconfirmed_.back());
     const bool restarted = status.ok() && status->serving &&
                            status->FindFinished(outcome_->id) != nullptr && instance != nullptr &&
                            instance->serves_clients();
     if (restarted) unconfirmed_.pop_back();
-    timer_ = loop_.After(restarted ? 0 : kBacktrackStepUs, [this] { Step(); });
+    timer_ = parts_.loop.After(restarted ? 0 : kBacktrackStepUs, [this] { Step(); });
   });
   // An instance that hangs must not delay the end.
-  timer_ = loop_.After(kReaderRestartTimeoutMs * 1000, [this] { Step(); });
+  timer_ = parts_.loop.After(kReaderRestartTimeoutMs * 1000, [this] { Step(); });
 }
 
 void BacktrackTask::AskForStatus(const std::string& instance_id,
@@ -144,7 +134,8 @@ void BacktrackTask::AskForStatus(const std::string& instance_id,
 
 void BacktrackTask::Send(const std::string& instance_id, const std::string& request,
                          Call::Done done) {
-  call_ = SendBacktrackRequest(loop_, instances_, instance_id, request, std::move(done));
+  call_ =
+      SendBacktrackRequest(parts_.loop, parts_.instances, instance_id, request, std::move(done));
 }
 
 }  // namespace sixfold::control

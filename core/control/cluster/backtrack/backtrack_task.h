@@ -15,22 +15,18 @@
 #include <string>
 #include <vector>
 
-#include "core/control/cluster/backtrack/backtrack_status.h"
-#include "core/control/host/supervisor/call.h"
+#include "core/control/cluster/backtrack/backtracks.h"
 #include "core/control/store/operations/operations.h"
 
 namespace sixfold::control {
-
-class Election;
-class InstanceList;
 
 class BacktrackTask final : public OperationTask {
  public:
   /// Receives each status that the writer reports.
   using Observer = std::function<void(const BacktrackStatus&)>;
 
-  BacktrackTask(OperationContext& context, EventLoop& loop, const Clock& clock,
-                const InstanceList& instances, const Election& election, Observer observer);
+  BacktrackTask(OperationContext& context, const Backtracks::Dependencies& parts, Observer observer)
+      : context_(context), parts_(parts), observer_(std::move(observer)) {}
 
   void Run() override { Step(); }
   Status CheckCancellable() const override;
@@ -51,10 +47,7 @@ class BacktrackTask final : public OperationTask {
   void Send(const std::string& instance_id, const std::string& request, Call::Done done);
 
   OperationContext& context_;
-  EventLoop& loop_;
-  const Clock& clock_;
-  const InstanceList& instances_;
-  const Election& election_;
+  const Backtracks::Dependencies parts_;
   const Observer observer_;
   Phase phase_ = Phase::kRequesting;
   bool cancellation_pending_ = false;  // The writer has not answered a cancellation yet.

@@ -1,14 +1,12 @@
 #include "core/control/cluster/backtrack/backtracks.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/utc_time.h"
 #include "core/control/cluster/backtrack/backtrack_task.h"
 #include "core/control/cluster/failover/election.h"
-#include "core/control/host/peers/clock_skew.h"
+#include "core/control/host/peers/host_report.h"
 #include "core/control/host/supervisor/instance_list.h"
 #include "core/control/store/operations/operations.h"
 
@@ -51,9 +49,8 @@ Call SendBacktrackRequest(EventLoop& loop, const InstanceList& instances,
 
 Backtracks::Backtracks(const Dependencies& dependencies) : parts_(dependencies) {
   parts_.operations.Register(kBacktrackKind, [this](OperationContext& context) {
-    return std::make_unique<BacktrackTask>(
-        context, parts_.loop, parts_.clock, parts_.instances, parts_.election,
-        [this](const BacktrackStatus& status) { Remember(status); });
+    return std::make_unique<BacktrackTask>(context, parts_,
+                                           std::bind_front(&Backtracks::Remember, this));
   });
 }
 
@@ -110,6 +107,36 @@ void Backtracks::Start(int64_t target_us, ResultCallback<OperationRecord> done) 
     done(parts_.operations.Start(kBacktrackKind, parts_.config.id,
                                  FormatJson(nlohmann::json{{"to", to}})));
   });
+}
+
+nlohmann::ordered_json BacktrackEntryJson(const BacktrackEntry& entry) {
+  const bool finished = entry.finished_us != 0;
+  const char* const state = finished ? (entry.cancelled ? "cancelled" : "succeeded")
+                                     : (entry.cancelled ? "cancelling" : "running");
+  nlohmann::ordered_json json{{"id", entry.id},
+                              {"state", state},
+                              {"to", FormatUtcTime(entry.target_us)},
+                              {"undo_time", FormatUtcTime(entry.started_us)},
+                              {"keys", entry.keys}};
+  if (finished) json["finished_time"] = FormatUtcTime(entry.finished_us);
+  return json;
+}
+
+nlohmann::ordered_json BacktrackStatusJson(const BacktrackStatus& status, uint64_t window_s,
+                                           bool with_history) {
+  nlohmann::ordered_json json{{"window_s", status.window_s.value_or(window_s)}};
+  if (status.window) {
+    json["earliest_time"] = FormatUtcTime(status.window->earliest_us);
+    json["bytes"] = status.window->bytes;
+    json["shortened"] = status.window->shortened;
+  }
+  if (status.running) json["running"] = BacktrackEntryJson(*status.running);
+  if (!status.error.empty()) json["error"] = status.error;
+  if (with_history) {
+    auto& history = json["history"] = nlohmann::ordered_json::array();
+    for (const BacktrackEntry& entry : status.history) history.push_back(BacktrackEntryJson(entry));
+  }
+  return json;
 }
 
 }  // namespace sixfold::control

@@ -12,8 +12,9 @@
 #include <string>
 
 #include "core/base/clock.h"
+#include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/cluster/backtrack/backtrack_status.h"
+#include "core/cluster/messages/backtrack_status.h"
 #include "core/control/host/supervisor/call.h"
 #include "core/control/host/supervisor/callbacks.h"
 #include "core/control/store/operations/operation_record.h"
@@ -23,6 +24,16 @@ namespace sixfold::control {
 class Election;
 class InstanceList;
 class Operations;
+
+using messages::BacktrackEntry;
+using messages::BacktrackStatus;
+
+/// Returns the object `Backtrack` of docs/openapi.yaml.
+nlohmann::ordered_json BacktrackEntryJson(const BacktrackEntry& entry);
+/// Returns the object `BacktrackStatus` of docs/openapi.yaml. `window_s` is the configured length,
+/// which is shown only if the instance has not reported its own.
+nlohmann::ordered_json BacktrackStatusJson(const BacktrackStatus& status, uint64_t window_s,
+                                           bool with_history);
 
 /// Sends a request about backtracks to an instance. `done` receives the reply, the error that the
 /// instance has reported, or Unavailable if there is no such instance or it does not answer. It

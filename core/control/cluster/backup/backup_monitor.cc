@@ -1,13 +1,10 @@
 #include "core/control/cluster/backup/backup_monitor.h"
 
 #include <algorithm>
-#include <fstream>
-#include <iterator>
 
 #include "core/base/checksum.h"
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
-#include "core/cluster/config/cluster_config.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/peers/topology_store.h"
 #include "core/control/host/supervisor/process_table.h"
@@ -49,42 +46,38 @@ std::string BackupSettingsChecksum(const ClusterConfig& config) {
 }  // namespace
 
 BackupMonitor::BackupMonitor(const Dependencies& dependencies)
-    : clock_(dependencies.clock),
-      config_(dependencies.config),
-      state_(dependencies.state),
+    : parts_(dependencies),
       process_(dependencies.processes.Add(
           ProcessKind::kBackup, "",
           {.complete_spec = [this](const Supervised&, ProcessSpec*) { RecordSettings(); }})),
-      store_(dependencies.store),
-      peers_(dependencies.peers),
-      events_(dependencies.events),
-      started_with_(state_.Get(kBackupSettingsKey).value_or(std::nullopt).value_or("")) {
+      started_with_(parts_.state.Get(kBackupSettingsKey).value_or(std::nullopt).value_or("")) {
   process_.AdoptIfRunning();
-  if (const auto stored = state_.Get(kVerificationKey); stored.ok() && stored->has_value()) {
+  if (const auto stored = parts_.state.Get(kVerificationKey); stored.ok() && stored->has_value()) {
     if (auto parsed = ParseStruct<BackupVerification>(**stored, ""); parsed.ok())
       verification_ = *std::move(parsed);
   }
-  Refresh(clock_.MonotonicMillis());
+  Refresh(parts_.clock.MonotonicMillis());
 }
 
 void BackupMonitor::RecordSettings() {
-  const std::string checksum = BackupSettingsChecksum(config_);
+  const std::string checksum = BackupSettingsChecksum(parts_.config);
   // If this write fails, the next sixfoldd merely replaces the process instead of keeping it.
   if (std::exchange(started_with_, checksum) != checksum)
-    (void)state_.Put(kBackupSettingsKey, checksum);
+    (void)parts_.state.Put(kBackupSettingsKey, checksum);
 }
 
 bool BackupMonitor::runs_here() const { return process_.wanted(); }
 
 bool BackupMonitor::ShouldRunHere() const {
-  if (!config_.backup.enabled()) return false;
-  const std::string leader = store_.leader();
-  return store_.is_leader() || (runs_here() && (leader.empty() || leader == config_.this_host));
+  if (!parts_.config.backup.enabled()) return false;
+  const std::string leader = parts_.store.leader();
+  return parts_.store.is_leader() ||
+         (runs_here() && (leader.empty() || leader == parts_.config.this_host));
 }
 
 void BackupMonitor::Poll(bool volume_ready, uint64_t now_ms) {
   process_.SetWanted((volume_ready || runs_here()) && ShouldRunHere());
-  if (runs_here() && started_with_ != BackupSettingsChecksum(config_)) process_.Replace();
+  if (runs_here() && started_with_ != BackupSettingsChecksum(parts_.config)) process_.Replace();
   const bool process_changed = runs_here() && process_.pid() != status_.pid;
   if (now_ms < next_refresh_ms_ && !process_changed) return;
   next_refresh_ms_ = now_ms + kBackupRefreshMs;
@@ -93,21 +86,21 @@ void BackupMonitor::Poll(bool volume_ready, uint64_t now_ms) {
 }
 
 Status BackupMonitor::CheckCoversTime(int64_t time_us) {
-  if (!config_.backup.enabled()) return OkStatus();
-  ReadLocalStatus(clock_.MonotonicMillis());
+  if (!parts_.config.backup.enabled()) return OkStatus();
+  ReadLocalStatus(parts_.clock.MonotonicMillis());
   if (status_.intervals.empty() || status_.confirmed_us < time_us)
     return Unavailable("the backup does not have the last commits yet");
   return OkStatus();
 }
 
 void BackupMonitor::SetPaused(bool paused) {
-  if (paused && status_.enabled()) ReadLocalStatus(clock_.MonotonicMillis());
-  unchanged_until_us_ = paused ? INT64_MAX : clock_.WallMicros();
+  if (paused && status_.enabled()) ReadLocalStatus(parts_.clock.MonotonicMillis());
+  unchanged_until_us_ = paused ? INT64_MAX : parts_.clock.WallMicros();
 }
 
 void BackupMonitor::Refresh(uint64_t now_ms) {
-  if (status_.url != config_.backup.url) {
-    status_ = {{config_.backup.url}};
+  if (status_.url != parts_.config.backup.url) {
+    status_ = {{parts_.config.backup.url}};
     heard_ms_ = now_ms;
   }
   if (!status_.enabled()) return;
@@ -116,12 +109,12 @@ void BackupMonitor::Refresh(uint64_t now_ms) {
 }
 
 void BackupMonitor::ReadLocalStatus(uint64_t now_ms) {
-  if (process_.pid() != status_.pid || status_.host != config_.this_host) {
-    local_since_us_ = clock_.WallMicros();
+  if (process_.pid() != status_.pid || status_.host != parts_.config.this_host) {
+    local_since_us_ = parts_.clock.WallMicros();
     heard_ms_ = now_ms;
   }
-  local_since_us_ = std::min(local_since_us_, clock_.WallMicros());  // The clock may go back.
-  auto read = ParseReply<BackupStatus>(ReadTextFile(config_.BackupStatusFile()), "");
+  local_since_us_ = std::min(local_since_us_, parts_.clock.WallMicros());  // The clock may go back.
+  auto read = ParseReply<BackupStatus>(ReadTextFile(parts_.config.BackupStatusFile()), "");
   // An earlier process on this host may have left a file that is older than another host's report.
   if (read.ok() && read->url == status_.url && read->updated_us != status_.updated_us &&
       read->updated_us >= std::min(local_since_us_, status_.updated_us)) {
@@ -132,20 +125,21 @@ void BackupMonitor::ReadLocalStatus(uint64_t now_ms) {
     status_ = *std::move(read);
     heard_ms_ = now_ms;
   }
-  status_.host = config_.this_host;
+  status_.host = parts_.config.this_host;
   status_.pid = process_.pid();
   status_.restarts = process_.restarts();
   if (status_.pid == 0 || local_since_us_ != 0) status_.error = process_.failure();
   if (status_.pid != 0 && now_ms - heard_ms_ > kBackupSilenceLimitMs)
     status_.error = fmt::format("{} has not reported its status for {} s; see {}", process_.name(),
-                                (now_ms - heard_ms_) / 1000, config_.LogFile("backup", ""));
+                                (now_ms - heard_ms_) / 1000, parts_.config.LogFile("backup", ""));
 }
 
 void BackupMonitor::ReadPeerReports(uint64_t now_ms) {
-  if (!config_.is_multi_host()) return;
+  if (!parts_.config.is_multi_host()) return;
   std::optional<BackupStatus> found;
-  for (const HostConfig& host : config_.hosts) {
-    const HostReport* report = host.name == config_.this_host ? nullptr : peers_.report(host.name);
+  for (const HostConfig& host : parts_.config.hosts) {
+    const HostReport* report =
+        host.name == parts_.config.this_host ? nullptr : parts_.peers.report(host.name);
     if (report == nullptr) continue;
     auto status = ParseStruct<BackupStatus>(report->backup, "");
     if (!status.ok()) continue;
@@ -167,16 +161,16 @@ void BackupMonitor::ReadPeerReports(uint64_t now_ms) {
 }
 
 BackupStatus BackupMonitor::Describe() const {
-  if (!config_.backup.enabled()) return {};
+  if (!parts_.config.backup.enabled()) return {};
   BackupStatus status =
-      status_.url == config_.backup.url ? status_ : BackupStatus{{config_.backup.url}};
-  status.retention_days = config_.backup.retention_days;
-  status.verify_interval_s = config_.backup.verify_interval_s;
+      status_.url == parts_.config.backup.url ? status_ : BackupStatus{{parts_.config.backup.url}};
+  status.retention_days = parts_.config.backup.retention_days;
+  status.verify_interval_s = parts_.config.backup.verify_interval_s;
   if (!status.intervals.empty() && status.repeats_us == 0)
-    status.intervals.back().to_us =
-        std::max(status.latest_restorable_us(), std::min(unchanged_until_us_, clock_.WallMicros()));
-  status.MeasureLag(clock_.WallMicros());
-  const auto interval_us = static_cast<int64_t>(config_.settings.backup_interval_ms) * 1000;
+    status.intervals.back().to_us = std::max(
+        status.latest_restorable_us(), std::min(unchanged_until_us_, parts_.clock.WallMicros()));
+  status.MeasureLag(parts_.clock.WallMicros());
+  const auto interval_us = static_cast<int64_t>(parts_.config.settings.backup_interval_ms) * 1000;
   status.lagging = status.lag_us > kMaxBackupLagUs + interval_us;
   status.verification =
       verification_ && verification_->url == status.url ? verification_ : std::nullopt;
@@ -192,7 +186,8 @@ std::string BackupMonitor::EncodeReport() const {
 void BackupMonitor::RecordVerification(const BackupVerification& verification) {
   if (verification_ && verification_->finished_us >= verification.finished_us) return;
   verification_ = verification;
-  if (const Status stored = state_.Put(kVerificationKey, EncodeStruct(verification)); !stored.ok())
+  if (const Status stored = parts_.state.Put(kVerificationKey, EncodeStruct(verification));
+      !stored.ok())
     log::Warning("cannot store the result of the backup's verification: {}", MessageOf(stored));
 }
 
@@ -203,12 +198,13 @@ void BackupMonitor::LogChangedWarnings() {
     kinds.insert(kind);
     if (logged_warnings_.contains(kind)) continue;
     log::Warning("{}", text);
-    events_.RecordCluster(config_.id, EventCategory::kBackup, text);
+    parts_.events.RecordCluster(parts_.config.id, EventCategory::kBackup, text);
   }
   if (status.state() == "ok" &&
       (logged_warnings_.contains("error") || logged_warnings_.contains("lag"))) {
     log::Info("the backup is up to date again");
-    events_.RecordCluster(config_.id, EventCategory::kBackup, "The backup is up to date again.");
+    parts_.events.RecordCluster(parts_.config.id, EventCategory::kBackup,
+                                "The backup is up to date again.");
   }
   logged_warnings_ = std::move(kinds);
 }

@@ -78,13 +78,8 @@ class BackupMonitor {
   void RecordSettings();
   void LogChangedWarnings();
 
-  const Clock& clock_;
-  const ClusterConfig& config_;
-  ControlState& state_;
+  const Dependencies parts_;
   Supervised& process_;
-  const TopologyStore& store_;
-  const PeerHosts& peers_;
-  EventHistory& events_;
 
   std::string started_with_;  // The checksum of the settings that the process has read.
   BackupStatus status_;

@@ -2,9 +2,8 @@
 
 #include <algorithm>
 
-#include "core/base/json_struct.h"
 #include "core/base/utc_time.h"
-#include "core/control/host/peers/clock_skew.h"
+#include "core/control/host/peers/host_report.h"
 
 namespace sixfold::control {
 

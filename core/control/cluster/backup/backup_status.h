@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "core/base/json_struct.h"
-#include "core/base/status.h"
 #include "core/cluster/messages/backup_progress.h"
 
 namespace sixfold::control {

@@ -3,9 +3,6 @@
 #include <absl/strings/ascii.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
-
-#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {

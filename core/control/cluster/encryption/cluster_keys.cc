@@ -1,6 +1,11 @@
 #include "core/control/cluster/encryption/cluster_keys.h"
 
+#include <sys/resource.h>
+
+#include <filesystem>
+#include <fstream>
 #include <nlohmann/json.hpp>
+#include <sstream>
 #include <utility>
 
 #include "core/aws/encryption/directory_locking.h"
@@ -9,7 +14,6 @@
 #include "core/base/disk/text_file.h"
 #include "core/base/json_struct.h"
 #include "core/base/log.h"
-#include "core/control/cluster/encryption/memory_exposure.h"
 #include "core/control/store/state/preflight.h"
 
 namespace sixfold {
@@ -228,6 +232,30 @@ Status ClusterKeys::CheckUnlocked(const ClusterConfig& cluster) {
 ClusterKeys::Entry* ClusterKeys::Find(const ClusterConfig& cluster) {
   const auto found = entries_.find(cluster.storage_id());
   return found == entries_.end() || !cluster.encryption.enabled() ? nullptr : &found->second;
+}
+
+void DisableCoreDumps() {
+  const rlimit none{0, 0};
+  (void)::setrlimit(RLIMIT_CORE, &none);
+  // The limit does not bind a program that receives dumps through a pipe, so omit all memory too.
+  std::ofstream("/proc/self/coredump_filter") << "0";
+}
+
+std::vector<std::string> UnencryptedSwapAreas() {
+  std::vector<std::string> areas;
+  std::ifstream swaps("/proc/swaps");
+  std::string line;
+  std::getline(swaps, line);  // The headings.
+  while (std::getline(swaps, line)) {
+    std::string path, type;
+    std::istringstream(line) >> path >> type;
+    const std::string name = std::filesystem::path(path).filename();
+    const bool is_safe = type == "file" ? fscrypt::IsOnDmCrypt(path)
+                                        : name.starts_with("zram") ||
+                                              fscrypt::IsDmCryptDevice("/sys/class/block/" + name);
+    if (!is_safe) areas.push_back(path);
+  }
+  return areas;
 }
 
 }  // namespace sixfold::control

@@ -17,6 +17,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/aws/encryption/data_key.h"
 #include "core/base/runtime/blocking_call.h"
@@ -90,5 +91,11 @@ class ClusterKeys {
   bool lock_ = false;
   std::unique_ptr<WorkerThread> worker_;  // It is started on demand.
 };
+
+/// Disables core dumps for this process and for the processes that it starts from now on.
+void DisableCoreDumps();
+
+/// Returns the swap files and devices that are neither on dm-crypt nor in memory.
+std::vector<std::string> UnencryptedSwapAreas();
 
 }  // namespace sixfold::control

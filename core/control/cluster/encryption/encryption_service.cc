@@ -1,15 +1,12 @@
 #include "core/control/cluster/encryption/encryption_service.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "core/aws/encryption/cluster_layout.h"
 #include "core/aws/encryption/directory_locking.h"
-#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/cluster/config/data_key_files.h"
-#include "core/control/cluster/encryption/memory_exposure.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"
 #include "core/control/monitoring/events/event_history.h"
 #include "core/control/store/operations/backup_jobs.h"

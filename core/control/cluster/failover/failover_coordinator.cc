@@ -1,9 +1,8 @@
 #include "core/control/cluster/failover/failover_coordinator.h"
 
-#include <nlohmann/json.hpp>
 #include <utility>
 
-#include "core/base/json_text.h"
+#include "core/control/cluster/health/storage_health.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/supervisor/instance_list.h"
 
@@ -24,17 +23,10 @@ StatusOr<FailoverResult> ParseFailoverReply(const StatusOr<std::string>& reply) 
         "before you try again ({})",
         MessageOf(reply.status()));
   }
-  Json json = TryParseJsonText(*reply);
-  if (!json.is_object() || !json["writer"].is_string() || !json["epoch"].is_number_unsigned())
-    return Internal("the leader sent a malformed reply to a failover request: {}", *reply);
-  return FailoverResult{json["writer"].get<std::string>(), json["epoch"].get<uint64_t>()};
+  return ParseStruct<FailoverResult>(*reply, "the reply of the leader");
 }
 
 }  // namespace
-
-std::string EncodeFailoverReply(const FailoverResult& result) {
-  return FormatJson(Json{{"ok", true}, {"writer", result.writer}, {"epoch", result.epoch}});
-}
 
 FailoverCoordinator::FailoverCoordinator(EventLoop& loop, const Clock& clock,
                                          const ClusterConfig& config, TopologyStore& store,

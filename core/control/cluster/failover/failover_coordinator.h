@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/json_struct.h"
 #include "core/control/cluster/failover/election.h"
 #include "core/control/cluster/failover/fast_failover.h"
 #include "core/control/cluster/failover/reboots.h"
@@ -22,9 +23,10 @@ struct FailoverResult {
   std::string writer;  // The id of the new writer.
   uint64_t epoch = 0;  // The epoch with which it opened the volume.
 };
-
-/// Returns the reply to another host's failover request (docs/internals/formats/host-links.md).
-std::string EncodeFailoverReply(const FailoverResult& result);
+JSON_STRUCT(FailoverResult) {
+  json.Computed("ok", true);
+  JSON_REQUIRED(writer, epoch);
+}
 
 class FailoverCoordinator {
  public:

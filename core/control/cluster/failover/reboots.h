@@ -13,7 +13,6 @@
 
 #include <functional>
 #include <list>
-#include <string>
 
 #include "core/base/status.h"
 #include "core/control/host/supervisor/call.h"

@@ -1,11 +1,13 @@
 #include "core/control/cluster/pause/pause_conditions.h"
 
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "core/base/json_text.h"
 #include "core/cluster/config/feature_conflicts.h"
 #include "core/control/cluster/backup/backup_status.h"
 #include "core/control/cluster/health/health.h"
+#include "core/control/host/supervisor/instance_list.h"
 #include "core/control/store/operations/operations.h"
 
 namespace sixfold::control {
@@ -23,6 +25,8 @@ Status CheckBackupIsCurrent(const BackupStatus& backup, int64_t started_us) {
     return FailedPrecondition("the backup is starting");
   return OkStatus();
 }
+
+constexpr uint64_t kRecentWorkMs = 1'000;
 
 }  // namespace
 
@@ -63,6 +67,24 @@ StatusOr<int64_t> ResumeTimeForEvents(const StatusOr<std::string>& reply, int64_
   if (next_us - kResumeBeforeEventUs < now_us + kShortestPauseUs)
     return FailedPrecondition("a scheduled event is due");
   return next_us - kResumeBeforeEventUs;
+}
+
+bool ClientActivity::Observe(uint64_t now_ms) {
+  uint64_t work = 0, busy = 0;
+  sessions_ = 0;
+  for (const auto& instance : instances_) {
+    const auto& page = instance->page();
+    if (!page) continue;
+    work += page->worker_progress + page->confirmed_handoffs;
+    busy += page->busy;
+    sessions_ += page->sessions;
+  }
+  const bool worked = std::exchange(work_, work) != work || busy > 0;
+  if (worked) worked_ms_ = now_ms;
+  working_ = now_ms < worked_ms_ + kRecentWorkMs;
+  if (!worked && sessions_ == 0) return false;
+  used_ms_ = now_ms;
+  return true;
 }
 
 }  // namespace sixfold::control

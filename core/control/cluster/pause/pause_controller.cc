@@ -3,7 +3,6 @@
 #include "core/base/log.h"
 #include "core/control/cluster/backup/backup_monitor.h"
 #include "core/control/cluster/failover/election.h"
-#include "core/control/cluster/pause/pause_conditions.h"
 #include "core/control/cluster/pause/pause_preparation.h"
 #include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/supervisor/endpoint_sockets.h"
@@ -116,9 +115,7 @@ Status PauseController::CheckCanPause() const {
 
 void PauseController::Prepare() {
   preparation_ = std::make_unique<PausePreparation>(
-      PausePreparation::Dependencies{parts_.loop, parts_.clock, parts_.config,
-                                     parts_.supervisor.instances(), parts_.storage},
-      parts_.election.topology().writer,
+      parts_, parts_.election.topology().writer,
       [this](const StatusOr<int64_t>& resume_at_us) { OnPrepared(resume_at_us); });
 }
 

@@ -33,9 +33,8 @@
 #include "core/base/clock.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/cluster/health/health.h"
-#include "core/control/cluster/pause/client_activity.h"
+#include "core/control/cluster/pause/pause_conditions.h"
 #include "core/control/cluster/pause/pause_record.h"
-#include "core/control/cluster/pause/pause_status.h"
 #include "core/control/host/supervisor/callbacks.h"
 
 namespace sixfold::control {

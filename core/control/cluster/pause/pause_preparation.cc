@@ -6,6 +6,7 @@
 #include "core/control/cluster/pause/pause_conditions.h"
 #include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/supervisor/instance_list.h"
+#include "core/control/host/supervisor/supervisor.h"
 
 namespace sixfold::control {
 namespace {
@@ -23,7 +24,7 @@ PausePreparation::PausePreparation(const Dependencies& dependencies, std::string
 }
 
 void PausePreparation::CheckEvents(void (PausePreparation::*next)()) {
-  Instance* const writer = parts_.instances.Find(writer_);
+  Instance* const writer = parts_.supervisor.instances().Find(writer_);
   if (writer == nullptr) return Finish(FailedPrecondition("it has no writer"));
   call_ = writer->SendRequest(R"({"cmd":"scheduled_events"})", kPauseRequestTimeoutMs,
                               [this, next](const StatusOr<std::string>& reply) {
@@ -39,7 +40,7 @@ void PausePreparation::Checkpoint() {
   for (size_t i = 0; i < parts_.config.azs.size(); ++i)
     parts_.storage.Send(i, R"({"cmd":"checkpoint","action":"release_log"})", [](const auto&) {});
   checkpoint_deadline_ms_ = parts_.clock.MonotonicMillis() + kPauseCheckpointTimeoutMs;
-  const Instance* const writer = parts_.instances.Find(writer_);
+  const Instance* const writer = parts_.supervisor.instances().Find(writer_);
   if (writer != nullptr && writer->page()) checkpoint_lsn_ = writer->page()->applied_lsn;
   timer_ = parts_.loop.Every(kPauseCheckpointPollUs, [this] { AwaitCheckpoint(); });
 }

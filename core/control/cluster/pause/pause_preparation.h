@@ -11,24 +11,13 @@
 #include <cstdint>
 #include <string>
 
-#include "core/base/clock.h"
-#include "core/cluster/config/cluster_config.h"
-#include "core/control/host/supervisor/callbacks.h"
+#include "core/control/cluster/pause/pause_controller.h"
 
 namespace sixfold::control {
 
-class InstanceList;
-class StorageDaemons;
-
 class PausePreparation {
  public:
-  struct Dependencies {
-    EventLoop& loop;
-    const Clock& clock;
-    const ClusterConfig& config;
-    const InstanceList& instances;
-    StorageDaemons& storage;
-  };
+  using Dependencies = PauseController::Dependencies;
 
   /// Starts the steps. Once the proxy is held, `done` receives the Unix time at which the cluster
   /// must resume, or 0. It never runs before the constructor returns, and may destroy the object.

@@ -1,6 +1,5 @@
 #include "core/control/cluster/pause/pause_record.h"
 
-#include "core/base/json_struct.h"
 #include "core/base/log.h"
 #include "core/control/store/state/control_state.h"
 

@@ -264,17 +264,6 @@ void CompareBackups(const ClusterConfig& running, const ClusterConfig& wanted,
                                   : "backup disabled");
 }
 
-/// Names the sections that changed, but not their values, which may be secrets.
-void CompareServices(const ClusterConfig& running, const ClusterConfig& wanted,
-                     ConfigChange* change) {
-  if (running.aws != wanted.aws) change->applied.push_back("AWS settings changed");
-  if (running.cloudwatch != wanted.cloudwatch)
-    change->applied.push_back("CloudWatch settings changed");
-  if (running.event_subscriptions != wanted.event_subscriptions)
-    change->applied.push_back("event subscriptions changed");
-  if (running.region != wanted.region) change->applied.push_back("region settings changed");
-}
-
 }  // namespace
 
 void CompareParameters(const std::string& instance, const TextMap& running, const TextMap& wanted,
@@ -351,11 +340,18 @@ StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const Clust
   CompareAccess(running, wanted, &change);
   CompareWriters(running, wanted, &change);
   CompareBackups(running, wanted, &change);
-  CompareServices(running, wanted, &change);
   CompareScalingAndMaintenance(running, wanted, &change);
   CompareParameters("", running.parameters, wanted.parameters, &change);
-  if (running.tags != wanted.tags) change.applied.push_back("tags changed");
-  if (running.annotations != wanted.annotations) change.applied.push_back("annotations changed");
+  // These name the sections that changed, but not their values, which may be secrets.
+  const auto compare = [&](auto section, const char* text) {
+    if (running.*section != wanted.*section) change.applied.push_back(text);
+  };
+  compare(&ClusterConfig::aws, "AWS settings changed");
+  compare(&ClusterConfig::cloudwatch, "CloudWatch settings changed");
+  compare(&ClusterConfig::event_subscriptions, "event subscriptions changed");
+  compare(&ClusterConfig::region, "region settings changed");
+  compare(&ClusterConfig::tags, "tags changed");
+  compare(&ClusterConfig::annotations, "annotations changed");
   if (running.parameter_group != wanted.parameter_group)
     change.applied.push_back(DescribeParameterGroup(wanted.parameter_group));
   if (running.database_name != wanted.database_name)

@@ -10,8 +10,6 @@
 // All methods run on the event loop's thread.
 #pragma once
 
-#include <deque>
-#include <optional>
 #include <string>
 #include <vector>
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/json_struct.h"
-#include "core/base/json_text.h"
 
 namespace sixfold::control {
 

@@ -14,7 +14,6 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "core/base/clock.h"
-#include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"

@@ -1,6 +1,6 @@
-#include "core/control/cluster/scaling/reader_placement.h"
-
 #include <gtest/gtest.h>
+
+#include "core/control/cluster/scaling/scaling_policy.h"
 
 namespace sixfold::control {
 namespace {

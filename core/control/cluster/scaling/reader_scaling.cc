@@ -7,8 +7,7 @@
 #include "core/cluster/config/instance_resources.h"
 #include "core/control/cluster/failover/election.h"
 #include "core/control/cluster/reconfigure/config_change.h"
-#include "core/control/cluster/scaling/reader_placement.h"
-#include "core/control/host/peers/host_report.h"
+#include "core/control/host/supervisor/instance.h"
 #include "core/control/store/spec/member_edits.h"
 #include "core/control/store/spec/scaled_readers.h"
 
@@ -67,6 +66,15 @@ Status AssignReaderHost(const ClusterConfig& cluster, const FindHostResources& f
   return OkStatus();
 }
 
+constexpr uint64_t kEvaluationIntervalMs = 1'000;
+constexpr uint64_t kCpuWindowMs = 10'000;
+
+/// Returns the number of CPUs that an instance can keep busy on a host that has `all` CPUs.
+double UsableCpus(const ClusterConfig& cluster, const std::string& id, uint64_t all) {
+  const uint64_t workers = ResourcesOf(cluster, *cluster.FindInstance(id)).workers;
+  return static_cast<double>(workers == 0 ? all : std::min(all, workers));
+}
+
 }  // namespace
 
 void ReaderScaling::Poll(uint64_t now_ms, bool is_leader) {
@@ -76,8 +84,7 @@ void ReaderScaling::Poll(uint64_t now_ms, bool is_leader) {
     for (const InstanceConfig& reader : ScaledReaders(parts_.config))
       parts_.instances.StopDraining(reader.id);
   was_leader_ = is_leader;
-  const int more = scaling_.Evaluate(parts_.config, parts_.instances.Pointers(),
-                                     parts_.election.topology().writer, now_ms);
+  const int more = Evaluate(now_ms);
   if (!is_leader) return;
   if (more > 0) Add(more);
   if (more < 0) RemoveOne();  // One at a time; the next evaluation shows whether that was enough.
@@ -86,8 +93,8 @@ void ReaderScaling::Poll(uint64_t now_ms, bool is_leader) {
 void ReaderScaling::FinishChange(const Status& status) {
   if (!status.ok())
     log::Warning("auto scaling: cannot change the number of readers: {}", MessageOf(status));
-  scaling_.WaitUntil(parts_.clock.MonotonicMillis() +
-                     (status.ok() ? kDelayAfterChangeMs : kDelayAfterErrorMs));
+  next_ms_ =
+      parts_.clock.MonotonicMillis() + (status.ok() ? kDelayAfterChangeMs : kDelayAfterErrorMs);
 }
 
 void ReaderScaling::Add(int count) {
@@ -118,7 +125,7 @@ void ReaderScaling::RemoveOne() {
     if (reader.id != writer) id = reader.id;
   if (id.empty()) return;
   log::Info("auto scaling: removing {}, which is no longer needed", id);
-  scaling_.WaitUntil(UINT64_MAX);
+  next_ms_ = UINT64_MAX;
   const auto answered = [this, id](const auto&) {
     // If auto scaling was turned off meanwhile, the name may now belong to a configured
     // instance.
@@ -134,6 +141,50 @@ void ReaderScaling::RemoveOne() {
     });
   };
   parts_.calls.Keep(parts_.instances.Find(id)->Drain(kScalingDrainMs, answered));
+}
+
+int ReaderScaling::Evaluate(uint64_t now_ms) {
+  if (now_ms < next_ms_) return 0;
+  next_ms_ = now_ms + kEvaluationIntervalMs;
+  ScalingPolicy::Observation observed;
+  observed.now_ms = now_ms;
+  for (const auto& instance : parts_.instances) {
+    const InstanceConfig* const applied = parts_.config.FindInstance(instance->id());
+    if (instance->id() == parts_.election.topology().writer ||
+        (applied != nullptr && parts_.config.AcceptsWrites(*applied)))
+      continue;
+    ++observed.readers;
+    if (IsScaledReader(parts_.config, instance->id())) ++observed.removable;
+    const auto load = LoadOf(*instance);
+    if (!load) continue;
+    ++observed.ready;
+    observed.load += *load;
+  }
+  average_ = observed.ready == 0 ? 0 : observed.load / static_cast<double>(observed.ready);
+  return static_cast<int>(policy_.DesiredReaders(*parts_.config.auto_scaling, observed)) -
+         static_cast<int>(observed.readers);
+}
+
+std::optional<double> ReaderScaling::LoadOf(const Instance& instance) {
+  if (!instance.ready()) return std::nullopt;
+  if (parts_.config.auto_scaling->metric == ScalingMetric::kCpu) return CpuPercent(instance);
+  return instance.page()->sessions;
+}
+
+std::optional<double> ReaderScaling::CpuPercent(const Instance& instance) {
+  const auto time = instance.cpu_time();
+  if (!time) return std::nullopt;
+  const uint64_t at_ms = instance.seen_ms();
+  std::deque<Usage>& usages = usages_[instance.id()];
+  if (!usages.empty() && usages.back().pid != instance.pid()) usages.clear();
+  usages.push_back({at_ms, instance.pid(), time->used_ms});
+  while (at_ms - usages.front().at_ms > kCpuWindowMs) usages.pop_front();
+  const Usage& first = usages.front();
+  if (first.at_ms == at_ms) return std::nullopt;
+  const auto used = static_cast<double>(time->used_ms - first.cpu_ms);
+  return 100 * used /
+         (static_cast<double>(at_ms - first.at_ms) *
+          UsableCpus(parts_.config, instance.id(), time->cpus));
 }
 
 }  // namespace sixfold::control

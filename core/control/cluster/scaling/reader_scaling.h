@@ -1,16 +1,17 @@
-// ReaderScaling adds and removes readers as AutoScaling recommends. Every host evaluates the load,
-// so that the cooldown periods survive a change of leader, but only the leader acts. All methods
-// run on the event loop's thread.
+// ReaderScaling adds and removes readers as ScalingPolicy recommends. Every host evaluates the
+// load, so that the cooldown periods survive a change of leader, but only the leader acts. All
+// methods run on the event loop's thread.
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/control/cluster/scaling/auto_scaling.h"
+#include "core/control/cluster/scaling/scaling_policy.h"
 #include "core/control/host/peers/host_report.h"
 #include "core/control/host/supervisor/instance_list.h"
 
@@ -50,9 +51,20 @@ class ReaderScaling {
   void Poll(uint64_t now_ms, bool is_leader);
   /// Returns the average load of a ready reader, as a CPU percentage or a number of connections,
   /// depending on the configured metric.
-  double average() const { return scaling_.average(); }
+  double average() const { return average_; }
 
  private:
+  struct Usage {
+    uint64_t at_ms;
+    uint64_t pid;
+    uint64_t cpu_ms;
+  };
+
+  /// Returns the instance's load in the unit of average(), or nullopt if it is not known yet.
+  std::optional<double> LoadOf(const Instance& instance);
+  std::optional<double> CpuPercent(const Instance& instance);
+  /// Returns the number of readers to add or, if negative, to remove. Returns 0 before `next_ms_`.
+  int Evaluate(uint64_t now_ms);
   void Add(int count);
   void RemoveOne();
   /// Logs a failure, and delays the next evaluation after a change.
@@ -60,7 +72,10 @@ class ReaderScaling {
 
   const Dependencies parts_;
   bool was_leader_ = false;  // As of the previous poll.
-  AutoScaling scaling_;
+  ScalingPolicy policy_;
+  std::map<std::string, std::deque<Usage>> usages_;  // Recent samples, by instance id.
+  uint64_t next_ms_ = 0;
+  double average_ = 0;
 };
 
 }  // namespace sixfold::control

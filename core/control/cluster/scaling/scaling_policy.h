@@ -1,5 +1,6 @@
 // ScalingPolicy computes how many readers a cluster needs to keep their average load at a target,
-// like Aurora's target tracking. It performs no I/O and reads no clock.
+// like Aurora's target tracking. PlaceReader() chooses a new reader's host. Neither performs I/O or
+// reads a clock.
 //
 // 1. The number of readers stays between `min` and `max`. If there are fewer than `min`, more are
 //    added at once.
@@ -15,8 +16,11 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "core/cluster/config/cluster_config.h"
+#include "core/control/host/peers/host_report.h"
 
 namespace sixfold::control {
 
@@ -41,5 +45,25 @@ class ScalingPolicy {
   std::optional<uint64_t> below_since_ms_;
   std::optional<uint64_t> scaled_out_ms_;
 };
+
+/// Describes a reachable host for PlaceReader().
+struct PlacementCandidate {
+  std::string name;
+  HostResources resources;
+  bool has_storage = false;
+  bool storage_down = false;  // It stores an AZ whose daemon is unreachable.
+  size_t instances = 0;
+  /// The sum of the memory limits of its instances that have one.
+  uint64_t promised_memory_bytes = 0;
+};
+
+/// Returns the host for a reader that needs `memory_bytes`, or null if no host has that much to
+/// spare. Memory is spare if it is both available and not promised to another instance. A host that
+/// has not reported its memory is assumed to have enough.
+///
+/// Among those hosts it prefers, in this order: working storage, a load below the number of CPUs,
+/// no storage to disturb, fewer instances, and a lower load per CPU.
+const PlacementCandidate* PlaceReader(const std::vector<PlacementCandidate>& hosts,
+                                      uint64_t memory_bytes);
 
 }  // namespace sixfold::control

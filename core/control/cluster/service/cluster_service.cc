@@ -1,25 +1,23 @@
 #include "core/control/cluster/service/cluster_service.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
 #include "core/base/check.h"
 #include "core/base/json_text.h"
 #include "core/control/cluster/service/pending_password.h"
-#include "core/control/cluster/view/cluster_view.h"
 #include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/monitoring/events/event_history.h"
 #include "core/control/monitoring/load/monitoring.h"
-#include "core/control/store/spec/member_edits.h"
 
 namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kDefaultDrainTimeoutSeconds = 5;
 constexpr uint64_t kMaxDrainTimeoutSeconds = 600;
+constexpr uint64_t kMetricsRequestTimeoutMs = 2'000;
 constexpr uint64_t kSessionRequestTimeoutMs = 15'000;
 constexpr int64_t kMaxLogBytes = 1 << 20;  // The limit for one reply.
 constexpr int64_t kMinutesPerDay = 1440;
@@ -39,48 +37,54 @@ int64_t ClampedOrDefault(std::optional<int64_t> requested, int64_t default_value
 
 }  // namespace
 
-ClusterService::ClusterService(const Dependencies& dependencies)
-    : clock_(dependencies.clock),
-      config_(dependencies.config),
-      supervisor_(dependencies.supervisor),
-      storage_(dependencies.storage),
-      failover_(dependencies.failover),
-      editor_(dependencies.editor),
-      monitoring_(dependencies.monitoring),
-      view_(dependencies.view),
-      events_(dependencies.events),
-      metrics_(dependencies.loop, config_, supervisor_, storage_, monitoring_.os_metrics(), view_) {
-}
-
 Status ClusterService::CheckAvailable() const {
-  return supervisor_.stopping() ? Unavailable("the cluster is shutting down") : OkStatus();
+  return parts_.supervisor.stopping() ? Unavailable("the cluster is shutting down") : OkStatus();
 }
 
 void ClusterService::DescribeCluster(std::function<void(const ClusterDescription&)> done) {
-  storage_.monitor().Refresh([this, done = std::move(done)] { done(view_.Describe()); });
+  parts_.storage.monitor().Refresh(
+      [this, done = std::move(done)] { done(parts_.view.Describe()); });
 }
 
 void ClusterService::CheckHealth(std::function<void(const Health&)> done) {
-  storage_.monitor().Refresh([this, done = std::move(done)] { done(view_.CheckHealth()); });
+  parts_.storage.monitor().Refresh(
+      [this, done = std::move(done)] { done(parts_.view.CheckHealth()); });
 }
 
 void ClusterService::CollectMetrics(const std::function<void(const std::string& text)>& done) {
-  metrics_.Collect(done);
+  auto replies = std::make_shared<MetricReplies>();
+  const auto outstanding = std::make_shared<size_t>(parts_.supervisor.instances().size() + 2);
+  const auto settle = [this, replies, outstanding, done] {
+    if (--*outstanding == 0)
+      done(FormatMetrics(parts_.view, parts_.monitoring.os_metrics(), *replies));
+  };
+  const auto store_in = [settle](nlohmann::json* target) {
+    return [settle, target](const StatusOr<std::string>& answer) {
+      *target = TryParseJsonText(answer.value_or(""));
+      settle();
+    };
+  };
+  parts_.storage.monitor().Refresh(settle);
+  for (const auto& instance : parts_.supervisor.instances())
+    calls_.Keep(instance->SendRequest(R"({"cmd":"counters"})", kMetricsRequestTimeoutMs,
+                                      store_in(&replies->instances[instance->id()])));
+  calls_.Keep(Call::OnSocket(parts_.loop, parts_.config.ProxyControlSocket(), R"({"cmd":"status"})",
+                             kMetricsRequestTimeoutMs, store_in(&replies->proxy)));
 }
 
 StatusOr<LoadReport> ClusterService::GetLoad(const LoadRequest& request) const {
-  const int64_t now_s = clock_.WallMicros() / 1'000'000;
+  const int64_t now_s = parts_.clock.WallMicros() / 1'000'000;
   const int64_t minutes = ClampedOrDefault(request.minutes, 60, 7 * kMinutesPerDay);
   const int64_t default_step = std::max<int64_t>(1, minutes / 120);
   LoadQuery query;
-  query.instance = request.instance.value_or(view_.writer());
+  query.instance = request.instance.value_or(parts_.view.writer());
   query.by = request.by;
   query.step_s = 60 * ClampedOrDefault(request.step_minutes, default_step, kMinutesPerDay);
   query.to_s = (ClampedOrDefault(request.to_s, now_s, now_s) + 59) / 60 * 60;
   query.from_s = query.to_s - minutes * 60;
   query.max_series = static_cast<size_t>(ClampedOrDefault(request.max_series, 10, 100));
   query.filters = request.filters;
-  const LoadHistory& history = monitoring_.load_history();
+  const LoadHistory& history = parts_.monitoring.load_history();
   if (request.seconds) {
     query.to_s = ClampedOrDefault(request.to_s, now_s, now_s);
     query.from_s = query.to_s - ClampedOrDefault(request.seconds, 1, RecentLoad::kRetentionSeconds);
@@ -96,53 +100,55 @@ StatusOr<LoadReport> ClusterService::GetLoad(const LoadRequest& request) const {
 }
 
 OsMetricsReport ClusterService::GetOsMetrics(const OsMetricsRequest& request) const {
-  const OsMetrics& metrics = monitoring_.os_metrics();
-  return {config_.settings.os_metrics_interval_s,
+  const OsMetrics& metrics = parts_.monitoring.os_metrics();
+  return {parts_.config.settings.os_metrics_interval_s,
           request.from_s || request.to_s
               ? metrics.Documents(request.from_s.value_or(0), request.to_s.value_or(INT64_MAX))
               : metrics.Newest()};
 }
 
-std::vector<LogFileInfo> ClusterService::ListLogs() const { return ListLogFiles(config_.LogDir()); }
+std::vector<LogFileInfo> ClusterService::ListLogs() const {
+  return ListLogFiles(parts_.config.LogDir());
+}
 
 StatusOr<std::string> ClusterService::ReadLog(const ReadLogRequest& request) const {
   const int64_t max_bytes = ClampedOrDefault(request.max_bytes, kMaxLogBytes, kMaxLogBytes);
-  return ReadLogFile(config_.LogDir(), request.name, request.offset,
+  return ReadLogFile(parts_.config.LogDir(), request.name, request.offset,
                      static_cast<size_t>(max_bytes));
 }
 
 StatusOr<std::string> ClusterService::ReadCaCertificate() const {
-  std::ifstream file(config_.ControlDir() + "-tls/ca.pem");
+  std::ifstream file(parts_.config.ControlDir() + "-tls/ca.pem");
   if (std::string text; std::getline(file, text, '\0')) return text;
   return NotFound("cluster {} has no CA certificate yet; its first instance creates one",
-                  config_.id);
+                  parts_.config.id);
 }
 
 void ClusterService::Failover(const FailoverRequest& request,
                               const ResultCallback<FailoverResult>& done) {
   const auto timeout_ms = DrainTimeoutMs(request.drain_timeout_s);
   if (!timeout_ms.ok()) return done(timeout_ms.status());
-  failover_.Failover(request.target, *timeout_ms, done);
+  parts_.failover.Failover(request.target, *timeout_ms, done);
 }
 
 void ClusterService::RebootInstance(const RebootRequest& request, const StatusCallback& done) {
   const auto timeout_ms = DrainTimeoutMs(request.drain_timeout_s);
   if (!timeout_ms.ok()) return done(timeout_ms.status());
-  failover_.Reboot(request.instance, *timeout_ms, done);
+  parts_.failover.Reboot(request.instance, *timeout_ms, done);
 }
 
 std::string ClusterService::InstanceOrWriter(const std::string& id) const {
-  return id.empty() ? view_.writer() : id;
+  return id.empty() ? parts_.view.writer() : id;
 }
 
 void ClusterService::ListSessions(const std::string& instance, uint64_t after,
                                   const ResultCallback<JsonDocument>& done) {
   const std::string id = InstanceOrWriter(instance);
-  if (supervisor_.suspended() && config_.FindInstance(id) != nullptr)
+  if (parts_.supervisor.suspended() && parts_.config.FindInstance(id) != nullptr)
     return done(FormatJson(nlohmann::json{
         {"ok", true}, {"instance", id}, {"sessions", nlohmann::json::array()}, {"more", false}}));
-  supervisor_.instances().SendCommand(id, {{"cmd", "sessions"}, {"after", after}},
-                                      kSessionRequestTimeoutMs, done);
+  parts_.supervisor.instances().SendCommand(id, {{"cmd", "sessions"}, {"after", after}},
+                                            kSessionRequestTimeoutMs, done);
 }
 
 void ClusterService::KillSession(const KillSessionRequest& request,
@@ -150,7 +156,7 @@ void ClusterService::KillSession(const KillSessionRequest& request,
   const std::string id = InstanceOrWriter(request.instance);
   nlohmann::json command = JSON_MEMBERS(request, session, query_only);
   command["cmd"] = "kill";
-  supervisor_.instances().SendCommand(id, command, kSessionRequestTimeoutMs, [=](auto reply) {
+  parts_.supervisor.instances().SendCommand(id, command, kSessionRequestTimeoutMs, [=](auto reply) {
     if (reply.ok())
       log::Info("{}: killed {}session {} at an operator's request", id,
                 request.query_only ? "the statement of " : "", request.session);
@@ -160,48 +166,14 @@ void ClusterService::KillSession(const KillSessionRequest& request,
 
 void ClusterService::ResetMasterPassword(const std::string& password,
                                          const ResultCallback<JsonDocument>& done) {
-  SendMasterPassword(
-      supervisor_.instances(), view_.writer(), password, [this, done](const auto& reply) {
-        if (reply.ok())
-          events_.RecordCluster(config_.id, EventCategory::kConfigurationChange,
-                                "The master password was reset.", EventScope::kThisHost);
-        done(reply);
-      });
-}
-
-void ClusterService::ModifyMember(const std::string& list, const ResourceChange& change,
-                                  const ChangeCallback& done) {
-  const auto edit = [list, change](ClusterSpec& spec, const ClusterConfig& cluster) {
-    for (const auto& [key, value] : change.values.items())
-      if (value.is_object()) spec.PatchEntry(list, change.name, {{key, nullptr}});
-    return PatchMember(spec, cluster, list, change.name, change.values);
-  };
-  editor_.Edit(edit, {.force = change.force}, done);
-}
-
-void ClusterService::ModifyInstance(const ResourceChange& change, const ChangeCallback& done) {
-  ModifyMember("instances", change, done);
-}
-
-void ClusterService::DeleteInstance(const ResourceChange& change, const ChangeCallback& done) {
-  const auto edit = [change](ClusterSpec& spec, const ClusterConfig& cluster) {
-    return RemoveInstanceFrom(spec, cluster, change.name, /*cascade=*/false);
-  };
-  editor_.Edit(edit, {.force = change.force}, done);
-}
-
-void ClusterService::ModifyEndpoint(const ResourceChange& change, const ChangeCallback& done) {
-  ModifyMember("endpoints", change, done);
-}
-
-void ClusterService::DeleteEndpoint(const ResourceChange& change, const ChangeCallback& done) {
-  const auto edit = [change](ClusterSpec& spec, const ClusterConfig& cluster) {
-    if (cluster.endpoints.size() == 1 && cluster.endpoints[0].name == change.name)
-      return FailedPrecondition("cannot remove {}: it is the last entry in endpoints", change.name);
-    spec.PatchEntry("endpoints", change.name, nullptr);
-    return OkStatus();
-  };
-  editor_.Edit(edit, {.force = change.force}, done);
+  SendMasterPassword(parts_.supervisor.instances(), parts_.view.writer(), password,
+                     [this, done](const auto& reply) {
+                       if (reply.ok())
+                         parts_.events.RecordCluster(
+                             parts_.config.id, EventCategory::kConfigurationChange,
+                             "The master password was reset.", EventScope::kThisHost);
+                       done(reply);
+                     });
 }
 
 void ClusterService::Modify(const ClusterPatch& patch, const ChangeCallback& done) {
@@ -209,39 +181,39 @@ void ClusterService::Modify(const ClusterPatch& patch, const ChangeCallback& don
   const auto edit = [patch](ClusterSpec& spec, const ClusterConfig& cluster) {
     return ApplyClusterPatch(spec, cluster, patch, /*check_address=*/nullptr);
   };
-  editor_.Edit(edit, {}, done);
+  parts_.editor.Edit(edit, {}, done);
 }
 
 void ClusterService::GetInstanceParameters(const std::string& instance,
                                            const ResultCallback<JsonDocument>& done) {
-  supervisor_.instances().SendRequest(instance, R"({"cmd":"parameters"})", done);
+  parts_.supervisor.instances().SendRequest(instance, R"({"cmd":"parameters"})", done);
 }
 
 StatusOr<size_t> ClusterService::FindAz(const std::string& name) const {
-  const AzConfig* const az = config_.FindAz(name);
+  const AzConfig* const az = parts_.config.FindAz(name);
   if (az == nullptr) return NotFound("the cluster has no AZ with that name");
-  return static_cast<size_t>(az - config_.azs.data());
+  return static_cast<size_t>(az - parts_.config.azs.data());
 }
 
 void ClusterService::DetachCopy(const std::string& az, uint64_t copy_id,
                                 const ResultCallback<JsonDocument>& done) {
   const auto az_index = FindAz(az);
   if (!az_index.ok()) return done(az_index.status());
-  storage_.DetachIfSafe(*az_index, copy_id, done);
+  parts_.storage.DetachIfSafe(*az_index, copy_id, done);
 }
 
 void ClusterService::DeclareCopiesLost(const DeclareLostRequest& request,
                                        const ResultCallback<JsonDocument>& done) {
   const auto az_index = FindAz(request.az);
   if (!az_index.ok()) return done(az_index.status());
-  storage_.DeclareLost(*az_index, request.copies, request.confirm, done);
+  parts_.storage.DeclareLost(*az_index, request.copies, request.confirm, done);
 }
 
 void ClusterService::SendStorageCommand(const std::string& az, const JsonDocument& command,
                                         const ResultCallback<JsonDocument>& done) {
   const auto az_index = FindAz(az);
   if (!az_index.ok()) return done(az_index.status());
-  storage_.Send(*az_index, command, done);
+  parts_.storage.Send(*az_index, command, done);
 }
 
 }  // namespace sixfold::control

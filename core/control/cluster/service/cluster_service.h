@@ -14,7 +14,6 @@
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,6 +23,7 @@
 #include "core/control/cluster/reconfigure/spec_editor.h"
 #include "core/control/cluster/service/cluster_requests.h"
 #include "core/control/cluster/view/cluster_description.h"
+#include "core/control/cluster/view/cluster_view.h"
 #include "core/control/cluster/view/metrics_exporter.h"
 #include "core/control/store/spec/cluster_patch.h"
 #include "core/control/store/state/log_files.h"
@@ -48,7 +48,7 @@ class ClusterService {
   };
 
   /// The dependencies must outlive the service.
-  explicit ClusterService(const Dependencies& dependencies);
+  explicit ClusterService(const Dependencies& dependencies) : parts_(dependencies) {}
 
   /// Returns Unavailable if the cluster is stopping. An API calls this before each operation.
   Status CheckAvailable() const;
@@ -59,7 +59,7 @@ class ClusterService {
   void DescribeCluster(std::function<void(const ClusterDescription&)> done);
   /// Refreshes the status of the storage daemons and evaluates the health.
   void CheckHealth(std::function<void(const Health&)> done);
-  /// Collects all metrics in the Prometheus text format.
+  /// Collects all metrics in the Prometheus text format, within about two seconds.
   void CollectMetrics(const std::function<void(const std::string& text)>& done);
   /// Returns the database load of an instance, or Unavailable if the history cannot be read.
   StatusOr<LoadReport> GetLoad(const LoadRequest& request) const;
@@ -90,19 +90,14 @@ class ClusterService {
   /// Sets the password of the master account. `password` must be valid UTF-8.
   void ResetMasterPassword(const std::string& password, const ResultCallback<JsonDocument>& done);
 
-  // Each of these changes the spec and applies the result.
-  // Deleting a resource that does not exist succeeds without a change. Membership adds resources.
+  // Configuration. Membership changes the instances and endpoints.
 
-  void ModifyInstance(const ResourceChange& change, const ChangeCallback& done);
-  void DeleteInstance(const ResourceChange& change, const ChangeCallback& done);
-  void ModifyEndpoint(const ResourceChange& change, const ChangeCallback& done);
-  void DeleteEndpoint(const ResourceChange& change, const ChangeCallback& done);
   /// Applies a patch (store/spec/cluster_patch.h) that does not move endpoints.
   void Modify(const ClusterPatch& patch, const ChangeCallback& done);
 
-  const std::string& id() const { return config_.id; }
+  const std::string& id() const { return parts_.config.id; }
   /// Returns the system variables that the configuration sets for all instances.
-  const TextMap& GetClusterParameters() const { return config_.parameters; }
+  const TextMap& GetClusterParameters() const { return parts_.config.parameters; }
   /// Requests the parameters of an instance from that instance.
   void GetInstanceParameters(const std::string& instance, const ResultCallback<JsonDocument>& done);
 
@@ -121,20 +116,10 @@ class ClusterService {
                           const ResultCallback<JsonDocument>& done);
 
  private:
-  void ModifyMember(const std::string& list, const ResourceChange& change,
-                    const ChangeCallback& done);
   std::string InstanceOrWriter(const std::string& id) const;
 
-  const Clock& clock_;
-  const ClusterConfig& config_;
-  const Supervisor& supervisor_;
-  StorageDaemons& storage_;
-  FailoverCoordinator& failover_;
-  SpecEditor& editor_;
-  const Monitoring& monitoring_;
-  const ClusterView& view_;
-  EventHistory& events_;
-  MetricsExporter metrics_;
+  const Dependencies parts_;
+  OpenCalls calls_;
 };
 
 }  // namespace sixfold::control

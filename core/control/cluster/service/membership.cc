@@ -96,4 +96,31 @@ void Membership::FinishRemoval(const StatusOr<ChangeSummary>& result) {
   done(result);
 }
 
+void Membership::Modify(const std::string& list, const ResourceChange& change,
+                        const ChangeCallback& done) {
+  const auto edit = [list, change](ClusterSpec& spec, const ClusterConfig& cluster) {
+    for (const auto& [key, value] : change.values.items())
+      if (value.is_object()) spec.PatchEntry(list, change.name, {{key, nullptr}});
+    return PatchMember(spec, cluster, list, change.name, change.values);
+  };
+  parts_.editor.Edit(edit, {.force = change.force}, done);
+}
+
+void Membership::DeleteInstance(const ResourceChange& change, const ChangeCallback& done) {
+  const auto edit = [change](ClusterSpec& spec, const ClusterConfig& cluster) {
+    return RemoveInstanceFrom(spec, cluster, change.name, /*cascade=*/false);
+  };
+  parts_.editor.Edit(edit, {.force = change.force}, done);
+}
+
+void Membership::DeleteEndpoint(const ResourceChange& change, const ChangeCallback& done) {
+  const auto edit = [change](ClusterSpec& spec, const ClusterConfig& cluster) {
+    if (cluster.endpoints.size() == 1 && cluster.endpoints[0].name == change.name)
+      return FailedPrecondition("cannot remove {}: it is the last entry in endpoints", change.name);
+    spec.PatchEntry("endpoints", change.name, nullptr);
+    return OkStatus();
+  };
+  parts_.editor.Edit(edit, {.force = change.force}, done);
+}
+
 }  // namespace sixfold::control

@@ -34,6 +34,11 @@ class Membership {
   /// Creating a resource that exists with the same values succeeds without a change.
   void AddInstance(const ResourceChange& change, const ChangeCallback& done);
   void AddEndpoint(const ResourceChange& change, const ChangeCallback& done);
+  /// Changes an entry of the list "instances" or "endpoints".
+  void Modify(const std::string& list, const ResourceChange& change, const ChangeCallback& done);
+  /// Deleting a resource that does not exist succeeds without a change.
+  void DeleteInstance(const ResourceChange& change, const ChangeCallback& done);
+  void DeleteEndpoint(const ResourceChange& change, const ChangeCallback& done);
   /// Removes an instance together with all references to it. A missing instance is not an error.
   void RemoveInstance(const std::string& id, const ChangeCallback& done);
   /// Removes the instance kBootstrapInstance once it has opened the volume as the writer.

@@ -79,7 +79,7 @@ void PeerRequestHandler::Failover(const std::string& target, uint64_t drain_time
   failover_.FailoverLocally(target, drain_timeout_ms,
                             [answer](const StatusOr<FailoverResult>& result) {
                               if (!result.ok()) return answer(result.status());
-                              answer(EncodeFailoverReply(*result));
+                              answer(EncodeStruct(*result));
                             });
 }
 

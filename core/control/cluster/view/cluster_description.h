@@ -9,11 +9,11 @@
 #include <vector>
 
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/cluster/backtrack/backtrack_status.h"
+#include "core/control/cluster/backtrack/backtracks.h"
 #include "core/control/cluster/backup/backup_status.h"
 #include "core/control/cluster/encryption/encryption_service.h"
 #include "core/control/cluster/health/health.h"
-#include "core/control/cluster/pause/pause_status.h"
+#include "core/control/cluster/pause/pause_record.h"
 #include "core/control/host/nodes/node_monitor.h"
 #include "core/control/host/supervisor/storage_status.h"
 

@@ -5,12 +5,10 @@
 #include <algorithm>
 
 #include "core/base/uuid.h"
-#include "core/cluster/config/cluster_config.h"
 #include "core/cluster/topology/endpoint_rule.h"
 #include "core/control/cluster/backtrack/backtracks.h"
 #include "core/control/cluster/backup/backup_monitor.h"
 #include "core/control/cluster/failover/election.h"
-#include "core/control/cluster/health/health.h"
 #include "core/control/cluster/health/storage_health.h"
 #include "core/control/cluster/reconfigure/maintenance.h"
 #include "core/control/cluster/scaling/reader_scaling.h"
@@ -180,10 +178,6 @@ void ReportEndpoints(const ClusterView::Sources& sources, Health* health) {
 
 const std::string& ClusterView::writer() const { return sources_.election.topology().writer; }
 
-const std::optional<BacktrackStatus>& ClusterView::backtrack() const {
-  return sources_.backtracks.latest();
-}
-
 Health ClusterView::CheckHealth() const {
   if (!DescribePause().explains_missing_processes) return CheckProcesses();
   Health health{.writable = true, .paused = true};
@@ -243,7 +237,7 @@ ClusterDescription ClusterView::Describe() const {
   cluster.nodes = DescribeNodes();
   cluster.volume = DescribeVolume();
   cluster.backtrack_window_s = config.settings.backtrack_window_s;
-  cluster.backtrack = backtrack();
+  cluster.backtrack = sources_.backtracks.latest();
   cluster.backup = DescribeBackup();
   const Supervised& proxy = sources_.supervisor.proxy();
   cluster.proxy = {proxy.identity().pid, proxy.running(), proxy.restarts()};
@@ -251,7 +245,7 @@ ClusterDescription ClusterView::Describe() const {
   cluster.class_limits = {groups.limits_memory(), groups.limits_cpu(), groups.last_error()};
   if (config.is_multi_host())
     for (const HostConfig& host : config.hosts) cluster.hosts.push_back(DescribeHost(host));
-  cluster.encryption = DescribeEncryption();
+  cluster.encryption = sources_.describe_encryption();
   cluster.pause = DescribePause();
   if (cluster.pause.explains_missing_processes) MarkPaused(&cluster);
   return cluster;

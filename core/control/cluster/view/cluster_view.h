@@ -62,16 +62,14 @@ class ClusterView {
   /// Evaluates the health without regard to a pause.
   Health CheckProcesses() const;
   PauseStatus DescribePause() const { return sources_.describe_pause(); }
-  EncryptionStatus DescribeEncryption() const { return sources_.describe_encryption(); }
   /// Returns the state of the whole cluster.
   ClusterDescription Describe() const;
-  /// Returns the backtrack window, if the writer has reported it recently.
-  const std::optional<BacktrackStatus>& backtrack() const;
   BackupStatus DescribeBackup() const;
   /// Returns all storage nodes, or none if each AZ has only one.
   std::vector<NodeDescription> DescribeNodes() const;
   /// Returns the id of the writer, or an empty string if there is none.
   const std::string& writer() const;
+  const Sources& sources() const { return sources_; }
 
  private:
   InstanceDescription DescribeInstance(const Instance& instance) const;

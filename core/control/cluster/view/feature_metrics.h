@@ -4,10 +4,10 @@
 
 #include <vector>
 
-#include "core/control/cluster/backtrack/backtrack_status.h"
+#include "core/control/cluster/backtrack/backtracks.h"
 #include "core/control/cluster/backup/backup_status.h"
 #include "core/control/cluster/encryption/encryption_service.h"
-#include "core/control/cluster/pause/pause_status.h"
+#include "core/control/cluster/pause/pause_record.h"
 #include "core/control/fleet/credentials/access_keys.h"
 #include "core/control/fleet/credentials/secrets.h"
 #include "core/control/host/nodes/node_monitor.h"

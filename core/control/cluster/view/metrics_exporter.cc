@@ -3,21 +3,17 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
-#include "core/control/cluster/view/cluster_view.h"
 #include "core/control/cluster/view/feature_metrics.h"
 #include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/supervisor/process_usage.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/monitoring/load/metrics_text.h"
-#include "core/control/monitoring/load/os_metrics.h"
 
 namespace sixfold::control {
 namespace {
 
 using nlohmann::json;
-
-constexpr uint64_t kMetricsRequestTimeoutMs = 2'000;
+using Sources = ClusterView::Sources;
 
 /// A metric that exports a counter of a process, under its CloudWatch name if it has one.
 struct CounterMetric {
@@ -144,72 +140,7 @@ constexpr CounterMetric kEndpointMetrics[] = {
      "Number of connections currently waiting for a target."},
 };
 
-}  // namespace
-
-/// Accumulates the replies of the instances and the proxy to one collection.
-struct MetricsExporter::Replies {
-  std::map<std::string, json> instances;
-  json proxy;
-  size_t outstanding = 0;
-};
-
-MetricsExporter::MetricsExporter(EventLoop& loop, const ClusterConfig& config,
-                                 const Supervisor& supervisor, StorageDaemons& storage,
-                                 const OsMetrics& os_metrics, const ClusterView& view)
-    : loop_(loop),
-      config_(config),
-      supervisor_(supervisor),
-      instances_(supervisor.instances()),
-      storage_(storage),
-      os_metrics_(os_metrics),
-      view_(view) {}
-
-void MetricsExporter::Collect(const std::function<void(const std::string& text)>& done) {
-  auto replies = std::make_shared<Replies>();
-  replies->outstanding = instances_.size() + 2;
-  const auto settle = [this, replies, done] {
-    if (--replies->outstanding == 0) done(Format(*replies));
-  };
-  const auto store_in = [settle](json* target) {
-    return [settle, target](const StatusOr<std::string>& answer) {
-      *target = TryParseJsonText(answer.value_or(""));
-      settle();
-    };
-  };
-  storage_.monitor().Refresh(settle);
-  for (const auto& instance : instances_)
-    calls_.Keep(instance->SendRequest(R"({"cmd":"counters"})", kMetricsRequestTimeoutMs,
-                                      store_in(&replies->instances[instance->id()])));
-  calls_.Keep(Call::OnSocket(loop_, config_.ProxyControlSocket(), R"({"cmd":"status"})",
-                             kMetricsRequestTimeoutMs, store_in(&replies->proxy)));
-}
-
-std::string MetricsExporter::Format(const Replies& replies) const {
-  MetricsText text(config_.id);
-  AddHealthMetrics(&text);
-  AddMetrics(view_.DescribePause(), &text);
-  AddMetrics(view_.DescribeEncryption(), &text);
-  AddInstanceMetrics(replies, &text);
-  AddCapacityMetrics(&text);
-  AddRemoteReadMetrics(&text);
-  if (view_.backtrack()) AddMetrics(*view_.backtrack(), &text);
-  AddVolumeMetrics(&text);
-  AddMetrics(view_.DescribeBackup(), &text);
-  AddDiskMetrics(&text);
-  if (config_.HasAdditionalNodes()) AddMetrics(view_.DescribeNodes(), &text);
-  for (const CounterMetric& metric : kEndpointMetrics) {
-    if (!replies.proxy.is_object() || !replies.proxy.contains("endpoints")) break;
-    text.Begin(metric.name, metric.help);
-    for (const json& endpoint : replies.proxy["endpoints"])
-      text.Add({{"endpoint", endpoint.value("name", "")}}, endpoint.value(metric.counter, 0.0));
-  }
-  AddProcessMetrics(&text);
-  AddOsMetrics(&text);
-  return text.text();
-}
-
-void MetricsExporter::AddHealthMetrics(MetricsText* text) const {
-  const Health health = view_.CheckHealth();
+void AddHealthMetrics(const Sources& cluster, const Health& health, MetricsText* text) {
   text->Set("sixfold_healthy", "1 if the cluster is healthy, 0 if it is degraded.",
             !health.degraded());
   text->Set("sixfold_writable", "1 if a commit would currently succeed, otherwise 0.",
@@ -225,15 +156,15 @@ void MetricsExporter::AddHealthMetrics(MetricsText* text) const {
   }
   text->Begin("sixfold_apply_lag_seconds",
               "Age of the oldest durable log batch that the AZ has not applied, in seconds.");
-  for (size_t i = 0; i < config_.azs.size(); ++i)
-    if (storage_.monitor().answers(i))
-      text->Add({{"az", config_.azs[i].name}},
-                static_cast<double>(storage_.monitor().last(i)->apply_lag_ms) / 1000);
+  for (size_t i = 0; i < cluster.config.azs.size(); ++i)
+    if (cluster.storage.monitor().answers(i))
+      text->Add({{"az", cluster.config.azs[i].name}},
+                static_cast<double>(cluster.storage.monitor().last(i)->apply_lag_ms) / 1000);
 }
 
-void MetricsExporter::AddReplicaLagRange(MetricsText* text) const {
+void AddReplicaLagRange(const Sources& cluster, MetricsText* text) {
   std::vector<uint64_t> lags_us;
-  for (const auto& instance : instances_)
+  for (const auto& instance : cluster.supervisor.instances())
     if (instance->page() && !instance->writer())
       lags_us.push_back(instance->page()->replica_lag_us);
   if (lags_us.empty()) return;
@@ -245,10 +176,11 @@ void MetricsExporter::AddReplicaLagRange(MetricsText* text) const {
             static_cast<double>(*highest) / 1000);
 }
 
-void MetricsExporter::AddCapacityMetrics(MetricsText* text) const {
+void AddCapacityMetrics(const Sources& cluster, MetricsText* text) {
   const auto add_each = [&](const auto& value_of) {
-    for (const auto& instance : instances_)
-      if (const auto range = config_.CapacityRangeOf(*config_.FindInstance(instance->id())))
+    for (const auto& instance : cluster.supervisor.instances())
+      if (const auto range =
+              cluster.config.CapacityRangeOf(*cluster.config.FindInstance(instance->id())))
         text->Add({{"instance", instance->id()}},
                   value_of(instance->page() ? instance->page()->capacity_acu : 0, *range));
   };
@@ -259,18 +191,15 @@ void MetricsExporter::AddCapacityMetrics(MetricsText* text) const {
   add_each([](double acu, const ServerlessConfig& range) { return 100 * acu / range.max_acu; });
 }
 
-void MetricsExporter::AddRemoteReadMetrics(MetricsText* text) const {
+void AddRemoteReadMetrics(const Sources& cluster, MetricsText* text) {
   using topology::RemoteReads;
-  const auto for_each_remote = [&](const auto& add) {
-    for (const auto& instance : instances_)
-      if (instance->page() && instance->page()->remote_reads.remote)
-        add(instance->id(), instance->page()->remote_reads);
-  };
+  std::map<std::string, RemoteReads> remote;
+  for (const auto& instance : cluster.supervisor.instances())
+    if (instance->page() && instance->page()->remote_reads.remote)
+      remote[instance->id()] = instance->page()->remote_reads;
   const auto add_counter = [&](const char* name, const char* help, uint64_t RemoteReads::*value) {
     text->Begin(name, help);
-    for_each_remote([&](const std::string& id, const RemoteReads& reads) {
-      text->Add({{"instance", id}}, reads.*value);
-    });
+    for (const auto& [id, reads] : remote) text->Add({{"instance", id}}, reads.*value);
   };
   add_counter("sixfold_remote_cache_hits_total",
               "Reads that the cache of a remote instance has answered.", &RemoteReads::cache_hits);
@@ -281,39 +210,38 @@ void MetricsExporter::AddRemoteReadMetrics(MetricsText* text) const {
               &RemoteReads::cache_bytes);
   text->Begin("sixfold_remote_read_server",
               "1 if the remote instance uses the read server of this AZ, otherwise 0.");
-  for_each_remote([&](const std::string& id, const RemoteReads& reads) {
-    for (size_t i = 0; i < config_.azs.size(); ++i)
-      text->Add({{"instance", id}, {"az", config_.azs[i].name}}, reads.read_server == i + 1);
-  });
+  for (const auto& [id, reads] : remote)
+    for (size_t i = 0; i < cluster.config.azs.size(); ++i)
+      text->Add({{"instance", id}, {"az", cluster.config.azs[i].name}}, reads.read_server == i + 1);
 }
 
-void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* text) const {
-  const bool paused = view_.DescribePause().explains_missing_processes;
+void AddInstanceMetrics(const Sources& cluster, const MetricReplies& replies, MetricsText* text) {
+  const bool paused = cluster.describe_pause().explains_missing_processes;
   text->Begin("sixfold_instance_ready",
               "1 if the instance is ready to serve clients, otherwise 0.");
-  for (const auto& instance : instances_)
+  for (const auto& instance : cluster.supervisor.instances())
     text->Add({{"instance", instance->id()}, {"az", instance->config().az}},
               paused || instance->ready());
   text->Begin("sixfold_instance_writer", "1 if the instance is the writer, otherwise 0.");
-  for (const auto& instance : instances_)
+  for (const auto& instance : cluster.supervisor.instances())
     text->Add({{"instance", instance->id()}},
-              (paused ? instance->id() == view_.writer() : instance->writer()));
-  if (config_.engine_mode == EngineMode::kMultimaster) {
+              (paused ? instance->id() == cluster.election.topology().writer : instance->writer()));
+  if (cluster.config.engine_mode == EngineMode::kMultimaster) {
     text->Begin("sixfold_instance_attached",
                 "1 if the instance is a writer that is connected to the coordinator, otherwise 0.");
-    for (const auto& instance : instances_)
+    for (const auto& instance : cluster.supervisor.instances())
       text->Add({{"instance", instance->id()}}, instance->ready() && instance->page()->attached);
   }
   text->Begin("sixfold_DatabaseConnections", "Number of open client connections.");
-  for (const auto& instance : instances_)
+  for (const auto& instance : cluster.supervisor.instances())
     if (instance->page()) text->Add({{"instance", instance->id()}}, instance->page()->sessions);
   text->Begin("sixfold_AuroraReplicaLag",
               "Time by which the reader lags behind the writer, in milliseconds.");
-  for (const auto& instance : instances_)
+  for (const auto& instance : cluster.supervisor.instances())
     if (instance->page() && !instance->writer())
       text->Add({{"instance", instance->id()}},
                 static_cast<double>(instance->page()->replica_lag_us) / 1000);
-  AddReplicaLagRange(text);
+  AddReplicaLagRange(cluster, text);
   for (const CounterMetric& metric : kInstanceMetrics) {
     text->Begin(metric.name, metric.help);
     for (const auto& [id, answer] : replies.instances)
@@ -330,24 +258,25 @@ void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* te
   }
 }
 
-void MetricsExporter::AddVolumeMetrics(MetricsText* text) const {
-  if (const StorageStatus* sized = storage_.monitor().Newest()) {
+void AddVolumeMetrics(const Sources& cluster, MetricsText* text) {
+  if (const StorageStatus* sized = cluster.storage.monitor().Newest()) {
     text->Set("sixfold_VolumeBytesUsed", "Disk space used by one copy of the volume, in bytes.",
               sized->bytes);
     text->Set("sixfold_volume_groups", "Number of protection groups in the volume.", sized->groups);
   }
   // A cluster pauses only while all its copies are healthy.
-  const bool paused = view_.DescribePause().explains_missing_processes;
+  const bool paused = cluster.describe_pause().explains_missing_processes;
   text->Begin("sixfold_copy_healthy", "1 if the copy can acknowledge commits, otherwise 0.");
-  for (size_t i = 0; i < config_.azs.size(); ++i) {
-    const auto& last = storage_.monitor().last(i);
+  for (size_t i = 0; i < cluster.config.azs.size(); ++i) {
+    const auto& last = cluster.storage.monitor().last(i);
     for (size_t slot = 0; last && slot < last->copies.size(); ++slot)
-      text->Add({{"az", config_.azs[i].name}, {"copy", fmt::format("{}", last->copies[slot].id)}},
-                paused || storage_.health().CanAcknowledge(i, slot));
+      text->Add(
+          {{"az", cluster.config.azs[i].name}, {"copy", fmt::format("{}", last->copies[slot].id)}},
+          paused || cluster.storage.health().CanAcknowledge(i, slot));
   }
   std::vector<CopyStatus> copies;
-  for (size_t i = 0; i < config_.azs.size(); ++i)
-    if (const auto& last = storage_.monitor().last(i))
+  for (size_t i = 0; i < cluster.config.azs.size(); ++i)
+    if (const auto& last = cluster.storage.monitor().last(i))
       copies.insert(copies.end(), last->copies.begin(), last->copies.end());
   const auto add = text->ForEach(copies, [](const CopyStatus& copy) {
     return MetricsText::Labels{{"az", copy.az}, {"copy", std::to_string(copy.id)}};
@@ -365,10 +294,10 @@ void MetricsExporter::AddVolumeMetrics(MetricsText* text) const {
       &CopyStatus::corruptions_repaired);
 }
 
-void MetricsExporter::AddDiskMetrics(MetricsText* text) const {
+void AddDiskMetrics(const Sources& cluster, MetricsText* text) {
   std::vector<StorageStatus> azs;
-  for (size_t i = 0; i < config_.azs.size(); ++i)
-    if (const auto& last = storage_.monitor().last(i)) azs.push_back(*last);
+  for (size_t i = 0; i < cluster.config.azs.size(); ++i)
+    if (const auto& last = cluster.storage.monitor().last(i)) azs.push_back(*last);
   const auto each_az = text->ForEach(azs, [](const auto& az) {
     return MetricsText::Labels{{"az", az.az}};
   });
@@ -391,9 +320,10 @@ void MetricsExporter::AddDiskMetrics(MetricsText* text) const {
           &StorageStatus::moved_bytes);
 }
 
-void MetricsExporter::AddProcessMetrics(MetricsText* text) const {
+/// Adds the CPU time and memory of this host's processes. Each host exports only its own.
+void AddProcessMetrics(const Sources& cluster, MetricsText* text) {
   std::vector<std::pair<std::string, ProcessUsage>> processes;
-  for (const auto& [name, pid] : supervisor_.LocalProcesses())
+  for (const auto& [name, pid] : cluster.supervisor.LocalProcesses())
     if (const auto usage = UsageOf(pid)) processes.emplace_back(name, *usage);
   text->Begin("sixfold_process_cpu_seconds_total",
               "User and system CPU time of the process, in seconds.");
@@ -404,14 +334,14 @@ void MetricsExporter::AddProcessMetrics(MetricsText* text) const {
   for (const auto& [name, usage] : processes) text->Add({{"process", name}}, usage.resident_bytes);
 }
 
-void MetricsExporter::AddOsMetrics(MetricsText* text) const {
-  const OsSample* const sample = os_metrics_.sample();
+void AddOsMetrics(const Sources& cluster, const OsMetrics& os_metrics, MetricsText* text) {
+  const OsSample* const sample = os_metrics.sample();
   if (sample == nullptr) return;
   const auto memory_bytes = [sample](const char* name) {
     const auto found = sample->memory.find(name);
     return found == sample->memory.end() ? 0.0 : 1024 * static_cast<double>(found->second);
   };
-  if (const auto percent = os_metrics_.used_cpu_percent()) {
+  if (const auto percent = os_metrics.used_cpu_percent()) {
     text->Set("sixfold_CPUUtilization", "Utilization of all CPUs of the host, in percent.",
               *percent);
   }
@@ -421,7 +351,7 @@ void MetricsExporter::AddOsMetrics(MetricsText* text) const {
             memory_bytes("SwapTotal") - memory_bytes("SwapFree"));
   std::optional<uint64_t> lowest;
   for (const FileSystemUsage& file_system : sample->file_systems) {
-    if (file_system.path != config_.data_dir) {
+    if (file_system.path != cluster.config.data_dir) {
       lowest = std::min(lowest.value_or(file_system.free_bytes), file_system.free_bytes);
       continue;
     }
@@ -431,6 +361,34 @@ void MetricsExporter::AddOsMetrics(MetricsText* text) const {
   if (!lowest) return;
   text->Set("sixfold_AuroraVolumeBytesLeftTotal",
             "Free space on the fullest disk that holds a copy, in bytes.", *lowest);
+}
+
+}  // namespace
+
+std::string FormatMetrics(const ClusterView& view, const OsMetrics& os_metrics,
+                          const MetricReplies& replies) {
+  const Sources& cluster = view.sources();
+  MetricsText text(cluster.config.id);
+  AddHealthMetrics(cluster, view.CheckHealth(), &text);
+  AddMetrics(cluster.describe_pause(), &text);
+  AddMetrics(cluster.describe_encryption(), &text);
+  AddInstanceMetrics(cluster, replies, &text);
+  AddCapacityMetrics(cluster, &text);
+  AddRemoteReadMetrics(cluster, &text);
+  if (cluster.backtracks.latest()) AddMetrics(*cluster.backtracks.latest(), &text);
+  AddVolumeMetrics(cluster, &text);
+  AddMetrics(view.DescribeBackup(), &text);
+  AddDiskMetrics(cluster, &text);
+  if (cluster.config.HasAdditionalNodes()) AddMetrics(view.DescribeNodes(), &text);
+  for (const CounterMetric& metric : kEndpointMetrics) {
+    if (!replies.proxy.is_object() || !replies.proxy.contains("endpoints")) break;
+    text.Begin(metric.name, metric.help);
+    for (const json& endpoint : replies.proxy["endpoints"])
+      text.Add({{"endpoint", endpoint.value("name", "")}}, endpoint.value(metric.counter, 0.0));
+  }
+  AddProcessMetrics(cluster, &text);
+  AddOsMetrics(cluster, os_metrics, &text);
+  return text.text();
 }
 
 }  // namespace sixfold::control

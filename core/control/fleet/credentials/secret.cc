@@ -4,20 +4,8 @@
 #include <absl/strings/escaping.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
-
-#include "core/base/json_struct.h"
 
 namespace sixfold::control {
-
-JSON_STRUCT(SecretVersion) {
-  JSON_REQUIRED(id, stages, created_us);
-  if constexpr (Mapper::kReads) value.binary = json.object.contains("secret_binary");
-  json.Required(value.binary ? "secret_binary" : "secret_string", value.value);
-}
-
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Secret, id, name, description, managed_by, tags, created_us,
-                                   changed_us, deleted_us, purge_us, versions)
 
 namespace {
 
@@ -150,10 +138,6 @@ nlohmann::ordered_json SecretJson(const Secret& secret, bool with_values) {
     version.erase("secret_string");
   }
   return json;
-}
-
-StatusOr<Secret> DecodeSecret(const std::string& text) {
-  return ParseStruct<Secret>(text, "the record of a secret");
 }
 
 }  // namespace sixfold::control

@@ -10,12 +10,12 @@
 
 #include <cstdint>
 #include <map>
-#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "core/base/json_struct.h"
 #include "core/base/status.h"
 
 namespace sixfold::control {
@@ -29,6 +29,11 @@ struct SecretVersion {
   bool binary = false;
   std::string value;  // In base64 if `binary` is true.
 };
+JSON_STRUCT(SecretVersion) {
+  JSON_REQUIRED(id, stages, created_us);
+  if constexpr (Mapper::kReads) value.binary = json.object.contains("secret_binary");
+  json.Required(value.binary ? "secret_binary" : "secret_string", value.value);
+}
 
 struct Secret {
   std::string id;  // Six random characters, which end the secret's ARN.
@@ -42,6 +47,10 @@ struct Secret {
   int64_t purge_us = 0;    // The end of the period in which it can be restored, or 0.
   std::vector<SecretVersion> versions;
 };
+JSON_STRUCT(Secret) {
+  JSON_REQUIRED(id, name, description, managed_by, tags, created_us, changed_us, deleted_us,
+                purge_us, versions);
+}
 
 /// Moves a stage from one version to another. An empty `to` only removes it.
 struct StageMove {
@@ -66,7 +75,5 @@ Status ChangeSecret(const SecretChange& change, int64_t now_us, Secret* secret);
 
 /// Returns the object `Secret` of docs/openapi.yaml, which is also the stored record.
 nlohmann::ordered_json SecretJson(const Secret& secret, bool with_values);
-/// Returns DataLoss if the record is malformed.
-StatusOr<Secret> DecodeSecret(const std::string& text);
 
 }  // namespace sixfold::control

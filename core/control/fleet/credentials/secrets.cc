@@ -4,7 +4,6 @@
 #include <nlohmann/json.hpp>
 
 #include "core/aws/signature/credential_text.h"
-#include "core/base/json_text.h"
 #include "core/control/store/resources/resource_store.h"
 
 namespace sixfold::control {
@@ -24,7 +23,7 @@ bool IsPurged(const Secret& secret, int64_t now_us) {
 StatusOr<std::vector<Secret>> LiveSecrets(const Resources& records, int64_t now_us) {
   std::vector<Secret> secrets;
   for (const auto& [name, text] : records) {
-    ASSIGN_OR_RETURN(Secret secret, DecodeSecret(text));
+    ASSIGN_OR_RETURN(Secret secret, ParseStruct<Secret>(text, "the record of a secret"));
     if (!IsPurged(secret, now_us)) secrets.push_back(std::move(secret));
   }
   return secrets;
@@ -135,7 +134,7 @@ void Secrets::Store(Edit edit, const ResultCallback<Secret>& done) {
     std::erase_if(records, [&secrets](const auto& record) {
       return !std::ranges::binary_search(secrets, record.first, {}, &Secret::name);
     });
-    records[result->name] = FormatJson(SecretJson(*result, /*with_values=*/true));
+    records[result->name] = EncodeStruct(*result);
     if (IsPurged(*result, now_us)) records.erase(result->name);
     if (result->deleted_us != 0 || RecordBytes(records) <= kMaxSecretsBytes) return OkStatus();
     return FailedPrecondition("all secrets together may take at most {} bytes; delete some",

@@ -15,7 +15,7 @@
 #include <string>
 
 #include "core/cluster/config/cluster_config.h"
-#include "core/control/fleet/gateway/gateway_routes.h"
+#include "core/control/fleet/gateway/tunnel.h"
 #include "core/control/host/supervisor/call.h"
 #include "core/control/host/supervisor/lifetime.h"
 

@@ -1,8 +1,5 @@
 #include "core/control/fleet/gateway/region_link.h"
 
-#include <nlohmann/json.hpp>
-
-#include "core/base/json_text.h"
 #include "core/control/fleet/gateway/tunnel.h"
 
 namespace sixfold::control {

@@ -10,14 +10,53 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <string>
+#include <vector>
 
+#include "core/base/json_struct.h"
 #include "core/base/net/network.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/unique_fd.h"
+#include "core/cluster/config/network_range.h"
 
 namespace sixfold::control {
+
+/// A route has two ends. A listener is a listening socket in one region, and a target is a named
+/// address in the same or another region. Each connection to the listener is tunneled to the
+/// target.
+struct TunnelListener {
+  std::shared_ptr<const UniqueFd> socket;
+  std::string region;  // The region of the target; empty while the listener leads nowhere.
+  std::string target;
+  uint64_t wait_ms = 0;  // How long a new connection waits for the target to appear.
+  /// True if MySQL clients connect. The target is then told their addresses, and a client that
+  /// cannot be served receives an error packet.
+  bool for_clients = false;
+
+  bool operator==(const TunnelListener&) const = default;
+};
+
+struct TunnelTarget {
+  std::string address;  // "unix:/path" or "host:port".
+  /// The addresses of the MySQL clients that may connect. Without a list, all may.
+  std::optional<std::vector<NetworkRange>> allow = {};
+
+  bool operator==(const TunnelTarget&) const = default;
+};
+
+/// A tunnel is closed when its listener or its target is removed or leads elsewhere.
+struct GatewayRoutes {
+  std::map<std::string, TunnelListener> listeners;  // By listening address.
+  std::map<std::string, TunnelTarget> targets;      // By name.
+
+  bool operator==(const GatewayRoutes&) const = default;
+};
+
+/// Maps the name of each region to the addresses of its gateways, as PosixNetwork takes them.
+using RegionAddresses = std::map<std::string, std::vector<std::string>>;
 
 enum class GatewayMessage : uint16_t {
   kRequest = 1,
@@ -30,6 +69,13 @@ enum class GatewayMessage : uint16_t {
   kCredit = 8,
   kEnd = 9,
 };
+
+/// The body of kOpen. `client` is the address of a MySQL client, or empty.
+struct TunnelRequest {
+  std::string target;
+  std::string client;
+};
+JSON_STRUCT(TunnelRequest) { JSON_REQUIRED(target, client); }
 
 class Tunnel {
  public:

@@ -7,7 +7,6 @@
 #include <cerrno>
 #include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/cluster/topology/client_refusal.h"
 
 namespace sixfold::control {
@@ -93,9 +92,8 @@ void TunnelListeners::OnConnected(uint64_t id, std::unique_ptr<Connection> conne
         if (callers_.at(id).socket.valid()) return Retry(id);
         callers_.erase(id);
       });
-  const nlohmann::json request{{"target", listeners_.at(caller.listener).target},
-                               {"client", caller.address}};
-  caller.tunnel->Send(GatewayMessage::kOpen, FormatJson(request));
+  const TunnelRequest request{listeners_.at(caller.listener).target, caller.address};
+  caller.tunnel->Send(GatewayMessage::kOpen, EncodeStruct(request));
 }
 
 void TunnelListeners::OnAnswer(uint64_t id, GatewayMessage answer) {

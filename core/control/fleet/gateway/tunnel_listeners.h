@@ -11,7 +11,6 @@
 #include <string>
 
 #include "core/base/clock.h"
-#include "core/control/fleet/gateway/gateway_routes.h"
 #include "core/control/fleet/gateway/tunnel.h"
 
 namespace sixfold::control {

@@ -7,7 +7,6 @@
 #include <cerrno>
 #include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/base/net/tcp_options.h"
 #include "core/cluster/topology/unix_socket.h"
 #include "core/protocol/proxy_header.h"
@@ -90,11 +89,9 @@ void TunnelTargets::Reply(uint64_t connection, const std::string& reply) {
 }
 
 void TunnelTargets::Open(Incoming& incoming, std::string_view request) {
-  auto json = TryParseJsonText(request);
-  const bool valid = json.is_object() && json["target"].is_string() && json["client"].is_string();
-  const auto target = valid ? targets_.find(json["target"].get<std::string>()) : targets_.end();
+  const auto [name, client] = ParseStruct<TunnelRequest>(request, "").value_or(TunnelRequest());
+  const auto target = targets_.find(name);
   if (target == targets_.end()) return incoming.tunnel->Send(GatewayMessage::kNoTarget);
-  const std::string client = json["client"];
   if (!TargetAdmits(target->second, client)) return incoming.tunnel->Send(GatewayMessage::kDenied);
   UniqueFd socket = ConnectToTarget(target->second.address);
   if (!socket.valid()) return incoming.tunnel->Send(GatewayMessage::kNoTarget);

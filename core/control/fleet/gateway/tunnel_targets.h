@@ -7,7 +7,6 @@
 #include <memory>
 #include <string>
 
-#include "core/control/fleet/gateway/gateway_routes.h"
 #include "core/control/fleet/gateway/tunnel.h"
 
 namespace sixfold::control {

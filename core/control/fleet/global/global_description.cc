@@ -1,8 +1,5 @@
 #include "core/control/fleet/global/global_description.h"
 
-#include <nlohmann/json.hpp>
-
-#include "core/base/json_text.h"
 #include "core/control/fleet/global/global_clusters.h"
 #include "core/control/monitoring/load/metrics_text.h"
 
@@ -91,15 +88,15 @@ GlobalJson LastPrimaryChangeJson(const GlobalRecord& record, const MemberReports
     return record.members.contains(key) ? DisplayName(record.members.at(key)) : "";
   };
   if (primary.change == PrimaryChange::kInitial) return nullptr;
-  return {{"kind", primary.change == PrimaryChange::kFailover ? "failover" : "switchover"},
-          {"from", name(primary.previous)},
-          {"from_state",
-           record.FindMember(primary.previous) ? reports.StateOf(primary.previous) : "removed"},
-          {"to", name(primary.member)},
-          {"time_us", primary.changed_us},
-          {"fork_lsn", primary.fork_lsn},
-          {"fork_time_us", primary.fork_time_us},
-          {"last_contact_us", primary.last_contact_us}};
+  GlobalJson json{
+      {"kind", primary.change == PrimaryChange::kFailover ? "failover" : "switchover"},
+      {"from", name(primary.previous)},
+      {"from_state",
+       record.FindMember(primary.previous) ? reports.StateOf(primary.previous) : "removed"},
+      {"to", name(primary.member)},
+      {"time_us", primary.changed_us}};
+  json.update(JSON_MEMBERS(primary, fork_lsn, fork_time_us, last_contact_us));
+  return json;
 }
 
 /// Adds one sample for each member for which `value` returns one.

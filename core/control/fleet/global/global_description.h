@@ -3,7 +3,6 @@
 
 #include <string>
 
-#include "core/base/json_struct.h"
 #include "core/cluster/topology/global_status.h"
 #include "core/control/fleet/global/global_catalog.h"
 #include "core/control/fleet/global/member_reports.h"

@@ -16,23 +16,12 @@ constexpr uint64_t kGlobalTaskGraceMs = 10'000;
 
 StatusOr<OperationRecord> StartGlobalTask(Operations& operations, const std::string& kind,
                                           const GlobalRecord& record, const std::string& key) {
-  const nlohmann::json parameters{{"global_cluster", record.settings.id},
-                                  {"uuid", record.uuid},
-                                  {"member", key},
-                                  {"generation", record.primary.generation}};
-  auto operation = operations.Start(kind, record.members.at(key).cluster, FormatJson(parameters));
+  const GlobalTaskParameters parameters{record.settings.id, record.uuid, key,
+                                        record.primary.generation};
+  auto operation = operations.Start(kind, record.members.at(key).cluster, EncodeStruct(parameters));
   if (operation.ok()) return operation;
   return WithContext(operation.status(),
                      "the change is under way, but only `sixfoldctl global status` can follow it");
-}
-
-GlobalTask::GlobalTask(GlobalClusters& global, OperationContext& context)
-    : global_(global), context_(context) {
-  const auto parameters = TryParseJsonText(context.record().parameters);
-  if (!parameters.is_object()) return;
-  uuid_ = parameters.value("uuid", "");
-  key_ = parameters.value("member", "");
-  generation_ = parameters.value("generation", uint64_t{0});
 }
 
 void GlobalTask::Run() {
@@ -48,7 +37,7 @@ Status GlobalTask::CheckCancellable() const {
 
 void GlobalTask::Poll() {
   if (!global_.catalog().known()) return;
-  const auto found = global_.catalog().records().find(uuid_);
+  const auto found = global_.catalog().records().find(task_.uuid);
   if (found == global_.catalog().records().end() || !found->second.members.contains(key_))
     return context_.Finish(NotFound("the record of the global cluster has been lost"));
   const std::string& kind = context_.record().kind;
@@ -105,13 +94,13 @@ void GlobalTask::FollowDetachment(const GlobalRecord& record) {
 
 void GlobalTask::FollowPrimaryChange(const GlobalRecord& record) {
   const PrimaryAssignment& primary = record.primary;
-  if (primary.generation != generation_ && primary.previous == key_ &&
+  if (primary.generation != task_.generation && primary.previous == key_ &&
       record.members.contains(primary.member))
     return context_.Finish(
         Aborted("the change was superseded, and {} is to be the primary instead; see `sixfoldctl "
                 "global status`",
                 DisplayName(record.members.at(primary.member))));
-  if (primary.generation != generation_ || primary.member != key_)
+  if (primary.generation != task_.generation || primary.member != key_)
     return context_.Finish(Aborted("a later switchover or failover has superseded this one"));
   const MemberReports& reports = global_.reports();
   if (reports.Fresh(key_) == nullptr)
@@ -126,7 +115,7 @@ void GlobalTask::FollowPrimaryChange(const GlobalRecord& record) {
   // An old primary that is reachable tells exactly what was lost.
   const GlobalMember* const old = record.FindMember(primary.previous);
   const bool pending = old != nullptr && previous != "unreachable" && previous != "streaming" &&
-                       old->divergent.generation != generation_;
+                       old->divergent.generation != task_.generation;
   if (pending && MayWaitLonger()) return ShowPhase("making the old primary a secondary");
   Succeed(record);
 }

@@ -1,8 +1,6 @@
 // GlobalTask follows a change that is already in the record of a global cluster, and reports its
 // progress and its outcome. It changes nothing itself, so the change also completes if the region
 // of the operation fails, and the operation cannot be cancelled.
-//
-// The parameters are "global_cluster", "uuid", "member" (its key) and "generation".
 #pragma once
 
 #include <optional>
@@ -23,10 +21,19 @@ inline constexpr char kGlobalFailoverKind[] = "global-failover";
 StatusOr<OperationRecord> StartGlobalTask(Operations& operations, const std::string& kind,
                                           const GlobalRecord& record, const std::string& key);
 
+struct GlobalTaskParameters {
+  std::string global_cluster;
+  std::string uuid;
+  std::string member;  // Its key.
+  uint64_t generation = 0;
+};
+JSON_STRUCT(GlobalTaskParameters) { JSON_OPTIONAL(global_cluster, uuid, member, generation); }
+
 class GlobalTask final : public OperationTask {
  public:
   /// The arguments must outlive the task.
-  GlobalTask(GlobalClusters& global, OperationContext& context);
+  GlobalTask(GlobalClusters& global, OperationContext& context)
+      : global_(global), context_(context) {}
 
   void Run() override;
   Status CheckCancellable() const override;
@@ -46,9 +53,8 @@ class GlobalTask final : public OperationTask {
 
   GlobalClusters& global_;
   OperationContext& context_;
-  std::string uuid_;
-  std::string key_;
-  uint64_t generation_ = 0;
+  const GlobalTaskParameters task_ = context_.record().ParametersAs<GlobalTaskParameters>();
+  const std::string& key_ = task_.member;
   std::optional<uint64_t> deadline_ms_;
   EventLoop::Watch timer_;
 };

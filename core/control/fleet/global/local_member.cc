@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <optional>
 
 #include "core/base/status.h"
 #include "core/control/cluster/backup/backup_service.h"
@@ -12,7 +11,6 @@
 #include "core/control/fleet/global/member_step.h"
 #include "core/control/fleet/global/primary_change.h"
 #include "core/control/fleet/lifecycle/cluster_definition.h"
-#include "core/control/fleet/lifecycle/managed_cluster.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/monitoring/events/event_history.h"
 #include "core/control/store/resources/parameter_group.h"

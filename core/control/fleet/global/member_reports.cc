@@ -1,9 +1,5 @@
 #include "core/control/fleet/global/member_reports.h"
 
-#include <nlohmann/json.hpp>
-
-#include "core/base/json_text.h"
-
 namespace sixfold::control {
 namespace {
 

@@ -12,7 +12,6 @@
 // clang-format on
 #pragma once
 
-#include <cstdint>
 #include <string>
 
 #include "core/cluster/topology/replicator.h"

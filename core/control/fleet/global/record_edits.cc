@@ -1,27 +1,14 @@
 #include "core/control/fleet/global/record_edits.h"
 
-#include <absl/strings/ascii.h>
-
 #include <algorithm>
 
 #include "core/base/random.h"
+#include "core/control/fleet/lifecycle/cluster_lifecycle.h"
 
 namespace sixfold::control {
 namespace {
 
-constexpr size_t kMaxGlobalIdBytes = 63;
 constexpr size_t kMaxGlobalTextMapBytes = 16 << 10;  // Regions exchange the record every second.
-
-Status CheckGlobalClusterId(const std::string& id) {
-  const auto allowed = [](char c) { return absl::ascii_isalnum(c) || c == '-' || c == '_'; };
-  if (id.size() <= kMaxGlobalIdBytes && absl::ascii_isalpha(id[0]) &&
-      std::ranges::all_of(id, allowed))
-    return OkStatus();
-  return InvalidArgument(
-      "invalid global cluster ID \"{}\": expected a letter followed by letters, digits, hyphens or "
-      "underscores, with at most {} characters",
-      id, kMaxGlobalIdBytes);
-}
 
 Status CheckGlobalTextMap(std::string_view what, const TextMap& map) {
   size_t bytes = 0;
@@ -36,7 +23,7 @@ Status ChangeGlobalSettings(GlobalRecords& records, const std::string& uuid,
                             const GlobalClusterChanges& changes) {
   GlobalSettings& settings = records.at(uuid).settings;
   if (changes.id) {
-    RETURN_IF_ERROR(CheckGlobalClusterId(*changes.id));
+    RETURN_IF_ERROR(CheckIdentifier("global cluster ID", *changes.id));
     for (const auto& [other, record] : records)
       if (other != uuid && record.exists() && record.settings.id == *changes.id)
         return AlreadyExists("global cluster {} already exists; choose another ID", *changes.id);

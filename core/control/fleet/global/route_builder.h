@@ -14,7 +14,7 @@
 #include <memory>
 #include <string>
 
-#include "core/control/fleet/gateway/gateway_routes.h"
+#include "core/control/fleet/gateway/tunnel.h"
 #include "core/control/fleet/global/global_record.h"
 #include "core/control/fleet/lifecycle/managed_cluster.h"
 

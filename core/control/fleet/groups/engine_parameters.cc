@@ -1,9 +1,5 @@
 #include "core/control/fleet/groups/engine_parameters.h"
 
-#include <nlohmann/json.hpp>
-
-#include "core/base/json_text.h"
-
 namespace sixfold::control {
 namespace {
 

@@ -6,9 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <vector>
 
-#include "core/base/json_struct.h"
 #include "core/control/cluster/reconfigure/config_change.h"
 #include "core/control/store/operations/backup_jobs.h"
 

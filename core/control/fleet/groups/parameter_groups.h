@@ -1,7 +1,7 @@
 // ParameterGroups offers the operations on parameter groups that every API shares, with their
 // validation and error messages. The groups belong to a file-defined cluster; it and its run-time
-// clusters can follow them (cluster/reconfigure/group_follower.h). A request that is refused has
-// changed nothing.
+// clusters can follow them (cluster/reconfigure/instance_parameters.h). A request that is refused
+// has changed nothing.
 //
 //   InvalidArgument     A name or a value is not valid, or the request changes a default group.
 //   NotFound            The group does not exist.
@@ -11,20 +11,44 @@
 // All methods run on the event loop's thread.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "core/control/cluster/reconfigure/config_change.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"
 #include "core/control/fleet/groups/engine_parameters.h"
-#include "core/control/fleet/groups/group_change.h"
-#include "core/control/monitoring/events/event.h"
+#include "core/control/monitoring/events/event_history.h"
+#include "core/control/store/resources/parameter_group.h"
 
 namespace sixfold::control {
 
 class RuntimeClusters;
+
+/// GroupChange describes a change of one parameter group, and applies it to the group's record.
+struct GroupChange {
+  /// Maps names to their new values. A name without a value is removed.
+  using Values = std::map<std::string, std::optional<std::string>>;
+
+  std::optional<std::string> description;
+  bool reset_all = false;  // Removes all parameters before `parameters` is applied.
+  Values parameters;       // The names are in lowercase.
+  TextMap apply_methods;   // For the parameters that are set.
+  Values tags;
+
+  /// Returns InvalidArgument if a text is too long.
+  Status CheckSizes() const;
+  /// Returns the parameters that are set rather than removed.
+  TextMap NewValues() const;
+  /// Changes `group`, and returns the parameters whose values differ afterward.
+  std::vector<ParameterChange> ApplyTo(ParameterGroup& group) const;
+};
+
+/// Returns InvalidArgument unless `name` may be given to a new group.
+Status CheckNewGroupName(const std::string& name);
 
 struct ParameterGroupDescription {
   ParameterGroupId id;

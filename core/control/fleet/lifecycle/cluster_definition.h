@@ -2,9 +2,7 @@
 #pragma once
 
 #include <functional>
-#include <string>
 
-#include "core/cluster/config/cluster_config.h"
 #include "core/control/fleet/lifecycle/address_assignment.h"
 #include "core/control/fleet/lifecycle/cluster_record.h"
 #include "core/control/store/spec/cluster_patch.h"

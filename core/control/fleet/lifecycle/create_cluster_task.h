@@ -6,7 +6,6 @@
 #include <memory>
 #include <optional>
 
-#include "core/base/json_struct.h"
 #include "core/control/fleet/lifecycle/cluster_task.h"
 
 namespace sixfold::control {

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
 
 #include "core/control/fleet/lifecycle/runtime_clusters.h"
 

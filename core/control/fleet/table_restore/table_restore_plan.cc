@@ -1,10 +1,8 @@
 #include "core/control/fleet/table_restore/table_restore_plan.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "core/base/json_struct.h"
-#include "core/base/json_text.h"
 #include "core/control/cluster/view/cluster_view.h"
 
 namespace sixfold::control {

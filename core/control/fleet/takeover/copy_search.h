@@ -3,11 +3,9 @@
 #pragma once
 
 #include <functional>
-#include <memory>
 #include <string>
 #include <vector>
 
-#include "core/base/json_struct.h"
 #include "core/base/runtime/blocking_calls.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/store/spec/mount_specs.h"

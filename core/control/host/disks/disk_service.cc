@@ -4,7 +4,6 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/control/host/disks/mount_overlap.h"
 
 namespace sixfold::control {

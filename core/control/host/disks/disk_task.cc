@@ -2,10 +2,8 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
-#include "core/control/store/spec/storage_edits.h"
+#include "core/control/store/spec/host_edits.h"
 
 namespace sixfold::control {
 namespace {

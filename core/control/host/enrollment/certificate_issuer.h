@@ -9,7 +9,6 @@
 #pragma once
 
 #include <memory>
-#include <string>
 
 #include "core/base/clock.h"
 #include "core/control/host/enrollment/join_server.h"

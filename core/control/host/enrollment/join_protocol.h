@@ -49,4 +49,8 @@ struct JoinReply {
   static StatusOr<JoinReply> Parse(const std::string& text);
 };
 
+/// Exchanges the token for a certificate of `public_key`, and blocks until that is done. The secret
+/// is sent only to a peer with a certificate of the token's CA for the token's issuer.
+StatusOr<JoinReply> RequestToJoin(const JoinToken& token, const std::string& public_key);
+
 }  // namespace sixfold::control

@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
-#include "core/control/store/spec/storage_edits.h"
+#include "core/control/store/spec/host_edits.h"
 
 namespace sixfold::control {
 namespace {
@@ -43,10 +43,6 @@ bool NodeTask::HasLasted(bool condition, uint64_t duration_ms,
   const uint64_t now_ms = parts_.clock.MonotonicMillis();
   *since_ms = condition ? std::optional(since_ms->value_or(now_ms)) : std::nullopt;
   return condition && now_ms >= **since_ms + duration_ms;
-}
-
-size_t NodeTask::az_index() const {
-  return static_cast<size_t>(parts_.config.FindAz(node_.az) - parts_.config.azs.data());
 }
 
 const StorageStatus* NodeTask::first_node() const {

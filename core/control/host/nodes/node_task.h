@@ -12,10 +12,8 @@
 #include <optional>
 #include <string>
 
-#include "core/control/cluster/reconfigure/reconfigurer.h"
 #include "core/control/cluster/reconfigure/spec_editor.h"
 #include "core/control/host/nodes/node_monitor.h"
-#include "core/control/host/nodes/node_roster.h"
 #include "core/control/host/supervisor/lifetime.h"
 #include "core/control/store/operations/operations.h"
 
@@ -58,7 +56,7 @@ class NodeTask : public OperationTask {
   bool HasLasted(bool condition, uint64_t duration_ms, std::optional<uint64_t>* since_ms) const;
 
   bool listed() const { return parts_.config.FindStorageNode(node_.name).has_value(); }
-  size_t az_index() const;
+  size_t az_index() const { return parts_.monitor.IndexOfAz(node_.az); }
   /// Returns the status of the AZ's first node, or null if it is unreachable.
   const StorageStatus* first_node() const;
 

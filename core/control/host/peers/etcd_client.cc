@@ -3,11 +3,9 @@
 #include <absl/strings/escaping.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "core/base/check.h"
 #include "core/base/clock.h"
-#include "core/base/json_text.h"
 #include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::control {

@@ -2,7 +2,6 @@
 
 #include <cstdlib>
 #include <fstream>
-#include <string>
 #include <thread>
 
 #include "core/base/json_struct.h"

@@ -15,6 +15,9 @@
 
 namespace sixfold::control {
 
+/// The clocks of two hosts may differ by this much before one of them counts as wrong.
+inline constexpr int64_t kToleratedClockSkewUs = 5'000'000;
+
 /// All members are 0 if they are unknown.
 struct HostResources {
   uint64_t memory_bytes = 0;

@@ -21,12 +21,6 @@ std::string CreationTimesFile(const ClusterConfig& cluster) {
   return cluster.ControlDir() + "/created.json";
 }
 
-void StoreCreationTimes(const ClusterConfig& cluster, const CreationTimes& times) {
-  if (const Status stored = ReplaceFile(CreationTimesFile(cluster), EncodeStruct(times));
-      !stored.ok())
-    log::Warning("cluster {}: cannot record the creation times: {}", cluster.id, MessageOf(stored));
-}
-
 }  // namespace
 
 CreationTimes CreationTimes::Load(const ClusterConfig& cluster) {
@@ -49,7 +43,10 @@ void CreationTimes::Update(const ClusterConfig& cluster, const InstanceList& cur
     std::erase_if(instances, [&](const auto& entry) { return !current.Find(entry.first); });
     changed = true;
   }
-  if (changed) StoreCreationTimes(cluster, *this);
+  if (!changed) return;
+  const Status stored = ReplaceFile(CreationTimesFile(cluster), EncodeStruct(*this));
+  if (!stored.ok())
+    log::Warning("cluster {}: cannot record the creation times: {}", cluster.id, MessageOf(stored));
 }
 
 }  // namespace sixfold::control

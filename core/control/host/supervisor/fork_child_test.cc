@@ -1,11 +1,10 @@
-#include "core/control/host/supervisor/fork_child.h"
-
 #include <gtest/gtest.h>
 #include <sys/wait.h>
 
 #include <csignal>
 
 #include "core/base/runtime/event_loop.h"
+#include "core/control/host/supervisor/process.h"
 
 namespace sixfold::control {
 namespace {

@@ -10,8 +10,6 @@
 // failover. Time during which sixfoldd itself was not running does not count.
 #pragma once
 
-#include <functional>
-#include <memory>
 #include <string>
 
 #include "core/control/host/supervisor/instance.h"

@@ -14,11 +14,11 @@ extern "C" {
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <initializer_list>
 
 #include "core/base/check.h"
 #include "core/base/log.h"
 #include "core/cluster/topology/instance_status.h"
-#include "core/control/host/supervisor/fork_child.h"
 
 namespace sixfold::control {
 namespace {
@@ -153,6 +153,20 @@ BlockingCall KillProcess(const ProcessIdentity& process) {
     return OkStatus();
   });
   return reaping;
+}
+
+pid_t ForkChild() {
+  sigset_t all, restored;
+  sigfillset(&all);
+  ::pthread_sigmask(SIG_SETMASK, &all, &restored);
+  const pid_t pid = ::fork();
+  if (pid == 0) {
+    for (const int number : {SIGPIPE, SIGTERM, SIGINT, SIGHUP, SIGCHLD, SIGUSR2})
+      ::signal(number, SIG_DFL);
+    sigemptyset(&restored);
+  }
+  ::pthread_sigmask(SIG_SETMASK, &restored, nullptr);
+  return pid;
 }
 
 }  // namespace sixfold::control

@@ -3,6 +3,8 @@
 // own session, so that it survives Ctrl-C in a terminal and a crash of sixfoldd.
 #pragma once
 
+#include <sys/types.h>
+
 #include <functional>
 #include <memory>
 #include <string>
@@ -65,5 +67,11 @@ class Process {
 
 /// Kills a process. The returned call ends when it has exited, or after five seconds.
 BlockingCall KillProcess(const ProcessIdentity& process);
+
+/// Works like fork(2), but the child has the default action for the signals that sixfoldd handles
+/// or ignores, and blocks none. A plain fork() leaves a moment in which the child runs the event
+/// loop's handler. That writes to a pipe which the parent reads, so a SIGTERM for the child would
+/// shut down sixfoldd.
+pid_t ForkChild();
 
 }  // namespace sixfold::control

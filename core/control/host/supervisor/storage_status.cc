@@ -1,10 +1,8 @@
 #include "core/control/host/supervisor/storage_status.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <tuple>
 
-#include "core/base/json_struct.h"
 #include "core/base/json_text.h"
 
 namespace sixfold::control {

@@ -7,6 +7,7 @@
 #include <csignal>
 #include <cstring>
 #include <fstream>
+#include <iterator>
 
 #include "core/base/check.h"
 #include "core/base/log.h"
@@ -180,6 +181,29 @@ std::string LastLogLine(const std::string& path) {
   for (std::string line; std::getline(stream, line);)
     if (!line.empty()) last = line;
   return last;
+}
+
+const ProcessTraits& TraitsOf(ProcessKind kind) {
+  // clang-format off
+  static constexpr ProcessTraits kTraits[] = {
+      // program              name_prefix           subject_option  outlives_daemon  is_auxiliary
+      {"sixfold-storage",     "storage-",           "--az",         true,            false},
+      {"sixfold-storage",     "storage-",           "--node",       true,            false},
+      {"sixfold-read-server", "read-server-",       "--node",       true,            false},
+      {"sixfold-backup",      "sixfold-backup",     "",             true,            true},
+      {"sixfold-replicator",  "sixfold-replicator", "",             true,            false},
+      {"sixfold-compute",     "",                   "--instance",   true,            false},
+      {"sixfold-proxy",       "proxy",              "",             true,            false},
+      {"sixfold-rds-api",     "sixfold-rds-api",    "",             false,           false},
+      {"sixfold-publisher",   "sixfold-publisher",  "",             false,           true},
+  };
+  // clang-format on
+  static_assert(std::size(kTraits) == static_cast<size_t>(ProcessKind::kPublisher) + 1);
+  return kTraits[static_cast<size_t>(kind)];
+}
+
+std::string ProcessName(ProcessKind kind, std::string_view subject) {
+  return std::string(TraitsOf(kind).name_prefix).append(subject);
 }
 
 }  // namespace sixfold::control

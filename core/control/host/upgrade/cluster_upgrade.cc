@@ -1,13 +1,10 @@
 #include "core/control/host/upgrade/cluster_upgrade.h"
 
-#include <algorithm>
-
 #include "core/base/log.h"
 #include "core/cluster/release/feature_level.h"
 #include "core/control/cluster/failover/failover_coordinator.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/supervisor/supervisor.h"
-#include "core/control/host/upgrade/host_upgrade.h"
 #include "core/control/host/upgrade/storage_replacement.h"
 #include "core/control/store/state/preflight.h"
 

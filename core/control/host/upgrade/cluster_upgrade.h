@@ -8,7 +8,7 @@
 // 1. Progress is not recorded but observed: a process is outdated if it does not run the installed
 //    file. Only the states running and failed are durable, so the next sixfoldd resumes the first
 //    and respects the second.
-// 2. Processes other than sixfoldd are replaced only while this host has the turn (host_turn.h).
+// 2. Processes other than sixfoldd are replaced only while this host has the turn (HostTurn).
 // 3. The level rises only if no upgrade is running or has failed, and all processes and installed
 //    programs of all hosts support it. Until then, the previous release can be installed again.
 //
@@ -25,14 +25,13 @@
 
 #include "core/cluster/release/release.h"
 #include "core/control/host/peers/host_report.h"
-#include "core/control/host/upgrade/host_turn.h"
+#include "core/control/host/upgrade/host_upgrade.h"
 #include "core/control/host/upgrade/replacement.h"
 
 namespace sixfold::control {
 
 class ControlState;
 class EndpointSockets;
-class HostUpgrade;
 class PeerHosts;
 
 enum class UpgradeState {

@@ -1,5 +1,7 @@
 #include "core/control/host/upgrade/host_upgrade.h"
 
+#include <fmt/format.h>
+
 #include "core/cluster/release/feature_level.h"
 #include "core/control/host/upgrade/cluster_upgrade.h"
 
@@ -41,6 +43,31 @@ void HostUpgrade::ReplaceDaemon(const std::string& log_file) {
             cluster->Fail(WithContext(result.status(), "the new sixfoldd cannot start"));
         check_.reset();
       });
+}
+
+std::string HostTurn::Acquire(const std::vector<PeerClaim>& peers, uint64_t now_ms) {
+  if (held_) return "";
+  const auto other_upgrade = [](const PeerClaim& peer) {
+    return fmt::format("waiting for host {} to finish its upgrade", peer.host);
+  };
+  for (const PeerClaim& peer : peers) {
+    if (!peer.claims || peer.host > this_host_) continue;
+    Release();
+    return other_upgrade(peer);
+  }
+  claimed_ms_ = claimed_ms_.value_or(now_ms);
+  for (const PeerClaim& peer : peers) {
+    if (peer.claims) return other_upgrade(peer);
+    if (!peer.reachable || peer.requested_ms <= *claimed_ms_)
+      return fmt::format("waiting for an answer from host {}", peer.host);
+  }
+  held_ = true;
+  return "";
+}
+
+void HostTurn::Release() {
+  claimed_ms_.reset();
+  held_ = false;
 }
 
 }  // namespace sixfold::control

@@ -6,7 +6,6 @@
 #include <cerrno>
 #include <filesystem>
 
-#include "core/control/host/supervisor/process_kind.h"
 #include "core/control/host/supervisor/process_table.h"
 
 namespace sixfold::control {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/cluster/release/release.h"
-#include "core/control/host/supervisor/process_kind.h"
+#include "core/control/host/supervisor/supervised.h"
 
 namespace sixfold::control {
 

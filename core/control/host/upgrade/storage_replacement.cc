@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/control/host/peers/storage_daemons.h"
-#include "core/control/host/supervisor/supervised.h"
 
 namespace sixfold::control {
 namespace {

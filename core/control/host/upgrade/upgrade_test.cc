@@ -3,7 +3,7 @@
 #include <functional>
 #include <random>
 
-#include "core/control/host/upgrade/host_turn.h"
+#include "core/control/host/upgrade/host_upgrade.h"
 #include "core/control/host/upgrade/storage_replacement.h"
 
 namespace sixfold::control {

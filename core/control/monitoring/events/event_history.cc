@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/base/json_struct.h"
 #include "core/base/log.h"
 
 namespace sixfold::control {

@@ -1,7 +1,6 @@
 #include "core/control/monitoring/load/load_history.h"
 
 #include <algorithm>
-#include <array>
 #include <cstring>
 #include <nlohmann/json.hpp>
 #include <numeric>

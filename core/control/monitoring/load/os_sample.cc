@@ -1,6 +1,5 @@
 #include "core/control/monitoring/load/os_sample.h"
 
-#include <fcntl.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -9,7 +8,6 @@
 
 #include "core/base/clock.h"
 #include "core/base/disk/text_file.h"
-#include "core/base/unique_fd.h"
 
 namespace sixfold::control {
 namespace {

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/disk/text_file.h"
-#include "core/base/json_struct.h"
 
 namespace sixfold::control {
 

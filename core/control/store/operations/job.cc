@@ -14,7 +14,6 @@
 
 #include "core/base/json_text.h"
 #include "core/base/log.h"
-#include "core/control/host/supervisor/fork_child.h"
 #include "core/control/host/supervisor/process.h"
 
 namespace sixfold::control {

@@ -10,7 +10,6 @@ namespace {
 
 struct OperationWording {
   std::string_view kind;
-  EventSource source;
   EventCategory category;
   /// An empty message means that there is no event.
   std::string_view started;
@@ -19,42 +18,35 @@ struct OperationWording {
 
 // A cluster records its own start and stop, so those operations appear only if they fail.
 constexpr OperationWording kOperationWordings[] = {
-    {"create_cluster", EventSource::kCluster, EventCategory::kCreation, "", "DB cluster created."},
-    {"clone", EventSource::kCluster, EventCategory::kCreation, "",
-     "DB cluster created as a clone."},
-    {"restore", EventSource::kCluster, EventCategory::kRestoration, "Restoring the DB cluster.",
+    {"create_cluster", EventCategory::kCreation, "", "DB cluster created."},
+    {"clone", EventCategory::kCreation, "", "DB cluster created as a clone."},
+    {"restore", EventCategory::kRestoration, "Restoring the DB cluster.",
      "DB cluster restored from a backup."},
-    {"restore-table", EventSource::kCluster, EventCategory::kRestoration, "",
-     "Table or database restored."},
-    {"delete_cluster", EventSource::kCluster, EventCategory::kDeletion, "", "DB cluster deleted."},
-    {"backtrack", EventSource::kCluster, EventCategory::kBacktrack, "Backtracking the DB cluster.",
+    {"restore-table", EventCategory::kRestoration, "", "Table or database restored."},
+    {"delete_cluster", EventCategory::kDeletion, "", "DB cluster deleted."},
+    {"backtrack", EventCategory::kBacktrack, "Backtracking the DB cluster.",
      "DB cluster backtracked."},
-    {"create-snapshot", EventSource::kSnapshot, EventCategory::kBackup,
-     "Creating manual cluster snapshot.", "Manual cluster snapshot created."},
-    {"copy-snapshot", EventSource::kSnapshot, EventCategory::kBackup, "",
-     "Manual cluster snapshot copied."},
-    {"export-snapshot", EventSource::kSnapshot, EventCategory::kBackup,
-     "Exporting the cluster snapshot to S3.", "Cluster snapshot exported to S3."},
-    {"delete-snapshot", EventSource::kSnapshot, EventCategory::kDeletion, "",
-     "Manual cluster snapshot deleted."},
-    {"verify-backup", EventSource::kCluster, EventCategory::kBackup, "", "Backup verified."},
-    {"claim-backup", EventSource::kCluster, EventCategory::kBackup, "", "Backup claimed."},
-    {"global-add", EventSource::kCluster, EventCategory::kCreation, "",
-     "DB cluster added to a global cluster."},
-    {"global-detach", EventSource::kCluster, EventCategory::kConfigurationChange, "",
+    {"create-snapshot", EventCategory::kBackup, "Creating manual cluster snapshot.",
+     "Manual cluster snapshot created."},
+    {"copy-snapshot", EventCategory::kBackup, "", "Manual cluster snapshot copied."},
+    {"export-snapshot", EventCategory::kBackup, "Exporting the cluster snapshot to S3.",
+     "Cluster snapshot exported to S3."},
+    {"delete-snapshot", EventCategory::kDeletion, "", "Manual cluster snapshot deleted."},
+    {"verify-backup", EventCategory::kBackup, "", "Backup verified."},
+    {"claim-backup", EventCategory::kBackup, "", "Backup claimed."},
+    {"global-add", EventCategory::kCreation, "", "DB cluster added to a global cluster."},
+    {"global-detach", EventCategory::kConfigurationChange, "",
      "DB cluster removed from its global cluster."},
-    {"global-switchover", EventSource::kCluster, EventCategory::kFailover,
-     "Global switchover to the DB cluster started.",
+    {"global-switchover", EventCategory::kFailover, "Global switchover to the DB cluster started.",
      "Global switchover to the DB cluster finished."},
-    {"global-failover", EventSource::kCluster, EventCategory::kFailover,
-     "Global failover to the DB cluster started.", "Global failover to the DB cluster finished."},
-    {"node-add", EventSource::kCluster, EventCategory::kConfigurationChange,
-     "Adding a storage node.", "Storage node added."},
-    {"node-remove", EventSource::kCluster, EventCategory::kConfigurationChange,
-     "Removing a storage node.", "Storage node removed."},
-    {"disk-add", EventSource::kCluster, EventCategory::kConfigurationChange, "", "Disk added."},
-    {"disk-remove", EventSource::kCluster, EventCategory::kConfigurationChange, "",
-     "Disk removed."},
+    {"global-failover", EventCategory::kFailover, "Global failover to the DB cluster started.",
+     "Global failover to the DB cluster finished."},
+    {"node-add", EventCategory::kConfigurationChange, "Adding a storage node.",
+     "Storage node added."},
+    {"node-remove", EventCategory::kConfigurationChange, "Removing a storage node.",
+     "Storage node removed."},
+    {"disk-add", EventCategory::kConfigurationChange, "", "Disk added."},
+    {"disk-remove", EventCategory::kConfigurationChange, "", "Disk removed."},
 };
 
 std::string SnapshotNameOf(const OperationRecord& operation) {
@@ -79,8 +71,8 @@ void RecordOperationEvent(EventHistory& events, const OperationRecord& operation
   if (wording == std::end(kOperationWordings)) return;
   const std::string message(operation.finished() ? wording->succeeded : wording->started);
   if (message.empty()) return;
-  const bool of_snapshot = wording->source == EventSource::kSnapshot;
-  events.Record(operation.cluster, wording->source,
+  const bool of_snapshot = operation.kind.ends_with("-snapshot");
+  events.Record(operation.cluster, of_snapshot ? EventSource::kSnapshot : EventSource::kCluster,
                 of_snapshot ? SnapshotNameOf(operation) : operation.cluster, wording->category,
                 message, EventScope::kThisHost);
 }

@@ -1,9 +1,6 @@
 #include "core/control/store/operations/operation_record.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
-
-#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {

@@ -1,7 +1,5 @@
 #include "core/control/store/resources/parameter_group.h"
 
-#include "core/base/json_struct.h"
-
 namespace sixfold::control {
 
 std::string_view ParameterGroupId::TypeName() const {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/control/store/spec/member_edits.h"
 #include "core/control/store/state/master_password_file.h"
 

@@ -9,11 +9,8 @@
 // These functions check only the shape of a patch. The configuration parser validates its values.
 #pragma once
 
-#include <cstdint>
 #include <functional>
-#include <nlohmann/json_fwd.hpp>
 #include <span>
-#include <string>
 #include <string_view>
 
 #include "core/cluster/config/cluster_config.h"

@@ -1,4 +1,5 @@
-// Adds a host to a spec or removes one, or explains why that is refused. These functions are pure.
+// Adds and removes the hosts, mounts and storage nodes of a valid spec, or explains why that is
+// refused. These functions are pure, and those for storage can be repeated.
 #pragma once
 
 #include <string>
@@ -18,5 +19,11 @@ Status RemoveHostFrom(ClusterSpec& spec, const ClusterConfig& cluster, const std
 /// Adds and updates the hosts of a run-time cluster to match `hosts`. A new host gets a port from
 /// the cluster's range.
 void InheritHosts(ClusterSpec& spec, const std::vector<HostConfig>& hosts);
+
+/// `az` is the AZ before the edit, and `path` is absolute.
+void SetMountListed(ClusterSpec& spec, const AzConfig& az, const std::string& path, bool listed);
+
+/// A port of 0 in a new node is assigned later.
+void SetNodeListed(ClusterSpec& spec, const StorageNodeConfig& node, bool listed);
 
 }  // namespace sixfold::control

@@ -1,7 +1,5 @@
 #include "core/control/store/spec/host_record.h"
 
-#include <nlohmann/json.hpp>
-
 #include "core/base/json_struct.h"
 #include "core/base/net/trusted_hosts.h"
 #include "core/cluster/config/host_list.h"

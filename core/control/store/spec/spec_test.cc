@@ -22,7 +22,6 @@
 #include "core/control/store/spec/scaled_readers.h"
 #include "core/control/store/spec/spec_catalog.h"
 #include "core/control/store/spec/spec_change.h"
-#include "core/control/store/spec/storage_edits.h"
 #include "core/control/store/state/control_state.h"
 #include "core/control/store/store_entry.h"
 

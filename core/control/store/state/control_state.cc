@@ -53,15 +53,14 @@ Status ControlState::ForgetProcess(std::string_view name) {
 StatusOr<std::map<std::string, ProcessIdentity>> ControlState::Processes() const {
   std::map<std::string, ProcessIdentity> processes;
   const std::string boot = BootId();
-  RETURN_IF_ERROR(store_->Scan(kProcessPrefix, [&](std::string_view key, std::string_view value) {
-    if (!key.starts_with(kProcessPrefix)) return false;
-    std::istringstream text{std::string(value)};
+  ASSIGN_OR_RETURN(const auto records, List(kProcessPrefix));
+  for (const auto& [name, record] : records) {
+    std::istringstream text(record);
     std::string boot_then;
     ProcessIdentity identity;
     if (text >> boot_then >> identity.pid >> identity.start_time && boot_then == boot)
-      processes[std::string(key.substr(kProcessPrefix.size()))] = identity;
-    return true;
-  }));
+      processes[name] = identity;
+  }
   return processes;
 }
 
