@@ -3,7 +3,6 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "core/base/disk/replace_file.h"
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/cluster/config/feature_conflicts.h"
@@ -28,7 +27,6 @@
 #include "core/control/fleet/gateway/gateway.h"
 #include "core/control/fleet/lifecycle/cluster_definition.h"
 #include "core/control/fleet/lifecycle/runtime_clusters.h"
-#include "core/control/host/access/admin_audit_log.h"
 #include "core/control/host/access/private_directories.h"
 #include "core/control/host/access/process_ownership.h"
 #include "core/control/host/disks/disk_service.h"

@@ -20,7 +20,6 @@
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/cluster/topology/listeners.h"
 #include "core/control/cluster/pause/pause_record.h"
 #include "core/control/fleet/lifecycle/managed_cluster.h"
 #include "core/control/host/supervisor/call.h"

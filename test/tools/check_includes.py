@@ -79,7 +79,7 @@ PRIVATE_HEADERS = ("core/cluster/config/yaml_reader.h", "core/cluster/config/lay
                    "core/cluster/config/cluster_settings_parse.h", "core/control/api/api_exchange.h",
                    "core/rds/protocol/json.h")
 # A spec is a JSON value. Each unit of the control plane compiles the JSON library anyway.
-JSON_HEADERS = ("core/base/json_struct.h", "core/control/store/spec/cluster_spec.h")
+JSON_HEADERS = ("core/cluster/messages/json_struct.h", "core/control/store/spec/cluster_spec.h")
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<][^">]+[">])', re.M)
 
 

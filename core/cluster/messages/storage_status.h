@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 
 namespace sixfold::messages {
 

@@ -1,7 +1,7 @@
 // Declares the JSON keys of the replication status, which regions also pass on to each other.
 #pragma once
 
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/cluster/topology/global_status.h"
 #include "core/cluster/topology/replicator.h"
 

@@ -1,6 +1,5 @@
 #include "core/control/api/api_exchange.h"
 
-#include "core/base/json_text.h"
 #include "core/control/cluster/pause/pause_controller.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"
 

@@ -11,7 +11,6 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/json_struct.h"
 #include "core/control/api/native_api.h"
 #include "core/control/host/supervisor/callbacks.h"
 #include "core/control/store/operations/operation_record.h"

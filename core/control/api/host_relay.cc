@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/host/peers/etcd_client.h"
 

@@ -6,7 +6,6 @@
 #include "core/cluster/topology/listeners.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/api/console/console_files.h"
-#include "core/control/host/access/admin_audit_log.h"
 #include "core/control/store/state/control_state.h"
 #include "core/protocol/key_pair.h"
 

@@ -1,5 +1,4 @@
 // The routes that change the instances, endpoints and settings of a cluster.
-#include <algorithm>
 
 #include "core/control/api/api_exchange.h"
 #include "core/control/api/status_json.h"

@@ -6,7 +6,6 @@
 #include "core/control/host/enrollment/host_service.h"
 #include "core/control/host/nodes/node_service.h"
 #include "core/control/host/upgrade/cluster_upgrade.h"
-#include "core/control/host/upgrade/host_upgrade.h"
 
 namespace sixfold::control {
 namespace {

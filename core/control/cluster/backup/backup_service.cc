@@ -3,9 +3,7 @@
 #include <absl/strings/ascii.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/cluster/backup/verify_task.h"
 

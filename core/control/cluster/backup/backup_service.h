@@ -13,7 +13,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/cluster/backup/backup_monitor.h"
 #include "core/control/cluster/backup/export_task.h"
 #include "core/control/store/operations/backup_jobs.h"

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/json_struct.h"
 #include "core/cluster/messages/backup_progress.h"
+#include "core/cluster/messages/json_struct.h"
 
 namespace sixfold::control {
 

@@ -17,8 +17,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/json_struct.h"
 #include "core/base/runtime/blocking_calls.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/store/operations/backup_jobs.h"
 
 namespace sixfold::control {

@@ -4,7 +4,6 @@
 
 #include <filesystem>
 #include <fstream>
-#include <nlohmann/json.hpp>
 #include <sstream>
 #include <utility>
 
@@ -12,8 +11,8 @@
 #include "core/base/clock.h"
 #include "core/base/disk/fscrypt.h"
 #include "core/base/disk/text_file.h"
-#include "core/base/json_struct.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/store/state/preflight.h"
 
 namespace sixfold {

@@ -21,8 +21,8 @@
 #include <string>
 #include <vector>
 
-#include "core/base/json_struct.h"
 #include "core/base/runtime/blocking_calls.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/cluster/encryption/cluster_keys.h"
 #include "core/control/cluster/encryption/master_key_monitor.h"
 #include "core/control/host/supervisor/callbacks.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/cluster/failover/election.h"
 #include "core/control/cluster/failover/fast_failover.h"
 #include "core/control/cluster/failover/reboots.h"

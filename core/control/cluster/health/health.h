@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 
 namespace sixfold::control {
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/json_struct.h"
 #include "core/base/status.h"
+#include "core/cluster/messages/json_struct.h"
 
 namespace sixfold::control {
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "core/base/json_struct.h"
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/messages/json_struct.h"
 
 namespace sixfold::control {
 

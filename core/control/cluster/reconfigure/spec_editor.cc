@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 
 namespace sixfold::control {
 

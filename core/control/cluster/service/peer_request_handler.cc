@@ -7,7 +7,6 @@
 #include "core/control/cluster/failover/failover_coordinator.h"
 #include "core/control/cluster/reconfigure/maintenance.h"
 #include "core/control/host/peers/etcd_topology_store.h"
-#include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/peers/topology_publisher.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/host/upgrade/cluster_upgrade.h"

@@ -4,13 +4,9 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
-#include <map>
-#include <nlohmann/json_fwd.hpp>
 #include <string>
 
 #include "core/base/clock.h"
-#include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/host/peers/host_report.h"
 #include "core/control/host/peers/peer_hosts.h"

@@ -6,8 +6,8 @@
 
 #include "core/aws/signature/credential_text.h"
 #include "core/aws/signature/signature_v4.h"
-#include "core/base/json_struct.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/store/resources/resource_store.h"
 
 namespace sixfold::control {

@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
-#include "core/base/json_struct.h"
 #include "core/base/status.h"
+#include "core/cluster/messages/json_struct.h"
 
 namespace sixfold::control {
 

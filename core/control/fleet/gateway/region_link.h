@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "core/base/json_struct.h"
 #include "core/base/net/network.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/host/supervisor/call.h"
 
 namespace sixfold::control {

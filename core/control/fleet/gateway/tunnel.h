@@ -16,11 +16,11 @@
 #include <string>
 #include <vector>
 
-#include "core/base/json_struct.h"
 #include "core/base/net/network.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/unique_fd.h"
 #include "core/cluster/config/network_range.h"
+#include "core/cluster/messages/json_struct.h"
 
 namespace sixfold::control {
 

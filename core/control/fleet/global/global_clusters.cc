@@ -4,7 +4,6 @@
 
 #include "core/base/log.h"
 #include "core/control/fleet/global/global_description.h"
-#include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/supervisor/supervisor.h"
 
 namespace sixfold::control {

@@ -6,7 +6,7 @@
 #include <tuple>
 
 #include "core/base/checksum.h"
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 
 namespace sixfold::control {
 

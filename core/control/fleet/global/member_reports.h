@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/cluster/topology/global_status.h"
 #include "core/cluster/topology/replication_json.h"
 #include "core/cluster/topology/replicator.h"

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/fleet/global/global_catalog.h"
 
 namespace sixfold::control {

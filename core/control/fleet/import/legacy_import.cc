@@ -9,7 +9,6 @@
 #include "core/control/fleet/lifecycle/cluster_catalog.h"
 #include "core/control/fleet/lifecycle/cluster_directories.h"
 #include "core/control/fleet/lifecycle/cluster_record.h"
-#include "core/control/host/peers/etcd_client.h"
 #include "core/control/store/operations/operation_record.h"
 #include "core/control/store/resources/resource_store.h"
 #include "core/control/store/spec/host_record.h"

@@ -1,8 +1,8 @@
 #include "core/control/fleet/lifecycle/cluster_catalog.h"
 
 #include "core/base/check.h"
-#include "core/base/json_struct.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/store/spec/host_record.h"
 #include "core/control/store/spec/spec_catalog.h"
 #include "core/control/store/spec/stored_spec.h"

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "core/base/disk/file_system.h"
 #include "core/base/json_text.h"
 #include "core/base/random.h"
 #include "core/base/uuid.h"

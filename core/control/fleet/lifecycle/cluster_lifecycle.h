@@ -8,7 +8,6 @@
 
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "core/base/runtime/blocking_calls.h"
 #include "core/control/fleet/lifecycle/runtime_clusters.h"

@@ -20,7 +20,6 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/json_struct.h"
 #include "core/base/status.h"
 #include "core/control/fleet/lifecycle/node_shares.h"
 

@@ -1,7 +1,6 @@
 #include "core/control/fleet/lifecycle/cluster_summary.h"
 
 #include <absl/strings/ascii.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -10,7 +9,6 @@
 #include "core/cluster/topology/instance_status.h"
 #include "core/control/cluster/backtrack/backtracks.h"
 #include "core/control/cluster/view/cluster_view.h"
-#include "core/control/fleet/lifecycle/cluster_directories.h"
 #include "core/control/fleet/lifecycle/config_summary.h"
 #include "core/control/fleet/lifecycle/runtime_clusters.h"
 #include "core/control/host/supervisor/creation_times.h"

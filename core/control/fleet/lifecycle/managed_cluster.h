@@ -8,7 +8,6 @@
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/topology/listeners.h"
-#include "core/control/cluster/reconfigure/reconfigurer.h"
 #include "core/control/cluster/reconfigure/spec_editor.h"
 #include "core/control/cluster/reconfigure/spec_follower.h"
 #include "core/control/fleet/lifecycle/local_cluster.h"

@@ -2,10 +2,9 @@
 
 #include <algorithm>
 
-#include "core/base/json_struct.h"
-#include "core/base/json_text.h"
 #include "core/base/uuid.h"
 #include "core/cluster/config/runtime_mounts.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/fleet/lifecycle/cluster_modification.h"
 #include "core/control/store/spec/host_edits.h"
 #include "core/control/store/spec/port_assignment.h"

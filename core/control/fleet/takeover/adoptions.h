@@ -11,7 +11,6 @@
 // All methods run on the event loop's thread.
 #pragma once
 
-#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <vector>

@@ -13,7 +13,7 @@
 
 #include <string>
 
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"
 #include "core/control/cluster/reconfigure/spec_editor.h"
 #include "core/control/host/peers/storage_daemons.h"

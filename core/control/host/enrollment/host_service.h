@@ -10,12 +10,9 @@
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"
-#include "core/control/cluster/reconfigure/spec_editor.h"
-#include "core/control/cluster/reconfigure/spec_follower.h"
 #include "core/control/host/peers/host_report.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/supervisor/callbacks.h"
-#include "core/control/host/supervisor/instance_list.h"
 #include "core/control/store/spec/spec_catalog.h"
 
 namespace sixfold::control {

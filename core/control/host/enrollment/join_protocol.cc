@@ -12,7 +12,7 @@
 #include <thread>
 #include <vector>
 
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/host/enrollment/host_certificates.h"
 #include "core/control/host/peers/etcd_client.h"
 

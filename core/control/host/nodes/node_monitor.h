@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/cluster/health/health.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/peers/storage_daemons.h"

@@ -14,11 +14,11 @@
 #include <vector>
 
 #include "core/aws/cloud/http_client.h"
-#include "core/base/json_struct.h"
 #include "core/base/net/tls_identity.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/runtime/worker_thread.h"
 #include "core/base/status.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/host/supervisor/callbacks.h"
 
 namespace sixfold {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "core/base/check.h"
 #include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/net/posix_network.h"

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <thread>
 
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 
 namespace sixfold::topology {
 

@@ -2,8 +2,8 @@
 
 #include "core/base/disk/replace_file.h"
 #include "core/base/disk/text_file.h"
-#include "core/base/json_struct.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/host/supervisor/instance_list.h"
 
 namespace sixfold::control {

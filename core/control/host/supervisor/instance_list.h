@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/host/supervisor/call.h"
 #include "core/control/host/supervisor/local_instance.h"
 

@@ -14,9 +14,9 @@
 #include <string>
 
 #include "core/base/clock.h"
-#include "core/base/json_struct.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/host/upgrade/installed_programs.h"
 
 namespace sixfold::control {

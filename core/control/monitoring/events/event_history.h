@@ -25,10 +25,10 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/base/json_struct.h"
 #include "core/base/runtime/blocking_call.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/services/event_categories.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/store/state/key_store.h"
 
 namespace sixfold::control {

@@ -11,8 +11,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/json_struct.h"
 #include "core/base/status.h"
+#include "core/cluster/messages/json_struct.h"
 
 namespace sixfold::control {
 

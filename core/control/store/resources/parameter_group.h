@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/json_struct.h"
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/store/resources/resource_store.h"
 
 namespace sixfold::control {

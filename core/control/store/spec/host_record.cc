@@ -1,8 +1,8 @@
 #include "core/control/store/spec/host_record.h"
 
-#include "core/base/json_struct.h"
 #include "core/base/net/trusted_hosts.h"
 #include "core/cluster/config/host_list.h"
+#include "core/cluster/messages/json_struct.h"
 
 namespace sixfold::control {
 

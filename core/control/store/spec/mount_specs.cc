@@ -8,9 +8,9 @@
 #include "core/base/disk/private_files.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/disk/text_file.h"
-#include "core/base/json_struct.h"
 #include "core/base/log.h"
 #include "core/cluster/config/runtime_mounts.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/cluster/topology/backup_spec_file.h"
 #include "core/control/store/spec/spec_change.h"
 

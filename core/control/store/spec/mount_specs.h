@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
-#include "core/base/json_struct.h"
 #include "core/base/runtime/blocking_call.h"
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/control/store/spec/stored_spec.h"
 
 namespace sixfold::control {

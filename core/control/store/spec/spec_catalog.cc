@@ -2,8 +2,8 @@
 
 #include <set>
 
-#include "core/base/json_struct.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/json_struct.h"
 
 namespace sixfold::control {
 namespace {

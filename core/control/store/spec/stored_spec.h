@@ -4,7 +4,6 @@
 
 #include <string>
 
-#include "core/base/json_struct.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/store/spec/cluster_spec.h"
 

@@ -1,4 +1,4 @@
-#include "core/base/json_struct.h"
+#include "core/cluster/messages/json_struct.h"
 
 #include <gtest/gtest.h>
 
