@@ -38,6 +38,8 @@ void EtcdStore::Write(const StoreWrite& write, StatusCallback done) {
   for (const auto& [id, volume] : write.claimed_clusters) {
     transaction.expected["/sixfold/" + id + "/volume"] = "";
     transaction.puts["/sixfold/" + id + "/volume"] = volume;
+    transaction.puts["/sixfold/" + id + "/store"] = prefix_;
+    transaction.otherwise_read.push_back("/sixfold/" + id + "/store");
   }
   for (const std::string& id : write.released_clusters)
     transaction.deletes.push_back("/sixfold/" + id + "/");
@@ -46,6 +48,15 @@ void EtcdStore::Write(const StoreWrite& write, StatusCallback done) {
     if (!result.ok() || result->succeeded) return done(result.status());
     if (ContentsInEtcd(prefix_, *result).version != expected)
       return done(Aborted("the store has changed"));
+    // A rollback of etcd can bring back the keys of a cluster that this deployment has deleted.
+    for (const auto& [key, claimant] : result->values) {
+      if (claimant != prefix_) continue;
+      const EtcdTransaction release{.expected = {{prefix_ + "version", expected}, {key, prefix_}},
+                                    .deletes = {key.substr(0, key.rfind('/') + 1)}};
+      return RunEtcdTransaction(*client_, release, [done](const auto& released) {
+        done(released.ok() ? Aborted("the store has changed") : released.status());
+      });
+    }
     done(AlreadyExists(
         "another cluster that uses the same etcd already has this ID; choose another ID"));
   };

@@ -277,6 +277,31 @@ std::string Election::NoWriterReason() const {
                             : fmt::format("{} is being promoted", candidate_);
 }
 
+std::string Election::WriterProblem() const {
+  const auto found = std::ranges::find(instances_, topology().writer, &Instance::id);
+  if (found == instances_.end()) return "is not in the configuration of this host";
+  const Instance& writer = **found;
+  // Only the writer's sixfoldd is unreachable. The election replaces the writer if the readers lose
+  // contact with it too.
+  if (writer.unknown()) return "";
+  if (writer.backtracking()) return "serves no clients because a backtrack is in progress";
+  if (!writer.page()) return "is not running";
+  if (writer.hung()) return "is not responding";
+  if (writer.fenced()) return "was fenced by a newer epoch";
+  if (!writer.writer()) return "reports that it is a reader";
+  // The proxies follow the stored record, which a full etcd keeps from changing.
+  const Member* const stored = store_.record().Find(store_.record().writer);
+  if (stored == nullptr || stored->state == MemberState::kDown ||
+      store_.record().epoch < Epoch(writer.page()->epoch))
+    return "gets no clients until the topology record has been stored";
+  if (!storage_.CanRead(writer.config()))
+    return "cannot run statements: no AZ on its host applies the log";
+  if (writer.without_quorum_ms() >= config_.settings.quorum_loss_timeout_ms)
+    return "gets acknowledgements from fewer than 4 copies";
+  if (writer.super_read_only()) return "refuses all changes because super_read_only is ON";
+  return "";
+}
+
 /// Returns true if a reader's replica lag shows that the writer is still writing to the volume. In
 /// that case only the writer's sixfoldd is unreachable, not the writer itself.
 bool Election::ReadersSeeWriter() const {

@@ -111,6 +111,8 @@ class Election {
   bool settled() const { return steady() || read_only(); }
   /// Returns a message that explains why steady() is false.
   std::string NoWriterReason() const;
+  /// Returns why the writer could not commit although the copies may be healthy; empty if it could.
+  std::string WriterProblem() const;
 
  private:
   enum class Phase { kNone, kReplacing, kDemoting, kPromoting, kSteady };

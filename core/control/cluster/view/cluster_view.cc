@@ -85,27 +85,6 @@ std::vector<std::string> TargetsOf(const ClusterView::Sources& sources,
   return targets;
 }
 
-/// Returns why the writer could not commit although the copies may be healthy; empty if it could.
-std::string WriterProblem(const ClusterView::Sources& sources) {
-  const std::string& id = sources.election.topology().writer;
-  const Instance* const found = sources.supervisor.instances().Find(id);
-  if (found == nullptr) return "is not in the configuration of this host";
-  const Instance& writer = *found;
-  // Only the writer's sixfoldd is unreachable. The election replaces the writer if the readers lose
-  // contact with it too.
-  if (writer.unknown()) return "";
-  if (writer.backtracking()) return "serves no clients because a backtrack is in progress";
-  if (!writer.page()) return "is not running";
-  if (writer.hung()) return "is not responding";
-  if (writer.fenced()) return "was fenced by a newer epoch";
-  if (!sources.storage.health().CanRead(writer.config()))
-    return "cannot run statements: no AZ on its host applies the log";
-  if (writer.without_quorum_ms() >= sources.config.settings.quorum_loss_timeout_ms)
-    return "gets acknowledgements from fewer than 4 copies";
-  if (writer.super_read_only()) return "refuses all changes because super_read_only is ON";
-  return "";
-}
-
 /// Adds the writer's problems to `health`. Returns true if there is a writer that could commit,
 /// given a write quorum.
 bool ReportWriter(const ClusterView::Sources& sources, Health* health) {
@@ -121,7 +100,7 @@ bool ReportWriter(const ClusterView::Sources& sources, Health* health) {
                         "there is no writer: " + sources.election.NoWriterReason()});
     return false;
   }
-  const std::string problem = WriterProblem(sources);
+  const std::string problem = sources.election.WriterProblem();
   if (problem.empty()) return true;
   health->Add({ReasonKind::kWriter, "the writer",
                fmt::format("writer {} {}", sources.election.topology().writer, problem)});

@@ -11,6 +11,8 @@ namespace sixfold::control {
 namespace {
 
 constexpr char kHostProgressPrefix[] = "lifecycle/hosts/";
+/// A removal cannot be undone, so it must outrank the changes that follow a rollback of the store.
+constexpr uint64_t kRemovalGenerationStep = 1'000;
 
 }  // namespace
 
@@ -89,7 +91,12 @@ StoreReplica::Change ClusterCatalog::ChangeRecord(
     if (Find(id, volume) == nullptr) return NotFound("cluster {} has been deleted", id);
     ClusterRecord record = records_.at(id);
     RETURN_IF_ERROR(modify(record));
-    PutRecord(transaction, record);
+    const std::string key = kClusterRecordPrefix + record.storage_id;
+    const StoreEntry* const entry = store_.Find(key);
+    const bool begins_removal = record.has_run && record.state == ClusterState::kDeleting &&
+                                records_.at(id).state != record.state && entry != nullptr;
+    transaction.Put(key, EncodeClusterRecord(record),
+                    begins_removal ? entry->generation + kRemovalGenerationStep : 0);
     return OkStatus();
   };
 }

@@ -92,9 +92,11 @@ StatusOr<bool> ClusterReconciler::Configure(const ClusterRecord& record) {
   RETURN_IF_ERROR(spec.status());
   if (*spec == spec_) return true;
   ASSIGN_OR_RETURN(const DataDirState data_dir, local_->InspectDataDir());
-  if (data_dir == DataDirState::kAbsent && record.origin != kAdoptedOrigin &&
-      !record.prepared_hosts.contains(fleet_.host())) {
-    ASSIGN_OR_RETURN(const bool checked, Perform(MountWork::kCheck, record));
+  if (data_dir == DataDirState::kAbsent) {
+    const bool has_copies =
+        record.origin == kAdoptedOrigin || record.prepared_hosts.contains(fleet_.host());
+    ASSIGN_OR_RETURN(const bool checked,
+                     Perform(has_copies ? MountWork::kIdentify : MountWork::kCheck, record));
     if (!checked) return false;
   }
   RETURN_IF_ERROR(local_->WriteConfig(**spec));

@@ -36,7 +36,19 @@ void ClusterTask::Run() {
 void ClusterTask::Poll() {
   if (context_.record().finished() || updater_.busy()) return;
   if (!fleet_.catalog().known()) return ShowPhase("waiting for the records of the clusters");
+  if (!fenced_ && !Failure().ok()) return FenceEarlierWrites();
   Advance(fleet_.catalog().Find(id(), volume_));
+}
+
+/// A write that timed out, or that a crashed sixfoldd sent, could otherwise take effect after the
+/// task has undone its work. Any later write prevents that, because it replaces the store's
+/// version.
+void ClusterTask::FenceEarlierWrites() {
+  const auto write = [operation = operation_id()](StoreTransaction& transaction) {
+    transaction.Put("lifecycle/fence", operation);
+    return OkStatus();
+  };
+  updater_.Update(write, [this](const Status& status) { fenced_ = !absl::IsUnavailable(status); });
 }
 
 void ClusterTask::Update(StoreReplica::Change change, StatusCallback refused) {

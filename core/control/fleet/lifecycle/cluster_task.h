@@ -69,10 +69,12 @@ class ClusterTask : public OperationTask {
 
  private:
   void Poll();
+  void FenceEarlierWrites();
   std::set<std::string> SkippedHosts() const;
 
   const uint64_t created_ms_;
   StoreUpdater updater_;
+  bool fenced_ = false;
   Values checkpoint_;
   TaskLoop::Timer timer_;
 };

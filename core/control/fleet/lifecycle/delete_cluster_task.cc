@@ -85,6 +85,7 @@ void DeleteClusterTask::TakeSnapshot(const ClusterRecord& record) {
 
 void DeleteClusterTask::BeginRemoval() {
   removing_ = true;
+  Save("removing", "1");  // A full disk must not prevent the deletion that would free it.
   const auto allowed = [with_snapshot = !snapshot_name_.empty(),
                         closed = ClosedBy(operation_id())](const ClusterRecord& record) {
     if (with_snapshot) RETURN_IF_ERROR(closed(record));

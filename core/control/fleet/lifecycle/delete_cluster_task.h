@@ -32,7 +32,7 @@ class DeleteClusterTask final : public ClusterTask {
 
   const std::string snapshot_name_ = Parameter("final_snapshot");
   std::unique_ptr<VolumeStep> snapshot_job_;
-  bool removing_ = false;  // The change to `deleting` has been sent.
+  bool removing_ = !Saved("removing").empty();  // The change to `deleting` may have been sent.
 };
 
 }  // namespace sixfold::control

@@ -65,6 +65,10 @@ StatusOr<bool> HostedCluster::StartWork(MountWork work, const ClusterRecord& rec
     work_.Start(std::bind_front(CheckNewDirectories, source, cluster));
     return true;
   }
+  if (work == MountWork::kIdentify) {
+    work_.Start(std::bind_front(CheckMountsHoldVolume, cluster, volume_));
+    return true;
+  }
   const bool shares_files = !record.clone_group.empty() && record.state == ClusterState::kCreating;
   ASSIGN_OR_RETURN(
       const bool unlocked,

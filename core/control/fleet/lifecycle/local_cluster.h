@@ -31,6 +31,7 @@ enum class DataDirState {
 
 enum class MountWork {
   kCheck,     // Verifies that the disks are mounted and have no directories of the cluster.
+  kIdentify,  // Verifies that those directories hold no other volume.
   kCreate,    // Creates the directories for the copies.
   kRecreate,  // Replaces them with empty ones.
   kRemove,    // Removes the continuous backup, then the copies, and last data_dir.

@@ -189,8 +189,9 @@ void EtcdTopologyStore::OnRead(const Json& json, uint64_t) {
   volume_id_ = volume;
   created_ = created;
   leader_ = leader.substr(0, leader.find(' '));
-  if (revision != record_revision_) {
-    record_revision_ = revision;
+  record_revision_ = revision;
+  // The revision does not identify the record, because etcd uses it again after a rollback.
+  if (std::exchange(record_text_, record) != record) {
     auto parsed = topology::ParseTopology(record);
     if (parsed.ok()) {
       UseStoredRecord(std::move(*parsed));
@@ -203,6 +204,8 @@ void EtcdTopologyStore::OnRead(const Json& json, uint64_t) {
   // Leadership is updated last, because a leader must know the current record.
   SetLeader(!lease_.empty() && leader == LeaderValue(),
             leader.empty() ? "" : "the leader key in etcd belongs to " + leader_);
+  const bool is_lost = record.empty() && !record_.cluster.empty();
+  if (is_lost && is_leader() && !pending_record_) pending_record_ = record_;
 }
 
 void EtcdTopologyStore::CreateKey(const std::string& name, const std::string& value,
@@ -230,6 +233,7 @@ void EtcdTopologyStore::OnRecordStored(const Json& json, uint64_t) {
     return SetLeader(false, "the leader key or the topology record in etcd changed concurrently");
   }
   record_revision_ = json.at("header").at("revision").get<std::string>();
+  record_text_ = topology::EncodeTopology(*storing_);
   UseStoredRecord(*std::exchange(storing_, std::nullopt));
 }
 

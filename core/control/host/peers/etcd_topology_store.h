@@ -110,6 +110,7 @@ class EtcdTopologyStore final : public TopologyStore {
   topology::Topology record_;
   bool provisional_ = false;           // True while record_ is newer than the record in etcd.
   std::string record_revision_ = "0";  // The record key's etcd revision; "0" if it is absent.
+  std::string record_text_;            // The value of that key.
   std::optional<topology::Topology> pending_record_;
   /// The record whose write is in flight.
   std::optional<topology::Topology> storing_;

@@ -41,17 +41,16 @@ void TopologyPublisher::MakeLocalStore() {
       record_, [this](const topology::Topology& record) { OnRecord(record); });
 }
 
-void TopologyPublisher::OnRecord(const topology::Topology& record) {
-  if (!record.Supersedes(record_)) return;
-  record_ = record;
+void TopologyPublisher::OnRecord(topology::Topology record) {
   if (config_.is_multi_host()) {
-    for (topology::Member& member : record_.members) {
+    for (topology::Member& member : record.members) {
       const InstanceConfig* const instance = config_.FindInstance(member.id);
       member.local = instance != nullptr && config_.IsLocal(*instance);
       if (member.local) member.mysql_address = "unix:" + config_.MysqlSocket(member.id);
     }
-    if (store_ != nullptr && store_->is_leader()) peers_.AnnounceTopologyChange();
   }
+  if (!FollowRecord(record_, std::move(record))) return;
+  if (etcd_ != nullptr && etcd_->is_leader()) peers_.AnnounceTopologyChange();
   WriteRecord();
 }
 

@@ -37,7 +37,7 @@ class TopologyPublisher {
 
  private:
   void MakeLocalStore();
-  void OnRecord(const topology::Topology& record);
+  void OnRecord(topology::Topology record);
   void WriteRecord();
 
   const ClusterConfig& config_;

@@ -45,6 +45,18 @@ class TopologyStore {
   virtual void Resign() = 0;
 };
 
+/// Updates `local`, the record that a host's processes follow, and returns true if it has changed.
+/// Its revision only grows, even if the store was rolled back and uses revisions again.
+inline bool FollowRecord(topology::Topology& local, topology::Topology stored) {
+  if (stored.epoch == local.epoch && stored.revision <= local.revision) {
+    stored.revision = local.revision;
+    if (stored != local) ++stored.revision;
+  }
+  if (!stored.Supersedes(local)) return false;
+  local = std::move(stored);
+  return true;
+}
+
 /// Implements TopologyStore for a single host, which is always the leader. The record is held in
 /// memory; the callback is responsible for writing it to the topology file.
 class LocalTopologyStore final : public TopologyStore {

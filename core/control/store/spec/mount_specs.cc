@@ -85,6 +85,18 @@ StatusOr<MountSpec> ReadMountSpec(const std::string& mount, const std::string& i
   return ParseStruct<MountSpec>(text, path);
 }
 
+Status CheckMountsHoldVolume(const ClusterConfig& cluster, const std::string& volume) {
+  for (const std::string& mount : LocalLogMounts(cluster)) {
+    const auto spec = ReadMountSpec(mount, cluster.storage_id());
+    if (!spec.ok() || spec->stored.volume.empty() || spec->stored.volume == volume) continue;
+    return AlreadyExists(
+        "{} holds volume {}, but the store names volume {}. Move that directory away, or delete "
+        "the cluster, which keeps the directory, and run `sixfoldctl cluster adopt`",
+        mount, spec->stored.volume, volume);
+  }
+  return OkStatus();
+}
+
 std::optional<MountSpec> FindSpecOnMounts(const ClusterConfig& cluster, const std::string& volume,
                                           size_t count) {
   std::multimap<uint64_t, MountSpec, std::greater<>> newest_first;
