@@ -90,7 +90,7 @@ test-browser: deps-test deps-drivers programs ## Test the web console in Chromiu
 
 build-sim: deps-test
 	@$(CONFIGURE_RELEASE)
-	@ninja -C $(RELEASE) -j$(JOBS) sim
+	@ninja -C $(RELEASE) -j$(JOBS) sim control_sim_test
 
 test-sim: build-sim ## Run long simulations: more fixed seeds, coverage of rare branches, and NEW_SEEDS=n random seeds (default: 500)
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier long-sim --new-seeds $(NEW_SEEDS) --jobs $(JOBS)

@@ -81,6 +81,7 @@ SIM_REGRESSIONS = [range(seed, seed + 1) for seed in (1_000_147, 1_000_266, 1_00
                                                       734_100_492, 393_947_115_362, 393_947_115_486, 814_255_043_066)]
 SIM_FIRST_BACKUP_SEED = 500_001  # From this seed on, a history has a backup (test/sim/backup/sim_backup.h).
 SIM_FIRST_LOG_ONLY_SEED = 5_000_001  # A million seeds from here on have log-only copies (test/sim/scenario.cc).
+CONTROL_SIM_LONG_SEEDS = range(101, 1001, 100)  # The first seed of each job. The unit test runs the seeds up to 100.
 SIM_TEST_SEEDS = [range(1, 101), range(SIM_FIRST_BACKUP_SEED, SIM_FIRST_BACKUP_SEED + 10),
                   range(SIM_FIRST_DATA_LOSS_SEED, SIM_FIRST_DATA_LOSS_SEED + 100),
                   range(SIM_FIRST_LOG_ONLY_SEED, SIM_FIRST_LOG_ONLY_SEED + 10), *SIM_REGRESSIONS]
@@ -220,6 +221,18 @@ def run_sim(first, count, options):
     return outcome
 
 
+def run_control_sim(first, count, options):
+    outcome = Outcome()
+    log = options.logs / f"sim-control-{first}.log"
+    command = [options.build / "bin/control_sim_test", "--gtest_filter=SimulatedFailover.Keeps*:SimulatedLifecycle.Keeps*"]
+    status = run(command, log, UNIT_TIMEOUT_S, {"SEED": str(first), "SEEDS": str(count)}, options.background_until)
+    if status == 0:
+        outcome.passed += count
+    else:
+        outcome.fail(f"the control plane's seeds from {first}: {describe_exit(status, UNIT_TIMEOUT_S)}", log)
+    return outcome
+
+
 def run_sim_cases(options):
     """Runs the scripted cases of the simulator (test/sim/cases)."""
     outcome = Outcome()
@@ -324,6 +337,8 @@ def sim_jobs(options):
     if options.tier == "long-sim":
         first = SIM_FIRST_DATA_LOSS_SEED + secrets.randbelow(1 << 40)
         ranges.append(range(first, first + options.new_seeds))
+        for seed in CONTROL_SIM_LONG_SEEDS:
+            jobs[f"sim control {seed}"] = functools.partial(run_control_sim, seed, CONTROL_SIM_LONG_SEEDS.step)
     elif options.tier in ("test", "all"):
         jobs["sim cases"] = run_sim_cases
     for seeds in ranges:

@@ -14,6 +14,7 @@
 #include "core/control/store/store.h"
 #include "core/control/store/store_entry.h"
 #include "core/control/store/store_replica.h"
+#include "test/sim/control/memory_store.h"
 #include "test/sim/sim_world.h"
 
 namespace sixfold::control {
@@ -24,26 +25,6 @@ using sim::kSecond;
 
 /// Names a deliberate defect in the environment, which the checks must detect.
 enum class StoreCanary { kNone, kVersionIgnored, kStaleReads, kCopyNotDurable, kKeysNotDurable };
-
-class MemoryStore final : public Store {
- public:
-  void Read(const std::string& known_version,
-            ResultCallback<std::optional<StoreContents>> done) override {
-    done(known_version == contents.version ? std::nullopt : std::optional(contents));
-  }
-  void Write(const StoreWrite& write, StatusCallback done) override {
-    if (full) return done(Unavailable("database space exceeded"));
-    if (checks_version && write.expected_version != contents.version)
-      return done(Aborted("changed"));
-    contents.version = write.changes.version;
-    for (const auto& [key, value] : write.changes.values) contents.values[key] = value;
-    done(OkStatus());
-  }
-
-  StoreContents contents;
-  bool full = false;
-  bool checks_version = true;
-};
 
 struct SharedWorld {
   sim::SimWorld world;
