@@ -12,18 +12,12 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/task_loop.h"
-#include "core/base/status.h"
 #include "core/control/fleet/lifecycle/cluster_catalog.h"
 #include "core/control/fleet/lifecycle/cluster_definition.h"
 #include "core/control/fleet/lifecycle/cluster_reconciler.h"
-#include "core/control/fleet/lifecycle/cluster_record.h"
 #include "core/control/fleet/lifecycle/local_cluster.h"
-#include "core/control/fleet/lifecycle/volume_origin.h"
-#include "core/control/host/supervisor/callbacks.h"
-#include "core/control/store/operations/operation_record.h"
 #include "core/control/store/operations/operations.h"
 #include "core/control/store/spec/spec_catalog.h"
-#include "core/control/store/spec/stored_spec.h"
 #include "core/control/store/store_replica.h"
 
 namespace sixfold::control {
