@@ -227,7 +227,7 @@ class IamAuthentication(AwsTest):
         clone = (host, int(port))
         self.assertEqual([self.key_logs_in(key, address=clone) for key in (kept, revoked, removed, deleted)], [True] * 4)
         self.assertFalse(logs_in(*clone, make_token(*self.address)), "a token for another cluster")
-        self.assertIn("belong to the first cluster", self.server.ctl("--cluster", name, "key", "create", check=False).stderr)
+        self.assertEqual(self.server.ctl("--cluster", name, "key", "list").stdout, self.server.ctl("key", "list").stdout)
 
         credentials.remove(removed)
         self.apply()

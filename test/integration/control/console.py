@@ -56,8 +56,8 @@ class ConsoleAccess(IntegrationTest):
             certificate = json.loads(http_request(address, f"/v1/ca_certificate?target_cluster={other}", viewer)[2])["certificate"]
             self.assertEqual(certificate, (cluster.directory / f"var/clusters/{other}/control-tls/ca.pem").read_text())
             cluster.ctl("cluster", "stop", other)
-            for target in (other, "unknown", ""):
-                self.assertEqual(http_request(address, f"/v1/status?target_cluster={target}", admin)[0], 404, target)
+            for target, expected in ((other, 409), ("unknown", 404), ("", 404)):
+                self.assertEqual(http_request(address, f"/v1/status?target_cluster={target}", admin)[0], expected, target)
 
     def test_a_deeply_nested_body_is_refused(self):
         with self.console() as cluster:
