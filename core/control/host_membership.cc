@@ -43,9 +43,7 @@ HostMembership::HostMembership(RuntimeClusters& clusters, HostStore& store, Peer
       keys_(config_, store, peers),
       issuer_(clusters.loop(), clusters.clock(), config_, clusters.specs(), clusters.events()),
       service_({clusters.clock(), config_, peers, clusters.specs(), [this] { return MakeReport(); },
-                [this](const SpecChange& change, const ChangeCallback& done) {
-                  ChangeCluster(clusters_, config_.id, change, done);
-                },
+                std::bind_front(&HostMembership::ChangeHosts, this),
                 [this](const std::string& host, const StatusCallback& done) {
                   MoveWriters(clusters_.specs().Ids(), host, done);
                 }}),
@@ -66,6 +64,18 @@ HostReport HostMembership::MakeReport() const {
           .revision = first != nullptr ? first->follower().report()
                                        : RevisionReport{service_.latest_revision()},
           .has_ca_key = HasCaKey(config_.tls)};
+}
+
+/// A change of a stopped cluster does not wait for the other hosts, but one of the hosts must.
+void HostMembership::ChangeHosts(const SpecChange& change, const ChangeCallback& done) {
+  constexpr uint64_t kTimeoutMs = 5'000;
+  ChangeCluster(clusters_, config_.id, change,
+                [this, done](const StatusOr<ChangeSummary>& summary) {
+                  if (!summary.ok() || !summary->hosts.empty()) return done(summary);
+                  peers_.CallHosts(peers_.Names(),
+                                   fmt::format(R"({{"cmd":"{}"}})", ResourceStore::kPeerCommand),
+                                   kTimeoutMs, /*retries=*/10, [=](const auto&) { done(summary); });
+                });
 }
 
 void HostMembership::MoveWriters(std::vector<std::string> ids, const std::string& host,

@@ -31,6 +31,7 @@ class HostMembership {
  private:
   void Poll();
   HostReport MakeReport() const;
+  void ChangeHosts(const SpecChange& change, const ChangeCallback& done);
   /// Fails over those of the clusters `ids` whose writer runs on the host, one at a time.
   void MoveWriters(std::vector<std::string> ids, const std::string& host,
                    const StatusCallback& done);

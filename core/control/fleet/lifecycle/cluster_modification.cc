@@ -93,7 +93,7 @@ void ChangeStopped(RuntimeClusters& clusters, const std::string& id, const SpecC
       change->parameters, [=, &clusters](const StatusOr<ParameterFindings>& findings) {
         if (!findings.ok()) return done(findings.status());
         ChangeSummary summary{change->applied, change->pending, change->warnings};
-        if (id == kDefaultsId)
+        if (id == kDefaultsId && request.file)
           summary.warnings.push_back(
               "the cluster that this file has created was deleted, so the file sets only the "
               "hosts, their settings and the defaults for new clusters");
