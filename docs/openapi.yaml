@@ -5,7 +5,7 @@ info:
   description: |
     The HTTP API that sixfoldd serves for a cluster. `sixfoldctl` and the web console use it.
 
-    On the Unix socket `run/api.sock` in the cluster's `data_dir`, any user who can open the socket has full access.
+    On the Unix socket `run/api.sock` in the `data_dir` of the file, any user who can open the socket has full access.
     At the `console` address, every request needs a token, which `sixfoldctl console` or `POST /v1/tokens` issues.
     `x-role` is the minimum role that an operation requires. A viewer can read status and metrics. An operator can also
     read logs, kill sessions, fail over, reboot instances, detach copies, create snapshots and verify the backup. An admin

@@ -74,7 +74,8 @@ StatusOr<std::unique_ptr<ApiServer>> HttpServers::ServeAt(const ListenAddress& l
 Status HttpServers::ServeMetrics() {
   const auto serve = [this](ApiRequest request, const ApiReply& reply) {
     request.role = ApiRole::kViewer;
-    if (request.method == "GET" && request.path == kMetricsPath) return Dispatch(request, reply);
+    if (request.method == "GET" && request.path == kMetricsPath)
+      return api_->Handle(request, reply);
     reply(404, R"({"error": "not found; this address serves only GET /metrics"})");
   };
   ASSIGN_OR_RETURN(metrics_,

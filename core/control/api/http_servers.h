@@ -59,7 +59,7 @@ class HttpServers {
   const Clock& clock_;
   const ClusterConfig& config_;
   const AdminAuditLog audit_;
-  const NativeApi* api_ = nullptr;
+  NativeApi* api_ = nullptr;
   std::unique_ptr<HostRelay> relay_;
   std::unique_ptr<ApiTokens> tokens_;
   InvalidTokenLimiter invalid_tokens_;

@@ -67,7 +67,8 @@ Status CheckWorksWithoutCluster(const Exchange& call, RouteNeed need) {
   if (need == RouteNeed::kDeployment || need == RouteNeed::kCredentials) return OkStatus();
   const RuntimeClusters& clusters = call.deployment.clusters;
   ASSIGN_OR_RETURN(const SpecCatalog::Cluster target, clusters.specs().Find(call.cluster_id));
-  if (need == RouteNeed::kSnapshots && target->config.backup.url == clusters.owner().backup.url)
+  if (need == RouteNeed::kSnapshots && target->config.backup.url == clusters.owner().backup.url &&
+      target->config.encryption == clusters.owner().encryption)
     return OkStatus();
   if (call.cluster_id == kDefaultsId)
     return NotFound(

@@ -29,28 +29,21 @@ struct ExportOperation {
 std::string ExportingCluster(const Call& call, const Snapshot& snapshot) {
   if (!snapshot.encrypted()) return snapshot.owner;
   for (const Json& cluster : call.control.ListClusters())
-    if (cluster.at("id") == snapshot.json.at("cluster") && cluster.at("state") == "available")
+    if (cluster.at("volume") == snapshot.json.value("volume", "") &&
+        cluster.at("state") == "available")
       return cluster.at("id");
   return snapshot.owner;
-}
-
-/// Returns the operations of a cluster, or none if it is not running.
-Json OperationsIfRunning(const Call& call, const std::string& cluster) {
-  try {
-    return call.control.Send(cluster, {.path = "/v1/operations"}).at("operations");
-  } catch (const AwsError& error) {
-    const auto name = error.code().name;
-    if (name != kInvalidClusterState.name && name != kClusterNotFound.name) throw;
-    return Json::array();
-  }
 }
 
 /// Returns the exports that were started through this API, by their identifiers.
 std::map<std::string, ExportOperation> ListExportOperations(const Call& call) {
   std::map<std::string, ExportOperation> by_identifier;
-  for (const Json& cluster : call.control.ListClusters()) {
-    const std::string id = cluster.at("id");
-    for (const Json& operation : OperationsIfRunning(call, id)) {
+  std::vector<std::string> exporters;
+  for (const ClusterConfig& owner : call.config.clusters) exporters.push_back(owner.data_dir);
+  for (const Json& cluster : call.control.ListClusters()) exporters.push_back(cluster.at("id"));
+  for (const std::string& id : exporters) {
+    const Json listing = call.control.Send(id, {.path = "/v1/operations"});
+    for (const Json& operation : listing.at("operations")) {
       if (operation.at("kind") != control::kExportSnapshotKind) continue;
       const Json& annotations = operation.at("parameters").at("annotations");
       if (annotations.contains("ExportTaskIdentifier"))

@@ -5,6 +5,7 @@
 #include "core/aws/cloud/http_client.h"
 #include "core/base/net/tls_identity.h"
 #include "core/cluster/topology/control_socket.h"
+#include "core/cluster/topology/data_dir_identity.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/source/agreed_hash.h"
 #include "storage/backup/upload/log_buffer.h"
@@ -29,9 +30,10 @@ constexpr uint64_t kHashedRangeBytes = 16 << 20;
 /// Asks this host's sixfoldd to pass the request on to the storage daemon of another host.
 void RequestRemoteCheckpoint(const ClusterConfig& cluster, const AzConfig& az) {
   // The request is repeated until a checkpoint is seen.
-  cloud::SendOnSocket(cluster.ApiSocket(),
+  cloud::SendOnSocket(ClusterConfig{.data_dir = topology::DeploymentDataDir(cluster)}.ApiSocket(),
                       {.method = "POST",
                        .path = "/v1/storage/" + az.name,
+                       .query = "target_cluster=" + cluster.id,
                        .body = R"({"cmd":"checkpoint"})",
                        .limits = {SystemClock().MonotonicMillis(), kControlCallMs}})
       .IgnoreError();

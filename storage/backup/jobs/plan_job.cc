@@ -166,15 +166,9 @@ Status RestorePlanner::CheckClocks(const ClockComparison& clocks) {
 }
 
 HeadsByVolume RestorePlanner::SelectSource(const std::vector<Head>& heads) const {
-  if (!job_.request.contains("url") && (source_.empty() || source_ == job_.cluster.id) &&
-      job_.cluster.id != job_.cluster.storage_id()) {
-    // The heads of a cluster that was renamed while it was stopped still have its former ID.
-    HeadsByVolume volumes = SelectTimelines(heads, "");
-    std::erase_if(volumes, [this](const auto& entry) {
-      return entry.second.back().timeline.cluster != job_.cluster.storage_id();
-    });
-    return volumes;
-  }
+  // The heads of a cluster that was renamed while it was stopped still have its former ID.
+  if (const std::string volume = TextOf(job_.request, "volume"); !volume.empty())
+    if (auto known = SelectTimelines(heads, volume); !known.empty()) return known;
   const HeadsByVolume own = SelectTimelines(heads, source_.empty() ? job_.cluster.id : source_);
   return own.empty() ? SelectTimelines(heads, source_) : own;
 }

@@ -249,6 +249,8 @@ StatusOr<Json> DeleteSnapshotJob(const JobContext& job) {
 }
 
 StatusOr<Json> PurgeJob(const JobContext& job) {
+  if (job.request.contains("volume") && TextOf(job.request, "volume").empty())
+    return FailedPrecondition("this host does not know the ID of the volume");
   std::string path = job.cluster.storage_id() + "/";
   if (const std::string text = TextOf(job.request, "volume"); !text.empty()) {
     const auto volume = Uuid::Parse(text);

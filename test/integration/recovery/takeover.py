@@ -81,6 +81,19 @@ class Takeover(IntegrationTest):
         self.assertEqual(self.databases(self.new), self.databases())
         self.assertEqual(self.databases(self.old), {"d_original"})
 
+    def test_clusters_that_are_renamed_while_stopped_keep_their_backups(self):
+        self.take_over()
+        for name, new_name in ((self.name, self.new), (self.old, self.name)):
+            self.ctl("--cluster", name, "snapshot", "create", name)
+            self.ctl("cluster", "stop", name)
+            self.ctl("cluster", "rename", name, new_name)
+        for source, expected in ((self.name, {"d_original"}), (self.new, {"d_original", "d_restored"})):
+            self.ctl("restore", source + "-copy", "--latest", "--source", source)
+            self.assertEqual(self.databases(source + "-copy"), expected)
+        for log, text in (("admin-audit.log", "/rename"), ("compute-db-1.log", "db-1")):
+            self.assertIn(text, self.ctl("--cluster", self.new, "logs", log))
+            self.assertIn(text, self.first.api_text("GET", f"/v1/logs/{log}?target_cluster={self.new}")[1])
+
     def test_a_file_changes_only_the_cluster_that_it_describes(self):
         outdated = self.first.directory / "outdated.yaml"
         outdated.write_text(self.ctl("config", "export"))

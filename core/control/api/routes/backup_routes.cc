@@ -20,7 +20,7 @@ void ShowBackup(Exchange& call) {
 void VerifyBackup(Exchange& call) { OperationReply(call)(call.cluster->backup.VerifyBackup()); }
 
 void ClaimBackup(Exchange& call) {
-  OperationReply(call)(SnapshotsOf(call).ClaimBackup(QueryText(call, "from").value_or("")));
+  OperationReply(call)(call.cluster->backup.ClaimBackup(QueryText(call, "from").value_or("")));
 }
 
 /// Describes a kind of operation that creates a snapshot.
@@ -177,7 +177,7 @@ std::vector<RouteHandler> BackupRoutes() {
       {{"GET", "/v1/backup/contents", kViewer}, ListBackups, kSnapshots},
       {{"GET", "/v1/backup/configuration", kAdmin}, ShowBackupSpec},
       {{"POST", "/v1/backup/verify", kOperator}, VerifyBackup, kProcesses},
-      {{"POST", "/v1/backup/claim", kAdmin}, ClaimBackup, kSnapshots},
+      {{"POST", "/v1/backup/claim", kAdmin}, ClaimBackup},
       {{"GET", "/v1/snapshots", kViewer}, ListSnapshots, kSnapshots},
       {{"POST", "/v1/snapshots", kOperator}, CreateSnapshot, kProcesses},
       {{"GET", "/v1/snapshots/*", kViewer}, ShowSnapshot, kSnapshots},

@@ -33,8 +33,9 @@ constexpr size_t kMaxIdentifierBytes = 63;
 constexpr uint64_t kValidationJobTimeoutMs = 100'000;
 
 /// `key` is the master key of the new cluster, which may be the only one that opens the backup.
-std::string PlanRestoreRequest(const RestorePoint& point, bool live, const EncryptionConfig& key) {
-  nlohmann::json request{{"job", "plan_restore"}};
+std::string PlanRestoreRequest(const RestorePoint& point, bool live, const std::string& volume,
+                               const EncryptionConfig& key) {
+  nlohmann::json request{{"job", "plan_restore"}, {"volume", volume}};
   if (key.enabled())
     request["encryption"] = {{"key_file", key.key_file},
                              {"kms_key", key.kms_key},
@@ -217,16 +218,19 @@ void ClusterLifecycle::Restore(NewClusterRequest request, const RestorePoint& po
     return done(InvalidArgument("specify exactly one of a snapshot, a time and the latest time"));
   clusters_.store().Refresh([=, this](const Status& refreshed) mutable {
     if (!refreshed.ok()) return done(refreshed);
-    if (point.url.empty() && clusters_.FindRunning(point.backup_source) != nullptr)
+    const ClusterRecords& records = clusters_.catalog().records();
+    if (point.url.empty() && records.contains(point.backup_source))
       request.source = point.backup_source;
     request.node_shares = ChooseNodesForRestore(request);
     request.origin = kRestoredOrigin;
     const auto cluster = CheckNewCluster(request);
     if (!cluster.ok()) return done(cluster.status());
     const std::string source = SourceOf(request);
-    const bool live = point.url.empty() && clusters_.FindRunning(source) != nullptr &&
-                      (point.backup_source.empty() || point.backup_source == source);
-    const std::string job = PlanRestoreRequest(point, live, cluster->encryption);
+    const bool is_own = point.url.empty() && records.contains(source) &&
+                        (point.backup_source.empty() || point.backup_source == source);
+    const bool live = is_own && clusters_.FindRunning(source) != nullptr;
+    const std::string job = PlanRestoreRequest(
+        point, live, is_own ? clusters_.VolumeOf(records.at(source)) : "", cluster->encryption);
     PlanRestore(source, job, live && !point.snapshot, [=, this](const StatusOr<std::string>& plan) {
       NewClusterRequest planned = request;
       if (const Status added = AddRestorePlan(planned, *cluster, plan); !added.ok())

@@ -8,7 +8,7 @@
 namespace sixfold::control {
 
 JSON_STRUCT(TableRestorePlan) {
-  JSON_OPTIONAL(name, new_name, suffix, tries_window);
+  JSON_OPTIONAL(name, new_name, suffix, tries_window, storage_id);
   json.Optional("snapshot", value.point.snapshot);
   json.Optional("time_us", value.point.time_us);
 }

@@ -21,6 +21,7 @@ struct TableRestorePlan {
   RestorePoint point;
   std::string suffix;  // Makes the names of the temporary clusters and the staging database unique.
   bool tries_window = false;
+  std::string storage_id;  // Another host can give the ID to another cluster meanwhile.
 
   /// Reads the plan of an operation, whose parameters are the result of Encode().
   static TableRestorePlan Of(const OperationRecord& operation);

@@ -176,8 +176,9 @@ void TableRestoreTask::Follow(const Operations& operations, const std::string& k
 
 ManagedCluster* TableRestoreTask::AwaitCluster(const std::string& cluster_id) {
   const ClusterRecords& records = clusters_.catalog().records();
-  if (!records.contains(cluster_id) || records.at(cluster_id).state != ClusterState::kAvailable) {
-    step_->End(Aborted("cluster {} has been stopped or deleted", cluster_id));
+  if (!records.contains(cluster_id) || records.at(cluster_id).state != ClusterState::kAvailable ||
+      (cluster_id == id() && records.at(cluster_id).storage_id != plan_.storage_id)) {
+    step_->End(Aborted("cluster {} has been stopped, renamed or deleted", cluster_id));
     return nullptr;
   }
   ManagedCluster* const cluster = clusters_.FindRunning(cluster_id);

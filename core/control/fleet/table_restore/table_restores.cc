@@ -32,7 +32,7 @@ void TableRestores::Start(const RestoreTableRequest& request,
                           const ClusterLifecycle::Started& done) {
   const Status valid = CheckTableRestorePoint(request.point, clusters_.clock().WallMicros());
   if (!valid.ok()) return done(valid);
-  const TableRestorePlan plan{
+  TableRestorePlan plan{
       .cluster = request.cluster.empty() ? clusters_.specs().default_id() : request.cluster,
       .name = request.name,
       .new_name = request.new_name.empty() ? request.name : request.new_name,
@@ -42,6 +42,7 @@ void TableRestores::Start(const RestoreTableRequest& request,
   if (cluster == nullptr)
     return done(FailedPrecondition("cluster {} is not running; see `sixfoldctl cluster list`",
                                    plan.cluster));
+  plan.storage_id = cluster->config().storage_id();
   const std::string password = request.master_password.value_or(cluster->config().master_password);
   // The login of this job also resumes a paused cluster.
   const auto check = plan.DescribeJob(clusters_.program_dir(), "check", {*cluster, password});
