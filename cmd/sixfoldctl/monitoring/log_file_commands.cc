@@ -13,6 +13,7 @@
 #include "cmd/sixfoldctl/monitoring/log_follower.h"
 #include "core/base/disk/fscrypt.h"
 #include "core/control/api/api_server.h"
+#include "core/control/host/access/admin_audit_log.h"
 #include "core/control/store/state/log_files.h"
 
 namespace sixfold::control {
@@ -165,6 +166,7 @@ int LogFileCommands::Run(const Invocation& call) {
     return ReportFailure(
         "--follow requires the name of a log; `sixfoldctl log list` shows the logs");
   if (follow_ && call.as_json) return ReportFailure("--follow cannot be combined with --json");
+  if (name_.starts_with(kAdminAuditProgram)) return Show({{call.owner}, call.as_json});
   return name_.empty() ? ListLogs(call, host_) : Show(call);
 }
 

@@ -13,11 +13,13 @@
 #include "core/control/fleet/global/global_description.h"
 #include "core/control/fleet/global/global_service.h"
 #include "core/control/fleet/lifecycle/cluster_summary.h"
+#include "core/control/host/access/admin_audit_log.h"
 #include "core/control/host/enrollment/host_service.h"
 #include "core/control/host/upgrade/cluster_upgrade.h"
 #include "core/control/monitoring/events/event_history.h"
 #include "core/control/monitoring/metering/metering.h"
 #include "core/control/monitoring/publishing/publisher_process.h"
+#include "core/control/store/state/log_files.h"
 
 namespace sixfold::control {
 namespace {
@@ -123,19 +125,32 @@ void ShowEvents(Exchange& call) {
   SendOk(call.reply, {{"events", std::move(events)}});
 }
 
+/// The audit log covers all clusters, and is in the log directory of the deployment.
+StatusOr<std::string> LogDirOf(const Exchange& call) {
+  const RuntimeClusters& clusters = call.deployment.clusters;
+  if (call.name.starts_with(kAdminAuditProgram)) return clusters.owner().LogDir();
+  ASSIGN_OR_RETURN(const SpecCatalog::Cluster cluster, clusters.specs().Find(call.cluster_id));
+  return cluster->config.LogDir();
+}
+
 void ShowLogs(Exchange& call) {
+  const auto directory = LogDirOf(call);
+  if (!directory.ok()) return SendError(call.reply, directory.status());
   OrderedJson logs = OrderedJson::array();
-  for (const LogFileInfo& log : call.cluster->service.ListLogs())
+  for (const LogFileInfo& log : ListLogFiles(*directory))
     logs.push_back(
         OrderedJson{{"name", log.name}, {"bytes", log.bytes}, {"written", log.written_s}});
   SendOk(call.reply, {{"logs", std::move(logs)}});
 }
 
 void ShowLog(Exchange& call) {
-  ReadLogRequest request{.name = call.name, .max_bytes = QueryNumber(call, "bytes")};
-  if (const auto from = QueryText(call, "from"))
-    request.offset = std::strtoull(from->c_str(), nullptr, 10);
-  DocumentReply(call)(call.cluster->service.ReadLog(request));
+  constexpr int64_t kMaxBytes = 1 << 20;
+  const auto bytes =
+      std::clamp<int64_t>(QueryNumber(call, "bytes").value_or(kMaxBytes), 1, kMaxBytes);
+  const auto directory = LogDirOf(call);
+  DocumentReply(call)(directory.ok()
+                          ? ReadLogFile(*directory, call.name, QueryNumber(call, "from"), bytes)
+                          : directory);
 }
 
 void ShowOpenApi(Exchange& call) { call.reply(200, std::string(OpenApiText())); }
@@ -267,8 +282,8 @@ std::vector<RouteHandler> MonitoringRoutes() {
       {{"GET", "/v1/os-metrics", kViewer}, ShowOsMetrics},
       {{"GET", "/v1/events", kViewer}, ShowEvents, kDeployment},
       {{"GET", kOpenApiPath, kViewer}, ShowOpenApi, kDeployment},
-      {{"GET", "/v1/logs", kOperator}, ShowLogs},
-      {{"GET", "/v1/logs/*", kOperator}, ShowLog},
+      {{"GET", "/v1/logs", kOperator}, ShowLogs, kDeployment},
+      {{"GET", "/v1/logs/*", kOperator}, ShowLog, kDeployment},
       {{"GET", "/v1/event_history", kViewer}, ShowEventHistory, kDeployment},
       {{"GET", "/v1/publishing", kViewer}, ShowPublishing},
       {{"GET", "/v1/instance_classes", kViewer}, ListInstanceClasses},

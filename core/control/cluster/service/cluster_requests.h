@@ -84,10 +84,4 @@ struct OsMetricsReport {
   JsonDocument samples;  // An array in the format of Aurora's Enhanced Monitoring.
 };
 
-struct ReadLogRequest {
-  std::string name;
-  std::optional<uint64_t> offset = {};    // Default: the last `max_bytes` of the file.
-  std::optional<int64_t> max_bytes = {};  // Default and maximum: 1 MiB, minimum: 1.
-};
-
 }  // namespace sixfold::control

@@ -19,7 +19,6 @@ constexpr uint64_t kDefaultDrainTimeoutSeconds = 5;
 constexpr uint64_t kMaxDrainTimeoutSeconds = 600;
 constexpr uint64_t kMetricsRequestTimeoutMs = 2'000;
 constexpr uint64_t kSessionRequestTimeoutMs = 15'000;
-constexpr int64_t kMaxLogBytes = 1 << 20;  // The limit for one reply.
 constexpr int64_t kMinutesPerDay = 1440;
 
 StatusOr<uint64_t> DrainTimeoutMs(std::optional<uint64_t> requested_s) {
@@ -36,10 +35,6 @@ int64_t ClampedOrDefault(std::optional<int64_t> requested, int64_t default_value
 }
 
 }  // namespace
-
-Status ClusterService::CheckAvailable() const {
-  return parts_.supervisor.stopping() ? Unavailable("the cluster is shutting down") : OkStatus();
-}
 
 void ClusterService::DescribeCluster(std::function<void(const ClusterDescription&)> done) {
   parts_.storage.monitor().Refresh(
@@ -105,16 +100,6 @@ OsMetricsReport ClusterService::GetOsMetrics(const OsMetricsRequest& request) co
           request.from_s || request.to_s
               ? metrics.Documents(request.from_s.value_or(0), request.to_s.value_or(INT64_MAX))
               : metrics.Newest()};
-}
-
-std::vector<LogFileInfo> ClusterService::ListLogs() const {
-  return ListLogFiles(parts_.config.LogDir());
-}
-
-StatusOr<std::string> ClusterService::ReadLog(const ReadLogRequest& request) const {
-  const int64_t max_bytes = ClampedOrDefault(request.max_bytes, kMaxLogBytes, kMaxLogBytes);
-  return ReadLogFile(parts_.config.LogDir(), request.name, request.offset,
-                     static_cast<size_t>(max_bytes));
 }
 
 StatusOr<std::string> ClusterService::ReadCaCertificate() const {

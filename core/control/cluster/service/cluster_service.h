@@ -26,7 +26,6 @@
 #include "core/control/cluster/view/cluster_view.h"
 #include "core/control/cluster/view/metrics_exporter.h"
 #include "core/control/store/spec/cluster_patch.h"
-#include "core/control/store/state/log_files.h"
 
 namespace sixfold::control {
 
@@ -50,9 +49,6 @@ class ClusterService {
   /// The dependencies must outlive the service.
   explicit ClusterService(const Dependencies& dependencies) : parts_(dependencies) {}
 
-  /// Returns Unavailable if the cluster is stopping. An API calls this before each operation.
-  Status CheckAvailable() const;
-
   // Status and monitoring.
 
   /// Refreshes the status of the storage daemons and describes the cluster.
@@ -65,10 +61,6 @@ class ClusterService {
   StatusOr<LoadReport> GetLoad(const LoadRequest& request) const;
   /// Returns operating system metrics of this host.
   OsMetricsReport GetOsMetrics(const OsMetricsRequest& request) const;
-  /// Returns the cluster's log files on this host, sorted by name.
-  std::vector<LogFileInfo> ListLogs() const;
-  /// Returns a part of a log file.
-  StatusOr<std::string> ReadLog(const ReadLogRequest& request) const;
   /// Returns the certificate of the CA that signed those of the instances on this host, as PEM.
   StatusOr<std::string> ReadCaCertificate() const;
 
