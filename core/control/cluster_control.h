@@ -95,7 +95,6 @@ class ClusterControl final : public ManagedCluster {
   SpecEditor& editor() override { return *editor_; }
   const SpecFollower& follower() const override { return *follower_; }
   EndpointSockets& sockets() override { return *sockets_; }
-  PeerHosts& peers() override { return *peers_; }
 
   FailoverCoordinator& failover() override { return *failover_; }
   Reconfigurer& reconfigurer() { return *reconfigurer_; }

@@ -61,7 +61,6 @@ class ClusterTask : public OperationTask {
   StatusCallback FinishOnError();
   const std::string& id() const { return context_.record().cluster; }
   const std::string& operation_id() const { return context_.record().id; }
-  bool updating() const { return updater_.busy(); }
 
   ClusterFleet& fleet_;
   OperationContext& context_;

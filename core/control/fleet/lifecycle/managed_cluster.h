@@ -77,7 +77,6 @@ class ManagedCluster {
   virtual SpecEditor& editor() = 0;
   virtual const SpecFollower& follower() const = 0;
   virtual EndpointSockets& sockets() = 0;
-  virtual PeerHosts& peers() = 0;
   /// Has one of the cluster's instances validate parameters.
   virtual void CheckParameters(const std::vector<ParameterChange>& changes,
                                const InstanceParameters::Checked& done) = 0;

@@ -98,8 +98,7 @@ Status RemoveHostFrom(ClusterSpec& spec, const ClusterConfig& cluster, const std
 void InheritHosts(ClusterSpec& spec, const std::vector<HostConfig>& hosts) {
   for (const HostConfig& host : hosts) {
     if (MemberOf(spec["hosts"], host.name).is_null())
-      spec.AddEntry("hosts", {{"name", host.name}, {"port", NewHostPort(spec, host.address)}})
-          .IgnoreError();
+      spec.AddEntry("hosts", {{"name", host.name}, {"port", host.port}}).IgnoreError();
     spec.PatchEntry(
         "hosts", host.name,
         {{"address", host.address}, {"az", host.az.empty() ? SpecValue() : SpecValue(host.az)}});

@@ -6,7 +6,6 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint16_t kUnsetFirstPort = 7400;
-constexpr uint16_t kSecondHostPortOffset = 4;
 constexpr uint16_t kInstancePortOffset = 11;
 constexpr uint16_t kAdditionalNodePortOffset = 50;
 
@@ -69,16 +68,6 @@ void AssignNodePorts(ClusterSpec& spec, const ClusterConfig& before) {
 
 uint16_t FirstPortOf(const ClusterSpec& spec) {
   return spec["first_port"].is_null() ? kUnsetFirstPort : PortInSpec(spec["first_port"]);
-}
-
-uint16_t NewHostPort(const ClusterSpec& spec, const std::string& address) {
-  std::set<uint16_t> taken;
-  for (const SpecValue& host : spec["hosts"])
-    if (MemberOf(host, "address") == address) taken.insert(PortInSpec(MemberOf(host, "port")));
-  uint16_t port = FirstPortOf(spec);
-  if (taken.contains(port)) port += kSecondHostPortOffset;
-  while (taken.contains(port)) ++port;
-  return port;
 }
 
 void AssignPorts(ClusterSpec& spec, const ClusterConfig& before) {

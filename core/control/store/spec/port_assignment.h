@@ -2,7 +2,7 @@
 // in a range of 100 that begins at `first_port`:
 //
 // clang-format off
-//   0, 4-10  sixfoldd      1-3    storage daemons      11-26  instances      27-29  read servers
+//   0        sixfoldd      1-3    storage daemons      11-26  instances      27-29  read servers
 //   31-49    scaled readers       50-99  additional storage nodes, and assigned endpoints
 // clang-format on
 //
@@ -22,9 +22,6 @@ inline constexpr uint16_t kEndpointPortOffset = 50;
 
 /// Returns the start of the range of a valid spec.
 uint16_t FirstPortOf(const ClusterSpec& spec);
-
-/// Returns a port for the sixfoldd of a new host, which no other host at its address has.
-uint16_t NewHostPort(const ClusterSpec& spec, const std::string& address);
 
 /// Lets the instances and storage nodes of `before` keep their ports in `spec`, and gives new ones
 /// free ports. Ports that `spec` states remain as they are.
