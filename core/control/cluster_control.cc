@@ -18,7 +18,6 @@
 #include "core/control/cluster/pause/pause_controller.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"
 #include "core/control/cluster/scaling/reader_scaling.h"
-#include "core/control/cluster/service/cluster_service.h"
 #include "core/control/cluster/service/membership.h"
 #include "core/control/cluster/service/peer_request_handler.h"
 #include "core/control/cluster/service/pending_password.h"
@@ -121,9 +120,11 @@ void ClusterControl::Start(RuntimeClusters& clusters, const HttpServers& http, N
   PublishAccess();
   CreateMembership(clusters);
   api_services_ = std::make_shared<ClusterServices>(
-      ClusterServices{*service_, *operations_, *backtracks_, *backup_service_, *disks_, *nodes_,
-                      *encryption_, *membership_, *pending_password_, *upgrade_, *pause_,
-                      *publisher_, [this] { poll_.Hurry(); }});
+      ClusterServices{config_,      *view_,       *supervisor_,     *monitoring_,
+                      calls_,       *storage_,    *failover_,       *editor_,
+                      *operations_, *backtracks_, *backup_service_, *disks_,
+                      *nodes_,      *encryption_, *membership_,     *pending_password_,
+                      *upgrade_,    *pause_,      *publisher_,      [this] { poll_.Hurry(); }});
   api.AddCluster(config_.id, api_services_);
   if (!volume_->in_progress()) failover_->election().AllowPromotion();
   // GlobalClusters decides whether a member may have a writer.
@@ -330,9 +331,9 @@ void ClusterControl::CreateServices(const HttpServers& http) {
       *scaling_, *backup_monitor_, http.metrics_address(), http.console_address(),
       context_.rds_api_url, [this] { return pause_->Describe(); },
       [this] { return encryption_->Describe(); }, &nodes_->monitor()});
-  peer_requests_ = std::make_unique<PeerRequestHandler>(clock_, config_, *supervisor_, *topology_,
-                                                        *failover_, reconfigurer_->maintenance(),
-                                                        *backup_monitor_, *upgrade_);
+  peer_requests_ = std::make_unique<PeerRequestHandler>(
+      PeerRequestHandler::Dependencies{clock_, config_, *supervisor_, *topology_, *failover_,
+                                       reconfigurer_->maintenance(), *backup_monitor_, *upgrade_});
   peer_requests_->AddCommandsTo(*peers_);
   peers_->AddCommand(NodeRoster::kPeerCommand,
                      [this](const nlohmann::json& request, const Call::Done& answer) {
@@ -343,9 +344,6 @@ void ClusterControl::CreateServices(const HttpServers& http) {
                      std::bind_front(&SpecEditor::AnswerValidate, editor_.get()));
   peers_->AddCommand(SpecEditor::kFollowCommand,
                      std::bind_front(&SpecEditor::AnswerFollow, editor_.get()));
-  service_ = std::make_unique<ClusterService>(
-      ClusterService::Dependencies{loop_, clock_, config_, *supervisor_, *storage_, *failover_,
-                                   *editor_, *monitoring_, *view_, context_.events});
 }
 
 void ClusterControl::PublishAccess() {

@@ -34,7 +34,6 @@ class BackupJobs;
 class CapacityControl;
 class BackupMonitor;
 class BackupService;
-class ClusterService;
 class ClusterView;
 class ClusterUpgrade;
 class ClusterAccessPublisher;
@@ -172,7 +171,6 @@ class ClusterControl final : public ManagedCluster {
   std::shared_ptr<const void> closed_hold_;  // Keeps a cluster without a proxy from pausing.
   std::unique_ptr<ClusterView> view_;
   std::unique_ptr<PeerRequestHandler> peer_requests_;
-  std::unique_ptr<ClusterService> service_;
   std::unique_ptr<Membership> membership_;
   std::unique_ptr<PendingPassword> pending_password_;
   CreationTimes creation_times_;

@@ -275,9 +275,7 @@ void Deployment::ReloadConfig() {
 }
 
 void Deployment::Stop(std::function<void()> done) {
-  const auto one_stopped = [left = std::make_shared<int>(2), done = std::move(done)] {
-    if (--*left == 0) done();
-  };
+  const auto one_stopped = Countdown(2, std::move(done));
   keys_.LockWhenDestroyed();
   metering_->Stop();
   api_->Stop();

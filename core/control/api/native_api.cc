@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/control/api/api_exchange.h"
-#include "core/control/cluster/service/cluster_service.h"
 #include "core/control/fleet/lifecycle/runtime_clusters.h"
 
 namespace sixfold::control {

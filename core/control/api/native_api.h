@@ -20,15 +20,18 @@ class Adoptions;
 class Backtracks;
 class ClusterLifecycle;
 class BackupService;
-class ClusterService;
 class ClusterUpgrade;
+class ClusterView;
 class DiskService;
 class EncryptionService;
+class FailoverCoordinator;
 class GlobalService;
 class HostService;
 class Membership;
 class Metering;
+class Monitoring;
 class NodeService;
+class OpenCalls;
 class Operations;
 class PendingPassword;
 class PauseController;
@@ -38,6 +41,9 @@ class ParameterGroups;
 class ResourceStore;
 class RuntimeClusters;
 class Secrets;
+class SpecEditor;
+class StorageDaemons;
+class Supervisor;
 class TableRestores;
 
 /// The services that do not depend on a running cluster.
@@ -61,7 +67,14 @@ struct DeploymentServices {
 
 /// The services of a cluster that is open on this host.
 struct ClusterServices {
-  ClusterService& service;
+  const ClusterConfig& config;
+  const ClusterView& view;
+  const Supervisor& supervisor;
+  const Monitoring& monitoring;
+  OpenCalls& calls;
+  StorageDaemons& storage;
+  FailoverCoordinator& failover;
+  SpecEditor& editor;
   Operations& operations;
   Backtracks& backtracks;
   BackupService& backup;

@@ -190,6 +190,21 @@ class Reconfiguration(IntegrationTest):
                                ("failover", {"drain_timeout_s": "long"})):
                 self.assertEqual(cluster.api("POST", f"/v1/{path}", body)[0], 400, (path, body))
 
+    def test_limits_and_unknown_names_in_requests(self):
+        with self.cluster(fakes=True) as cluster:
+            for path, body, status in (("failover", {"drain_timeout_s": 601}, 400),
+                                       ("instances/db-9/reboot", {"drain_timeout_s": 601}, 400),
+                                       ("instances/db-9/reboot", {"drain_timeout_s": 600}, 404),
+                                       ("storage/az-x", {"cmd": "detach", "copy": 1}, 404),
+                                       ("storage/az-x/declare-lost", {"copies": [1, 2, 3]}, 404)):
+                self.assertEqual(cluster.api("POST", f"/v1/{path}", body)[0], status, (path, body))
+            self.assertEqual(cluster.api("GET", "/v1/sessions?instance=db-9")[0], 404)
+            load = cluster.api("GET", "/v1/load?to=1200000&minutes=1000000")[1]
+            self.assertEqual((load["from"], load["step_s"]), (1_200_000 - 7 * 86_400, 84 * 60))
+            load = cluster.api("GET", "/v1/load?to=1200000&seconds=1000000&by=text")[1]
+            self.assertEqual((load["from"], load["step_s"], set(load["coverage"])), (1_200_000 - 3600, 1, {"from", "to"}))
+            self.assertEqual(cluster.api("GET", "/v1/load?by=text")[0], 400)
+
 
 class ReconfigurationWithRealInstances(IntegrationTest):
     def test_a_new_reader_serves_queries_immediately(self):

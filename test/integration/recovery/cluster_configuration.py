@@ -100,6 +100,7 @@ class ClusterConfiguration(IntegrationTest):
         empty = self.api.create("empty", OWNER)
         self.assertEqual([self.api.describe(empty)[key] for key in ("state", "instances", "problem")], ["available", [], ""])
         self.assertIn("has no instances", self.api.request("GET", "/v1/health", at=empty)[1]["reasons"][0])
+        self.assertEqual(self.api.request("GET", "/v1/sessions", at=empty)[0], 503)
         self.api.run("POST", f"/v1/clusters/{empty}/stop")
         self.api.run("POST", f"/v1/clusters/{empty}/start")
         clone = self.api.create("clone", path="/v1/clones", source=empty)

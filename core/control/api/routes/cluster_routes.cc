@@ -25,12 +25,10 @@ NewClusterRequest NewClusterOf(const Exchange& call) {
   return request;
 }
 
-void ListClusters(Exchange& call) {
-  call.deployment.lifecycle.List(DocumentReply(call, "clusters"));
-}
+void ListClusters(Exchange& call) { call.deployment.lifecycle.List(MemberReply(call, "clusters")); }
 
 void ShowCluster(Exchange& call) {
-  call.deployment.lifecycle.Describe(call.name, DocumentReply(call, "cluster"));
+  call.deployment.lifecycle.Describe(call.name, MemberReply(call, "cluster"));
 }
 
 /// Returns the service for a request that creates a cluster, or sends an error and returns null.
@@ -118,7 +116,7 @@ void ModifyCluster(Exchange& call) {
   const auto send = RenderedReply(call, [](const ModifiedCluster& result) {
     OrderedJson json = ChangeSummaryJson(result.changes);
     json["warnings"] = result.changes.warnings;
-    json["cluster"] = ParseJsonText<OrderedJson>(result.cluster);
+    json["cluster"] = result.cluster;
     return json;
   });
   call.deployment.lifecycle.Modify({call.name, values.deletion_protection, values.config}, send);

@@ -2,20 +2,34 @@
 
 #include "core/control/api/api_exchange.h"
 #include "core/control/api/status_json.h"
+#include "core/control/cluster/failover/failover_coordinator.h"
 #include "core/control/cluster/pause/pause_controller.h"
-#include "core/control/cluster/service/cluster_service.h"
 #include "core/control/cluster/service/membership.h"
+#include "core/control/cluster/view/cluster_view.h"
 #include "core/control/fleet/lifecycle/cluster_modification.h"
+#include "core/control/host/peers/storage_daemons.h"
+#include "core/control/host/supervisor/supervisor.h"
 
 namespace sixfold::control {
 namespace {
 
-/// Returns `drain_timeout_s`. Anything but an unsigned integer is mapped to a value that is out of
-/// range, so that the service reports the valid range.
-std::optional<uint64_t> DrainTimeoutSeconds(const Exchange& call) {
-  const auto found = call.body.find("drain_timeout_s");
-  if (found == call.body.end()) return std::nullopt;
-  return found->is_number_unsigned() ? found->get<uint64_t>() : UINT64_MAX;
+/// Returns the time that open transactions get to finish.
+StatusOr<uint64_t> DrainTimeoutMs(const Exchange& call) {
+  constexpr uint64_t kDefaultSeconds = 5;
+  constexpr uint64_t kMaxSeconds = 600;
+  const OrderedJson seconds = call.body.value("drain_timeout_s", OrderedJson(kDefaultSeconds));
+  if (!seconds.is_number_unsigned() || seconds.get<uint64_t>() > kMaxSeconds)
+    return InvalidArgument("\"drain_timeout_s\" must be an integer from 0 to {}", kMaxSeconds);
+  return seconds.get<uint64_t>() * 1000;
+}
+
+/// Applies a patch that does not move endpoints.
+void PatchTargetCluster(const Exchange& call, const ClusterPatch& patch) {
+  CHECK(!patch.contains("port"));
+  const auto edit = [patch](ClusterSpec& spec, const ClusterConfig& cluster) {
+    return ApplyClusterPatch(spec, cluster, patch, /*check_address=*/nullptr);
+  };
+  call.cluster->editor.Edit(edit, {}, ChangeReply(call));
 }
 
 /// Applies `patch`, which contains the body. The members of the body must be scalars.
@@ -24,7 +38,7 @@ void ModifyWithBody(const Exchange& call, const OrderedJson& patch) {
     if (value.is_structured())
       return SendError(
           call.reply, InvalidArgument("{}: expected a string, a number, true, false or null", key));
-  call.cluster->service.Modify(patch, ChangeReply(call));
+  PatchTargetCluster(call, patch);
 }
 
 // Failover and reboot.
@@ -32,16 +46,20 @@ void ModifyWithBody(const Exchange& call, const OrderedJson& patch) {
 void FailOver(Exchange& call) {
   if (call.body.contains("to") && !call.body["to"].is_string())
     return SendError(call.reply, 400, R"(expected {"to": "<instance>"} or {})");
-  const FailoverRequest request{call.body.value("to", ""), DrainTimeoutSeconds(call)};
+  const auto timeout_ms = DrainTimeoutMs(call);
+  if (!timeout_ms.ok()) return SendError(call.reply, timeout_ms.status());
   const auto render = [](const FailoverResult& result) {
     return JSON_MEMBERS(result, epoch, writer);
   };
-  call.cluster->service.Failover(request, RenderedReply(call, render));
+  call.cluster->failover.Failover(call.body.value("to", ""), *timeout_ms,
+                                  RenderedReply(call, render));
 }
 
 void RebootInstance(Exchange& call) {
-  const RebootRequest request{call.name, DrainTimeoutSeconds(call)};
-  call.cluster->service.RebootInstance(request, StatusReply(call, {{"instance", call.name}}));
+  const auto timeout_ms = DrainTimeoutMs(call);
+  if (!timeout_ms.ok()) return SendError(call.reply, timeout_ms.status());
+  call.cluster->failover.Reboot(call.name, *timeout_ms,
+                                StatusReply(call, {{"instance", call.name}}));
 }
 
 void PauseCluster(Exchange& call) {
@@ -95,11 +113,12 @@ void RemoveEndpoint(Exchange& call) {
 }
 
 void ShowParameters(Exchange& call) {
-  SendOk(call.reply, {{"parameters", call.cluster->service.GetClusterParameters()}});
+  SendOk(call.reply, {{"parameters", call.cluster->config.parameters}});
 }
 
 void ShowInstanceParameters(Exchange& call) {
-  call.cluster->service.GetInstanceParameters(call.name, DocumentReply(call));
+  call.cluster->supervisor.instances().SendRequest(call.name, R"({"cmd":"parameters"})",
+                                                   DocumentReply(call));
 }
 
 void ChangeParameters(Exchange& call) { ModifyWithBody(call, {{"parameters", call.body}}); }
@@ -112,13 +131,11 @@ void ChangeTags(Exchange& call) { ModifyWithBody(call, {{"tags", call.body}}); }
 
 void ChangeAutoScaling(Exchange& call) { ModifyWithBody(call, {{"auto_scaling", call.body}}); }
 
-void DisableAutoScaling(Exchange& call) {
-  call.cluster->service.Modify({{"auto_scaling", nullptr}}, ChangeReply(call));
-}
+void DisableAutoScaling(Exchange& call) { PatchTargetCluster(call, {{"auto_scaling", nullptr}}); }
 
 void ShowServerless(Exchange& call) {
-  call.cluster->service.DescribeCluster([reply = call.reply](const ClusterDescription& cluster) {
-    SendOk(reply, ServerlessJson(cluster));
+  call.cluster->storage.monitor().Refresh([reply = call.reply, &view = call.cluster->view] {
+    SendOk(reply, ServerlessJson(view.Describe()));
   });
 }
 
@@ -128,21 +145,16 @@ void ChangeServerless(Exchange& call) {
   ModifyWithBody(call, {{"serverless", call.body}});
 }
 
-void DisableServerless(Exchange& call) {
-  call.cluster->service.Modify({{"serverless", nullptr}}, ChangeReply(call));
-}
+void DisableServerless(Exchange& call) { PatchTargetCluster(call, {{"serverless", nullptr}}); }
 
 void ChangeWindow(Exchange& call) {
   const OrderedJson& window = call.body["window"];
   if (!window.is_string())
     return SendError(call.reply, 400, R"(expected {"window": "sun:03:00-sun:04:00"})");
-  call.cluster->service.Modify({{"maintenance_window", window.get<std::string>()}},
-                               ChangeReply(call));
+  PatchTargetCluster(call, {{"maintenance_window", window.get<std::string>()}});
 }
 
-void RemoveWindow(Exchange& call) {
-  call.cluster->service.Modify({{"maintenance_window", nullptr}}, ChangeReply(call));
-}
+void RemoveWindow(Exchange& call) { PatchTargetCluster(call, {{"maintenance_window", nullptr}}); }
 
 // The routes that apply a configuration file and export a spec. The parameter "cluster" selects
 // another cluster of the deployment, which need not be running.

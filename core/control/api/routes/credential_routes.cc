@@ -1,19 +1,23 @@
 // The routes of access keys, secrets, tokens, sessions and the master account.
 #include <absl/strings/numbers.h>
 
+#include "core/base/log.h"
 #include "core/base/random.h"
 #include "core/base/uuid.h"
 #include "core/control/api/api_exchange.h"
-#include "core/control/cluster/service/cluster_service.h"
 #include "core/control/cluster/service/pending_password.h"
+#include "core/control/cluster/view/cluster_view.h"
 #include "core/control/fleet/credentials/access_keys.h"
 #include "core/control/fleet/credentials/secrets.h"
+#include "core/control/host/supervisor/supervisor.h"
+#include "core/control/monitoring/events/event_history.h"
 
 namespace sixfold::control {
 namespace {
 
 constexpr int64_t kTokenHours = 24;
 constexpr int64_t kTokenHoursMax = 24 * 366;
+constexpr uint64_t kSessionRequestTimeoutMs = 15'000;
 
 /// Sends an error and returns false if the body has a member that is not in `known`.
 bool HasOnlyMembers(const Exchange& call, std::initializer_list<std::string_view> known) {
@@ -177,36 +181,58 @@ void RevokeTokens(Exchange& call) {
   SendOk(call.reply);
 }
 
-// Sessions and accounts.
+// Sessions and accounts. These routes work without a free MySQL connection.
+
+std::string InstanceOrWriter(const Exchange& call, const std::string& id) {
+  return id.empty() ? call.cluster->view.writer() : id;
+}
 
 void ListSessions(Exchange& call) {
   uint64_t after = 0;
   if (const auto text = QueryText(call, "after"); text && !absl::SimpleAtoi(*text, &after))
     return SendError(call.reply, 400, "the parameter \"after\" must be a session id");
-  call.cluster->service.ListSessions(QueryText(call, "instance").value_or(""), after,
-                                     DocumentReply(call));
+  const std::string id = InstanceOrWriter(call, QueryText(call, "instance").value_or(""));
+  const Supervisor& supervisor = call.cluster->supervisor;
+  if (supervisor.suspended() && call.cluster->config.FindInstance(id) != nullptr)
+    return SendOk(call.reply,
+                  {{"instance", id}, {"more", false}, {"sessions", OrderedJson::array()}});
+  supervisor.instances().SendCommand(id, {{"cmd", "sessions"}, {"after", after}},
+                                     kSessionRequestTimeoutMs, DocumentReply(call));
 }
 
 void KillSession(Exchange& call) {
-  KillSessionRequest request;
-  if (!absl::SimpleAtoi(call.name, &request.session))
+  uint64_t session = 0;
+  if (!absl::SimpleAtoi(call.name, &session))
     return SendError(call.reply, 400, "expected a numeric session id");
-  request.query_only = call.body.value("query_only", false);
-  request.instance = call.body.value("instance", "");
-  call.cluster->service.KillSession(request, DocumentReply(call));
+  const bool query_only = call.body.value("query_only", false);
+  const std::string id = InstanceOrWriter(call, call.body.value("instance", ""));
+  const auto answered = [=, send = DocumentReply(call)](const StatusOr<std::string>& reply) {
+    if (reply.ok())
+      log::Info("{}: killed {}session {} at an operator's request", id,
+                query_only ? "the statement of " : "", session);
+    send(reply);
+  };
+  const nlohmann::json command{{"cmd", "kill"}, {"session", session}, {"query_only", query_only}};
+  call.cluster->supervisor.instances().SendCommand(id, command, kSessionRequestTimeoutMs, answered);
 }
 
 void ResetMasterPassword(Exchange& call) {
   const OrderedJson& password = call.body["password"];
   if (!password.is_string())
     return SendError(call.reply, 400, R"(expected {"password": "<string>"})");
-  if (!call.cluster->pending_password.must_wait())
-    return call.cluster->service.ResetMasterPassword(password.get<std::string>(),
-                                                     DocumentReply(call));
-  call.cluster->pending_password.Set(password, [reply = call.reply](const StatusOr<bool>& set) {
-    if (!set.ok()) return SendError(reply, set.status());
-    SendOk(reply, {{"pending", !*set}});
-  });
+  if (call.cluster->pending_password.must_wait()) {
+    const auto render = [](bool in_effect) { return OrderedJson{{"pending", !in_effect}}; };
+    return call.cluster->pending_password.Set(password, RenderedReply(call, render));
+  }
+  const auto answered = [&events = call.deployment.events, id = call.cluster_id,
+                         send = DocumentReply(call)](const StatusOr<std::string>& reply) {
+    if (reply.ok())
+      events.RecordCluster(id, EventCategory::kConfigurationChange,
+                           "The master password was reset.", EventScope::kThisHost);
+    send(reply);
+  };
+  SendMasterPassword(call.cluster->supervisor.instances(), call.cluster->view.writer(), password,
+                     answered);
 }
 
 }  // namespace

@@ -1,10 +1,10 @@
 // The routes of hosts, upgrades, copies, disks, storage nodes and their encryption.
 #include "core/control/api/api_exchange.h"
 #include "core/control/cluster/encryption/encryption_service.h"
-#include "core/control/cluster/service/cluster_service.h"
 #include "core/control/host/disks/disk_service.h"
 #include "core/control/host/enrollment/host_service.h"
 #include "core/control/host/nodes/node_service.h"
+#include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/upgrade/cluster_upgrade.h"
 
 namespace sixfold::control {
@@ -122,32 +122,34 @@ void StartUpgrade(Exchange& call) {
 
 // Storage. An unknown AZ is reported before any error in the body.
 
+/// Returns the position in the configuration of the AZ that the path names.
+StatusOr<size_t> RequestedAz(const Exchange& call) {
+  const AzConfig* const az = call.cluster->config.FindAz(call.name);
+  if (az == nullptr) return NotFound("the cluster has no AZ with that name");
+  return static_cast<size_t>(az - call.cluster->config.azs.data());
+}
+
 void SendStorageCommand(Exchange& call) {
-  if (const auto az = call.cluster->service.FindAz(call.name); !az.ok())
-    return SendError(call.reply, az.status());
+  const auto az = RequestedAz(call);
+  if (!az.ok()) return SendError(call.reply, az.status());
   const std::string command = call.body.value("cmd", "");
   if (command != "detach" || HasFlag(call, "force")) {
     // The command may refer to a disk that was mounted a moment ago, or to one that hangs.
-    return call.cluster->encryption.UnlockDisks([&service = call.cluster->service, az = call.name,
-                                                 body = Serialize(call.body),
-                                                 done = DocumentReply(call)](const Status&) {
-      service.SendStorageCommand(az, body, done);
-    });
+    return call.cluster->encryption.UnlockDisks(
+        [&storage = call.cluster->storage, az, body = Serialize(call.body),
+         done = DocumentReply(call)](const Status&) { storage.Send(*az, body, done); });
   }
   const OrderedJson& copy = call.body["copy"];
   if (!copy.is_number_unsigned())
     return SendError(call.reply, 400, R"("copy" must be the numeric id of a copy)");
-  call.cluster->service.DetachCopy(call.name, copy.get<uint64_t>(), DocumentReply(call));
+  call.cluster->storage.DetachIfSafe(*az, copy.get<uint64_t>(), DocumentReply(call));
 }
 
 void DeclareLost(Exchange& call) {
-  if (const auto az = call.cluster->service.FindAz(call.name); !az.ok())
-    return SendError(call.reply, az.status());
-  DeclareLostRequest request;
-  request.az = call.name;
-  request.copies = call.body.value("copies", std::vector<uint64_t>());
-  request.confirm = call.body.value("confirm", false);
-  call.cluster->service.DeclareCopiesLost(request, DocumentReply(call));
+  const auto az = RequestedAz(call);
+  if (!az.ok()) return SendError(call.reply, az.status());
+  call.cluster->storage.DeclareLost(*az, call.body.value("copies", std::vector<uint64_t>()),
+                                    call.body.value("confirm", false), DocumentReply(call));
 }
 
 void ListDisks(Exchange& call) {

@@ -4,19 +4,23 @@
 
 #include <cmath>
 
+#include "core/base/disk/text_file.h"
+#include "core/base/log.h"
 #include "core/cluster/config/size_class.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/api/openapi_text.h"
 #include "core/control/api/status_json.h"
-#include "core/control/cluster/service/cluster_service.h"
 #include "core/control/cluster/view/feature_metrics.h"
+#include "core/control/cluster/view/metrics_exporter.h"
 #include "core/control/fleet/global/global_description.h"
 #include "core/control/fleet/global/global_service.h"
 #include "core/control/fleet/lifecycle/cluster_summary.h"
 #include "core/control/host/access/admin_audit_log.h"
 #include "core/control/host/enrollment/host_service.h"
+#include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/upgrade/cluster_upgrade.h"
 #include "core/control/monitoring/events/event_history.h"
+#include "core/control/monitoring/load/monitoring.h"
 #include "core/control/monitoring/metering/metering.h"
 #include "core/control/monitoring/publishing/publisher_process.h"
 #include "core/control/store/state/log_files.h"
@@ -29,6 +33,11 @@ std::optional<int64_t> QueryNumber(const Exchange& call, std::string_view key) {
   const auto text = QueryText(call, key);
   if (!text) return std::nullopt;
   return std::strtoll(text->c_str(), nullptr, 10);
+}
+
+/// Returns a query parameter or its default, clamped to the range from 1 to `max`.
+int64_t QueryClamped(const Exchange& call, std::string_view key, int64_t by_default, int64_t max) {
+  return std::clamp<int64_t>(QueryNumber(call, key).value_or(by_default), 1, max);
 }
 
 StatusOr<std::optional<int64_t>> QuerySeconds(const Exchange& call, std::string_view key) {
@@ -44,13 +53,14 @@ StatusOr<std::optional<int64_t>> QuerySeconds(const Exchange& call, std::string_
 // Status and monitoring.
 
 void ShowStatus(Exchange& call) {
-  call.cluster->service.DescribeCluster([reply = call.reply](const ClusterDescription& cluster) {
-    reply(200, Serialize(StatusJson(cluster)));
+  call.cluster->storage.monitor().Refresh([reply = call.reply, &view = call.cluster->view] {
+    reply(200, Serialize(StatusJson(view.Describe())));
   });
 }
 
 void ShowHealth(Exchange& call) {
-  call.cluster->service.CheckHealth([reply = call.reply](const Health& health) {
+  call.cluster->storage.monitor().Refresh([reply = call.reply, &view = call.cluster->view] {
+    const Health health = view.CheckHealth();
     reply(health.degraded() ? 503 : 200, Serialize(health));
   });
 }
@@ -76,8 +86,36 @@ void ShowMetrics(Exchange& call) {
   MetricsText own(call.cluster_id);
   AddMetrics(call.cluster->upgrade.Describe(), &own);
   AddMetrics(call.cluster->publisher.Describe(), &own);
-  call.cluster->service.CollectMetrics(
+  CollectMetrics(
+      call.deployment.clusters.loop(), call.cluster->calls, call.cluster->storage.monitor(),
+      call.cluster->view, call.cluster->monitoring.os_metrics(),
       [reply = call.reply, rest = own.text() + shared](auto text) { reply(200, text + rest); });
+}
+
+/// Returns a query for the requested period: by the second, or else by whole minutes.
+LoadQuery LoadPeriodOf(const Exchange& call) {
+  constexpr int64_t kMinutesPerDay = 1440;
+  const int64_t now_s = call.clock.WallMicros() / 1'000'000;
+  LoadQuery query{.to_s = QueryClamped(call, "to", now_s, now_s), .step_s = 1};
+  if (QueryText(call, "seconds")) {
+    query.from_s = query.to_s - QueryClamped(call, "seconds", 1, RecentLoad::kRetentionSeconds);
+    return query;
+  }
+  const int64_t minutes = QueryClamped(call, "minutes", 60, 7 * kMinutesPerDay);
+  query.step_s = 60 * QueryClamped(call, "step_minutes", minutes / 120, kMinutesPerDay);
+  query.to_s = (query.to_s + 59) / 60 * 60;
+  query.from_s = query.to_s - minutes * 60;
+  return query;
+}
+
+StatusOr<std::vector<LoadSeries>> ReadLoadSeries(const LoadHistory& history,
+                                                 const LoadQuery& query) {
+  if (query.step_s == 1) return history.recent().Query(query);
+  if (query.by == LoadDimension::kText || query.filters.back())
+    return InvalidArgument(
+        "the texts of statements are kept only for the last hour; use \"seconds\"");
+  const auto series = history.Query(query);
+  return series.ok() ? series : Unavailable("{}", MessageOf(series.status()));
 }
 
 void ShowLoad(Exchange& call) {
@@ -87,21 +125,20 @@ void ShowLoad(Exchange& call) {
   const auto place = std::find(std::begin(kBy), std::end(kBy), by);
   if (place == std::end(kBy))
     return SendError(call.reply, 400, fmt::format("expected by={}", fmt::join(kBy, " or by=")));
-  LoadRequest request;
-  request.instance = QueryText(call, "instance");
-  request.by = static_cast<LoadDimension>(place - std::begin(kBy));
-  request.minutes = QueryNumber(call, "minutes");
-  request.step_minutes = QueryNumber(call, "step_minutes");
-  request.seconds = QueryNumber(call, "seconds");
-  request.to_s = QueryNumber(call, "to");
-  request.max_series = QueryNumber(call, "limit");
-  for (size_t i = 0; i < kLoadDimensions; ++i) request.filters[i] = QueryText(call, kBy[i]);
-  const auto load = call.cluster->service.GetLoad(request);
-  if (!load.ok()) return SendError(call.reply, load.status());
-  OrderedJson json = JSON_MEMBERS(*load, instance, step_s, series);
-  json.update({{"by", by}, {"from", load->from_s}});
-  if (load->coverage)
-    json["coverage"] = {{"from", load->coverage->from_s}, {"to", load->coverage->to_s}};
+  LoadQuery query = LoadPeriodOf(call);
+  query.instance = QueryText(call, "instance").value_or(call.cluster->view.writer());
+  query.by = static_cast<LoadDimension>(place - std::begin(kBy));
+  query.max_series = static_cast<size_t>(QueryClamped(call, "limit", 10, 100));
+  for (size_t i = 0; i < kLoadDimensions; ++i) query.filters[i] = QueryText(call, kBy[i]);
+  const LoadHistory& history = call.cluster->monitoring.load_history();
+  const auto series = ReadLoadSeries(history, query);
+  if (!series.ok()) return SendError(call.reply, series.status());
+  OrderedJson json = JSON_MEMBERS(query, instance, step_s);
+  json.update({{"series", *series}, {"by", by}, {"from", query.from_s}});
+  if (query.step_s == 1) {
+    const RecentLoad::Coverage coverage = history.recent().CoverageOf(query.instance);
+    json["coverage"] = {{"from", coverage.from_s}, {"to", coverage.to_s}};
+  }
   SendOk(call.reply, json);
 }
 
@@ -110,9 +147,12 @@ void ShowOsMetrics(Exchange& call) {
   if (!from_s.ok()) return SendError(call.reply, from_s.status());
   const auto to_s = QuerySeconds(call, "to");
   if (!to_s.ok()) return SendError(call.reply, to_s.status());
-  const OsMetricsReport report = call.cluster->service.GetOsMetrics({*from_s, *to_s});
-  call.reply(200, fmt::format(R"({{"ok":true,"interval_s":{},"metrics":{}}})", report.interval_s,
-                              report.samples));
+  const OsMetrics& metrics = call.cluster->monitoring.os_metrics();
+  const std::string samples =
+      *from_s || *to_s ? metrics.Documents(from_s->value_or(0), to_s->value_or(INT64_MAX))
+                       : metrics.Newest();
+  call.reply(200, fmt::format(R"({{"ok":true,"interval_s":{},"metrics":{}}})",
+                              call.cluster->config.settings.os_metrics_interval_s, samples));
 }
 
 void ShowEvents(Exchange& call) {
@@ -145,8 +185,7 @@ void ShowLogs(Exchange& call) {
 
 void ShowLog(Exchange& call) {
   constexpr int64_t kMaxBytes = 1 << 20;
-  const auto bytes =
-      std::clamp<int64_t>(QueryNumber(call, "bytes").value_or(kMaxBytes), 1, kMaxBytes);
+  const int64_t bytes = QueryClamped(call, "bytes", kMaxBytes, kMaxBytes);
   const auto directory = LogDirOf(call);
   DocumentReply(call)(directory.ok()
                           ? ReadLogFile(*directory, call.name, QueryNumber(call, "from"), bytes)
@@ -178,7 +217,11 @@ void ListInstanceClasses(Exchange& call) {
 }
 
 void ShowCaCertificate(Exchange& call) {
-  MemberReply(call, "certificate")(call.cluster->service.ReadCaCertificate());
+  const auto pem = ReadTextFile(call.cluster->config.ControlDir() + "-tls/ca.pem");
+  if (pem.ok() && !pem->empty()) return SendOk(call.reply, {{"certificate", *pem}});
+  SendError(call.reply,
+            NotFound("cluster {} has no CA certificate yet; its first instance creates one",
+                     call.cluster_id));
 }
 
 // Usage and the history of metrics.
@@ -237,13 +280,11 @@ StatusOr<OrderedJson> HistoryJson(const Exchange& call) {
   ASSIGN_OR_RETURN(request.to_s, QuerySeconds(call, "to"));
   ASSIGN_OR_RETURN(request.step_s, QuerySeconds(call, "step_s"));
   ASSIGN_OR_RETURN(const HistoryReport report, call.deployment.metering.GetHistory(request));
-  OrderedJson series = OrderedJson::array();
-  for (const auto& one : report.series) series.push_back(HistorySeriesJson(one));
   return OrderedJson{{"cluster", report.query.cluster},
                      {"from", report.query.from_s},
                      {"to", report.query.to_s},
                      {"step_s", report.query.step_s},
-                     {"series", std::move(series)}};
+                     {"series", JsonArray(report.series, HistorySeriesJson)}};
 }
 
 StatusOr<OrderedJson> HistorySourcesJson(const Exchange& call) {

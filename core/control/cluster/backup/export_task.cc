@@ -74,10 +74,8 @@ void ExportTask::StartJob(JobProgram program, std::string_view job, Step next,
   request["export_id"] = record.id;
   request["scratch_dir"] = scratch_dir_;
   request["snapshot"] = ParseJsonText(snapshot);
-  job_ = jobs_.Start(
-      FormatJsonLossy(request), record.id,
-      [this](const OperationProgress& progress) { context_.ReportProgress(progress); },
-      std::bind_front(next, this), program);
+  job_ = jobs_.Start(FormatJsonLossy(request), record.id, context_, std::bind_front(next, this),
+                     program);
 }
 
 void ExportTask::OnClaimed(const StatusOr<std::string>& result) {

@@ -19,13 +19,11 @@ VerifyTask::VerifyTask(EventLoop& loop, const Clock& clock, const ClusterConfig&
 
 void VerifyTask::Run() {
   const nlohmann::json request{{"job", "verify"}, {"scratch_dir", scratch_dir_}};
-  job_ = jobs_.Start(
-      FormatJsonLossy(request), "verify",
-      [this](const OperationProgress& progress) { context_.ReportProgress(progress); },
-      [this](const StatusOr<std::string>& result) {
-        if (!absl::IsCancelled(result.status())) Record(result);
-        CleanUpAndFinish(result);
-      });
+  job_ = jobs_.Start(FormatJsonLossy(request), "verify", context_,
+                     [this](const StatusOr<std::string>& result) {
+                       if (!absl::IsCancelled(result.status())) Record(result);
+                       CleanUpAndFinish(result);
+                     });
 }
 
 void VerifyTask::Cancel() {

@@ -75,16 +75,12 @@ void InstanceParameters::Deliver(std::function<void()> done) {
   groups_.Sync();
   ClusterConfig with_groups = config_;
   groups_.values().AddTo(with_groups);
-  auto left = std::make_shared<size_t>(1);
-  const auto one_less = [left, done = std::move(done)] {
-    if (--*left == 0) done();
-  };
+  const auto one_less = Countdown(instances_.local().size() + 1, std::move(done));
   for (LocalInstance* const instance : instances_.local()) {
     const std::string configuration =
         ConfigureRequest(with_groups, *with_groups.FindInstance(instance->id()));
-    if (!instance->ready() || instance->IsConfigured(configuration)) continue;
-    ++*left;
-    Configure(*instance, configuration, one_less);
+    const bool is_due = instance->ready() && !instance->IsConfigured(configuration);
+    is_due ? Configure(*instance, configuration, one_less) : one_less();
   }
   one_less();
 }

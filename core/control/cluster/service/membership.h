@@ -11,10 +11,16 @@
 
 #include "core/control/cluster/reconfigure/reconfigurer.h"
 #include "core/control/cluster/reconfigure/spec_editor.h"
-#include "core/control/cluster/service/cluster_requests.h"
 #include "core/control/store/spec/member_edits.h"
 
 namespace sixfold::control {
+
+/// Creates, modifies or deletes one instance or endpoint.
+struct ResourceChange {
+  std::string name;                        // The id of an instance or the name of an endpoint.
+  SpecValue values = SpecValue::object();  // The keys to replace. Null removes a key.
+  bool force = false;                      // Allows the removal of the last cluster endpoint.
+};
 
 class Membership {
  public:

@@ -28,8 +28,9 @@ void PeerRequestHandler::AddCommandsTo(PeerHosts& peers) {
   peers.AddCommand("report", [this](const Json&, const Call::Done& answer) {
     // Refresh the instances first. The requester assumes that the report is newer than its
     // request, and an older state might not show a newly promoted writer.
-    const uint64_t now_ms = clock_.MonotonicMillis();
-    for (LocalInstance* const instance : supervisor_.instances().local()) instance->Poll(now_ms);
+    const uint64_t now_ms = parts_.clock.MonotonicMillis();
+    for (LocalInstance* const instance : parts_.supervisor.instances().local())
+      instance->Poll(now_ms);
     answer(EncodeHostReport(MakeReport()));
   });
   peers.AddCommand("failover", [this](const Json& json, const Call::Done& answer) {
@@ -40,56 +41,56 @@ void PeerRequestHandler::AddCommandsTo(PeerHosts& peers) {
            answer);
   });
   peers.AddCommand("keep_writer", [this](const Json& json, const Call::Done& answer) {
-    ReplyOnSuccess(answer, "{}")(failover_.election().KeepWriter(json.at("instance")));
+    ReplyOnSuccess(answer, "{}")(parts_.failover.election().KeepWriter(json.at("instance")));
   });
   peers.AddCommand("look", [this](const Json&, const Call::Done& answer) {
-    topology_.etcd()->ReadSoon();
+    parts_.topology.etcd()->ReadSoon();
     answer("{}");
   });
 }
 
 HostReport PeerRequestHandler::MakeReport() const {
   HostReport report;
-  report.host = config_.this_host;
-  report.is_leader = topology_.store().is_leader();
-  const auto& scaling = config_.auto_scaling;
+  report.host = parts_.config.this_host;
+  report.is_leader = parts_.topology.store().is_leader();
+  const auto& scaling = parts_.config.auto_scaling;
   const bool scales_by_cpu = scaling && scaling->metric == ScalingMetric::kCpu;
-  for (const LocalInstance* const instance : supervisor_.instances().local())
+  for (const LocalInstance* const instance : parts_.supervisor.instances().local())
     report.instances[instance->id()] = {ReportOf(instance->process()),
                                         instance->hung(),
                                         instance->page(),
-                                        maintenance_.PendingChanges(*instance),
+                                        parts_.maintenance.PendingChanges(*instance),
                                         scales_by_cpu ? instance->cpu_time() : std::nullopt,
                                         instance->without_quorum_ms(),
                                         instance->super_read_only(),
                                         instance->backtracking()};
-  for (size_t i = 0; i < config_.azs.size(); ++i)
-    if (const Supervised* const daemon = supervisor_.storage_daemon(i))
-      report.storage[config_.azs[i].name] = ReportOf(*daemon);
-  report.proxy = ReportOf(supervisor_.proxy());
-  report.backup = backup_.EncodeReport();
-  report.upgrade = upgrade_.Report();
+  for (size_t i = 0; i < parts_.config.azs.size(); ++i)
+    if (const Supervised* const daemon = parts_.supervisor.storage_daemon(i))
+      report.storage[parts_.config.azs[i].name] = ReportOf(*daemon);
+  report.proxy = ReportOf(parts_.supervisor.proxy());
+  report.backup = parts_.backup.EncodeReport();
+  report.upgrade = parts_.upgrade.Report();
   report.resources = MeasureHostResources();
   return report;
 }
 
 void PeerRequestHandler::Failover(const std::string& target, uint64_t drain_timeout_ms,
                                   const Call::Done& answer) {
-  failover_.FailoverLocally(target, drain_timeout_ms,
-                            [answer](const StatusOr<FailoverResult>& result) {
-                              if (!result.ok()) return answer(result.status());
-                              answer(EncodeStruct(*result));
-                            });
+  parts_.failover.FailoverLocally(target, drain_timeout_ms,
+                                  [answer](const StatusOr<FailoverResult>& result) {
+                                    if (!result.ok()) return answer(result.status());
+                                    answer(EncodeStruct(*result));
+                                  });
 }
 
 void PeerRequestHandler::Reboot(const std::string& id, const std::string& turn,
                                 uint64_t drain_timeout_ms, const Call::Done& answer) {
-  const InstanceConfig* const instance = config_.FindInstance(id);
-  if (instance == nullptr || !config_.IsLocal(*instance))
-    return answer(NotFound("there is no {} on {}", id, config_.this_host));
-  if (!turn.empty() && !maintenance_.TakeTurn(id, turn)) return answer("{}");
+  const InstanceConfig* const instance = parts_.config.FindInstance(id);
+  if (instance == nullptr || !parts_.config.IsLocal(*instance))
+    return answer(NotFound("there is no {} on {}", id, parts_.config.this_host));
+  if (!turn.empty() && !parts_.maintenance.TakeTurn(id, turn)) return answer("{}");
   const nlohmann::ordered_json reply{{"ok", true}, {"instance", id}};
-  failover_.Reboot(id, drain_timeout_ms, ReplyOnSuccess(answer, FormatJson(reply)));
+  parts_.failover.Reboot(id, drain_timeout_ms, ReplyOnSuccess(answer, FormatJson(reply)));
 }
 
 }  // namespace sixfold::control

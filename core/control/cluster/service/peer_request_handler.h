@@ -23,19 +23,19 @@ class TopologyPublisher;
 
 class PeerRequestHandler {
  public:
-  /// The arguments must outlive the object.
-  PeerRequestHandler(const Clock& clock, const ClusterConfig& config, Supervisor& supervisor,
-                     TopologyPublisher& topology, FailoverCoordinator& failover,
-                     Maintenance& maintenance, const BackupMonitor& backup,
-                     const ClusterUpgrade& upgrade)
-      : clock_(clock),
-        config_(config),
-        supervisor_(supervisor),
-        topology_(topology),
-        failover_(failover),
-        maintenance_(maintenance),
-        backup_(backup),
-        upgrade_(upgrade) {}
+  struct Dependencies {
+    const Clock& clock;
+    const ClusterConfig& config;
+    Supervisor& supervisor;
+    TopologyPublisher& topology;
+    FailoverCoordinator& failover;
+    Maintenance& maintenance;
+    const BackupMonitor& backup;
+    const ClusterUpgrade& upgrade;
+  };
+
+  /// The dependencies must outlive the object.
+  explicit PeerRequestHandler(const Dependencies& dependencies) : parts_(dependencies) {}
 
   void AddCommandsTo(PeerHosts& peers);
 
@@ -45,14 +45,7 @@ class PeerRequestHandler {
   void Reboot(const std::string& id, const std::string& turn, uint64_t drain_timeout_ms,
               const Call::Done& answer);
 
-  const Clock& clock_;
-  const ClusterConfig& config_;
-  Supervisor& supervisor_;
-  TopologyPublisher& topology_;
-  FailoverCoordinator& failover_;
-  Maintenance& maintenance_;
-  const BackupMonitor& backup_;
-  const ClusterUpgrade& upgrade_;
+  const Dependencies parts_;
 };
 
 }  // namespace sixfold::control

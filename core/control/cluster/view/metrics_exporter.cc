@@ -15,6 +15,13 @@ namespace {
 using nlohmann::json;
 using Sources = ClusterView::Sources;
 
+/// The replies of the instances to `counters`, and that of the proxy to `status`. A process that
+/// has not answered has no object here, and its metrics are left out.
+struct MetricReplies {
+  std::map<std::string, nlohmann::json> instances;
+  nlohmann::json proxy;
+};
+
 /// A metric that exports a counter of a process, under its CloudWatch name if it has one.
 struct CounterMetric {
   const char* counter;  // The key in the reply of the process.
@@ -363,8 +370,6 @@ void AddOsMetrics(const Sources& cluster, const OsMetrics& os_metrics, MetricsTe
             "Free space on the fullest disk that holds a copy, in bytes.", *lowest);
 }
 
-}  // namespace
-
 std::string FormatMetrics(const ClusterView& view, const OsMetrics& os_metrics,
                           const MetricReplies& replies) {
   const Sources& cluster = view.sources();
@@ -389,6 +394,31 @@ std::string FormatMetrics(const ClusterView& view, const OsMetrics& os_metrics,
   AddProcessMetrics(cluster, &text);
   AddOsMetrics(cluster, os_metrics, &text);
   return text.text();
+}
+
+}  // namespace
+
+void CollectMetrics(EventLoop& loop, OpenCalls& calls, StorageMonitor& storage,
+                    const ClusterView& view, const OsMetrics& os_metrics,
+                    const std::function<void(const std::string& text)>& done) {
+  constexpr uint64_t kTimeoutMs = 2'000;
+  const InstanceList& instances = view.sources().supervisor.instances();
+  const auto replies = std::make_shared<MetricReplies>();
+  const auto settle = Countdown(instances.size() + 2, [&view, &os_metrics, replies, done] {
+    done(FormatMetrics(view, os_metrics, *replies));
+  });
+  const auto store_in = [settle](json* target) {
+    return [settle, target](const StatusOr<std::string>& answer) {
+      *target = TryParseJsonText(answer.value_or(""));
+      settle();
+    };
+  };
+  storage.Refresh(settle);
+  for (const auto& instance : instances)
+    calls.Keep(instance->SendRequest(R"({"cmd":"counters"})", kTimeoutMs,
+                                     store_in(&replies->instances[instance->id()])));
+  calls.Keep(Call::OnSocket(loop, view.sources().config.ProxyControlSocket(), R"({"cmd":"status"})",
+                            kTimeoutMs, store_in(&replies->proxy)));
 }
 
 }  // namespace sixfold::control

@@ -1,7 +1,7 @@
 // Produces a cluster's metrics in the Prometheus text format (docs/reference/metrics.md).
 #pragma once
 
-#include <map>
+#include <functional>
 #include <string>
 
 #include "core/control/cluster/view/cluster_view.h"
@@ -9,14 +9,10 @@
 
 namespace sixfold::control {
 
-/// The replies of the instances to `counters`, and that of the proxy to `status`. A process that
-/// has not answered has no object here, and its metrics are left out.
-struct MetricReplies {
-  std::map<std::string, nlohmann::json> instances;
-  nlohmann::json proxy;
-};
-
-std::string FormatMetrics(const ClusterView& view, const OsMetrics& os_metrics,
-                          const MetricReplies& replies);
+/// Asks the processes for their counters, and passes all metrics to `done` within about two
+/// seconds.
+void CollectMetrics(EventLoop& loop, OpenCalls& calls, StorageMonitor& storage,
+                    const ClusterView& view, const OsMetrics& os_metrics,
+                    const std::function<void(const std::string& text)>& done);
 
 }  // namespace sixfold::control

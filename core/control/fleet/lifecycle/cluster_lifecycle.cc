@@ -156,23 +156,24 @@ void ClusterLifecycle::AddOrigin(VolumeOrigin origin) {
   clusters_.AddOrigin(std::move(origin));
 }
 
-void ClusterLifecycle::List(const ResultCallback<std::string>& done) {
+void ClusterLifecycle::List(const ResultCallback<nlohmann::ordered_json>& done) {
   clusters_.store().Refresh([this, done](const Status& refreshed) {
     if (!refreshed.ok()) return done(refreshed);
-    std::vector<std::string> summaries;
+    auto summaries = nlohmann::ordered_json::array();
     for (const auto& [id, record] : clusters_.catalog().records())
       summaries.insert(record.origin == kFileOrigin ? summaries.begin() : summaries.end(),
                        SummarizeCluster(clusters_, record));
-    done(fmt::format("[{}]", fmt::join(summaries, ",")));
+    done(summaries);
   });
 }
 
-void ClusterLifecycle::Describe(const std::string& id, const ResultCallback<std::string>& done) {
+void ClusterLifecycle::Describe(const std::string& id,
+                                const ResultCallback<nlohmann::ordered_json>& done) {
   clusters_.store().Refresh(
       [=, this](const Status& refreshed) { done(refreshed.ok() ? Summary(id) : refreshed); });
 }
 
-StatusOr<std::string> ClusterLifecycle::Summary(const std::string& id) const {
+StatusOr<nlohmann::ordered_json> ClusterLifecycle::Summary(const std::string& id) const {
   if (id == kDefaultsId)
     return SummarizeCluster(
         clusters_, {.id = clusters_.specs().default_id(), .state = ClusterState::kStopped});

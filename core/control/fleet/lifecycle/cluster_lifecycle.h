@@ -43,7 +43,7 @@ struct ModifyClusterRequest {
 };
 
 struct ModifiedCluster {
-  std::string cluster;  // A JSON object that describes it.
+  nlohmann::ordered_json cluster;  // The result of SummarizeCluster().
   ChangeSummary changes;
 };
 
@@ -84,9 +84,9 @@ class ClusterLifecycle {
   RuntimeClusters& clusters() { return clusters_; }
 
   /// Returns a JSON array that describes all clusters, beginning with the first.
-  void List(const ResultCallback<std::string>& done);
+  void List(const ResultCallback<nlohmann::ordered_json>& done);
   /// Returns a JSON object that describes a cluster, or with kDefaultsId the defaults.
-  void Describe(const std::string& id, const ResultCallback<std::string>& done);
+  void Describe(const std::string& id, const ResultCallback<nlohmann::ordered_json>& done);
   /// Creates a cluster. It is listed by the time that `done` runs.
   void Create(const NewClusterRequest& request, const Started& done);
   /// Creates a cluster from a backup, after checking the restore point and the disk space.
@@ -100,7 +100,7 @@ class ClusterLifecycle {
   void Modify(const ModifyClusterRequest& request, const ResultCallback<ModifiedCluster>& done);
 
  private:
-  StatusOr<std::string> Summary(const std::string& id) const;
+  StatusOr<nlohmann::ordered_json> Summary(const std::string& id) const;
   /// Runs `done` with the reason why the request does not apply to the cluster, or with OK.
   void CheckCanModify(const ModifyClusterRequest& request, const StatusCallback& done);
   void SetDeletionProtection(const ModifyClusterRequest& request, const StatusCallback& done);

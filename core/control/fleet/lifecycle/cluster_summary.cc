@@ -182,15 +182,23 @@ std::string ClusterProblem(const RuntimeClusters& clusters, const ClusterRecord&
   return health.writable ? "" : "it is not writable: " + health.reasons.front().text;
 }
 
-SummaryJson Summarize(const RuntimeClusters& clusters, const ClusterRecord& record,
-                      const ClusterFacts& facts) {
+}  // namespace
+
+std::string ResourceIdOf(std::string volume) {
+  constexpr size_t kResourceIdDigits = 26;
+  std::erase(volume, '-');
+  return "cluster-" + absl::AsciiStrToUpper(volume.substr(0, kResourceIdDigits));
+}
+
+SummaryJson SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecord& record) {
+  const ClusterFacts facts = CollectFacts(clusters, record.id, record.state);
   const std::string volume = clusters.VolumeOf(record);
   SummaryJson json{
       {"id", record.id},
       {"storage_id", record.storage_id},
       {"origin", record.origin},
       {"state", ToString(record.state)},
-      {"state_reached", true},
+      {"state_reached", record.reports.contains(clusters.owner().this_host)},
       {"deletion_protection", record.deletion_protection},
       {"source", record.source},
       {"volume", volume},
@@ -201,25 +209,11 @@ SummaryJson Summarize(const RuntimeClusters& clusters, const ClusterRecord& reco
       {"global_cluster", ParseJsonText<SummaryJson>(clusters.DescribeMembership(volume))},
       {"problem", ClusterProblem(clusters, record)},
       {"pending_hosts", SummaryJson::array()}};
+  for (const std::string& host : clusters.owner().HostNames())
+    if (!record.reports.contains(host)) json["pending_hosts"].push_back(host);
   AddLiveSummary(facts, json);
   AddConfigSummary(facts, clusters.clock().WallMicros(), json);
   return json;
-}
-
-}  // namespace
-
-std::string ResourceIdOf(std::string volume) {
-  constexpr size_t kResourceIdDigits = 26;
-  std::erase(volume, '-');
-  return "cluster-" + absl::AsciiStrToUpper(volume.substr(0, kResourceIdDigits));
-}
-
-std::string SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecord& record) {
-  SummaryJson json = Summarize(clusters, record, CollectFacts(clusters, record.id, record.state));
-  json["state_reached"] = record.reports.contains(clusters.owner().this_host);
-  for (const std::string& host : clusters.owner().HostNames())
-    if (!record.reports.contains(host)) json["pending_hosts"].push_back(host);
-  return FormatJsonLossy(json);
 }
 
 std::string RuntimeClusterMetrics(const RuntimeClusters& clusters) {

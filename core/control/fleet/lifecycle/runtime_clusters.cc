@@ -182,7 +182,7 @@ std::unique_ptr<VolumeStep> RuntimeClusters::StartFinalSnapshot(OperationContext
 }
 
 std::string RuntimeClusters::Summarize(const ClusterRecord& record) const {
-  return SummarizeCluster(*this, record);
+  return FormatJsonLossy(SummarizeCluster(*this, record));
 }
 
 }  // namespace sixfold::control

@@ -102,9 +102,7 @@ void SwapEndpoints(RuntimeClusters& clusters, const std::string& one, const std:
           Unavailable("{}. Check the addresses with `sixfoldctl cluster list` before you try again",
                       MessageOf(stored)));
     if (!stored.ok()) return done(stored);
-    const auto arrive = [summary, done, awaited = std::make_shared<int>(2)] {
-      if (--*awaited == 0) done(*summary);
-    };
+    const auto arrive = Countdown(2, [summary, done] { done(*summary); });
     for (const std::string& id : {one, other}) AwaitSwap(clusters, id, *summary, arrive);
   });
 }

@@ -1,5 +1,5 @@
-// HostService lists the hosts of a deployment, and lets hosts join and leave. It reports errors as
-// ClusterService does. All methods run on the event loop's thread.
+// HostService lists the hosts of a deployment, and lets hosts join and leave.
+// All methods run on the event loop's thread.
 #pragma once
 
 #include <cstdint>

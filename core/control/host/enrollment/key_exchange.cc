@@ -33,12 +33,12 @@ void KeyExchange::Exchange(const std::function<void()>& done) {
   if (hosts.empty()) return done();
   const std::string request =
       FormatJson(nlohmann::json{{"cmd", kPeerCommand}, {"keys", store_.keys().Encode()}});
-  const auto awaited = std::make_shared<size_t>(hosts.size());
+  const auto answered = Countdown(hosts.size(), done);
   for (const std::string& host : hosts) {
     peers_.CallHost(host, request, kKeyExchangeTimeoutMs,
                     [=, this](const StatusOr<std::string>& reply) {
                       Receive(DecodeBase64(reply.value_or("")).value_or(""));
-                      if (--*awaited == 0) done();
+                      answered();
                     });
   }
 }

@@ -24,4 +24,11 @@ inline StatusCallback ReplyOnSuccess(Call::Done done, std::string reply = "") {
   };
 }
 
+/// Returns a callback that runs `done` when it and its copies have been called `count` times.
+inline std::function<void()> Countdown(size_t count, std::function<void()> done) {
+  return [left = std::make_shared<size_t>(count), done = std::move(done)] {
+    if (--*left == 0) done();
+  };
+}
+
 }  // namespace sixfold::control

@@ -67,11 +67,8 @@ void ProcessTable::Stop(std::vector<ProcessKind> kinds, std::function<void()> do
   if (kinds.empty()) return done();
   const ProcessKind kind = kinds.front();
   kinds.erase(kinds.begin());
-  const auto left =
-      std::make_shared<size_t>(1 + std::ranges::count(rows_, kind, &Supervised::kind));
-  const auto one_less = [this, left, kinds = std::move(kinds), done = std::move(done)] {
-    if (--*left == 0) Stop(kinds, done);
-  };
+  const size_t count = std::ranges::count(rows_, kind, &Supervised::kind);
+  const auto one_less = Countdown(count + 1, [=, this] { Stop(kinds, done); });
   for (const auto& row : rows_)
     if (row->kind() == kind) row->Stop(one_less);
   one_less();

@@ -15,10 +15,8 @@ class SingleJobTask final : public OperationTask {
       : jobs_(jobs), context_(context), request_(std::move(request)) {}
 
   void Run() override {
-    job_ = jobs_.Start(
-        request_, context_.record().id,
-        [this](const OperationProgress& progress) { context_.ReportProgress(progress); },
-        [this](const StatusOr<std::string>& result) { context_.Finish(result); });
+    job_ = jobs_.Start(request_, context_.record().id, context_,
+                       [this](const StatusOr<std::string>& result) { context_.Finish(result); });
   }
 
   void Cancel() override {
@@ -50,12 +48,12 @@ JobSpec BackupJobSpec(const std::string& program_dir, const ClusterConfig& clust
 }
 
 std::unique_ptr<Job> BackupJobs::Start(const std::string& request, const std::string& name,
-                                       Job::OnProgress on_progress,
+                                       OperationContext& operation,
                                        ResultCallback<std::string> done, JobProgram program) const {
   return std::make_unique<Job>(
       loop_,
       BackupJobSpec(program_dir_, config_, config_.AppliedConfigFile(), request, name, program),
-      std::move(on_progress), std::move(done));
+      std::bind_front(&OperationContext::ReportProgress, &operation), std::move(done));
 }
 
 std::unique_ptr<OperationTask> BackupJobs::MakeTask(OperationContext& context,

@@ -46,9 +46,10 @@ class BackupJobs {
   BackupJobs(EventLoop& loop, const ClusterConfig& config, std::string program_dir)
       : loop_(loop), config_(config), program_dir_(std::move(program_dir)), short_jobs_(loop) {}
 
-  /// Starts a job that the caller owns. Attempts with the same `name` never overlap.
+  /// Starts a job that the caller owns and that reports its progress to `operation`. Attempts with
+  /// the same `name` never overlap.
   std::unique_ptr<Job> Start(const std::string& request, const std::string& name,
-                             Job::OnProgress on_progress, ResultCallback<std::string> done,
+                             OperationContext& operation, ResultCallback<std::string> done,
                              JobProgram program = JobProgram::kBackup) const;
   /// Returns a task that runs one job and ends the operation with its outcome.
   std::unique_ptr<OperationTask> MakeTask(OperationContext& context, std::string request) const;
