@@ -93,6 +93,7 @@ class Takeover(IntegrationTest):
         for log, text in (("admin-audit.log", "/rename"), ("compute-db-1.log", "db-1")):
             self.assertIn(text, self.ctl("--cluster", self.new, "logs", log))
             self.assertIn(text, self.first.api_text("GET", f"/v1/logs/{log}?target_cluster={self.new}")[1])
+        self.ctl("cluster", "start", self.name)
 
     def test_a_file_changes_only_the_cluster_that_it_describes(self):
         outdated = self.first.directory / "outdated.yaml"

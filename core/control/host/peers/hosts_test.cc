@@ -41,7 +41,7 @@ class HostsTest : public testing::Test {
   }
   std::shared_ptr<HostLinks::Channel> Open(const std::string& host, HostLinks::Handler handler) {
     const std::shared_ptr links = HostLinks::Open(loop_, clock_, configs_[host]).value();
-    return {new HostLinks::Channel(*links, "test", std::move(handler)),
+    return {new HostLinks::Channel(*links, configs_[host].id, std::move(handler)),
             [links](HostLinks::Channel* channel) { delete channel; }};
   }
   bool Until(const std::function<bool()>& condition) {
@@ -179,7 +179,7 @@ TEST_F(HostsTest, AnotherClusterIsNotServed) {
   std::string error;
   Call call;
   ASSERT_TRUE(Until([&] {
-    if (error.find("serves cluster other") != std::string::npos) return true;
+    if (error.find("not running on this host") != std::string::npos) return true;
     if (!call.active())
       call = a->SendRequest("host-b", "sixfoldd", "?", 500, [&](StatusOr<std::string> reply) {
         error = std::string(MessageOf(reply.status()));
