@@ -2,7 +2,9 @@
 
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
+#include "core/cluster/config/runtime_mounts.h"
 #include "core/cluster/release/feature_level.h"
+#include "core/cluster/topology/data_dir_identity.h"
 #include "core/control/api/http_servers.h"
 #include "core/control/api/native_api.h"
 #include "core/control/cluster/backup/backup_service.h"
@@ -29,7 +31,26 @@
 
 namespace sixfold::control {
 
+namespace {
+
 constexpr uint64_t kFollowSettingsUs = 1'000'000;
+
+/// As a deployment of its own, a run-time cluster would replace the specs from which it is adopted.
+Status CheckIsNoRuntimeCluster(const Config& file, const ClusterConfig& first) {
+  const auto is_runtime = [id = first.storage_id()](const std::string& mount) {
+    return mount.ends_with(RuntimeClusterSuffix(id)) &&
+           !ReadMountSpec(mount, id).value_or(MountSpec()).stored.volume.empty();
+  };
+  if (topology::DeploymentDataDir(first) == first.data_dir &&
+      std::ranges::none_of(LocalLogMounts(first), is_runtime))
+    return OkStatus();
+  return FailedPrecondition(
+      "{0} describes a run-time cluster. Start sixfoldd with its original file, and then run "
+      "`sixfoldctl apply {0}`",
+      file.path);
+}
+
+}  // namespace
 
 /// Holds the services that work on several clusters.
 struct Deployment::FleetServices {
@@ -65,6 +86,7 @@ Deployment::~Deployment() {
 StatusOr<std::unique_ptr<Deployment>> Deployment::Start(const DaemonContext& daemon,
                                                         const Config& file,
                                                         const ClusterConfig& first) {
+  RETURN_IF_ERROR(CheckIsNoRuntimeCluster(file, first));
   std::unique_ptr<Deployment> deployment(new Deployment(daemon.loop));
   RETURN_IF_ERROR(deployment->OpenStore(daemon, file, first));
   ASSIGN_OR_RETURN(const DefinedCluster cluster, deployment->file_import_->Choose());

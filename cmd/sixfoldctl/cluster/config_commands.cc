@@ -115,6 +115,9 @@ int ConfigCommands::Run(const Invocation& call) {
         fmt::format("{0} does not define cluster {1}. `sixfoldctl --cluster {1} config export` "
                     "prints a file that does",
                     file->path, id));
+  if (diff_->parsed() && is_first && id != call.owner.id)
+    fmt::print(stderr, "note: the file describes {}, not the present cluster {}\n",
+               call.owner.id == kDefaultsId ? "a deleted cluster" : "cluster " + call.owner.id, id);
   if (diff_->parsed())
     return PrintDifferences(call, SpecInFile(*file, is_first ? entry->id : id),
                             is_first ? call.owner.id : id);

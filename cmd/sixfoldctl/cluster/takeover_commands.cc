@@ -12,11 +12,10 @@ TakeoverCommands::TakeoverCommands(CLI::App& cluster)
           "adopt", "Start the intact copies of a cluster after data_dir or the store was lost")),
       rename_(cluster.add_subcommand("rename", "Change the ID of a cluster, which restarts it")),
       swap_(cluster.add_subcommand("swap-endpoints", "Exchange the addresses of two clusters")) {
-  adopt_->add_option("ID", id_, "Name of the cluster's directory in `clusters` on the mounts")
-      ->required();
+  adopt_->add_option("ID", id_, "Last ID of the cluster, or the name of its directory")->required();
   adopt_->add_flag(
       "--confirm", confirm_,
-      "Confirm that the original cluster is gone, and resume its backup and side effects");
+      "Confirm that it is not running elsewhere, and resume its backup and side effects");
   adopt_->add_flag("--without-quorum", without_quorum_,
                    "Start fewer than four copies, in order to declare the others lost");
   AddNoWaitFlag(*adopt_, no_wait_);
@@ -33,9 +32,10 @@ int TakeoverCommands::Adopt(const Invocation& call) const {
     const std::string text = AvailableClusterText(result) +
                              "\nits secrets were not on the disks: add its event subscriptions "
                              "again, and its section `aws` if it had its own";
-    if (confirm_) return text;
+    if (confirm_) return text + "\nits backup and side effects have their former settings";
     return fmt::format(
-        "{}\nits backup and side effects are off. If the original cluster is gone, run `sixfoldctl "
+        "{}\nits backup and side effects are off. If it is not also running on another machine, "
+        "run `sixfoldctl "
         "cluster adopt {} --confirm`",
         text, id_);
   };

@@ -71,11 +71,11 @@ Status CheckWorksWithoutCluster(const Exchange& call, RouteNeed need) {
     return OkStatus();
   if (call.cluster_id == kDefaultsId)
     return NotFound(
-        "cluster {} has been deleted; select one from `sixfoldctl cluster list` with --cluster",
-        clusters.specs().file().first().id);
+        "the cluster that the configuration file created has been deleted. Select another with "
+        "--cluster. If `sixfoldctl cluster list` lacks it, use `sixfoldctl cluster adopt`");
   return FailedPrecondition(
-      "cluster {} is not running. `sixfoldctl cluster list` shows its state, and `sixfoldctl "
-      "cluster start` starts it",
+      "cluster {0} is not running. `sixfoldctl cluster list` shows its state, and `sixfoldctl "
+      "cluster start {0}` starts it",
       call.cluster_id);
 }
 

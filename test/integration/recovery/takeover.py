@@ -1,5 +1,6 @@
 """Tests that a restored cluster can replace the cluster of the configuration file."""
 import shutil
+import subprocess
 
 from lib.backups import one_instance
 from lib.cluster import apply_edited_export, eventually, exported
@@ -116,12 +117,22 @@ class Takeover(IntegrationTest):
         directory = self.first.directory
         eventually(lambda: ["sixfold_defaults" in path.read_text() for path in directory.glob("az-*/*/*.spec")] == [True] * 6, what="the specs")
 
+        export = directory / "export.yaml"
+        export.write_text(self.ctl("config", "export"))
+        self.ctl("apply", str(export))
+        self.ctl("tag", "set", "set=later")
+        eventually(lambda: all("later" in path.read_text() for path in directory.glob("az-*/*/clusters/*/*.spec")), what="the specs")
         self.first.stop()
         shutil.rmtree(directory / "var")
+        started = subprocess.run([self.first.programs / "sixfoldd", "--config", export], cwd=directory, capture_output=True, text=True, timeout=60)
+        self.assertIn("describes a run-time cluster", started.stderr)
         self.start_daemon()
         self.assertEqual(self.states(), {})
         self.assertIn("has been deleted", self.refusal("status"))
+        self.assertIn(f"can be adopted: {self.name}\n", self.refusal("cluster", "adopt", "other"))
+        self.ctl("cluster", "adopt", self.name)
         self.ctl("cluster", "adopt", self.new, "--confirm")
+        self.assertIn("no changes", self.ctl("apply", str(export)))
         self.ctl("restore", self.old, "--snapshot", "final")
         self.assertEqual((self.databases(self.name), self.databases(self.old)), ({"d_original", "d_restored"}, {"d_original"}))
         self.assertEqual({path.name for path in directory.glob("az-*/*/sixfold-*/*")}, {"deleted"})

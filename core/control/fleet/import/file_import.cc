@@ -170,8 +170,9 @@ void FileImport::Finish() {
   if (!differences.empty())
     log::Warning(
         "{} differs from the file that was last applied to cluster {} in: {}. This has no effect "
-        "until you run `sixfoldctl apply`",
-        file_.path(), id_, DescribePaths(differences));
+        "until you run `sixfoldctl {}apply`",
+        file_.path(), specs_.first_id(), DescribePaths(differences),
+        specs_.first_id() == id_ ? "" : "--cluster " + specs_.first_id() + " ");
   if (applies_edits_ && previous_->text != file_.text()) {
     log::Info("cluster {}: applied the edits in {}", id_, file_.path());
     state_.Delete(kStartedKey).IgnoreError();

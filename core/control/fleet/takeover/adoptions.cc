@@ -15,6 +15,26 @@ namespace {
 constexpr uint32_t kCopiesForAdoption = 4;
 constexpr uint64_t kFindCopiesTimeoutMs = 8'000;
 
+/// Returns the storage ID of the cluster that the mounts have, the store lacks, and `name` refers
+/// to.
+StatusOr<std::string> FindLostCluster(const SpecCatalog& specs, const std::string& name,
+                                      std::vector<FoundMount> mounts) {
+  std::ranges::sort(mounts, {}, [](const FoundMount& mount) { return mount.spec.generation; });
+  std::map<std::string, std::string> ids;  // By storage ID.
+  for (const FoundMount& mount : mounts)
+    if (specs.NewStorageId(mount.storage_id) == mount.storage_id)
+      ids[mount.storage_id] =
+          mount.spec.stored.id.empty() ? mount.storage_id : mount.spec.stored.id;
+  std::string others;
+  for (const auto& [storage_id, id] : ids) {
+    if (id == name) return storage_id;
+    others += (others.empty() ? ". These clusters can be adopted: " : ", ") + id;
+  }
+  if (ids.contains(name)) return name;
+  return NotFound("no mount has its copies. Mount the disks, or use `sixfoldctl restore`{}",
+                  others);
+}
+
 /// Returns the newest spec, if the copies may be started.
 StatusOr<MountSpec> ChooseSpecToAdopt(const AdoptRequest& request,
                                       const std::vector<FoundMount>& mounts) {
@@ -26,15 +46,12 @@ StatusOr<MountSpec> ChooseSpecToAdopt(const AdoptRequest& request,
     volumes.insert(mount.spec.stored.volume);
   }
   if (copies == 0)
-    return NotFound(
-        "no mount has its copies and the file clusters/{0}/{0}.spec. Mount the disks, or use "
-        "`sixfoldctl restore`",
-        request.id);
+    return NotFound("no mount has its copies. Mount the disks, or use `sixfoldctl restore`");
   if (volumes.size() > 1 || !Uuid::Parse(*volumes.begin()))
     return FailedPrecondition(
         "the mounts have copies of different volumes ({0}). The file clusters/{1}/{1}.spec on each "
         "mount names its volume; move the unwanted directories away",
-        fmt::join(volumes, ", "), request.id);
+        fmt::join(volumes, ", "), mounts[0].storage_id);
   if (copies < kCopiesForAdoption && !request.without_quorum)
     return FailedPrecondition(
         "only {} of its six copies were found, and {} are needed. Mount the other disks and start "
@@ -45,10 +62,11 @@ StatusOr<MountSpec> ChooseSpecToAdopt(const AdoptRequest& request,
       .spec;
 }
 
-/// Returns the ID of the adopted cluster with this storage ID, or an empty string.
-std::string FindAdopted(const ClusterRecords& records, const std::string& storage_id) {
+/// Returns the ID of the adopted cluster with this ID or storage ID, or an empty string.
+std::string FindAdopted(const ClusterRecords& records, const std::string& name) {
+  if (records.contains(name)) return records.at(name).origin == kAdoptedOrigin ? name : "";
   for (const auto& [id, record] : records)
-    if (record.storage_id == storage_id && record.origin == kAdoptedOrigin) return id;
+    if (record.storage_id == name && record.origin == kAdoptedOrigin) return id;
   return "";
 }
 
@@ -82,19 +100,21 @@ void Adoptions::Adopt(const AdoptRequest& request, const ClusterLifecycle::Start
     if (!read.ok()) return done(read);
     const std::string adopted = FindAdopted(clusters_.catalog().records(), request.id);
     if (request.confirm && !adopted.empty()) return Confirm(adopted, start);
-    SearchAllHosts(request.id, [=, this](const std::vector<FoundMount>& mounts) {
+    SearchAllHosts([=, this](const std::vector<FoundMount>& mounts) {
       clusters_.store().Update(std::bind_front(&Adoptions::AddCluster, this, request, mounts),
                                start);
     });
   });
 }
 
-Status Adoptions::AddCluster(const AdoptRequest& request, const std::vector<FoundMount>& mounts,
+Status Adoptions::AddCluster(const AdoptRequest& request, std::vector<FoundMount> mounts,
                              StoreTransaction& transaction) const {
   const SpecCatalog& specs = clusters_.specs();
   const ClusterConfig& first = clusters_.owner();
-  if (specs.NewStorageId(request.id) != request.id)
+  if (specs.Read(request.id).ok())
     return AlreadyExists("it already exists; see `sixfoldctl cluster list`");
+  ASSIGN_OR_RETURN(const std::string storage_id, FindLostCluster(specs, request.id, mounts));
+  std::erase_if(mounts, [&](const FoundMount& mount) { return mount.storage_id != storage_id; });
   ASSIGN_OR_RETURN(MountSpec found, ChooseSpecToAdopt(request, mounts));
   const std::string id = found.stored.id.empty() ? request.id : found.stored.id;
   if (specs.Read(id).ok())
@@ -111,11 +131,11 @@ Status Adoptions::AddCluster(const AdoptRequest& request, const std::vector<Foun
   if (MemberOf(spec["backup"], "enabled") == "false") spec.Patch(found.stored.resumption);
   found.stored.resumption = {{"side_effects", spec["side_effects"]},
                              {"backup", {{"enabled", MemberOf(spec["backup"], "enabled")}}}};
-  found.stored.applied_file = WithoutScaledReaders(spec);
+  found.stored.applied_file.Set("aws", spec["aws"]);
   if (!request.confirm && spec["full_copies"] == "3")
     return FailedPrecondition(
-        "it has log-only copies, so it cannot run without its backup. If the original cluster is "
-        "gone, use --confirm");
+        "it has log-only copies, so it cannot run without its backup. If it is not also running on "
+        "another machine, use --confirm");
   if (!request.confirm) spec.Patch({{"side_effects", false}, {"backup", {{"enabled", false}}}});
   ASSIGN_OR_RETURN(const DefinedCluster cluster, specs.file().Define(id, found.stored));
   RETURN_IF_ERROR(CheckMountsAreUnchanged(first, cluster.config));
@@ -124,9 +144,8 @@ Status Adoptions::AddCluster(const AdoptRequest& request, const std::vector<Foun
         "a newer cluster has taken its ports from {} on; delete that cluster first",
         FirstPortOf(spec));
   PutSpec(transaction, request.id, found.stored, found.generation + 1);
-  ClusterCatalog::PutRecord(transaction, {.id = request.id,
+  ClusterCatalog::PutRecord(transaction, {.id = storage_id,
                                           .volume = found.stored.volume,
-                                          .source = first.id,
                                           .origin = kAdoptedOrigin,
                                           .created_us = clusters_.clock().WallMicros(),
                                           .deletion_protection = true,
@@ -144,8 +163,8 @@ void Adoptions::Confirm(const std::string& id, const StatusCallback& done) {
   ChangeCluster(clusters_, id, {resume}, [done](const auto& summary) { done(summary.status()); });
 }
 
-void Adoptions::SearchAllHosts(const std::string& id, const CopiesFound& done) {
-  SearchCopies(searches_, clusters_.owner(), id, [=, this](std::vector<FoundMount> all) {
+void Adoptions::SearchAllHosts(const CopiesFound& done) {
+  SearchCopies(searches_, clusters_.owner(), [=, this](std::vector<FoundMount> all) {
     const auto collect = [all, done](const HostReplies& replies) mutable {
       for (const auto& [host, reply] : replies) {
         const auto mounts = ParseStruct<std::vector<FoundMount>>(reply.value_or(""), "the reply");
@@ -153,13 +172,13 @@ void Adoptions::SearchAllHosts(const std::string& id, const CopiesFound& done) {
       }
       done(all);
     };
-    const std::string request = FormatJson(nlohmann::json{{"cmd", kPeerCommand}, {"id", id}});
+    const std::string request = FormatJson(nlohmann::json{{"cmd", kPeerCommand}});
     peers_.CallHosts(peers_.Names(), request, kFindCopiesTimeoutMs, /*retries=*/0, collect);
   });
 }
 
 void Adoptions::AnswerPeer(const nlohmann::json& request, const Call::Done& answer) {
-  SearchCopies(searches_, clusters_.owner(), request.at("id"),
+  SearchCopies(searches_, clusters_.owner(),
                [answer](const std::vector<FoundMount>& mounts) { answer(EncodeStruct(mounts)); });
 }
 

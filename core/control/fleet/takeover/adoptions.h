@@ -27,7 +27,7 @@
 namespace sixfold::control {
 
 struct AdoptRequest {
-  std::string id;               // The storage ID.
+  std::string id;               // The cluster's last ID, or its storage ID.
   bool confirm = false;         // The original is gone. This also applies to an adopted cluster.
   bool without_quorum = false;  // Start fewer than four copies, so that `declare-lost` can be used.
 };
@@ -44,8 +44,8 @@ class Adoptions {
   void AnswerPeer(const nlohmann::json& request, const Call::Done& answer);
 
  private:
-  void SearchAllHosts(const std::string& id, const CopiesFound& done);
-  Status AddCluster(const AdoptRequest& request, const std::vector<FoundMount>& mounts,
+  void SearchAllHosts(const CopiesFound& done);
+  Status AddCluster(const AdoptRequest& request, std::vector<FoundMount> mounts,
                     StoreTransaction& transaction) const;
   void Confirm(const std::string& id, const StatusCallback& done);
 

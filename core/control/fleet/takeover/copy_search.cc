@@ -24,7 +24,7 @@ bool LooksLikeCopy(const std::filesystem::path& directory) {
 
 StatusOr<FoundMount> ExamineMount(const std::string& mount, const std::string& id,
                                   const std::string& data_dir, uint32_t max_copies) {
-  FoundMount found;
+  FoundMount found{id};
   ASSIGN_OR_RETURN(found.spec, ReadMountSpec(mount, id));
   std::error_code error;
   for (std::filesystem::directory_iterator copy(mount + "/sixfold-" + id, error), end;
@@ -37,22 +37,36 @@ StatusOr<FoundMount> ExamineMount(const std::string& mount, const std::string& i
   return found;
 }
 
+StatusOr<std::vector<FoundMount>> ExamineDisk(const ClusterConfig& first, const std::string& mount,
+                                              uint32_t max_copies) {
+  std::vector<FoundMount> all;
+  std::error_code error;
+  for (std::filesystem::directory_iterator
+           entry(InheritedMount(mount, first.storage_id(), ""), error),
+       end;
+       !error && entry != end; entry.increment(error)) {
+    const std::string id = entry->path().filename();
+    if (const auto found = ExamineMount(entry->path(), id, RuntimeDataDir(first, id), max_copies);
+        found.ok())
+      all.push_back(*found);
+  }
+  return all;
+}
+
 }  // namespace
 
-void SearchCopies(BlockingCalls& calls, const ClusterConfig& first, const std::string& id,
-                  const CopiesFound& done) {
+void SearchCopies(BlockingCalls& calls, const ClusterConfig& first, const CopiesFound& done) {
   const auto found = std::make_shared<std::vector<FoundMount>>();
   const auto awaited = std::make_shared<size_t>(0);
-  const auto collect = [=](const StatusOr<FoundMount>& mount) {
-    if (mount.ok()) found->push_back(*mount);
+  const auto collect = [=](const StatusOr<std::vector<FoundMount>>& disk) {
+    if (disk.ok()) found->insert(found->end(), disk->begin(), disk->end());
     if (--*awaited == 0) done(*found);
   };
   for (const AzConfig& az : first.azs) {
     for (size_t i = 0; first.IsLocal(az) && i < std::min(az.mounts.size(), kMountsWithLogs); ++i) {
       ++*awaited;
       calls.Run("the search of " + az.mounts[i], kCopySearchTimeoutMs,
-                std::bind_front(ExamineMount, InheritedMount(az.mounts[i], first.storage_id(), id),
-                                id, RuntimeDataDir(first, id), az.mounts.size() == 1 ? 2 : 1),
+                std::bind_front(ExamineDisk, first, az.mounts[i], az.mounts.size() == 1 ? 2 : 1),
                 collect);
     }
   }

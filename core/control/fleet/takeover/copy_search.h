@@ -1,5 +1,5 @@
-// Looks on the disks of this host for the copies of a run-time cluster that the store
-// does not know. It examines each disk on a thread of its own, and gives up on one that hangs.
+// Looks on the disks of this host for the copies of run-time clusters. It examines each disk on a
+// thread of its own, and gives up on one that hangs.
 #pragma once
 
 #include <functional>
@@ -13,16 +13,16 @@
 namespace sixfold::control {
 
 struct FoundMount {
+  std::string storage_id;
   MountSpec spec;
   uint32_t copies = 0;
   std::string in_use;  // Explains who uses one of the copies, or is empty.
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FoundMount, spec, copies, in_use)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FoundMount, storage_id, spec, copies, in_use)
 
 using CopiesFound = std::function<void(const std::vector<FoundMount>& mounts)>;
 
 /// Searches the mounts of `first`, the deployment's first cluster.
-void SearchCopies(BlockingCalls& calls, const ClusterConfig& first, const std::string& id,
-                  const CopiesFound& done);
+void SearchCopies(BlockingCalls& calls, const ClusterConfig& first, const CopiesFound& done);
 
 }  // namespace sixfold::control

@@ -35,7 +35,8 @@ StatusOr<ClusterSpec> MergeFile(const SpecCatalog& specs, const DefinedCluster& 
   if (change.permissions.force) return merged.spec;
   if (!merged.conflicts.empty())
     return FailedPrecondition(
-        "both the file and a command have changed: {}. `sixfoldctl config diff` shows the values. "
+        "these keys were changed both in the file and by a command: {}. `sixfoldctl config diff` "
+        "shows the values. "
         "Correct the file, or use --force to apply its values; nothing was changed",
         DescribePaths(merged.conflicts));
   if (change.own_file) RETURN_IF_ERROR(CheckFileIsNotOutdated(specs, cluster, *change.file));
@@ -87,7 +88,7 @@ void WarnOfKeptChanges(const ClusterSpec& file, SpecProposal& proposal) {
   const auto kept = CompareWithFile(proposal.after.stored.spec, file);
   if (!kept.empty())
     proposal.warnings.push_back(
-        fmt::format("commands have changed these keys, which keep their values: {}. `sixfoldctl "
+        fmt::format("these keys keep the values that commands have set: {}. `sixfoldctl "
                     "config diff` shows them",
                     DescribePaths(kept)));
 }
