@@ -108,8 +108,8 @@ Status Deployment::OpenStore(const DaemonContext& daemon, const Config& file,
   RETURN_IF_ERROR(CheckThisRelease(first.id, first.data_dir));
   ControlState& state = data_dir_->state();
   ASSIGN_OR_RETURN(own_state_, ControlState::Open(first.ControlDir() + "/deployment"));
-  RETURN_IF_ERROR(MoveDeploymentOperations(state, *own_state_));
   ASSIGN_OR_RETURN(store_, HostStore::Open(daemon.loop, daemon.clock, first, state));
+  RETURN_IF_ERROR(MoveDeploymentOperations(state, *own_state_));
   events_ = std::make_unique<EventHistory>(daemon.loop, daemon.clock, first.data_dir + "/events");
   specs_ = std::make_unique<SpecCatalog>(store_->replica(), state, HostFile(file, first));
   resources_ = std::make_unique<ResourceStore>(store_->replica());
@@ -170,7 +170,7 @@ StatusOr<std::unique_ptr<ClusterControl>> Deployment::OpenFirstCluster(
   RETURN_IF_ERROR(keys_.UnlockAllMounts(config_));
   const StoreEntry* const entry =
       store_->replica().Find(kClusterRecordPrefix + config_.storage_id());
-  const bool runs = entry == nullptr ? config_.id != kDefaultsId
+  const bool runs = entry == nullptr ? config_.id != kDefaultsId && !file_import_->was_stopped()
                                      : ParseClusterRecord(config_.storage_id(), entry->value)
                                                .value_or(ClusterRecord())
                                                .state == ClusterState::kAvailable;

@@ -1,5 +1,7 @@
 #include "cmd/sixfoldctl/storage/copy_commands.h"
 
+#include <algorithm>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/api_request.h"
@@ -8,6 +10,7 @@
 #include "cmd/sixfoldctl/storage/compare.h"
 #include "cmd/sixfoldctl/storage/switch_copy.h"
 #include "core/cluster/config/feature_conflicts.h"
+#include "core/cluster/config/runtime_mounts.h"
 
 namespace sixfold::control {
 namespace {
@@ -51,7 +54,14 @@ int Switch(const ClusterConfig& cluster, uint64_t copy, bool attach, bool force,
 
 int Replace(const ClusterConfig& cluster, const std::string& az, const std::string& mount,
             bool as_json) {
-  const Status status = ReplaceDisk(cluster, az, mount);
+  // A run-time cluster has a directory on the disk as its mount.
+  std::error_code error;
+  const std::string own =
+      std::filesystem::absolute(mount + RuntimeClusterSuffix(cluster.storage_id()), error)
+          .lexically_normal();
+  const AzConfig* const found = cluster.FindAz(az);
+  const bool names_disk = found != nullptr && std::ranges::count(found->mounts, own) != 0;
+  const Status status = ReplaceDisk(cluster, az, names_disk ? own : mount);
   if (!status.ok()) return ReportFailure(MessageOf(status));
   return ReportSuccess(
       as_json, Json{{"ok", true}, {"az", az}, {"mount", mount}},

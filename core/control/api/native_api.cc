@@ -1,5 +1,7 @@
 #include "core/control/api/native_api.h"
 
+#include <absl/strings/str_replace.h>
+
 #include <algorithm>
 
 #include "core/control/api/api_exchange.h"
@@ -90,6 +92,20 @@ ApiReply ReplyAtLatestWhenDestroyed(const ApiReply& reply) {
   };
 }
 
+/// A command that a message suggests must not reach the default cluster if it is meant for another.
+ApiReply NameClusterInHints(const ApiReply& reply, const std::string& path, const std::string& id) {
+  const bool has_hints =
+      path == "/v1/status" || path == "/v1/health" || path.starts_with("/v1/storage/");
+  return [=](int http_status, std::string body) {
+    for (const char* command : {"copy ", "disk ", "node ", "failover"})
+      if (has_hints || http_status >= 400)
+        absl::StrReplaceAll({{fmt::format("sixfoldctl {}", command),
+                              fmt::format("sixfoldctl --cluster {} {}", id, command)}},
+                            &body);
+    reply(http_status, body);
+  };
+}
+
 void CallRoute(Exchange& call, const RouteHandler& route) {
   if (call.cluster == nullptr)
     if (const Status possible = CheckWorksWithoutCluster(call, route.need); !possible.ok())
@@ -122,7 +138,7 @@ std::string NativeApi::TargetOf(const ApiRequest& request) const {
 }
 
 void NativeApi::Handle(const ApiRequest& request, const ApiReply& send) {
-  const ApiReply reply = ReplyAtLatestWhenDestroyed(send);
+  ApiReply reply = ReplyAtLatestWhenDestroyed(send);
   // The publisher needs these two routes to deliver the events of a cluster that is stopping.
   const bool for_publisher =
       request.path == "/v1/event_history" || request.path == "/v1/publishing";
@@ -132,6 +148,8 @@ void NativeApi::Handle(const ApiRequest& request, const ApiReply& send) {
   const bool is_open = clusters_.contains(target) &&
                        (for_publisher || deployment_.clusters.FindRunning(target) != nullptr);
   const ClusterServices* const cluster = is_open ? clusters_[target].lock().get() : nullptr;
+  if (cluster != nullptr && target != deployment_.clusters.specs().default_id())
+    reply = NameClusterInHints(reply, request.path, target);
   std::string known_routes;
   for (const RouteHandler& route : AllRoutes()) {
     known_routes +=

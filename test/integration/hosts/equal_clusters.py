@@ -123,6 +123,29 @@ class EqualClusters(IntegrationTest):
         self.query(c, "CREATE TABLE shop.t (i INT)")
 
     @slow
+    def test_the_mounts_keep_a_swap_that_the_first_host_to_return_has_missed(self):
+        a, b, c = self.hosts
+        c.kill()
+        a.ctl("cluster", "stop", self.first.id, timeout_s=180)
+        a.ctl("cluster", "swap-endpoints", self.first.id, self.shop, timeout_s=180)
+        endpoints = exported(a)["endpoints"]
+        for host in (a, b):
+            eventually(lambda: all(endpoints[0]["listen"] in path.read_text() for path in host.directory.glob("var/az-*/*/*.spec")), what="the specs")
+        for host in (a, b):
+            host.kill()
+        for host in self.hosts:
+            for lost in ("etcd", "var/control", "var/clusters", "var/run"):
+                shutil.rmtree(host.directory / lost)
+            host.start_etcd()
+        c.start_daemon()
+        eventually(lambda: listed(c), 60, "the import of the older spec")
+        for host in (a, b):
+            host.start_daemon()
+        eventually(lambda: all(listed(host)[self.first.id]["state"] == "stopped" for host in self.hosts), 60, "the repair")
+        self.assertEqual(exported(c)["endpoints"], endpoints)
+        a.ctl("cluster", "start", self.first.id, timeout_s=180)
+
+    @slow
     def test_the_copies_are_adopted_after_the_loss_of_everything_else(self):
         a, b, _ = self.hosts
         for host in self.hosts:

@@ -1,4 +1,5 @@
 """Tests that a restored cluster can replace the cluster of the configuration file."""
+import os
 import shutil
 import subprocess
 
@@ -23,6 +24,11 @@ class Takeover(IntegrationTest):
     def refusal(self, *arguments):
         done = self.first.ctl(*arguments, check=False)
         self.assertEqual(done.returncode, 1, done.stdout)
+        return done.stderr
+
+    def refusal_of_daemon(self, file):
+        done = subprocess.run([self.first.programs / "sixfoldd", "--config", file], cwd=self.first.directory, capture_output=True, text=True, timeout=60)
+        self.assertEqual(done.returncode, 1, done.stderr)
         return done.stderr
 
     def databases(self, cluster_id=None):
@@ -107,6 +113,44 @@ class Takeover(IntegrationTest):
         apply_edited_export(self.first, lambda config: config.update(tags={"for": "new"}))
         self.assertEqual([exported(self.first, name)["tags"]["for"] for name in (self.old, self.name)], ["old", "new"])
 
+    def test_a_retired_cluster_does_not_get_its_clients_back(self):
+        self.take_over()
+        self.ctl("cluster", "stop", self.old)
+        host, port = self.address
+        taken = apply_edited_export(self.first, lambda config: config["endpoints"][0].update(listen=f"{host}:{port}"), cluster_id=self.old, check=False)
+        self.assertIn(f"in use by cluster {self.name}.", taken.stderr)
+        directory = self.first.directory
+        eventually(lambda: ['"stopped":true' in path.read_text() for path in directory.glob("az-*/*/*.spec")] == [True] * 6, what="the specs")
+        self.first.stop()
+        edited = directory / "edited.yaml"
+        edited.write_text(self.first.config_path.read_text().replace(f"id: {self.name}", f"id: {self.old}"))
+        self.assertIn("must not be changed", self.refusal_of_daemon(edited))
+        os.truncate(directory / "var/control/data.mdb", 9000)
+        self.assertIn("If the store is unreadable", self.refusal_of_daemon(self.first.config_path))
+        shutil.rmtree(directory / "var/control")
+        self.start_daemon()
+        self.ctl("cluster", "adopt", self.name)
+        self.assertEqual((self.states(), processes_of(self.old)), ({self.old: "stopped", self.name: "available"}, set()))
+        self.assertIn("d_restored", self.databases())
+
+    def test_a_disk_is_replaced_while_the_first_cluster_is_stopped(self):
+        self.ctl("clone", self.new)
+        self.ctl("cluster", "create", self.old)
+        for name in (self.name, self.new, self.old):
+            self.ctl("cluster", "stop", name)
+        mount = sorted(self.first.directory.glob("az-c/*"))[0]
+        shutil.rmtree(mount)
+        mount.mkdir()
+        self.first.allow_error("az-c")
+        for name in (self.new, self.old):
+            self.ctl("cluster", "start", name)
+        eventually(lambda: f"sixfoldctl --cluster {self.new} copy replace" in self.ctl("--cluster", self.new, "status"), what="the hint")
+        self.assertIn("may not start again", self.refusal("cluster", "rename", self.new, self.new + "er"))
+        self.ctl("--cluster", self.new, "copy", "replace", "az-c", str(mount))
+        for name in (self.new, self.old):
+            self.ctl("--cluster", name, "wait", "--healthy")
+        self.ctl("cluster", "start", self.name)
+
     def test_a_deleted_first_cluster_never_returns(self):
         self.take_over()
         self.ctl("cluster", "modify", self.old, "--no-deletion-protection")
@@ -124,8 +168,7 @@ class Takeover(IntegrationTest):
         eventually(lambda: all("later" in path.read_text() for path in directory.glob("az-*/*/clusters/*/*.spec")), what="the specs")
         self.first.stop()
         shutil.rmtree(directory / "var")
-        started = subprocess.run([self.first.programs / "sixfoldd", "--config", export], cwd=directory, capture_output=True, text=True, timeout=60)
-        self.assertIn("describes a run-time cluster", started.stderr)
+        self.assertIn("describes a run-time cluster", self.refusal_of_daemon(export))
         self.start_daemon()
         self.assertEqual(self.states(), {})
         self.assertIn("has been deleted", self.refusal("status"))

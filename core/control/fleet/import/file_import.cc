@@ -6,6 +6,8 @@
 #include "core/base/log.h"
 #include "core/control/cluster/reconfigure/config_change.h"
 #include "core/control/fleet/import/legacy_import.h"
+#include "core/control/fleet/lifecycle/cluster_catalog.h"
+#include "core/control/fleet/lifecycle/cluster_record.h"
 #include "core/control/host/supervisor/process_table.h"
 #include "core/control/store/spec/host_record.h"
 #include "core/control/store/spec/port_assignment.h"
@@ -71,9 +73,10 @@ std::optional<MountSpec> FileImport::Recover() const {
 std::optional<MountSpec> FileImport::NewerOnMounts(const std::string& id,
                                                    const ClusterConfig& cluster) const {
   const auto stored = specs_.Read(id);
-  if (cluster.is_multi_host() || !stored.ok() ||
-      AnyProcessAlive(state_.Processes().value_or(RecordedProcesses())))
-    return std::nullopt;
+  const bool may_be_outdated =
+      cluster.is_multi_host() ? is_first_use()
+                              : !AnyProcessAlive(state_.Processes().value_or(RecordedProcesses()));
+  if (!stored.ok() || !may_be_outdated) return std::nullopt;
   // A single disk may come from an earlier cluster with this ID.
   auto found = FindSpecOnMounts(cluster, stored->volume, LocalLogMounts(cluster).size() / 2 + 1);
   if (!found ||
@@ -123,7 +126,10 @@ StatusOr<DefinedCluster> FileImport::Choose() const {
     if (recovered_) RETURN_IF_ERROR(MergeEdits(recovered_->stored.applied_file, *stored));
   } else {
     RETURN_IF_ERROR(stored.status());
-    if (recovered_ && !file_.first().is_multi_host()) stored = recovered_->stored;
+    const auto newer = recovered_ && file_.first().is_multi_host()
+                           ? NewerOnMounts(specs_.first_id(), file_.first())
+                           : recovered_;
+    if (newer) stored = newer->stored;
     if (applies_edits_) RETURN_IF_ERROR(MergeEdits(SpecInFile(*previous_, id_), *stored));
     if (is_first_use()) KeepLocalLogMounts(file_, stored->spec);
   }
@@ -133,6 +139,11 @@ StatusOr<DefinedCluster> FileImport::Choose() const {
   if (rejoins && !specs_.store().Matches(kSpecPrefix + file_.first().storage_id()))
     stored->spec = file_.spec();
   ASSIGN_OR_RETURN(DefinedCluster cluster, Define(*stored));
+  if (cluster.config.storage_id() != file_.first().storage_id())
+    return FailedPrecondition(
+        "{}: the id must not be changed, even after `sixfoldctl cluster rename`; restore its "
+        "former value",
+        file_.path());
   if (applies_edits_ && !rejoins &&
       specs_.Read(specs_.first_id()).value_or(cluster.stored).spec["hosts"] !=
           cluster.stored.spec["hosts"]) {
@@ -147,7 +158,8 @@ Status FileImport::AddTo(StoreTransaction& transaction, const Clock& clock) {
   if (ReadHostRecords(specs_.store())[file_.first().this_host].departed) return OkStatus();
   for (const std::string& id : specs_.Ids()) {
     const auto cluster = specs_.Find(id);
-    if (id == specs_.first_id() || !cluster.ok()) continue;
+    if (id == specs_.first_id() || !cluster.ok() || (file_.first().is_multi_host() && !recovered_))
+      continue;
     if (const auto newer = NewerOnMounts(id, (*cluster)->config))
       PutSpec(transaction, (*cluster)->config.storage_id(), newer->stored, newer->generation);
   }
@@ -160,6 +172,11 @@ Status FileImport::AddTo(StoreTransaction& transaction, const Clock& clock) {
   }
   RETURN_IF_ERROR(chosen.status());
   PutSpec(transaction, chosen->config.id, chosen->stored, recovered_ ? recovered_->generation : 0);
+  const StoreEntry* const entry = specs_.store().Find(kSpecPrefix + file_.first().storage_id());
+  if (was_stopped() && chosen->config.id != kDefaultsId &&
+      (entry == nullptr || entry->generation < recovered_->generation))
+    ClusterCatalog::PutRecord(transaction,
+                              FirstClusterRecord(chosen->config, ClusterState::kStopped));
   if (!before.ok() || before->spec["hosts"] == chosen->stored.spec["hosts"]) return OkStatus();
   return ShareHosts(specs_, chosen->config, clock, transaction);
 }

@@ -40,6 +40,8 @@ class FileImport {
   /// Returns true if this host has never used the store.
   bool is_first_use() const { return !previous_.ok(); }
 
+  /// Returns true if only the mounts still show that the first cluster is stopped.
+  bool was_stopped() const { return recovered_ && recovered_->stopped; }
   /// Returns the first cluster as it should be, given what this host knows of the store.
   StatusOr<DefinedCluster> Choose() const;
   /// Adds the result of Choose() to a transaction.
@@ -56,8 +58,8 @@ class FileImport {
   bool MustApplyEdits(const EncryptionConfig& master_key) const;
   /// Returns the spec of the first cluster if the store has lost it or has an older one.
   std::optional<MountSpec> Recover() const;
-  /// Returns the spec on a cluster's mounts if it shows that the store of a single host has been
-  /// rolled back.
+  /// Returns the spec on a cluster's mounts if it shows that the store has been rolled back. On
+  /// several hosts, the host's own copy shows that, unless it was lost too.
   std::optional<MountSpec> NewerOnMounts(const std::string& id, const ClusterConfig& cluster) const;
   Status MergeEdits(const ClusterSpec& base, StoredSpec& stored) const;
 

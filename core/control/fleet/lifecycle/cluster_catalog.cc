@@ -30,13 +30,7 @@ ClusterCatalog::ClusterCatalog(StoreReplica& store, std::function<void()> on_cha
 }
 
 void ClusterCatalog::AddFirstCluster(const ClusterConfig& first) {
-  first_ = ClusterRecord{.id = first.id,
-                         .storage_id = first.storage_id(),
-                         .origin = kFileOrigin,
-                         .deletion_protection = true,
-                         .state = ClusterState::kAvailable,
-                         .has_run = true,
-                         .prepared_hosts = {first.this_host}};
+  first_ = FirstClusterRecord(first, ClusterState::kAvailable);
   Load();
 }
 

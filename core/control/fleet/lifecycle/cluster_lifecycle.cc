@@ -370,6 +370,11 @@ Status ClusterLifecycle::AddRenaming(const ClusterRecord& read, const std::strin
   RETURN_IF_ERROR(CheckIdIsFree(new_id));
   RETURN_IF_ERROR(check_deletion_(read.id));
   const ManagedCluster* const running = clusters_.FindRunning(read.id);
+  const Health health = running != nullptr ? running->view().CheckHealth() : Health();
+  if (const auto copy = std::ranges::find(health.reasons, ReasonKind::kCopy, &HealthReason::kind);
+      copy != health.reasons.end())
+    return FailedPrecondition(
+        "it may not start again, because {}. Repair that first, or stop the cluster", copy->text);
   for (const auto& operations :
        {operations_.List(),
         running != nullptr ? running->operations().List() : std::vector<OperationRecord>()})

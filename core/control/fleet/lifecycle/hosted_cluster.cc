@@ -135,6 +135,7 @@ StatusOr<bool> HostedCluster::PollRunning(const DefinedCluster& cluster,
                                           const RuntimeStart& start) {
   if (phase_ == Phase::kRunning && accepts_clients_ == start.accept_clients) return true;
   unlock_ended_in_.reset();
+  mounts_.reset();
   if (!mount_check_.idle()) return has_copies_.value_or(false);  // Any result is its timeout.
   if (!has_copies_) {
     RETURN_IF_ERROR(PrepareStart(cluster.config, start.accept_clients));
@@ -199,7 +200,8 @@ void HostedCluster::KillAll() {
 }
 
 bool HostedCluster::PollAtRest(const DefinedCluster& cluster) {
-  mounts_.Poll(cluster, context_.clock.MonotonicMillis());
+  if (!mounts_) mounts_.emplace(owner_, /*stopped=*/true);
+  mounts_->Poll(cluster, context_.clock.MonotonicMillis());
   return TryUnlock(cluster.config, ClusterState::kStopped);
 }
 

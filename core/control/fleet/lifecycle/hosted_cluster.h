@@ -82,7 +82,7 @@ class HostedCluster final : public LocalCluster {
   Phase phase_ = Phase::kUnknown;
   bool accepts_clients_ = false;
   std::unique_ptr<ManagedCluster> cluster_;
-  MountKeeper mounts_{owner_};  // A running cluster has its own.
+  std::optional<MountKeeper> mounts_;  // A running cluster has its own.
   std::optional<ClusterState> unlock_ended_in_;
   BlockingCalls mount_check_{context_.loop};
   std::optional<StatusOr<bool>> has_copies_;  // The result of `mount_check_`.

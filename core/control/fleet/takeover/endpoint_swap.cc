@@ -65,7 +65,8 @@ Status TakeAddresses(RuntimeClusters& clusters, const std::string& id, const std
     }
     return OkStatus();
   };
-  ASSIGN_OR_RETURN(const SpecProposal proposal, ProposeChange(clusters.specs(), id, {edit}));
+  ASSIGN_OR_RETURN(const SpecProposal proposal,
+                   ProposeChange(clusters.specs(), id, {.edit = edit, .swaps_addresses = true}));
   return StoreProposal(clusters.specs(), proposal, clusters.clock(), transaction);
 }
 

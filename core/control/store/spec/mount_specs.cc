@@ -20,8 +20,8 @@ namespace {
 constexpr uint64_t kMountRetryMs = 500;
 constexpr uint64_t kMountRecheckMs = 30'000;
 
-std::string EncodeMountSpec(const DefinedCluster& cluster) {
-  MountSpec file{cluster.generation, cluster.stored};
+std::string EncodeMountSpec(const DefinedCluster& cluster, bool stopped) {
+  MountSpec file{cluster.generation, cluster.stored, stopped};
   file.stored.master_password.clear();
   for (ClusterSpec* const spec : {&file.stored.spec, &file.stored.applied_file})
     for (const char* key : kKeysWithSecrets) spec->Set(key, nullptr);
@@ -34,14 +34,23 @@ Status CheckHasCopies(const std::string& mount, const std::string& id) {
   return NotFound("{} has no files of cluster {}", mount, id);
 }
 
-/// The directory of the first cluster shows that the disk is mounted and that an operator has put
-/// it to use. The storage daemon rebuilds the copies in the new, empty directory.
+/// The directory of any cluster shows that a disk is mounted and that an operator has put it to
+/// use.
+bool IsDiskInUse(const std::filesystem::path& disk, const std::string& first_id) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(disk / "clusters", error), end;
+       !error && entry != end; entry.increment(error))
+    if (PathExists(entry->path() / ("sixfold-" + entry->path().filename().string()))
+            .value_or(false))
+      return true;
+  return PathExists(disk / ("sixfold-" + first_id)).value_or(false);
+}
+
+/// The storage daemon rebuilds the copies in the new, empty directory.
 Status FollowOntoNewDisk(const std::filesystem::path& mount, const std::string& id,
                          const std::string& first_id) {
-  std::error_code error;
-  if (!mount.string().ends_with(RuntimeClusterSuffix(id)) ||
-      !std::filesystem::exists(mount.parent_path().parent_path() / ("sixfold-" + first_id),
-                               error) ||
+  const bool is_runtime = mount.string().ends_with(RuntimeClusterSuffix(id));
+  if (!is_runtime || !IsDiskInUse(mount.parent_path().parent_path(), first_id) ||
       PathExists(MountSpecFile(mount, id)).value_or(true))
     return NotFound("{} has no files of cluster {}", mount.string(), id);
   log::Info("cluster {}: using the new disk at {}", id, mount.string());
@@ -126,7 +135,7 @@ void MountKeeper::Poll(const DefinedCluster& cluster, uint64_t now_ms) {
     } else if (std::exchange(mount.generation, cluster.generation) != cluster.generation ||
                now_ms >= mount.next_ms) {
       const std::string text =
-          std::ranges::count(with_logs, path) != 0 ? EncodeMountSpec(cluster) : "";
+          std::ranges::count(with_logs, path) != 0 ? EncodeMountSpec(cluster, stopped_) : "";
       mount.call.Start(std::bind_front(UpdateMount, path, cluster.config.storage_id(), first_id_,
                                        encrypts_, text));
     }

@@ -23,8 +23,9 @@ inline constexpr const char* kKeysWithSecrets[] = {"aws", "event_subscriptions"}
 struct MountSpec {
   uint64_t generation = 0;
   StoredSpec stored;
+  bool stopped = false;
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MountSpec, generation, stored)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(MountSpec, generation, stored, stopped)
 
 std::string MountSpecFile(const std::string& mount, const std::string& id);
 
@@ -47,12 +48,12 @@ std::optional<MountSpec> FindSpecOnMounts(const ClusterConfig& cluster, const st
 Status PublishSpecForBackup(const DefinedCluster& cluster);
 
 /// MountKeeper keeps those files of a cluster up to date. It also lets a run-time cluster
-/// use a new disk as soon as the deployment's first cluster does, by creating its directory there.
+/// use a new disk as soon as another cluster does, by creating its directory there.
 /// Each mount is accessed on a thread of its own.
 class MountKeeper {
  public:
-  explicit MountKeeper(const ClusterConfig& first)
-      : first_id_(first.storage_id()), encrypts_(first.encryption.enabled()) {}
+  explicit MountKeeper(const ClusterConfig& first, bool stopped = false)
+      : first_id_(first.storage_id()), encrypts_(first.encryption.enabled()), stopped_(stopped) {}
 
   /// `cluster` is the spec that is in effect.
   void Poll(const DefinedCluster& cluster, uint64_t now_ms);
@@ -66,6 +67,7 @@ class MountKeeper {
 
   const std::string first_id_;
   const bool encrypts_;
+  const bool stopped_;
   std::map<std::string, Mount> mounts_;  // By path.
 };
 

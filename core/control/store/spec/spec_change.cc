@@ -84,6 +84,27 @@ Status CheckFileRemovesNoStorage(const ClusterConfig& before, const ClusterConfi
   return OkStatus();
 }
 
+/// A stopped cluster holds no socket, so only the specs show that two clusters would compete.
+Status CheckAddressesAreFree(const SpecCatalog& specs, const ClusterConfig& before,
+                             const ClusterConfig& after) {
+  const auto listens_on = [](const ClusterConfig& cluster, const ListenAddress& address) {
+    return cluster.id != kDefaultsId &&
+           std::ranges::count(cluster.endpoints, address, &EndpointConfig::listen) != 0;
+  };
+  for (const EndpointConfig& endpoint : after.endpoints) {
+    if (endpoint.listen.port == 0 || after.id == kDefaultsId || listens_on(before, endpoint.listen))
+      continue;
+    for (const std::string& id : specs.Ids())
+      if (const auto other = specs.Find(id);
+          other.ok() && listens_on((*other)->config, endpoint.listen))
+        return AlreadyExists(
+            "endpoint {}: address {} is in use by cluster {}. Choose another address, or use "
+            "`sixfoldctl cluster swap-endpoints`; nothing was changed",
+            endpoint.name, endpoint.listen.ToString(), id);
+  }
+  return OkStatus();
+}
+
 void WarnOfKeptChanges(const ClusterSpec& file, SpecProposal& proposal) {
   const auto kept = CompareWithFile(proposal.after.stored.spec, file);
   if (!kept.empty())
@@ -150,6 +171,8 @@ StatusOr<SpecProposal> ProposeChange(const SpecCatalog& specs, const std::string
   AssignPorts(next.spec, before);
   ASSIGN_OR_RETURN(proposal.after,
                    (change.own_file ? *change.own_file : specs.file()).Define(id, std::move(next)));
+  if (!change.swaps_addresses)
+    RETURN_IF_ERROR(CheckAddressesAreFree(specs, before, proposal.after.config));
   if (change.file && !change.permissions.force)
     proposal.needs_force = CheckFileRemovesNoStorage(before, proposal.after.config);
   if (change.file) WarnOfKeptChanges(*change.file, proposal);

@@ -40,6 +40,7 @@ struct SpecChange {
   std::optional<std::vector<InstanceConfig>> scaled_readers = {};
   EditPermissions permissions = {};
   bool dry_run = false;
+  bool swaps_addresses = false;  // Their present cluster gives them up in the same transaction.
 
   bool needs_store() const { return edit || file || scaled_readers; }
 };

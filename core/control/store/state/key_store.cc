@@ -1,6 +1,7 @@
 #include "core/control/store/state/key_store.h"
 
 #include <lmdb.h>
+#include <unistd.h>
 
 #include "core/base/disk/private_files.h"
 
@@ -10,6 +11,19 @@ namespace {
 MDB_val ToVal(std::string_view text) { return {text.size(), const_cast<char*>(text.data())}; }
 std::string_view ToView(const MDB_val& value) {
   return {static_cast<const char*>(value.mv_data), value.mv_size};
+}
+
+/// Reading beyond the end of a truncated file raises SIGBUS, whereas LMDB reports a page of zeros
+/// as corrupt. A short file is not an error by itself, because its last pages may be unused.
+int ExtendToLastPage(MDB_env* environment) {
+  MDB_envinfo info{};
+  MDB_stat statistics{};
+  int fd = -1;
+  mdb_env_info(environment, &info);
+  mdb_env_stat(environment, &statistics);
+  mdb_env_get_fd(environment, &fd);
+  const auto bytes = static_cast<off_t>((info.me_last_pgno + 1) * statistics.ms_psize);
+  return ::lseek(fd, 0, SEEK_END) >= bytes || ::ftruncate(fd, bytes) == 0 ? 0 : errno;
 }
 
 /// Runs `body(txn, dbi)` in a transaction and commits if it returned 0.
@@ -39,6 +53,7 @@ StatusOr<std::unique_ptr<KeyStore>> KeyStore::Open(const std::string& directory,
   std::unique_ptr<KeyStore> store(new KeyStore(environment, what));
   int error = mdb_env_set_mapsize(environment, max_bytes);
   if (error == 0) error = mdb_env_open(environment, directory.c_str(), 0, 0600);
+  if (error == 0) error = ExtendToLastPage(environment);
   if (error != 0) return store->Failure(error, "open " + directory);
   return store;
 }
