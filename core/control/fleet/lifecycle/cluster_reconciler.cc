@@ -2,6 +2,7 @@
 
 #include "core/base/log.h"
 #include "core/control/fleet/lifecycle/cluster_fleet.h"
+#include "core/control/store/spec/host_record.h"
 
 namespace sixfold::control {
 namespace {
@@ -86,7 +87,10 @@ StatusOr<bool> ClusterReconciler::Advance(const ClusterRecord& record) {
 
 StatusOr<bool> ClusterReconciler::Configure(const ClusterRecord& record) {
   const auto spec = fleet_.FindSpec(record.id);
-  if (!spec.ok() && !fleet_.catalog().known()) return false;
+  // A host that has been removed cannot use the specs, and is about to shut down.
+  if (!spec.ok() &&
+      (!fleet_.catalog().known() || ReadHostRecords(fleet_.store())[fleet_.host()].departed))
+    return false;
   if (absl::IsNotFound(spec.status()) || (spec.ok() && (*spec)->stored.volume != volume_))
     return NotFound("the store has no spec for volume {}; start the other hosts", volume_);
   RETURN_IF_ERROR(spec.status());
