@@ -134,7 +134,10 @@ void NativeApi::AddCluster(const std::string& id,
 
 std::string NativeApi::TargetOf(const ApiRequest& request) const {
   const auto target = request.query.find(kTargetParameter);
-  return target != request.query.end() ? target->second : deployment_.clusters.specs().default_id();
+  // On a new host, sixfoldctl selects the defaults until the default cluster has its files there.
+  const bool by_default =
+      target == request.query.end() || (target->second == kDefaultsId && request.method == "GET");
+  return by_default ? deployment_.clusters.specs().default_id() : target->second;
 }
 
 void NativeApi::Handle(const ApiRequest& request, const ApiReply& send) {
