@@ -55,7 +55,8 @@ Status GlobalService::CheckCanJoin(const std::string& cluster, bool loses_data) 
     return FailedPrecondition(
         "cluster {} is {}; only an available cluster can join a global cluster", cluster,
         ToString(found->second.state));
-  if (loses_data && found->second.deletion_protection)
+  // The first cluster of a new region begins with the protection, and usually becomes a secondary.
+  if (loses_data && found->second.deletion_protection && found->second.origin != kFileOrigin)
     return FailedPrecondition(
         "cluster {0} has deletion protection, so its data cannot be replaced; run "
         "`sixfoldctl cluster modify {0} --no-deletion-protection` first",
