@@ -123,7 +123,7 @@ TEST_F(SpecChangeTest, AFileKeepsTheChangesOfCommands) {
 
 TEST_F(SpecChangeTest, AConflictNamesTheKeyAndNeedsForce) {
   EXPECT_EQ(Patch(R"({"tags": {"team": "red", "same": 1}})"), "");
-  EXPECT_THAT(Apply("    tags: {team: blue, same: 1}"), HasSubstr("changed: tags.team. "));
+  EXPECT_THAT(Apply("    tags: {team: blue, same: 1}"), HasSubstr("command: tags.team. "));
   EXPECT_EQ(cluster().tags.at("team"), "red");
   EXPECT_EQ(Apply("    tags: {team: blue}", {.force = true}), "");
   EXPECT_EQ(cluster().tags, (TextMap{{"team", "blue"}, {"same", "1"}}));
