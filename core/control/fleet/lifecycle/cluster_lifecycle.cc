@@ -20,6 +20,7 @@
 #include "core/control/fleet/lifecycle/delete_cluster_task.h"
 #include "core/control/fleet/lifecycle/restored_volume.h"
 #include "core/control/fleet/lifecycle/switch_cluster_task.h"
+#include "core/control/host/peers/storage_daemons.h"
 #include "core/control/store/resources/parameter_group.h"
 #include "core/control/store/spec/cluster_patch.h"
 #include "core/control/store/state/master_password_file.h"
@@ -72,6 +73,22 @@ Status AddRestorePlan(NewClusterRequest& request, const ClusterConfig& cluster,
     if (const auto value = json.find(key); value != json.end())
       config[std::string(key)] = *value == "" ? nlohmann::json() : *value;
   request.origin_parameters = {{"plan", json}, {"config", config}};
+  return OkStatus();
+}
+
+/// A failing copy may be on a hung disk, which prevents a restart. A host that is down does not.
+Status CheckCanRestart(ManagedCluster& cluster) {
+  const Health health = cluster.view().CheckHealth();
+  const std::set<std::string> down = cluster.storage().UnreachableAzs();
+  for (const HealthReason& reason : health.reasons) {
+    const auto concerns = [&reason](const std::string& az) {
+      return reason.text.find(" in " + az + " ") != std::string::npos;
+    };
+    if (reason.kind == ReasonKind::kCopy && std::ranges::none_of(down, concerns))
+      return FailedPrecondition(
+          "it may not start again, because {}. Repair that first, or stop the cluster",
+          reason.text);
+  }
   return OkStatus();
 }
 
@@ -369,12 +386,8 @@ Status ClusterLifecycle::AddRenaming(const ClusterRecord& read, const std::strin
   RETURN_IF_ERROR(CheckIdentifier("cluster ID", new_id));
   RETURN_IF_ERROR(CheckIdIsFree(new_id));
   RETURN_IF_ERROR(check_deletion_(read.id));
-  const ManagedCluster* const running = clusters_.FindRunning(read.id);
-  const Health health = running != nullptr ? running->view().CheckHealth() : Health();
-  if (const auto copy = std::ranges::find(health.reasons, ReasonKind::kCopy, &HealthReason::kind);
-      copy != health.reasons.end())
-    return FailedPrecondition(
-        "it may not start again, because {}. Repair that first, or stop the cluster", copy->text);
+  ManagedCluster* const running = clusters_.FindRunning(read.id);
+  if (running != nullptr) RETURN_IF_ERROR(CheckCanRestart(*running));
   for (const auto& operations :
        {operations_.List(),
         running != nullptr ? running->operations().List() : std::vector<OperationRecord>()})
