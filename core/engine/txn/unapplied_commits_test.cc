@@ -46,6 +46,7 @@ class UnappliedCommitsTest : public TxnTest {
     TransactionOptions options;
     options.isolation = isolation;
     options.killed = &killed_;
+    options.lock_wait_timeout_ms = 1;
     auto transaction = std::make_unique<VolumeTransaction>(lazy_manager_, options);
     transaction->BeginStatement();
     return transaction;
@@ -54,6 +55,11 @@ class UnappliedCommitsTest : public TxnTest {
     auto transaction = BeginLazy();
     Update(*transaction, table_, id, Row(id, k, "row"));
     return transaction;
+  }
+  void CommitRow(int64_t id) {
+    const auto transaction = BeginLazy();
+    EXPECT_TRUE(Insert(*transaction, table_, Row(id, id, "row")).ok);
+    EXPECT_EQ(CommitNow(*transaction), CommitResult::kOk);
   }
   int64_t LockAndRead(Transaction& t, int64_t id) {
     return Get(t, table_, id, LockMode::kExclusive).value()[1].int_value();
@@ -85,6 +91,26 @@ TEST_F(UnappliedCommitsTest, ALockingReadDoesNotWaitForStorage) {
   point.lock = LockMode::kExclusive;
   EXPECT_EQ(Scan(*BeginLazy(Isolation::kReadCommitted), table_, point), std::vector<int64_t>{1});
   EXPECT_LT(reader_.Progress().applied, volume_.durable());
+}
+
+TEST_F(UnappliedCommitsTest, TheGapBeforeARangeEndsAtAnUnappliedRow) {
+  CommitRow(5);
+  const Value bound = Value::Int(7);
+  const auto t = BeginLazy();
+  ScanRequest range;
+  range.lower = {std::span(&bound, 1), true};
+  range.lock = LockMode::kExclusive;
+  EXPECT_TRUE(Scan(*t, table_, range).empty());
+  EXPECT_NO_THROW(CommitRow(3));
+  EXPECT_THROW(CommitRow(8), SqlError);
+}
+
+TEST_F(UnappliedCommitsTest, TheGapAroundAMissingKeyEndsAtAnUnappliedRow) {
+  CommitRow(5);
+  const auto t = BeginLazy();
+  EXPECT_FALSE(Get(*t, table_, 7, LockMode::kExclusive).has_value());
+  EXPECT_NO_THROW(CommitRow(3));
+  EXPECT_THROW(CommitRow(8), SqlError);
 }
 
 TEST_F(UnappliedCommitsTest, ACommitThatIsRecordedAfterALaterOneIsSeen) {

@@ -224,10 +224,13 @@ void ReadViews::AwaitDependencies() {
        .what = WaitFor::kRow}));
 }
 
-void ReadViews::RefreshForLockingScan() {
-  if (context_.LocksGaps() || fresh_for_scans_) return;
-  NewestView();
-  fresh_for_scans_ = true;
+void ReadViews::RefreshForLockingScan(std::string_view index_prefix) {
+  if (context_.LocksGaps()) {
+    RefreshLatest(Freshness::SlotOf(index_prefix));
+  } else if (!fresh_for_scans_) {
+    NewestView();
+    fresh_for_scans_ = true;
+  }
 }
 
 ViewSlot& ReadViews::TemporarySlot() {

@@ -30,6 +30,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "core/engine/catalog/definitions.h"
@@ -98,11 +99,11 @@ class ReadViews final : public LockWaiter {
   bool shows_submitted_commits() const { return overlay_view_.scope().submitted != 0; }
   /// Implements Transaction::AwaitDependencies(). It releases the views before it waits.
   void AwaitDependencies();
-  /// Prepares the latest view for a locking scan. Does nothing if the isolation level takes gap
-  /// locks, because each of those refreshes the view. At lower levels, advances the view to the
-  /// last acknowledged commit before the statement's first scan, so that the scan misses no
-  /// committed row, in particular none of its own session.
-  void RefreshForLockingScan();
+  /// Prepares the latest view for a locking scan of an index. If the isolation level takes gap
+  /// locks, advances the view to the last commit to that index that this instance knows, so that no
+  /// gap extends beyond a committed row. At lower levels, advances it to the last acknowledged
+  /// commit before the statement's first scan, so that the scan misses no committed row.
+  void RefreshForLockingScan(std::string_view index_prefix);
 
   /// Returns the ViewSlot that shows the committed rows of temporary tables. The session must have
   /// a TemporaryTables object.

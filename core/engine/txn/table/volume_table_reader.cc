@@ -119,7 +119,8 @@ void VolumeTableReader::Open(const ScanRequest& request) {
   done_ = shape == RangeShape::kEmpty;
   unique_point_ = shape == RangeShape::kUniquePoint;
   // A single key is locked before it is read, which refreshes the view as far as necessary.
-  if (lock_ != LockMode::kNone && !unique_point_) transaction_.views.RefreshForLockingScan();
+  if (lock_ != LockMode::kNone && !unique_point_ && !done_)
+    transaction_.views.RefreshForLockingScan(IndexPrefixOf(begin_));
   bounds_rows_ =
       std::max(request.lower.values.size(), request.upper.values.size()) > index().parts.size();
   if (request.lower.values.empty() && request.upper.values.empty()) {
@@ -737,6 +738,7 @@ bool VolumeTableReader::GetConsistent(std::string_view key, bool clustered,
 }
 
 void VolumeTableReader::LockMissingGap(std::string_view key) {
+  transaction_.views.RefreshForLockingScan(IndexPrefixOf(key));
   const std::string low = NeighbourBelow(key);
   const std::string high = NeighbourAbove(key);
   transaction_.row_locks.LockGap(IndexPrefixOf(key), low, high, LockMode::kNone, wait_);
