@@ -63,7 +63,7 @@ struct Deployment::FleetServices {
         global(global_clusters, lifecycle, operations),
         jobs(clusters.loop(), clusters.owner(), clusters.program_dir()),
         snapshots({clusters.loop(), clusters.clock(), clusters.owner(), operations, jobs, nullptr}),
-        defaults_on_mounts(clusters.owner()) {}
+        defaults_on_mounts(clusters.specs()) {}
 
   ClusterLifecycle lifecycle;
   Adoptions adoptions;
@@ -168,12 +168,7 @@ Status Deployment::ConnectHosts() {
 StatusOr<std::unique_ptr<ClusterControl>> Deployment::OpenFirstCluster(
     const DefinedCluster& cluster) {
   RETURN_IF_ERROR(keys_.UnlockAllMounts(config_));
-  const StoreEntry* const entry =
-      store_->replica().Find(kClusterRecordPrefix + config_.storage_id());
-  const bool runs = entry == nullptr ? config_.id != kDefaultsId && !file_import_->was_stopped()
-                                     : ParseClusterRecord(config_.storage_id(), entry->value)
-                                               .value_or(ClusterRecord())
-                                               .state == ClusterState::kAvailable;
+  const bool runs = config_.id != kDefaultsId && file_import_->IsFirstClusterAvailable();
   const ClusterConfig former = LoadAppliedCluster(config_);
   if (former.id != config_.id && former.storage_id() == config_.storage_id()) {
     // Its reconciler starts the cluster again under the new ID.

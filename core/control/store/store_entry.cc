@@ -43,7 +43,9 @@ void StoreTransaction::Put(const std::string& key, std::string value, uint64_t m
   const auto found = current_.find(key);
   const bool exists = found != current_.end();
   changes_.erase(key);
-  if (exists ? found->second.value == value : value.empty()) return;
+  if (exists ? found->second.value == value && found->second.generation >= min_generation
+             : value.empty())
+    return;
   const uint64_t generation = exists ? found->second.generation + 1 : 1;
   changes_[key] = {std::max(generation, min_generation), std::move(value)};
 }

@@ -26,6 +26,11 @@ struct StoreEntry {
 
 using StoreEntries = std::map<std::string, StoreEntry>;
 
+/// Returns the generation of an entry, or 0 for null.
+inline uint64_t GenerationOf(const StoreEntry* entry) {
+  return entry != nullptr ? entry->generation : 0;
+}
+
 /// Returns the stored form of an entry. `keys` must have the key `key_id`.
 std::string SealEntry(const std::string& key, const StoreEntry& entry, const DeploymentKeys& keys,
                       const std::string& key_id);
@@ -41,7 +46,7 @@ class StoreTransaction {
   /// `current` must outlive the object.
   explicit StoreTransaction(const StoreEntries& current) : current_(current) {}
 
-  /// Sets a value, unless the key has it already.
+  /// Sets a value, unless the key already has it with at least `min_generation`.
   void Put(const std::string& key, std::string value, uint64_t min_generation = 0);
   void Delete(const std::string& key) { Put(key, ""); }
 

@@ -45,6 +45,12 @@ def remains_of(directory, cluster_id):
     return found + [f"process {pid}" for pid in processes_of(cluster_id)]
 
 
+def states_on_mounts(cluster, storage_id):
+    """Returns the state of a cluster according to each mount."""
+    records = (json.loads(path.read_text())["record"] for path in cluster.directory.glob(f"az-*/**/{storage_id}.spec"))
+    return [json.loads(record)["state"] for record in records if record]
+
+
 def processes_of(cluster_id):
     """Returns the PIDs of the processes that run with the option `--cluster cluster_id`."""
     pids = set()

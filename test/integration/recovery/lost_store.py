@@ -6,7 +6,7 @@ import subprocess
 
 from lib.backups import one_instance
 from lib.cluster import apply_edited_export, eventually, exported
-from lib.runtime_clusters import address_of, listed, query_at
+from lib.runtime_clusters import address_of, ctl_json, listed, processes_of, query_at, states_on_mounts
 from lib.test_case import IntegrationTest
 
 FIXTURE = pathlib.Path(__file__).parent / "fixtures/before_the_store.tar.xz"
@@ -88,6 +88,43 @@ class LostStore(IntegrationTest):
             (control / "data.mdb").write_bytes(older)
             cluster.start()
             self.assertEqual([exported(cluster, name)["tags"] for name in (cluster.id, shop)], [{"set": "later"}] * 2)
+
+    def test_an_older_data_dir_does_not_start_a_stopped_cluster(self):
+        with self.cluster(change=one_instance) as cluster:
+            shop, store = cluster.id + "-shop", cluster.directory / "var/control/data.mdb"
+            cluster.ctl("cluster", "create", shop, timeout_s=180)
+            cluster.stop()
+            older = store.read_bytes()
+            cluster.start()
+            for name in (shop, cluster.id):
+                cluster.ctl("cluster", "stop", name)
+                eventually(lambda: states_on_mounts(cluster, name) == ["stopped"] * 6, what="the states")
+            cluster.stop()
+            store.write_bytes(older)
+            cluster.start_daemon()
+            self.assertEqual([entry["state"] for entry in eventually(lambda: listed(cluster), 60, "the API").values()], ["stopped"] * 2)
+            self.assertEqual(processes_of(cluster.id) | processes_of(shop), set())
+
+    def test_an_older_data_dir_does_not_repeat_a_completed_restore(self):
+        cluster = self.cluster(change=one_instance)
+        cluster.rewrite(lambda config: config.update(backup={"url": str(cluster.directory / "bucket")}))
+        with cluster:
+            shop, data_dir, older = cluster.id + "-shop", cluster.directory / "var", cluster.directory / "older"
+            cluster.ctl("snapshot", "create", "first")
+            cluster.ctl("restore", shop, "--snapshot", "first", "--no-wait")
+            cluster.stop()
+            subprocess.run(["cp", "-a", data_dir, older], check=True)
+            cluster.start()
+            eventually(lambda: states_on_mounts(cluster, shop) == ["available"] * 6, 60, "the end of the restore")
+            query_at(address_of(cluster, shop), "CREATE DATABASE shop")
+            cluster.ctl("snapshot", "delete", "first")
+            cluster.stop()
+            shutil.rmtree(data_dir)
+            older.rename(data_dir)
+            cluster.start()
+            eventually(lambda: {each["state"] for each in ctl_json(cluster, "operation", "list")["operations"]} == {"succeeded"}, 60, "the operation")
+            cluster.ctl("--cluster", shop, "wait")
+            self.assertEqual(query_at(address_of(cluster, shop), HAS_SHOP), (("shop",),))
 
     def test_a_clone_takes_over_the_addresses(self):
         with self.cluster(change=one_instance) as cluster:

@@ -5,7 +5,7 @@ import subprocess
 
 from lib.backups import one_instance
 from lib.cluster import apply_edited_export, eventually, exported
-from lib.runtime_clusters import address_of, ctl_json, listed, processes_of, query_at
+from lib.runtime_clusters import address_of, ctl_json, listed, processes_of, query_at, states_on_mounts
 from lib.test_case import IntegrationTest
 
 
@@ -120,7 +120,7 @@ class Takeover(IntegrationTest):
         taken = apply_edited_export(self.first, lambda config: config["endpoints"][0].update(listen=f"{host}:{port}"), cluster_id=self.old, check=False)
         self.assertIn(f"in use by cluster {self.name}.", taken.stderr)
         directory = self.first.directory
-        eventually(lambda: ['"stopped":true' in path.read_text() for path in directory.glob("az-*/*/*.spec")] == [True] * 6, what="the specs")
+        eventually(lambda: states_on_mounts(self.first, self.name) == ["stopped"] * 6, what="the specs")
         self.first.stop()
         edited = directory / "edited.yaml"
         edited.write_text(self.first.config_path.read_text().replace(f"id: {self.name}", f"id: {self.old}"))

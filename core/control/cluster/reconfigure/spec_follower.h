@@ -33,9 +33,7 @@ class SpecFollower {
 
   /// The dependencies must outlive the object. `volume` is that of the cluster's StoredSpec.
   SpecFollower(Dependencies dependencies, std::string volume)
-      : parts_(std::move(dependencies)),
-        volume_(std::move(volume)),
-        mounts_(parts_.specs.file().first()) {}
+      : parts_(std::move(dependencies)), volume_(std::move(volume)), mounts_(parts_.specs) {}
 
   void Poll(uint64_t now_ms);
 

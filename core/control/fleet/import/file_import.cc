@@ -79,8 +79,9 @@ std::optional<MountSpec> FileImport::NewerOnMounts(const std::string& id,
   if (!stored.ok() || !may_be_outdated) return std::nullopt;
   // A single disk may come from an earlier cluster with this ID.
   auto found = FindSpecOnMounts(cluster, stored->volume, LocalLogMounts(cluster).size() / 2 + 1);
-  if (!found ||
-      found->generation <= specs_.store().Find(kSpecPrefix + cluster.storage_id())->generation)
+  const uint64_t generation = GenerationOf(specs_.store().Find(kSpecPrefix + cluster.storage_id()));
+  if (!found || found->generation < generation ||
+      (found->generation == generation && !HasNewerRecord(*found, cluster.storage_id())))
     return std::nullopt;
   log::Warning("cluster {}: the store was rolled back; using the newer configuration on the mounts",
                cluster.id);
@@ -90,6 +91,38 @@ std::optional<MountSpec> FileImport::NewerOnMounts(const std::string& id,
     found->stored.applied_file.Set(key, stored->applied_file[key]);
   }
   return found;
+}
+
+bool FileImport::HasNewerRecord(const MountSpec& found, const std::string& storage_id) const {
+  return found.record_generation >
+         GenerationOf(specs_.store().Find(kClusterRecordPrefix + storage_id));
+}
+
+bool FileImport::IsFirstClusterAvailable() const {
+  const std::string id = file_.first().storage_id();
+  const StoreEntry* const entry = specs_.store().Find(kClusterRecordPrefix + id);
+  const bool is_outdated = recovered_ && HasNewerRecord(*recovered_, id);
+  if (entry == nullptr && !is_outdated) return true;
+  const auto record = ParseClusterRecord(id, is_outdated ? recovered_->record : entry->value);
+  return record.ok() && record->state == ClusterState::kAvailable;
+}
+
+void FileImport::RepairRuntimeClusters(StoreTransaction& transaction) const {
+  std::vector<std::string> volumes;
+  for (const std::string& id : specs_.Ids()) {
+    const auto cluster = specs_.Find(id);
+    if (id == specs_.first_id() || !cluster.ok()) continue;
+    const auto newer = NewerOnMounts(id, (*cluster)->config);
+    if (!newer) continue;
+    const std::string storage_id = (*cluster)->config.storage_id();
+    PutSpec(transaction, storage_id, newer->stored, newer->generation);
+    if (!HasNewerRecord(*newer, storage_id)) continue;
+    transaction.Put(kClusterRecordPrefix + storage_id, newer->record, newer->record_generation);
+    volumes.push_back(newer->stored.volume);
+  }
+  // One of several hosts may have missed the creation, so it cannot assume complete copies.
+  if (!volumes.empty() && !file_.first().is_multi_host())
+    ClusterCatalog::MarkPrepared(specs_.store(), file_.first().this_host, volumes, transaction);
 }
 
 Status FileImport::MergeEdits(const ClusterSpec& base, StoredSpec& stored) const {
@@ -156,13 +189,7 @@ StatusOr<DefinedCluster> FileImport::Choose() const {
 
 Status FileImport::AddTo(StoreTransaction& transaction, const Clock& clock) {
   if (ReadHostRecords(specs_.store())[file_.first().this_host].departed) return OkStatus();
-  for (const std::string& id : specs_.Ids()) {
-    const auto cluster = specs_.Find(id);
-    if (id == specs_.first_id() || !cluster.ok() || (file_.first().is_multi_host() && !recovered_))
-      continue;
-    if (const auto newer = NewerOnMounts(id, (*cluster)->config))
-      PutSpec(transaction, (*cluster)->config.storage_id(), newer->stored, newer->generation);
-  }
+  if (!file_.first().is_multi_host() || recovered_) RepairRuntimeClusters(transaction);
   const auto before = specs_.Read(specs_.first_id());
   const auto chosen = Choose();
   if (!chosen.ok() && before.ok()) {  // Other hosts have changed the spec while this one was down.
@@ -172,11 +199,10 @@ Status FileImport::AddTo(StoreTransaction& transaction, const Clock& clock) {
   }
   RETURN_IF_ERROR(chosen.status());
   PutSpec(transaction, chosen->config.id, chosen->stored, recovered_ ? recovered_->generation : 0);
-  const StoreEntry* const entry = specs_.store().Find(kSpecPrefix + file_.first().storage_id());
-  if (was_stopped() && chosen->config.id != kDefaultsId &&
-      (entry == nullptr || entry->generation < recovered_->generation))
-    ClusterCatalog::PutRecord(transaction,
-                              FirstClusterRecord(chosen->config, ClusterState::kStopped));
+  const std::string storage_id = file_.first().storage_id();
+  if (chosen->config.id != kDefaultsId && recovered_ && HasNewerRecord(*recovered_, storage_id))
+    transaction.Put(kClusterRecordPrefix + storage_id, recovered_->record,
+                    recovered_->record_generation);
   if (!before.ok() || before->spec["hosts"] == chosen->stored.spec["hosts"]) return OkStatus();
   return ShareHosts(specs_, chosen->config, clock, transaction);
 }

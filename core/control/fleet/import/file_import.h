@@ -40,8 +40,9 @@ class FileImport {
   /// Returns true if this host has never used the store.
   bool is_first_use() const { return !previous_.ok(); }
 
-  /// Returns true if only the mounts still show that the first cluster is stopped.
-  bool was_stopped() const { return recovered_ && recovered_->stopped; }
+  /// Returns true unless the store, or newer files on the mounts, give the first cluster another
+  /// state.
+  bool IsFirstClusterAvailable() const;
   /// Returns the first cluster as it should be, given what this host knows of the store.
   StatusOr<DefinedCluster> Choose() const;
   /// Adds the result of Choose() to a transaction.
@@ -61,6 +62,11 @@ class FileImport {
   /// Returns the spec on a cluster's mounts if it shows that the store has been rolled back. On
   /// several hosts, the host's own copy shows that, unless it was lost too.
   std::optional<MountSpec> NewerOnMounts(const std::string& id, const ClusterConfig& cluster) const;
+  /// Returns true if the mounts have a newer record of a cluster than the store.
+  bool HasNewerRecord(const MountSpec& found, const std::string& storage_id) const;
+  /// Restores the run-time clusters after a rollback. Otherwise a completed creation could resume,
+  /// and discard the copies or delete the cluster after a failure.
+  void RepairRuntimeClusters(StoreTransaction& transaction) const;
   Status MergeEdits(const ClusterSpec& base, StoredSpec& stored) const;
 
   SpecCatalog& specs_;

@@ -30,7 +30,13 @@ ClusterCatalog::ClusterCatalog(StoreReplica& store, std::function<void()> on_cha
 }
 
 void ClusterCatalog::AddFirstCluster(const ClusterConfig& first) {
-  first_ = FirstClusterRecord(first, ClusterState::kAvailable);
+  first_ = {.id = first.id,
+            .storage_id = first.storage_id(),
+            .origin = kFileOrigin,
+            .deletion_protection = true,
+            .state = ClusterState::kAvailable,
+            .has_run = true,
+            .prepared_hosts = {first.this_host}};
   Load();
 }
 
@@ -127,6 +133,15 @@ void ClusterCatalog::PutRecord(StoreTransaction& transaction, const ClusterRecor
 void ClusterCatalog::PutProgress(StoreTransaction& transaction, const std::string& host,
                                  const ProgressByVolume& progress) {
   transaction.Put(kHostProgressPrefix + host, EncodeStruct(progress));
+}
+
+void ClusterCatalog::MarkPrepared(const StoreReplica& store, const std::string& host,
+                                  const std::vector<std::string>& volumes,
+                                  StoreTransaction& transaction) {
+  auto progress = ParseStruct<ProgressByVolume>(store.List(kHostProgressPrefix)[host], host)
+                      .value_or(ProgressByVolume());
+  for (const std::string& volume : volumes) progress[volume].prepared = true;
+  PutProgress(transaction, host, progress);
 }
 
 void StoreUpdater::Update(StoreReplica::Change change, StatusCallback done) {

@@ -19,8 +19,6 @@
 
 namespace sixfold::control {
 
-inline constexpr char kClusterRecordPrefix[] = "lifecycle/clusters/";
-
 class ClusterCatalog {
  public:
   using ProgressByVolume = std::map<std::string, HostProgress>;
@@ -49,6 +47,9 @@ class ClusterCatalog {
   static void PutRecord(StoreTransaction& transaction, const ClusterRecord& record);
   static void PutProgress(StoreTransaction& transaction, const std::string& host,
                           const ProgressByVolume& progress);
+  /// Records that a host has created its copies of these volumes.
+  static void MarkPrepared(const StoreReplica& store, const std::string& host,
+                           const std::vector<std::string>& volumes, StoreTransaction& transaction);
 
  private:
   void Load();

@@ -70,14 +70,4 @@ StatusOr<ClusterRecord> ParseClusterRecord(const std::string& id, std::string_vi
   return Corrupt("the record of cluster {} is malformed: {}", id, error.what());
 }
 
-ClusterRecord FirstClusterRecord(const ClusterConfig& first, ClusterState state) {
-  return {.id = first.id,
-          .storage_id = first.storage_id(),
-          .origin = kFileOrigin,
-          .deletion_protection = true,
-          .state = state,
-          .has_run = true,
-          .prepared_hosts = {first.this_host}};
-}
-
 }  // namespace sixfold::control

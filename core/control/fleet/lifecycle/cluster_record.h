@@ -95,7 +95,4 @@ std::string EncodeClusterRecord(const ClusterRecord& record);
 /// Parses the result of EncodeClusterRecord(). Returns DataLoss if it is malformed.
 StatusOr<ClusterRecord> ParseClusterRecord(const std::string& id, std::string_view text);
 
-/// Returns the record with which the first cluster of a deployment begins on this host.
-ClusterRecord FirstClusterRecord(const ClusterConfig& first, ClusterState state);
-
 }  // namespace sixfold::control

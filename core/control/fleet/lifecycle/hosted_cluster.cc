@@ -200,7 +200,7 @@ void HostedCluster::KillAll() {
 }
 
 bool HostedCluster::PollAtRest(const DefinedCluster& cluster) {
-  if (!mounts_) mounts_.emplace(owner_, /*stopped=*/true);
+  if (!mounts_) mounts_.emplace(context_.specs);
   mounts_->Poll(cluster, context_.clock.MonotonicMillis());
   return TryUnlock(cluster.config, ClusterState::kStopped);
 }

@@ -20,8 +20,9 @@ namespace {
 constexpr uint64_t kMountRetryMs = 500;
 constexpr uint64_t kMountRecheckMs = 30'000;
 
-std::string EncodeMountSpec(const DefinedCluster& cluster, bool stopped) {
-  MountSpec file{cluster.generation, cluster.stored, stopped};
+std::string EncodeMountSpec(const DefinedCluster& cluster, const StoreEntry* record) {
+  MountSpec file{cluster.generation, cluster.stored, GenerationOf(record)};
+  if (record != nullptr) file.record = record->value;
   file.stored.master_password.clear();
   for (ClusterSpec* const spec : {&file.stored.spec, &file.stored.applied_file})
     for (const char* key : kKeysWithSecrets) spec->Set(key, nullptr);
@@ -108,11 +109,11 @@ Status CheckMountsHoldVolume(const ClusterConfig& cluster, const std::string& vo
 
 std::optional<MountSpec> FindSpecOnMounts(const ClusterConfig& cluster, const std::string& volume,
                                           size_t count) {
-  std::multimap<uint64_t, MountSpec, std::greater<>> newest_first;
+  std::multimap<std::pair<uint64_t, uint64_t>, MountSpec, std::greater<>> newest_first;
   for (const std::string& mount : LocalLogMounts(cluster))
     if (const auto found = ReadMountSpec(mount, cluster.storage_id());
         found.ok() && found->stored.volume == volume)
-      newest_first.emplace(found->generation, *found);
+      newest_first.emplace(found->version(), *found);
   if (newest_first.size() < count) return std::nullopt;
   return std::next(newest_first.begin(), static_cast<ptrdiff_t>(count) - 1)->second;
 }
@@ -127,17 +128,20 @@ Status PublishSpecForBackup(const DefinedCluster& cluster) {
 
 void MountKeeper::Poll(const DefinedCluster& cluster, uint64_t now_ms) {
   const std::vector<std::string> with_logs = LocalLogMounts(cluster.config);
+  const ClusterConfig& first = specs_.file().first();
+  const StoreEntry* const record =
+      specs_.store().Find(kClusterRecordPrefix + cluster.config.storage_id());
+  const std::pair version(cluster.generation, GenerationOf(record));
   for (const std::string& path : encryption::LocalMounts(cluster.config)) {
     Mount& mount = mounts_[path];
     if (mount.call.active()) {
       // The storage daemon reports a disk that has failed.
       mount.next_ms = now_ms + (mount.call.Poll().ok() ? kMountRecheckMs : kMountRetryMs);
-    } else if (std::exchange(mount.generation, cluster.generation) != cluster.generation ||
-               now_ms >= mount.next_ms) {
+    } else if (std::exchange(mount.version, version) != version || now_ms >= mount.next_ms) {
       const std::string text =
-          std::ranges::count(with_logs, path) != 0 ? EncodeMountSpec(cluster, stopped_) : "";
-      mount.call.Start(std::bind_front(UpdateMount, path, cluster.config.storage_id(), first_id_,
-                                       encrypts_, text));
+          std::ranges::count(with_logs, path) != 0 ? EncodeMountSpec(cluster, record) : "";
+      mount.call.Start(std::bind_front(UpdateMount, path, cluster.config.storage_id(),
+                                       first.storage_id(), first.encryption.enabled(), text));
     }
   }
 }

@@ -1,5 +1,6 @@
 // Each mount that holds the log of a copy also has the file <storage ID>.spec, with the cluster's
-// spec. The copies can therefore be started again after the loss of data_dir or of the whole store.
+// spec and state. The copies can therefore be started again after the loss or rollback of the
+// store.
 //
 // If the deployment's first cluster is encrypted, the file is inside the encrypted directory
 // sixfold-<id>. Otherwise it is beside it, because it may name the master key that opens it. It
@@ -14,6 +15,7 @@
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/messages/json_struct.h"
+#include "core/control/store/spec/spec_catalog.h"
 #include "core/control/store/spec/stored_spec.h"
 
 namespace sixfold::control {
@@ -23,9 +25,13 @@ inline constexpr const char* kKeysWithSecrets[] = {"aws", "event_subscriptions"}
 struct MountSpec {
   uint64_t generation = 0;
   StoredSpec stored;
-  bool stopped = false;
+  uint64_t record_generation = 0;
+  std::string record = {};  // The entry under kClusterRecordPrefix, if there is one.
+
+  std::pair<uint64_t, uint64_t> version() const { return {generation, record_generation}; }
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(MountSpec, generation, stored, stopped)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(MountSpec, generation, stored, record_generation,
+                                                record)
 
 std::string MountSpecFile(const std::string& mount, const std::string& id);
 
@@ -52,8 +58,7 @@ Status PublishSpecForBackup(const DefinedCluster& cluster);
 /// Each mount is accessed on a thread of its own.
 class MountKeeper {
  public:
-  explicit MountKeeper(const ClusterConfig& first, bool stopped = false)
-      : first_id_(first.storage_id()), encrypts_(first.encryption.enabled()), stopped_(stopped) {}
+  explicit MountKeeper(const SpecCatalog& specs) : specs_(specs) {}
 
   /// `cluster` is the spec that is in effect.
   void Poll(const DefinedCluster& cluster, uint64_t now_ms);
@@ -61,13 +66,11 @@ class MountKeeper {
  private:
   struct Mount {
     BlockingCall call;
-    uint64_t generation = 0;  // The generation of the last attempt.
+    std::pair<uint64_t, uint64_t> version;  // The MountSpec::version() of the last attempt.
     uint64_t next_ms = 0;
   };
 
-  const std::string first_id_;
-  const bool encrypts_;
-  const bool stopped_;
+  const SpecCatalog& specs_;
   std::map<std::string, Mount> mounts_;  // By path.
 };
 

@@ -34,6 +34,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(StoredSpec, format, spec, applie
                                                 master_password, resumption, id, storage_id)
 
 inline constexpr char kSpecPrefix[] = "specs/";
+inline constexpr char kClusterRecordPrefix[] = "lifecycle/clusters/";
 
 /// The spec of the first cluster also has the hosts and the defaults for new clusters. When that
 /// cluster is deleted, its spec remains under this ID.
