@@ -6,6 +6,7 @@
 #include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/utc_time.h"
+#include "core/cluster/messages/backup_jobs.h"
 #include "core/server/export/table_exporter.h"
 #include "core/server/services/applied_configs.h"
 #include "storage/client/offline_volume.h"
@@ -18,11 +19,11 @@ using Manifest = nlohmann::ordered_json;
 constexpr int kManifestVersion = 1;
 constexpr uint64_t kExportProgressIntervalMs = 200;
 
-ExportOptions ExportOptionsOf(const nlohmann::json& request) {
-  ExportOptions options{.only = request.at("only"), .null_text = request.at("null")};
-  options.files.file_bytes = request.at("file_mib").get<size_t>() << 20;
-  if (request.at("compression") == "gzip") options.files.compression = cloud::Compression::kGzip;
-  if (request.at("compression") == "zstd") options.files.compression = cloud::Compression::kZstd;
+ExportOptions ExportOptionsOf(const messages::ExportJobRequest& request) {
+  ExportOptions options{.only = request.only, .null_text = request.null_text};
+  options.files.file_bytes = static_cast<size_t>(request.file_mib) << 20;
+  if (request.compression == "gzip") options.files.compression = cloud::Compression::kGzip;
+  if (request.compression == "zstd") options.files.compression = cloud::Compression::kZstd;
   return options;
 }
 
@@ -47,9 +48,10 @@ StatusOr<nlohmann::json> SummarizeExport(const Manifest& manifest,
 }
 
 /// Writes the tables of the snapshot in the scratch directory, and returns their descriptions.
-StatusOr<Manifest> WriteTables(const nlohmann::json& request, ExportDestination& destination) {
-  const std::string scratch = request.at("scratch_dir");
-  const Lsn lsn(request.at("snapshot").at("lsn").get<uint64_t>());
+StatusOr<Manifest> WriteTables(const messages::ExportJobRequest& request,
+                               ExportDestination& destination) {
+  const std::string& scratch = request.scratch_dir;
+  const Lsn lsn(request.snapshot.json().at("lsn").get<uint64_t>());
   SystemClock clock;
   ASSIGN_OR_RETURN(const auto volume, storage::OfflineVolume::Open(scratch + "/base", lsn,
                                                                    scratch + "/recent", clock));
@@ -64,34 +66,33 @@ StatusOr<Manifest> WriteTables(const nlohmann::json& request, ExportDestination&
       .Run();
 }
 
-StatusOr<nlohmann::json> WriteExport(const nlohmann::json& request,
+StatusOr<nlohmann::json> WriteExport(const messages::ExportJobRequest& request,
                                      ExportDestination& destination) {
-  const nlohmann::json& snapshot = request.at("snapshot");
+  const auto& snapshot = request.snapshot.json();
   Manifest manifest{{"version", kManifestVersion},
                     {"export_id", destination.export_id()},
                     {"snapshot", snapshot.at("name").get<std::string>()},
                     {"cluster", snapshot.at("cluster").get<std::string>()},
                     {"time", FormatUtcTime(snapshot.at("time_us").get<int64_t>())},
-                    {"compression", request.at("compression").get<std::string>()},
-                    {"null", request.at("null").get<std::string>()}};
+                    {"compression", request.compression},
+                    {"null", request.null_text}};
   ASSIGN_OR_RETURN(manifest["tables"], WriteTables(request, destination));
   RETURN_IF_ERROR(destination.Complete(FormatJsonLossy(manifest, 2)));
-  log::Info("exported snapshot {} to {}", request.value("name", ""), destination.UrlOf(""));
+  log::Info("exported snapshot {} to {}", request.name, destination.UrlOf(""));
   return SummarizeExport(manifest, destination);
 }
 
 StatusOr<nlohmann::json> DispatchExportJob(const ClusterConfig& cluster,
-                                           const nlohmann::json& request) {
-  const std::string job = request.at("job");
+                                           const messages::ExportJobRequest& request) {
+  const std::string& job = request.job;
   if (job != "claim_export" && job != "write_export" && job != "discard_export")
     return InvalidArgument("--job: unknown job \"{}\"", job);
   cloud::AwsClient aws(cluster.aws);
   std::vector<std::string> backup_urls = AppliedConfigs(cluster).BackupUrls();
-  backup_urls.push_back(request.at("url"));
+  backup_urls.push_back(request.url);
   const cloud::S3Client s3(aws, backup_urls);
-  ASSIGN_OR_RETURN(
-      ExportDestination destination,
-      ExportDestination::Open(s3, request.at("to").get<std::string>(), request.at("export_id")));
+  ASSIGN_OR_RETURN(ExportDestination destination,
+                   ExportDestination::Open(s3, request.to_url, request.export_id));
   ASSIGN_OR_RETURN(const auto completed, destination.FindCompleted());
   if (completed) return SummarizeExport(ParseJsonText<Manifest>(*completed), destination);
   RETURN_IF_ERROR(job == "discard_export" ? destination.Discard() : destination.Claim());
@@ -104,7 +105,8 @@ StatusOr<nlohmann::json> DispatchExportJob(const ClusterConfig& cluster,
 int RunExportJob(const StatusOr<ClusterConfig>& cluster, const std::string& request) {
   if (!cluster.ok()) return PrintOutcome(cluster.status());
   try {
-    return PrintOutcome(DispatchExportJob(*cluster, ParseJsonText(request)));
+    return PrintOutcome(
+        DispatchExportJob(*cluster, ParseJsonText(request).get<messages::ExportJobRequest>()));
   } catch (const nlohmann::json::exception& error) {
     return PrintOutcome(InvalidArgument("malformed request or manifest: {}", error.what()));
   }

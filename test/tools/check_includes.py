@@ -18,7 +18,7 @@ def group(directory, names):
 DEFINITIONS = ["core/base", "core/protocol", *group("core/engine", "types sql catalog binlog")]
 ENGINE = DEFINITIONS + group("core/engine", "txn plan exec")
 MIGRATION = DEFINITIONS + ["core/engine/replication", "core/migrate"]
-CLUSTER = ["core/base", *group("core/cluster", "messages release config topology")]
+CLUSTER = ["core/base", *group("core/cluster", "release config messages topology")]
 AWS = ["core/base", "core/cluster/config", *group("core/aws", "signature cloud encryption")]
 STORAGE_LIBRARIES = ["core/base", *group("storage", "log quorum lmdb recent copy placement stream")]
 

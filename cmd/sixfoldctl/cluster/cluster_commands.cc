@@ -54,16 +54,16 @@ int PrintClusters(const ClusterConfig& owner, bool as_json) {
 }
 
 /// Describes a restored or cloned cluster, and what it does not do until it is told to.
-std::string CopiedClusterText(const std::string& result) {
-  const Json cluster = ParseJsonText<Json>(result).at("cluster");
+std::string CopiedClusterText(const JsonObject& result) {
+  const auto& cluster = result.json().at("cluster");
   std::string text = AvailableClusterText(result);
   if (!cluster.value(Json::json_pointer("/config/side_effects"), true))
     text += "\n" + PausedSideEffectsText(cluster.value("id", ""));
   return text + "\nif the data came from a replica, it replicates again only after START REPLICA";
 }
 
-std::string RestoredClusterText(const std::string& result) {
-  const Json json = ParseJsonText<Json>(result);
+std::string RestoredClusterText(const JsonObject& result) {
+  const auto& json = result.json();
   const Json& plan = json.at("origin_parameters").at("plan");
   return fmt::format("restored the data of cluster {} as of {}{}\n{}", plan.value("cluster", ""),
                      FormatUtcTime(plan.value("time_us", int64_t{0})),
@@ -77,8 +77,8 @@ std::string PendingHostsText(const Json& json) {
                      fmt::join(pending, ", "));
 }
 
-std::string DeletedClusterText(const std::string& id, const std::string& result) {
-  const Json json = ParseJsonText<Json>(result);
+std::string DeletedClusterText(const std::string& id, const JsonObject& result) {
+  const auto& json = result.json();
   std::string text = fmt::format("deleted cluster {}", id);
   if (json.contains("final_snapshot"))
     text += "; its final snapshot is " + json["final_snapshot"].value("name", "");
@@ -88,8 +88,8 @@ std::string DeletedClusterText(const std::string& id, const std::string& result)
 
 }  // namespace
 
-std::string AvailableClusterText(const std::string& result) {
-  const Json cluster = ParseJsonText<Json>(result).at("cluster");
+std::string AvailableClusterText(const JsonObject& result) {
+  const auto& cluster = result.json().at("cluster");
   size_t width = std::string_view("ENDPOINT").size();
   for (const Json& endpoint : cluster.at("endpoints"))
     width = std::max(width, endpoint.value("name", "").size());
@@ -184,10 +184,9 @@ int ClusterCommands::Run(const Invocation& call) {
     return RunOperation(owner, {"POST", "/v1/clusters/" + id_ + "/start"}, {call.as_json, no_wait_},
                         AvailableClusterText);
   return RunOperation(owner, {"POST", "/v1/clusters/" + id_ + "/stop"}, {call.as_json, no_wait_},
-                      [this](const std::string& result) {
-                        return fmt::format(
-                            "cluster {} is stopped{}", id_,
-                            PendingHostsText(ParseJsonText<Json>(result).at("cluster")));
+                      [this](const JsonObject& result) {
+                        return fmt::format("cluster {} is stopped{}", id_,
+                                           PendingHostsText(result.json().at("cluster")));
                       });
 }
 
@@ -232,9 +231,9 @@ int ClusterCommands::Modify(const ClusterConfig& owner, bool as_json) const {
 
 int ClusterCommands::Delete(const ClusterConfig& owner, bool as_json) const {
   const Json body{{"final_snapshot", snapshot_}, {"skip_final_snapshot", skip_final_snapshot_}};
-  return RunOperation(
-      owner, {"DELETE", "/v1/clusters/" + id_, FormatJsonLossy(body)}, {as_json, no_wait_},
-      [this](const std::string& result) { return DeletedClusterText(id_, result); });
+  return RunOperation(owner, {"DELETE", "/v1/clusters/" + id_, FormatJsonLossy(body)},
+                      {as_json, no_wait_},
+                      [this](const JsonObject& result) { return DeletedClusterText(id_, result); });
 }
 
 }  // namespace sixfold::control

@@ -8,12 +8,13 @@
 #include "cmd/sixfoldctl/cluster/cluster_options.h"
 #include "cmd/sixfoldctl/cluster/takeover_commands.h"
 #include "cmd/sixfoldctl/command/resource_commands.h"
+#include "core/cluster/messages/json_object.h"
 
 namespace sixfold::control {
 
 /// Returns the text that announces an available cluster and its endpoints. `result` is that of an
 /// operation that created or started it.
-std::string AvailableClusterText(const std::string& result);
+std::string AvailableClusterText(const JsonObject& result);
 /// Adds the flags --deletion-protection and --no-deletion-protection to a command.
 void AddDeletionProtectionFlags(CLI::App& command, std::optional<bool>& enabled);
 

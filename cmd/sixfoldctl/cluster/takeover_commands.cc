@@ -28,7 +28,7 @@ TakeoverCommands::TakeoverCommands(CLI::App& cluster)
 
 int TakeoverCommands::Adopt(const Invocation& call) const {
   const Json body{{"confirm", confirm_}, {"without_quorum", without_quorum_}};
-  const auto describe = [this](const std::string& result) {
+  const auto describe = [this](const JsonObject& result) {
     const std::string text = AvailableClusterText(result) +
                              "\nits secrets were not on the disks: add its event subscriptions "
                              "again, and its section `aws` if it had its own";
@@ -54,7 +54,7 @@ int TakeoverCommands::Rename(const Invocation& call) const {
   const Json body{{"new_id", other_}};
   return RunOperation(
       call.owner, {"POST", "/v1/clusters/" + PercentEncode(id_) + "/rename", SerializeJson(body)},
-      {call.as_json, no_wait_}, [this](const std::string&) {
+      {call.as_json, no_wait_}, [this](const JsonObject&) {
         return fmt::format("renamed cluster {} to {}; its addresses are unchanged", id_, other_);
       });
 }

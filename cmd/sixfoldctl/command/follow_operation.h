@@ -21,7 +21,7 @@ struct FollowOptions {
 };
 
 /// Converts the result of a successful operation, a JSON object, to the text for the user.
-using DescribeResult = std::function<std::string(const std::string& result)>;
+using DescribeResult = std::function<std::string(const JsonObject& result)>;
 
 /// Adds the flag --no-wait to a command.
 void AddNoWaitFlag(CLI::App& command, bool& no_wait);

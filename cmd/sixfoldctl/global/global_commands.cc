@@ -136,8 +136,8 @@ int GlobalCommands::Add(const Invocation& call) const {
     return ReportFailure("change an existing cluster with `sixfoldctl cluster modify`");
   return RunOperation(
       call.owner, {"POST", Path() + "/members", SerializeJson(body)}, {call.as_json, no_wait_},
-      [this](const std::string& text) {
-        const Json result = ParseJsonText<Json>(text);
+      [this](const JsonObject& outcome) {
+        const auto& result = outcome.json();
         return fmt::format(
             "cluster {0} is a member of global cluster {1}{2}{3}\nto list its endpoints, "
             "run `sixfoldctl --cluster {0} status`",
@@ -155,8 +155,8 @@ int GlobalCommands::ChangeMember(const Invocation& call) const {
   if (detach_->parsed()) body["force"] = confirmed_;
   const std::string action = global_->get_subcommands().front()->get_name();
   return RunOperation(call.owner, {"POST", Path() + "/" + action, SerializeJson(body)},
-                      {call.as_json, no_wait_}, [this](const std::string& text) {
-                        const Json result = ParseJsonText<Json>(text);
+                      {call.as_json, no_wait_}, [this](const JsonObject& outcome) {
+                        const auto& result = outcome.json();
                         if (!detach_->parsed())
                           return PrimaryChangeText(result.at("global_cluster"));
                         return fmt::format("cluster {} has left global cluster {}{}", member_, id_,

@@ -57,8 +57,8 @@ Status ConfirmBacktrack(const ClusterConfig& cluster, const std::string& to) {
   return answer == "yes" ? OkStatus() : Aborted("nothing was changed");
 }
 
-std::string DescribeBacktrackResult(const std::string& result) {
-  const auto json = ParseJsonText(result);
+std::string DescribeBacktrackResult(const JsonObject& result) {
+  const auto& json = result.json();
   return fmt::format(
       "backtracked to {} ({} rows and index entries changed)\nTo undo this, run: sixfoldctl "
       "backtrack --to {}",

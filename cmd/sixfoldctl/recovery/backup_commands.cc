@@ -32,9 +32,9 @@ int ShowBackupDocument(const ClusterConfig& cluster, const std::string& path, bo
 }
 
 /// `original` and `url` are empty unless the snapshot is a copy.
-std::string DescribeNewSnapshot(const std::string& result, const std::string& original,
+std::string DescribeNewSnapshot(const JsonObject& result, const std::string& original,
                                 const std::string& url) {
-  const auto snapshot = ParseJsonText(result);
+  const auto& snapshot = result.json();
   const std::string name = snapshot.value("name", "") + (url.empty() ? "" : " in " + url);
   return fmt::format("{} (cluster {} as of {})",
                      original.empty() ? "created snapshot " + name
@@ -56,22 +56,22 @@ int TagSnapshot(const ClusterConfig& cluster, const std::string& name,
   return ReportSuccess(as_json, *response, "changed the tags of snapshot " + name);
 }
 
-std::string DescribeExport(const std::string& result) {
-  const auto json = ParseJsonText(result);
+std::string DescribeExport(const JsonObject& result) {
+  const auto& json = result.json();
   return fmt::format("exported snapshot {} (tables: {}, rows: {}, files: {}); see {}",
                      json.value("name", ""), json.value("tables", uint64_t{0}),
                      json.value("rows", uint64_t{0}), json.value("files", uint64_t{0}),
                      json.value("manifest", ""));
 }
 
-std::string DescribeVerification(const std::string& result) {
-  const auto json = ParseJsonText(result);
+std::string DescribeVerification(const JsonObject& result) {
+  const auto& json = result.json();
   return fmt::format("the backup is valid: it matches the cluster's data at LSN {}",
                      json.value("lsn", uint64_t{0}));
 }
 
-std::string DescribeClaim(const std::string& result) {
-  return "this host may now write the backup in " + ParseJsonText(result).value("url", "");
+std::string DescribeClaim(const JsonObject& result) {
+  return "this host may now write the backup in " + result.json().value("url", "");
 }
 
 }  // namespace
@@ -176,13 +176,13 @@ int BackupCommands::RunSnapshotCommand(const ClusterConfig& cluster, bool as_jso
   if (snapshot_->got_subcommand("export")) return RunExportCommand(cluster, as_json);
   if (snapshot_->got_subcommand("delete"))
     return RunOperation(cluster, {"DELETE", WithLocation(path, from_url_)}, options,
-                        [this](const std::string&) { return "deleted snapshot " + name_; });
+                        [this](const JsonObject&) { return "deleted snapshot " + name_; });
   const bool copies = snapshot_->got_subcommand("copy");
   nlohmann::json body{{"name", name_}};
   if (copies) body = {{"new_name", new_name_}, {"from", from_url_}, {"to", to_url_}};
   return RunOperation(cluster,
                       {"POST", copies ? path + "/copy" : "/v1/snapshots", FormatJsonLossy(body)},
-                      options, [&](const std::string& result) {
+                      options, [&](const JsonObject& result) {
                         return DescribeNewSnapshot(result, copies ? name_ : "", to_url_);
                       });
 }

@@ -96,7 +96,7 @@ int OperationCommands::Run(const Invocation& call) {
   if (show_->parsed()) return ShowOperation(cluster, id_, call.as_json);
   if (cancel_->parsed()) return CancelAndFollow(cluster, id_, {call.as_json, no_wait_});
   return RunOperation(cluster, {"GET", "/v1/operations/" + id_}, {call.as_json},
-                      [this](const std::string&) { return "operation " + id_ + " succeeded"; });
+                      [this](const JsonObject&) { return "operation " + id_ + " succeeded"; });
 }
 
 }  // namespace sixfold::control

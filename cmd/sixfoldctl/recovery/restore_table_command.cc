@@ -43,8 +43,8 @@ int RestoreTableCommand::Run(const Invocation& call) {
     if (!password.ok()) return ReportFailure(password.status());
     body["master_password"] = *password;
   }
-  const auto describe = [this](const std::string& text) {
-    const Json result = ParseJsonText<Json>(text);
+  const auto describe = [this](const JsonObject& outcome) {
+    const auto& result = outcome.json();
     const uint64_t rows = result.value("rows", uint64_t{0});
     return fmt::format("restored {} {} into {} from the {}{}", rows, rows == 1 ? "row" : "rows",
                        new_name_.empty() ? name_ : new_name_,

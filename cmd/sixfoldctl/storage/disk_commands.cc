@@ -37,8 +37,8 @@ int PrintDisks(const ClusterConfig& cluster, bool as_json) {
   return 0;
 }
 
-std::string DescribeDiskResult(const std::string& text) {
-  const auto result = ParseJsonText(text);
+std::string DescribeDiskResult(const JsonObject& outcome) {
+  const auto& result = outcome.json();
   const std::string az = result.at("az"), path = result.at("path");
   if (result.contains("groups")) {
     return fmt::format("added {} to AZ {}; it holds {} protection group{}", path, az,

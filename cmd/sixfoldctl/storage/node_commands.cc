@@ -18,8 +18,8 @@ int ListNodes(const Invocation& call) {
   return 0;
 }
 
-std::string DescribeNodeResult(const std::string& text) {
-  const Json result = ParseJsonText<Json>(text);
+std::string DescribeNodeResult(const JsonObject& outcome) {
+  const auto& result = outcome.json();
   const std::string name = result.at("name"), az = result.at("az");
   if (!result.contains("ranges"))
     return fmt::format("removed storage node {} from AZ {}", name, az);

@@ -21,12 +21,6 @@ void SendOk(const ApiReply& reply, const OrderedJson& members) {
   reply(200, Serialize(json));
 }
 
-ResultCallback<std::string> DocumentReply(const Exchange& call, const char* key) {
-  return RenderedReply(call, [key](const std::string& text) {
-    return OrderedJson{{key, ParseJsonText<OrderedJson>(text)}};
-  });
-}
-
 ResultCallback<std::string> DocumentReply(const Exchange& call) {
   return [reply = call.reply](const StatusOr<std::string>& document) {
     if (!document.ok()) return SendError(reply, document.status());

@@ -65,8 +65,6 @@ auto RenderedReply(const Exchange& call, auto render) {
 inline auto MemberReply(const Exchange& call, const char* key) {
   return RenderedReply(call, [key](const auto& value) { return OrderedJson{{key, value}}; });
 }
-/// Does the same for a value that is the text of a JSON document.
-ResultCallback<std::string> DocumentReply(const Exchange& call, const char* key);
 inline auto OperationReply(const Exchange& call) { return MemberReply(call, "operation"); }
 /// Returns a callback that sends a JSON document or an error.
 ResultCallback<std::string> DocumentReply(const Exchange& call);

@@ -14,14 +14,6 @@ namespace {
 
 constexpr std::string_view kKmsKeyIdPrefix = "kms:";
 
-constexpr std::pair<const char*, std::string EncryptionConfig::*> kEncryptionMembers[] = {
-    {"key_file", &EncryptionConfig::key_file},
-    {"kms_key", &EncryptionConfig::kms_key},
-    {"vault_key", &EncryptionConfig::vault_key},
-    {"vault_address", &EncryptionConfig::vault_address},
-    {"vault_token_file", &EncryptionConfig::vault_token_file},
-    {"vault_mount", &EncryptionConfig::vault_mount}};
-
 MasterKeyOpener OpenerOf(const EncryptionConfig& config, const AwsConfig& aws) {
   return [config, aws] { return encryption::OpenMasterKey(config, aws); };
 }
@@ -60,16 +52,14 @@ MasterKeys MasterKeysOf(const ClusterConfig& cluster) {
   return {.own = OpenerOf(cluster.encryption, cluster.aws)};
 }
 
-MasterKeys MasterKeysOfJob(const ClusterConfig& cluster, const Json& request) {
-  const Json& source = request.contains("plan") ? request["plan"] : request;
+MasterKeys MasterKeysOfJob(const ClusterConfig& cluster, const BackupJobRequest& request) {
   std::vector<MasterKeyOpener> named;
-  const auto add = [&](const Json& json) {
-    const EncryptionConfig config = ParseEncryptionJson(json);
+  const auto add = [&](const EncryptionConfig& config) {
     if (config.enabled() && config != cluster.encryption)
       named.push_back(OpenerOf(config, cluster.aws));
   };
-  if (source.contains("encryption")) add(source["encryption"]);
-  if (source.contains("master_keys")) std::ranges::for_each(source["master_keys"], add);
+  add(request.encryption);
+  std::ranges::for_each(request.master_keys, add);
   MasterKeys keys = MasterKeysOf(cluster);
   keys.others = [named, aws = cluster.aws](const std::string& master_key_id) {
     std::vector<MasterKeyOpener> all = named;
@@ -78,20 +68,6 @@ MasterKeys MasterKeysOfJob(const ClusterConfig& cluster, const Json& request) {
     return all;
   };
   return keys;
-}
-
-Json EncryptionJson(const EncryptionConfig& config) {
-  Json json = Json::object();
-  for (const auto& [key, member] : kEncryptionMembers)
-    if (config.*member != EncryptionConfig().*member) json[key] = config.*member;
-  return json;
-}
-
-EncryptionConfig ParseEncryptionJson(const Json& json) {
-  EncryptionConfig config;
-  for (const auto& [key, member] : kEncryptionMembers)
-    if (const std::string text = TextOf(json, key); !text.empty()) config.*member = text;
-  return config;
 }
 
 StatusOr<Json> DescribeEncryption(EncryptedStore& store, const TimelineId& timeline) {

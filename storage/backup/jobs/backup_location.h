@@ -33,14 +33,9 @@ StoreUse UseOfOwnVolume(const ClusterConfig& cluster);
 
 /// Returns only the master key of the cluster's configuration.
 MasterKeys MasterKeysOf(const ClusterConfig& cluster);
-/// Also returns the keys in the members `encryption` and `master_keys` of a request or its plan,
-/// and the key in KMS that a key record names.
-MasterKeys MasterKeysOfJob(const ClusterConfig& cluster, const Json& request);
-
-/// Converts between a master key's configuration and JSON with the keys of the `encryption`
-/// section.
-Json EncryptionJson(const EncryptionConfig& config);
-EncryptionConfig ParseEncryptionJson(const Json& json);
+/// Also returns the keys in the members `encryption` and `master_keys` of a request, and the key in
+/// KMS that a key record names.
+MasterKeys MasterKeysOfJob(const ClusterConfig& cluster, const BackupJobRequest& request);
 
 /// Returns the members `encrypted` and `master_key_id` for the backup of a timeline's volume.
 StatusOr<Json> DescribeEncryption(EncryptedStore& store, const TimelineId& timeline);

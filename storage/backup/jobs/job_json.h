@@ -6,11 +6,13 @@
 #include <span>
 
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/messages/backup_jobs.h"
 #include "storage/backup/format/backup_objects.h"
 
 namespace sixfold::storage::backup {
 
 using Json = nlohmann::json;
+using messages::BackupJobRequest;
 
 /// Returns one line of JSON. Invalid UTF-8 is replaced.
 std::string ToText(const Json& json);

@@ -60,9 +60,18 @@ class ProgressPrinter {
   uint64_t printed_ms_ = 0;
 };
 
-StatusOr<std::string> LocationOf(const ClusterConfig& cluster, const Json& request) {
-  std::string url = TextOf(request.contains("plan") ? request["plan"] : request, "url");
-  if (!url.empty()) return url;
+/// A plan supplies the location and the master keys with which it was made.
+StatusOr<BackupJobRequest> ParseJobRequest(const std::string& text) try {
+  auto request = ParseJsonText(text).get<BackupJobRequest>();
+  request.url = request.plan.json().value("url", request.url);
+  request.master_keys = request.plan.json().value("master_keys", request.master_keys);
+  return request;
+} catch (const Json::exception& error) {
+  return InvalidArgument("--job: the request is malformed: {}", error.what());
+}
+
+StatusOr<std::string> LocationOf(const ClusterConfig& cluster, const BackupJobRequest& request) {
+  if (!request.url.empty()) return request.url;
   if (!cluster.backup.enabled()) return NoBackupError(cluster);
   return cluster.backup.url;
 }
@@ -76,17 +85,18 @@ Status CheckLocationExists(const ClusterConfig& cluster, const std::string& url)
   return NotFound("the directory {} does not exist; check the backup location", directory);
 }
 
-StoreUse StoreUseOf(const JobKind& kind, const ClusterConfig& cluster, const Json& request) {
+StoreUse StoreUseOf(const JobKind& kind, const ClusterConfig& cluster,
+                    const BackupJobRequest& request) {
   if (kind.run == ListBackupsJob) return StoreUse::kListing;
   if (kind.run == CreateSnapshotJob || kind.run == VerifyJob) return UseOfOwnVolume(cluster);
-  const bool encrypted_plan = request.contains("plan") && FlagOf(request["plan"], "encrypted");
+  const bool encrypted_plan = FlagOf(request.plan, "encrypted");
   return encrypted_plan ? StoreUse::kEncryptedVolume : StoreUse::kAnyVolume;
 }
 
 StatusOr<Json> RunAndLog(const JobKind& kind, const JobContext& job) {
   if (kind.run == ListBackupsJob) return kind.run(job);  // The console lists every few seconds.
   if (kind.run == ReadSpecJob) return kind.run(job);     // The log may be less protected.
-  const std::string name = TextOf(job.request, "name");
+  const std::string& name = job.request.name;
   const std::string title = fmt::format("job {}{}{}", kind.name, name.empty() ? "" : " ", name);
   log::Info("{} started on {}", title, job.store.url());
   StatusOr<Json> result = kind.run(job);
@@ -96,9 +106,8 @@ StatusOr<Json> RunAndLog(const JobKind& kind, const JobContext& job) {
 }
 
 StatusOr<Json> Dispatch(const ClusterConfig& cluster, const std::string& text) {
-  const Json request = TryParseJsonText(text);
-  if (!request.is_object()) return InvalidArgument("--job: expected a JSON object");
-  const std::string name = TextOf(request, "job");
+  ASSIGN_OR_RETURN(const BackupJobRequest request, ParseJobRequest(text));
+  const std::string& name = request.job;
   const auto kind = std::ranges::find(kJobKinds, name, &JobKind::name);
   if (kind == std::end(kJobKinds)) return InvalidArgument("--job: unknown job \"{}\"", name);
   ASSIGN_OR_RETURN(const std::string url, LocationOf(cluster, request));

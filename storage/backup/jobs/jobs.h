@@ -17,7 +17,7 @@ int RunJob(const StatusOr<ClusterConfig>& cluster, const std::string& request);
 
 struct JobContext {
   const ClusterConfig& cluster;
-  const Json& request;
+  const BackupJobRequest& request;
   EncryptedStore& store;  // The location that the request names, or else that of the cluster.
   OwnedStore& ownership;
   const Clock& clock;

@@ -64,10 +64,7 @@ Status NoSuchBackup(const ObjectStore& store, const std::string& source, const H
 class RestorePlanner {
  public:
   explicit RestorePlanner(const JobContext& job)
-      : job_(job), source_(TextOf(job.request, "source")) {
-    if (job.request.contains("time_us"))
-      time_us_ = static_cast<int64_t>(NumberOf(job.request, "time_us"));
-  }
+      : job_(job), source_(job.request.source), time_us_(job.request.time_us) {}
 
   StatusOr<RecoveryPoint> FindPoint();
   /// Returns the members of the plan that describe the encryption of the point's backup.
@@ -99,8 +96,7 @@ class RestorePlanner {
 };
 
 StatusOr<RecoveryPoint> RestorePlanner::FindSnapshot() {
-  ASSIGN_OR_RETURN(const Snapshot snapshot,
-                   LoadSnapshot(job_.store, TextOf(job_.request, "snapshot")));
+  ASSIGN_OR_RETURN(const Snapshot snapshot, LoadSnapshot(job_.store, *job_.request.snapshot));
   RecoveryPoint point = snapshot.point;
   ASSIGN_OR_RETURN(const Json description, DescribeSnapshot(job_.store, snapshot));
   cluster_ = TextOf(description, "cluster");
@@ -167,7 +163,7 @@ Status RestorePlanner::CheckClocks(const ClockComparison& clocks) {
 
 HeadsByVolume RestorePlanner::SelectSource(const std::vector<Head>& heads) const {
   // The heads of a cluster that was renamed while it was stopped still have its former ID.
-  if (const std::string volume = TextOf(job_.request, "volume"); !volume.empty())
+  if (const std::string volume = job_.request.volume.value_or(""); !volume.empty())
     if (auto known = SelectTimelines(heads, volume); !known.empty()) return known;
   const HeadsByVolume own = SelectTimelines(heads, source_.empty() ? job_.cluster.id : source_);
   return own.empty() ? SelectTimelines(heads, source_) : own;
@@ -218,11 +214,11 @@ StatusOr<RecoveryPoint> RestorePlanner::FindPointIn(const std::vector<Head>& hea
 }
 
 StatusOr<RecoveryPoint> RestorePlanner::FindPoint() {
-  const Json& request = job_.request;
-  if (request.contains("snapshot") + request.contains("time_us") + FlagOf(request, "latest") != 1)
+  const BackupJobRequest& request = job_.request;
+  if (request.snapshot.has_value() + request.time_us.has_value() + request.latest != 1)
     return InvalidArgument("a restore needs exactly one of a snapshot, a time and the latest time");
-  if (request.contains("snapshot")) return FindSnapshot();
-  if (FlagOf(request, "live") && (source_.empty() || source_ == job_.cluster.id))
+  if (request.snapshot) return FindSnapshot();
+  if (request.live && (source_.empty() || source_ == job_.cluster.id))
     RETURN_IF_ERROR(CatchUpWithLiveVolume());
   ASSIGN_OR_RETURN(const auto heads, FindTimelines());
   cluster_ = heads.back().cluster_id();
@@ -246,7 +242,7 @@ StatusOr<Json> RestorePlanner::PlanEncryption(const RecoveryPoint& point) {
   ASSIGN_OR_RETURN(Json json, DescribeEncryption(job_.store, point.timeline));
   const EncryptionConfig& own = job_.cluster.encryption;
   // The new cluster may have another master key than the one that opens the backup.
-  json["master_keys"] = own.enabled() ? Json::array({EncryptionJson(own)}) : Json::array();
+  json["master_keys"] = own.enabled() ? Json::array({own}) : Json::array();
   if (FlagOf(json, "encrypted") || !own.enabled()) return json;
   if (live_) {
     return FailedPrecondition(
@@ -263,12 +259,11 @@ StatusOr<Json> PlanRestoreJob(const JobContext& job) {
   RestorePlanner planner(job);
   ASSIGN_OR_RETURN(const RecoveryPoint point, planner.FindPoint());
   Json plan = Json::object();
-  if (job.request.contains("snapshot")) {
-    ASSIGN_OR_RETURN(const Snapshot snapshot,
-                     LoadSnapshot(job.store, TextOf(job.request, "snapshot")));
+  if (job.request.snapshot) {
+    ASSIGN_OR_RETURN(const Snapshot snapshot, LoadSnapshot(job.store, *job.request.snapshot));
     ASSIGN_OR_RETURN(plan, LoadAttributes(job.store, snapshot));
   }
-  plan.erase("encryption");  // The attributes are not authenticated, so they must not name a key.
+  // The attributes are not authenticated, so this replaces any master keys that they name.
   ASSIGN_OR_RETURN(const Json encryption, planner.PlanEncryption(point));
   plan.update(encryption);
   plan.update(PlanJson(job.store.url(), point));
@@ -279,7 +274,7 @@ StatusOr<Json> PlanRestoreJob(const JobContext& job) {
 
 StatusOr<Json> ReadSpecJob(const JobContext& job) {
   ASSIGN_OR_RETURN(const RecoveryPoint point, RestorePlanner(job).FindPoint());
-  const std::string name = job.request.contains("snapshot") ? SpecNameOf(point) : kSpecName;
+  const std::string name = job.request.snapshot ? SpecNameOf(point) : kSpecName;
   ASSIGN_OR_RETURN(const std::string spec, LoadSpec(job.store, point.timeline.prefix() + name));
   return Json{{"yaml", spec}};
 }

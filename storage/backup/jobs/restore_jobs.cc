@@ -108,11 +108,11 @@ std::vector<std::string> DirectoriesToWatch(const std::vector<NewCopy>& copies) 
 StatusOr<Placement> PlanPlacement(const JobContext& job, const RecoveryPoint& point,
                                   const Uuid& volume, const ProgressCallback& progress) {
   if (!job.cluster.HasAdditionalNodes()) return Placement();
-  const Json shares = job.request.value("node_shares", Json::object());
+  auto shares = job.request.node_shares;
   std::vector<WeightedNode> nodes;
   for (const StorageNodeConfig& node : job.cluster.StorageNodes()) {
     nodes.push_back({{node.name, AzIndexOf(job.cluster, node), node.name == node.az, node.host},
-                     static_cast<uint32_t>(NumberOf(shares, node.name.c_str()))});
+                     shares[node.name]});
   }
   ASSIGN_OR_RETURN(const RowSizes sizes, EstimateRowSizes(job.store, point, progress));
   return DivideAmongNodes(volume, nodes, sizes);
@@ -256,8 +256,8 @@ StatusOr<uint64_t> RestoreAndCompare(ObjectStore& store, const Head& head, const
 }  // namespace
 
 StatusOr<Json> RestoreJob(const JobContext& job) {
-  ASSIGN_OR_RETURN(const RecoveryPoint point, ParsePlan(job.request.value("plan", Json())));
-  const auto volume = Uuid::Parse(TextOf(job.request, "volume"));
+  ASSIGN_OR_RETURN(const RecoveryPoint point, ParsePlan(job.request.plan));
+  const auto volume = Uuid::Parse(job.request.volume.value_or(""));
   if (!volume || *volume == point.timeline.volume)
     return InvalidArgument("a restore needs the UUID of a new volume");
   RETURN_IF_ERROR(CheckStaysEncrypted(job.store, point.timeline, job.cluster));
@@ -284,9 +284,9 @@ StatusOr<Json> RestoreJob(const JobContext& job) {
 }
 
 StatusOr<Json> UnpackSnapshotJob(const JobContext& job) {
-  const std::string scratch = TextOf(job.request, "scratch_dir");
+  const std::string& scratch = job.request.scratch_dir;
   if (!scratch.starts_with('/')) return InvalidArgument("scratch_dir must be an absolute path");
-  ASSIGN_OR_RETURN(const Snapshot snapshot, LoadSnapshot(job.store, TextOf(job.request, "name")));
+  ASSIGN_OR_RETURN(const Snapshot snapshot, LoadSnapshot(job.store, job.request.name));
   const RecoveryPoint& point = snapshot.point;
   RETURN_IF_ERROR(CheckStaysEncrypted(job.store, point.timeline, job.cluster));
   Hold hold(job.store, job.clock, NewHoldName(), point);
@@ -303,7 +303,7 @@ StatusOr<Json> UnpackSnapshotJob(const JobContext& job) {
 }
 
 StatusOr<Json> VerifyJob(const JobContext& job) {
-  const std::string scratch = TextOf(job.request, "scratch_dir");
+  const std::string& scratch = job.request.scratch_dir;
   if (!scratch.starts_with('/')) return InvalidArgument("scratch_dir must be an absolute path");
   RETURN_IF_ERROR(RemoveDirectoryTree(scratch));
   ASSIGN_OR_RETURN(const auto volume, LiveVolume::Connect(job.cluster));
@@ -328,7 +328,7 @@ StatusOr<Json> VerifyJob(const JobContext& job) {
     ranges += part.ranges.size();
   }
   RETURN_IF_ERROR(CheckAllObjects(job.store, job.cluster.storage_id(), volume->id(), progress));
-  return Json{{"lsn", lsn.value()}, {"bytes", bytes}, {"ranges", ranges}};
+  return Json(messages::VerifyResult{lsn.value(), bytes, ranges});
 }
 
 }  // namespace sixfold::storage::backup

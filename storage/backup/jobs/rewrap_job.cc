@@ -81,7 +81,7 @@ StatusOr<std::vector<std::string>> AdoptedVolumes(const JobContext& job,
 }
 
 /// Returns the IDs of the master keys that the volumes in the location need, by cluster ID.
-StatusOr<Json> NeededMasterKeys(VolumeKeys& keys) {
+StatusOr<std::map<std::string, std::set<std::string>>> NeededMasterKeys(VolumeKeys& keys) {
   ASSIGN_OR_RETURN(const auto volumes, keys.ListVolumes(""));
   std::map<std::string, std::set<std::string>> needed;
   for (const std::string& volume : volumes) {
@@ -90,22 +90,21 @@ StatusOr<Json> NeededMasterKeys(VolumeKeys& keys) {
     RETURN_IF_ERROR(ids.status());
     needed[volume.substr(0, volume.find('/'))].merge(*ids);
   }
-  return Json(needed);
+  return needed;
 }
 
 }  // namespace
 
 StatusOr<Json> RewrapKeysJob(const JobContext& job) {
-  const EncryptionConfig config = job.request.contains("encryption")
-                                      ? ParseEncryptionJson(job.request["encryption"])
-                                      : job.cluster.encryption;
+  const EncryptionConfig& config =
+      job.request.encryption.enabled() ? job.request.encryption : job.cluster.encryption;
   if (!config.enabled())
     return FailedPrecondition("cluster {} is not encrypted, so it has no keys", job.cluster.id);
   ASSIGN_OR_RETURN(const auto master_key, encryption::OpenMasterKey(config, job.cluster.aws));
   ASSIGN_OR_RETURN(const auto own, OwnVolumes(job));
   // The adopted volumes come first, because a repeated job finds them by the previous master key.
   ASSIGN_OR_RETURN(auto volumes, AdoptedVolumes(job, own));
-  const bool keep_previous = FlagOf(job.request, "keep_previous");
+  const bool keep_previous = job.request.keep_previous;
   volumes.insert(volumes.end(), own.begin(), own.end());
   std::string master_key_id;
   for (size_t i = 0; i < volumes.size(); ++i) {
@@ -113,9 +112,8 @@ StatusOr<Json> RewrapKeysJob(const JobContext& job) {
     ASSIGN_OR_RETURN(master_key_id,
                      job.store.keys().Rewrap(volumes[i], *master_key, keep_previous));
   }
-  ASSIGN_OR_RETURN(const Json needed, NeededMasterKeys(job.store.keys()));
-  return Json{
-      {"rewrapped", volumes.size()}, {"master_key_id", master_key_id}, {"needed_keys", needed}};
+  ASSIGN_OR_RETURN(const auto needed, NeededMasterKeys(job.store.keys()));
+  return Json(messages::RewrapResult{volumes.size(), master_key_id, needed});
 }
 
 }  // namespace sixfold::storage::backup

@@ -58,7 +58,7 @@ Status StoreSpec(ObjectStore& store, const RecoveryPoint& point,
 StatusOr<Json> CreateWithAttributes(const JobContext& job, EncryptedStore& store,
                                     const Snapshot& snapshot, Json attributes,
                                     const std::function<StatusOr<Snapshot>()>& create) {
-  attributes["tags"] = job.request.value("tags", Json::object());
+  attributes["tags"] = job.request.tags;
   RETURN_IF_ERROR(StoreAttributes(store, snapshot, attributes));
   const StatusOr<Snapshot> created = create();
   if (absl::IsAlreadyExists(created.status())) DeleteAttributes(store, snapshot).IgnoreError();
@@ -90,8 +90,7 @@ StatusOr<Head> WaitForCompleteState(const JobContext& job, int64_t* survey_us) {
 /// Returns the latest point with the size of its rows, which takes reading its log.
 StatusOr<RecoveryPoint> MeasureLatestPoint(const JobContext& job, const Head& head) {
   ASSIGN_OR_RETURN(RecoveryPoint point, LatestPoint(job.store, head));
-  if (FlagOf(job.request, "check_objects"))
-    RETURN_IF_ERROR(CheckObjectsOf(job.store, point, job.progress));
+  if (job.request.check_objects) RETURN_IF_ERROR(CheckObjectsOf(job.store, point, job.progress));
   ASSIGN_OR_RETURN(const RowSizes sizes, EstimateRowSizes(job.store, point, job.progress));
   uint64_t row_bytes = 0;
   for (const auto& [key, bytes] : sizes) row_bytes += bytes;
@@ -157,7 +156,7 @@ StatusOr<Json> ListBackupsJob(const JobContext& job) {
 }
 
 StatusOr<Json> CreateSnapshotJob(const JobContext& job) {
-  Snapshot snapshot{.name = TextOf(job.request, "name"), .token = TextOf(job.request, "token")};
+  Snapshot snapshot{.name = job.request.name, .token = job.request.token};
   ASSIGN_OR_RETURN(const auto repeated,
                    FindRepeatedSnapshot(job.store, snapshot.name, snapshot.token));
   if (repeated) return DescribeSnapshot(job.store, *repeated);
@@ -175,12 +174,12 @@ StatusOr<Json> CreateSnapshotJob(const JobContext& job) {
 }
 
 StatusOr<Json> CopySnapshotJob(const JobContext& job) {
-  ASSIGN_OR_RETURN(Snapshot snapshot, LoadSnapshot(job.store, TextOf(job.request, "name")));
+  ASSIGN_OR_RETURN(Snapshot snapshot, LoadSnapshot(job.store, job.request.name));
   ASSIGN_OR_RETURN(Json attributes, LoadAttributes(job.store, snapshot));
   attributes.update({{"copied_from", snapshot.name}, {"created_us", job.clock.WallMicros()}});
-  snapshot.name = TextOf(job.request, "new_name");
-  snapshot.token = TextOf(job.request, "token");
-  const std::string to_url = TextOf(job.request, "to_url");
+  snapshot.name = job.request.new_name;
+  snapshot.token = job.request.token;
+  const std::string& to_url = job.request.to_url;
   ASSIGN_OR_RETURN(
       const auto target,
       BackupLocation::Open(to_url.empty() ? job.store.url() : to_url, job.cluster,
@@ -219,20 +218,19 @@ StatusOr<Json> CopySnapshotJob(const JobContext& job) {
 }
 
 StatusOr<Json> TagSnapshotJob(const JobContext& job) {
-  ASSIGN_OR_RETURN(const Snapshot snapshot, LoadSnapshot(job.store, TextOf(job.request, "name")));
+  ASSIGN_OR_RETURN(const Snapshot snapshot, LoadSnapshot(job.store, job.request.name));
   ASSIGN_OR_RETURN(Json attributes, LoadAttributes(job.store, snapshot));
-  Json changes = job.request.value("tags", Json::object());
-  for (const Json& name : job.request.value("remove", Json::array()))
-    if (name.is_string() && changes.is_object()) changes[name.get<std::string>()] = nullptr;
+  Json changes = job.request.tags;
+  for (const std::string& name : job.request.remove) changes[name] = nullptr;
   attributes["tags"].merge_patch(changes);
   RETURN_IF_ERROR(StoreAttributes(job.store, snapshot, attributes));
   return DescribeSnapshot(job.store, snapshot);
 }
 
 StatusOr<Json> DeleteSnapshotJob(const JobContext& job) {
-  const std::string name = TextOf(job.request, "name");
+  const std::string& name = job.request.name;
   const StatusOr<Snapshot> snapshot = LoadSnapshot(job.store, name);
-  if (absl::IsNotFound(snapshot.status()) && FlagOf(job.request, "resumed")) return Json::object();
+  if (absl::IsNotFound(snapshot.status()) && job.request.resumed) return Json::object();
   if (!snapshot.ok() && !absl::IsDataLoss(snapshot.status())) return snapshot.status();
   RETURN_IF_ERROR(job.store.Delete(kSnapshotsPrefix + name));
   if (!snapshot.ok()) return Json::object();
@@ -249,10 +247,10 @@ StatusOr<Json> DeleteSnapshotJob(const JobContext& job) {
 }
 
 StatusOr<Json> PurgeJob(const JobContext& job) {
-  if (job.request.contains("volume") && TextOf(job.request, "volume").empty())
+  if (job.request.volume == "")
     return FailedPrecondition("this host does not know the ID of the volume");
   std::string path = job.cluster.storage_id() + "/";
-  if (const std::string text = TextOf(job.request, "volume"); !text.empty()) {
+  if (const std::string text = job.request.volume.value_or(""); !text.empty()) {
     const auto volume = Uuid::Parse(text);
     if (!volume) return InvalidArgument("volume {} is not a UUID", text);
     path = VolumePath(job.cluster.storage_id(), *volume);

@@ -88,7 +88,7 @@ class LifecycleHistory final : public SimDeployment {
   }
 
   void Observe(const OperationRecord& operation) {
-    const auto parameters = ParseJsonText(operation.parameters);
+    const auto& parameters = operation.parameters.json();
     VolumeHistory& volume = shared_.volumes[parameters["volume"]];
     if (!operation.finished()) {
       unfinished_.insert(operation.id);
@@ -156,14 +156,14 @@ class LifecycleHistory final : public SimDeployment {
   void Create(size_t host, const std::string& id) {
     const CreationParameters parameters{.volume = Uuid::Generate(world_.random()).ToString(),
                                         .origin = kSimOrigins[world_.Between(0, 2)]};
-    CHECK(daemons_[host]->operations->Start("create", id, EncodeStruct(parameters)).ok());
+    CHECK(daemons_[host]->operations->Start("create", id, JsonObject::Of(parameters)).ok());
   }
 
   void Start(size_t host, const std::string& kind, const std::string& id,
              const std::string& snapshot = "") {
     const nlohmann::json parameters{{"volume", RecordsOn(host).at(id).volume},
                                     {"final_snapshot", snapshot}};
-    CHECK(daemons_[host]->operations->Start(kind, id, FormatJson(parameters)).ok());
+    CHECK(daemons_[host]->operations->Start(kind, id, JsonObject::Of(parameters)).ok());
   }
 
   void ChangeSpec(const SimFleet& fleet, const std::string& id) {

@@ -154,12 +154,12 @@ StatusOr<ClusterReadiness> SimFleet::Readiness(const std::string& id) const {
 
 std::unique_ptr<VolumeStep> SimFleet::StartFinalSnapshot(OperationContext& operation,
                                                          const std::string&,
-                                                         ResultCallback<std::string> done) {
+                                                         ResultCallback<JsonObject> done) {
   const std::string volume = shared_.hosts[index_].clusters[operation.record().cluster].copies;
   return StartStep([=, this, id = operation.record().id](const Status& status) {
     if (!status.ok()) return done(status);
     shared_.volumes[volume].deletions.insert(id);
-    done("{}");
+    done(JsonObject());
   });
 }
 

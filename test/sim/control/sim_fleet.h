@@ -73,8 +73,8 @@ class SimFleet final : public ClusterFleet {
   StatusOr<ClusterReadiness> Readiness(const std::string& id) const override;
   std::unique_ptr<VolumeStep> StartFinalSnapshot(OperationContext& operation,
                                                  const std::string& name,
-                                                 ResultCallback<std::string> done) override;
-  std::string Summarize(const ClusterRecord&) const override { return "{}"; }
+                                                 ResultCallback<JsonObject> done) override;
+  JsonObject Summarize(const ClusterRecord&) const override { return {}; }
 
  private:
   class Local;

@@ -38,14 +38,13 @@ constexpr SnapshotOperation kSnapshotOperations[] = {
 void AppendUnfinishedSnapshots(const Operations& operations, nlohmann::json& list) {
   for (const SnapshotOperation& each : kSnapshotOperations) {
     for (const OperationRecord& operation : operations.Unfinished(each.kind)) {
-      const auto parameters = ParseJsonText(operation.parameters);
-      const std::string name = parameters.value(each.name_parameter, "");
+      const std::string name = operation.parameters.Text(each.name_parameter);
       if (name.empty()) continue;
       list.push_back({{"name", name},
                       {"cluster", operation.cluster},
                       {"state", each.state},
                       {"created_us", operation.started_us},
-                      {"tags", parameters.value("tags", nlohmann::json::object())}});
+                      {"tags", operation.ParametersAs<BackupJobRequest>().tags}});
     }
   }
 }
@@ -80,7 +79,7 @@ void ListSnapshots(Exchange& call) { SendBackupListing(call, /*with_volumes=*/fa
 void ShowBackupSpec(Exchange& call) {
   call.cluster->backup.ReadSpec(
       QueryText(call, "from").value_or(""), QueryText(call, "source").value_or(""),
-      QueryText(call, "snapshot").value_or(""), DocumentReply(call, "configuration"));
+      QueryText(call, "snapshot").value_or(""), MemberReply(call, "configuration"));
 }
 
 void ShowSnapshot(Exchange& call) {
@@ -107,7 +106,7 @@ void TagSnapshot(Exchange& call) {
     else
       set[name] = value.get<std::string>();
   }
-  SnapshotsOf(call).TagSnapshot(call.name, set, remove, DocumentReply(call, "snapshot"));
+  SnapshotsOf(call).TagSnapshot(call.name, set, remove, MemberReply(call, "snapshot"));
 }
 
 void CopySnapshot(Exchange& call) {

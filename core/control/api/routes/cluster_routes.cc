@@ -189,7 +189,7 @@ void ListOperations(Exchange& call) {
   if (call.cluster_id != call.deployment.clusters.specs().default_id())
     std::erase_if(records, [&call](const OperationRecord& record) {
       return record.cluster != call.cluster_id &&
-             MemberOf(TryParseJsonText(record.parameters), "source") != call.cluster_id;
+             record.parameters.Text("source") != call.cluster_id;
     });
   if (call.cluster != nullptr)
     std::ranges::copy(call.cluster->operations.List(), std::back_inserter(records));

@@ -15,13 +15,6 @@ constexpr int64_t kBacktrackBeginTimeoutUs = 60'000'000;
 /// A reader that takes longer still restarts before it serves any newer state.
 constexpr uint64_t kReaderRestartTimeoutMs = 5'000;
 
-StatusOr<int64_t> BacktrackTargetOf(const OperationRecord& record) {
-  auto parameters = TryParseJsonText(record.parameters);
-  if (!parameters.is_object() || !parameters["to"].is_string())
-    return Corrupt("the record of operation {} names no time", record.id);
-  return ParseUtcTime(parameters["to"].get<std::string>());
-}
-
 }  // namespace
 
 Status BacktrackTask::CheckCancellable() const {
@@ -51,7 +44,7 @@ void BacktrackTask::StepLater() {
 
 void BacktrackTask::RequestStart() {
   const OperationRecord& record = context_.record();
-  const StatusOr<int64_t> target_us = BacktrackTargetOf(record);
+  const StatusOr<int64_t> target_us = ParseUtcTime(record.parameters.Text("to"));
   if (!target_us.ok()) return context_.Finish(target_us.status());
   context_.ReportProgress({"waiting for the writer"});
   // The writer refuses the time 0, unless the backtrack with this id has begun already.
@@ -111,7 +104,7 @@ void BacktrackTask::AwaitReaders() {
   if (waits && parts_.election.topology().writer.empty()) return StepLater();
   if (unconfirmed_.empty() || !waits) {
     if (outcome_->cancelled) return context_.Finish(OperationCancelled());
-    return context_.Finish(FormatJson(BacktrackEntryJson(*outcome_)));
+    return context_.Finish(JsonObject::Of(BacktrackEntryJson(*outcome_)));
   }
   AskForStatus(unconfirmed_.back(), [this](const StatusOr<BacktrackStatus>& status) {
     const Instance* const instance = parts_.instances.Find(unconfirmed_.back());

@@ -104,8 +104,7 @@ void Backtracks::Start(int64_t target_us, ResultCallback<OperationRecord> done) 
     const std::string to = FormatUtcTime(target_us);
     log::Warning("backtracking cluster {} to {} at an administrator's request", parts_.config.id,
                  to);
-    done(parts_.operations.Start(kBacktrackKind, parts_.config.id,
-                                 FormatJson(nlohmann::json{{"to", to}})));
+    done(parts_.operations.Start(kBacktrackKind, parts_.config.id, JsonObject::Of({{"to", to}})));
   });
 }
 

@@ -141,7 +141,7 @@ void BackupMonitor::ReadPeerReports(uint64_t now_ms) {
     const HostReport* report =
         host.name == parts_.config.this_host ? nullptr : parts_.peers.report(host.name);
     if (report == nullptr) continue;
-    auto status = ParseStruct<BackupStatus>(report->backup, "");
+    auto status = report->backup.As<BackupStatus>("");
     if (!status.ok()) continue;
     if (status->verification) RecordVerification(*status->verification);
     if (status->url == status_.url && (!found || report->is_leader)) found = *std::move(status);
@@ -177,10 +177,10 @@ BackupStatus BackupMonitor::Describe() const {
   return status;
 }
 
-std::string BackupMonitor::EncodeReport() const {
+JsonObject BackupMonitor::EncodeReport() const {
   BackupStatus report = runs_here() ? status_ : BackupStatus();
   report.verification = verification_;
-  return EncodeStruct(report);
+  return JsonObject::Of(report);
 }
 
 void BackupMonitor::RecordVerification(const BackupVerification& verification) {

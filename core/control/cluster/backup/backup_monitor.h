@@ -22,6 +22,7 @@
 
 #include "core/base/clock.h"
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/messages/json_object.h"
 #include "core/control/cluster/backup/backup_status.h"
 
 namespace sixfold::control {
@@ -54,7 +55,7 @@ class BackupMonitor {
   /// Returns the status as of the last poll, with the current lag.
   BackupStatus Describe() const;
   /// Returns this host's part of the report to the other hosts.
-  std::string EncodeReport() const;
+  JsonObject EncodeReport() const;
   /// Stores the result of a verification durably, unless a newer one is known.
   void RecordVerification(const BackupVerification& verification);
 

@@ -10,8 +10,6 @@
 namespace sixfold::control {
 namespace {
 
-using JobRequest = nlohmann::ordered_json;
-
 constexpr const char* kDeleteSnapshotKind = "delete-snapshot";
 constexpr const char* kVerifyBackupKind = "verify-backup";
 constexpr const char* kClaimBackupKind = "claim-backup";
@@ -78,12 +76,12 @@ BackupService::BackupService(const Dependencies& dependencies)
 
 void BackupService::RegisterJob(const std::string& kind, const std::string& job) {
   operations_.Register(kind, [this, job](OperationContext& context) {
-    JobRequest request = ParseJsonText<JobRequest>(context.record().parameters);
-    request["job"] = job;
-    request["token"] = context.record().id;  // A resumed job recognizes its own snapshot by this.
-    request["resumed"] = !context.record().checkpoint.empty();
+    auto request = context.record().ParametersAs<BackupJobRequest>();
+    request.job = job;
+    request.token = context.record().id;
+    request.resumed = !context.record().checkpoint.empty();
     (void)context.SaveCheckpoint("started");  // Without it, a resumed deletion reports NotFound.
-    return jobs_.MakeTask(context, FormatJsonLossy(request));
+    return jobs_.MakeTask(context, request);
   });
 }
 
@@ -109,7 +107,7 @@ StatusOr<std::string> BackupService::ResolveLocation(const std::string& url) con
 Status BackupService::CheckSnapshotIsIdle(const std::string& name, const std::string& url) const {
   for (const char* kind : {kCreateSnapshotKind, kCopySnapshotKind, kDeleteSnapshotKind}) {
     for (const OperationRecord& operation : operations_.Unfinished(kind)) {
-      const JobRequest other = ParseJsonText<JobRequest>(operation.parameters);
+      const auto& other = operation.parameters.json();
       if (other.value("new_name", other.value("name", "")) == name &&
           other.value("to_url", other.value("url", "")) == url)
         return FailedPrecondition(
@@ -125,24 +123,23 @@ void BackupService::ListBackups(const std::string& url,
                                 const ResultCallback<nlohmann::ordered_json>& done) {
   const StatusOr<std::string> location = ResolveLocation(url);
   if (!location.ok()) return done(location.status());
-  jobs_.RunShort(FormatJsonLossy(JobRequest{{"job", "list"}, {"url", *location}}),
-                 kListBackupsTimeoutMs,
-                 [done, url = *location](const StatusOr<std::string>& result) {
+  jobs_.RunShort({.job = "list", .url = *location}, kListBackupsTimeoutMs,
+                 [done, url = *location](const StatusOr<JsonObject>& result) {
                    if (!result.ok()) return done(result.status());
-                   JobRequest listing = ParseJsonText<JobRequest>(*result);
+                   auto listing = result->json();
                    listing["url"] = url;
                    done(listing);
                  });
 }
 
 void BackupService::ReadSpec(const std::string& url, const std::string& source,
-                             const std::string& snapshot, const ResultCallback<std::string>& done) {
+                             const std::string& snapshot, const ResultCallback<JsonObject>& done) {
   const StatusOr<std::string> location = ResolveLocation(url);
   if (!location.ok()) return done(location.status());
-  JobRequest request{
-      {"job", "read_spec"}, {"url", *location}, {"source", source}, {"latest", snapshot.empty()}};
-  if (!snapshot.empty()) request["snapshot"] = snapshot;
-  jobs_.RunShort(FormatJsonLossy(request), kListBackupsTimeoutMs, done);
+  BackupJobRequest request{
+      .job = "read_spec", .url = *location, .source = source, .latest = snapshot.empty()};
+  if (!snapshot.empty()) request.snapshot = snapshot;
+  jobs_.RunShort(request, kListBackupsTimeoutMs, done);
 }
 
 StatusOr<OperationRecord> BackupService::CreateSnapshot(const std::string& name,
@@ -152,20 +149,18 @@ StatusOr<OperationRecord> BackupService::CreateSnapshot(const std::string& name,
   RETURN_IF_ERROR(check_snapshot_());
   ASSIGN_OR_RETURN(const std::string url, ResolveLocation(""));
   RETURN_IF_ERROR(CheckSnapshotIsIdle(name, url));
-  return operations_.Start(
-      kCreateSnapshotKind, config_.id,
-      FormatJsonLossy(JobRequest{{"name", name}, {"url", url}, {"tags", tags}}));
+  return operations_.Start(kCreateSnapshotKind, config_.id,
+                           JsonObject::Of({{"name", name}, {"url", url}, {"tags", tags}}));
 }
 
 void BackupService::TagSnapshot(const std::string& name, const TextMap& set,
                                 const std::vector<std::string>& remove,
-                                const ResultCallback<std::string>& done) {
+                                const ResultCallback<JsonObject>& done) {
   const StatusOr<std::string> url = ResolveLocation("");
   for (const Status& check : {ValidateSnapshotName(name), ValidateSnapshotTags(set), url.status()})
     if (!check.ok()) return done(check);
   if (const Status idle = CheckSnapshotIsIdle(name, *url); !idle.ok()) return done(idle);
-  jobs_.RunShort(FormatJsonLossy(JobRequest{
-                     {"job", "tag_snapshot"}, {"name", name}, {"tags", set}, {"remove", remove}}),
+  jobs_.RunShort({.job = "tag_snapshot", .name = name, .tags = set, .remove = remove},
                  kListBackupsTimeoutMs, done);
 }
 
@@ -177,17 +172,17 @@ StatusOr<OperationRecord> BackupService::CopySnapshot(const CopySnapshotRequest&
   ASSIGN_OR_RETURN(const std::string to_url, ResolveLocation(request.to_url));
   RETURN_IF_ERROR(CheckSnapshotIsIdle(request.name, url));
   RETURN_IF_ERROR(CheckSnapshotIsIdle(request.new_name, to_url));
-  return operations_.Start(
-      kCopySnapshotKind, config_.id,
-      EncodeStruct(CopySnapshotRequest{request.name, request.new_name, url, to_url, request.tags}));
+  return operations_.Start(kCopySnapshotKind, config_.id,
+                           JsonObject::Of(CopySnapshotRequest{request.name, request.new_name, url,
+                                                              to_url, request.tags}));
 }
 
 StatusOr<OperationRecord> BackupService::ExportSnapshot(ExportSnapshotRequest request) {
   RETURN_IF_ERROR(ValidateSnapshotName(request.name));
   ASSIGN_OR_RETURN(request.url, ResolveLocation(request.url));
-  ASSIGN_OR_RETURN(const std::string parameters, EncodeExportRequest(request));
+  RETURN_IF_ERROR(CheckExportRequest(request));
   RETURN_IF_ERROR(CheckSnapshotIsIdle(request.name, request.url));
-  return operations_.Start(kExportSnapshotKind, config_.id, parameters);
+  return operations_.Start(kExportSnapshotKind, config_.id, JsonObject::Of(request));
 }
 
 StatusOr<OperationRecord> BackupService::DeleteSnapshot(const std::string& name,
@@ -196,7 +191,7 @@ StatusOr<OperationRecord> BackupService::DeleteSnapshot(const std::string& name,
   ASSIGN_OR_RETURN(const std::string location, ResolveLocation(url));
   RETURN_IF_ERROR(CheckSnapshotIsIdle(name, location));
   return operations_.Start(kDeleteSnapshotKind, config_.id,
-                           FormatJsonLossy(JobRequest{{"name", name}, {"url", location}}));
+                           JsonObject::Of({{"name", name}, {"url", location}}));
 }
 
 StatusOr<OperationRecord> BackupService::VerifyBackup() {
@@ -205,13 +200,12 @@ StatusOr<OperationRecord> BackupService::VerifyBackup() {
     return FailedPrecondition(
         "a verification is already running; follow it with `sixfoldctl operation wait {}`",
         running[0].id);
-  return operations_.Start(kVerifyBackupKind, config_.id, "{}");
+  return operations_.Start(kVerifyBackupKind, config_.id, {});
 }
 
 StatusOr<OperationRecord> BackupService::ClaimBackup(const std::string& url) {
   ASSIGN_OR_RETURN(const std::string location, ResolveLocation(url));
-  return operations_.Start(kClaimBackupKind, config_.id,
-                           FormatJsonLossy(JobRequest{{"url", location}}));
+  return operations_.Start(kClaimBackupKind, config_.id, JsonObject::Of({{"url", location}}));
 }
 
 void BackupService::Poll(uint64_t now_ms) {

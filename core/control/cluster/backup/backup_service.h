@@ -59,12 +59,12 @@ class BackupService {
   /// Returns {"yaml": ...} with the spec in a snapshot, or else the latest one in the continuous
   /// backup of `source`. The arguments may be empty, and have the same defaults as in a restore.
   void ReadSpec(const std::string& url, const std::string& source, const std::string& snapshot,
-                const ResultCallback<std::string>& done);
+                const ResultCallback<JsonObject>& done);
 
   StatusOr<OperationRecord> CreateSnapshot(const std::string& name, const TextMap& tags = {});
   /// Sets the tags in `set` and removes those in `remove`. `done` receives the snapshot.
   void TagSnapshot(const std::string& name, const TextMap& set,
-                   const std::vector<std::string>& remove, const ResultCallback<std::string>& done);
+                   const std::vector<std::string>& remove, const ResultCallback<JsonObject>& done);
   StatusOr<OperationRecord> CopySnapshot(const CopySnapshotRequest& request);
   StatusOr<OperationRecord> ExportSnapshot(ExportSnapshotRequest request);
   StatusOr<OperationRecord> DeleteSnapshot(const std::string& name, const std::string& url);

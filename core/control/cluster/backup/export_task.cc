@@ -23,13 +23,13 @@ bool IsNullText(const std::string& text) {
 }
 
 /// Returns true if the result of a job describes a complete export.
-bool IsCompleteExport(const StatusOr<std::string>& result) {
-  return result.ok() && ParseJsonText(*result).contains("manifest");
+bool IsCompleteExport(const StatusOr<JsonObject>& result) {
+  return result.ok() && result->json().contains("manifest");
 }
 
 }  // namespace
 
-StatusOr<std::string> EncodeExportRequest(const ExportSnapshotRequest& request) {
+Status CheckExportRequest(const ExportSnapshotRequest& request) {
   // The URL is not repeated, because it might contain credentials.
   if (!IsExportUrl(request.to_url))
     return InvalidArgument("the destination of an export must be s3://bucket/prefix");
@@ -41,8 +41,7 @@ StatusOr<std::string> EncodeExportRequest(const ExportSnapshotRequest& request) 
                            kMaxNullTextBytes);
   if (request.file_mib < 1 || request.file_mib > kMaxExportFileMib)
     return InvalidArgument("the size of a file must be between 1 and {} MiB", kMaxExportFileMib);
-  std::string text = EncodeStruct(request);
-  if (text.size() <= kMaxExportRequestBytes) return text;
+  if (EncodeStruct(request).size() <= kMaxExportRequestBytes) return OkStatus();
   return InvalidArgument("the request is larger than {} KiB; name databases instead of tables",
                          kMaxExportRequestBytes >> 10);
 }
@@ -56,7 +55,7 @@ ExportTask::ExportTask(EventLoop& loop, const ClusterConfig& config, const Backu
 
 void ExportTask::Run() {
   context_.ReportProgress({"checking the destination"});
-  StartJob(JobProgram::kCompute, "claim_export", &ExportTask::OnClaimed);
+  StartJob("claim_export", &ExportTask::OnClaimed);
 }
 
 void ExportTask::Cancel() {
@@ -66,35 +65,36 @@ void ExportTask::Cancel() {
   job_->Cancel();
 }
 
-void ExportTask::StartJob(JobProgram program, std::string_view job, Step next,
-                          const std::string& snapshot) {
+void ExportTask::StartJob(const std::string& job, Step next, const JsonObject& snapshot) {
   const OperationRecord& record = context_.record();
-  auto request = ParseJsonText(record.parameters);
-  request["job"] = job;
-  request["export_id"] = record.id;
-  request["scratch_dir"] = scratch_dir_;
-  request["snapshot"] = ParseJsonText(snapshot);
-  job_ = jobs_.Start(FormatJsonLossy(request), record.id, context_, std::bind_front(next, this),
-                     program);
+  const messages::ExportJobRequest request{record.ParametersAs<ExportSnapshotRequest>(), job,
+                                           record.id, scratch_dir_, snapshot};
+  job_ = jobs_.Start(request, record.id, context_, std::bind_front(next, this));
 }
 
-void ExportTask::OnClaimed(const StatusOr<std::string>& result) {
+void ExportTask::OnClaimed(const StatusOr<JsonObject>& result) {
   if (IsCompleteExport(result)) return CleanUpAndFinish(result);
   if (cancelled_) return Discard(OperationCancelled());
   // A destination that was refused from the start has nothing to delete.
   if (!result.ok() && context_.record().checkpoint.empty()) return CleanUpAndFinish(result);
   const Status claimed = result.ok() ? context_.SaveCheckpoint("claimed") : result.status();
   if (!claimed.ok()) return Discard(claimed);
-  StartJob(JobProgram::kBackup, "unpack_snapshot", &ExportTask::OnUnpacked);
+  const auto snapshot = context_.record().ParametersAs<ExportSnapshotRequest>();
+  const BackupJobRequest request{.job = "unpack_snapshot",
+                                 .url = snapshot.url,
+                                 .scratch_dir = scratch_dir_,
+                                 .name = snapshot.name};
+  job_ = jobs_.Start(request, context_.record().id, context_,
+                     std::bind_front(&ExportTask::OnUnpacked, this));
 }
 
-void ExportTask::OnUnpacked(const StatusOr<std::string>& snapshot) {
+void ExportTask::OnUnpacked(const StatusOr<JsonObject>& snapshot) {
   if (cancelled_) return Discard(OperationCancelled());
   if (!snapshot.ok()) return Discard(snapshot.status());
-  StartJob(JobProgram::kCompute, "write_export", &ExportTask::OnWritten, *snapshot);
+  StartJob("write_export", &ExportTask::OnWritten, *snapshot);
 }
 
-void ExportTask::OnWritten(const StatusOr<std::string>& result) {
+void ExportTask::OnWritten(const StatusOr<JsonObject>& result) {
   result.ok() ? CleanUpAndFinish(result) : Discard(result.status());
 }
 
@@ -102,10 +102,10 @@ void ExportTask::Discard(const Status& reason) {
   finishing_ = true;
   failure_ = reason;
   context_.ReportProgress({"deleting the exported files"});
-  StartJob(JobProgram::kCompute, "discard_export", &ExportTask::OnDiscarded);
+  StartJob("discard_export", &ExportTask::OnDiscarded);
 }
 
-void ExportTask::OnDiscarded(const StatusOr<std::string>& result) {
+void ExportTask::OnDiscarded(const StatusOr<JsonObject>& result) {
   if (IsCompleteExport(result)) return CleanUpAndFinish(result);
   if (result.ok()) return CleanUpAndFinish(failure_);
   CleanUpAndFinish(MakeStatus(failure_.code(),
@@ -114,7 +114,7 @@ void ExportTask::OnDiscarded(const StatusOr<std::string>& result) {
                               MessageOf(failure_), MessageOf(result.status())));
 }
 
-void ExportTask::CleanUpAndFinish(const StatusOr<std::string>& result) {
+void ExportTask::CleanUpAndFinish(const StatusOr<JsonObject>& result) {
   finishing_ = true;
   RemoveScratchDirectory(cleaner_, scratch_dir_,
                          [this, result](const Status&) { context_.Finish(result); });

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "core/base/runtime/blocking_calls.h"
+#include "core/cluster/messages/backup_jobs.h"
 #include "core/cluster/messages/json_struct.h"
 #include "core/control/store/operations/backup_jobs.h"
 
@@ -25,24 +26,10 @@ namespace sixfold::control {
 
 inline constexpr char kExportSnapshotKind[] = "export-snapshot";
 
-struct ExportSnapshotRequest {
-  std::string name;
-  std::string url;     // The location of the snapshot. Empty means the cluster's backup location.
-  std::string to_url;  // The destination, "s3://bucket/prefix".
-  std::vector<std::string> only = {};  // Each is "database" or "database.table". Empty means all.
-  std::string compression = "none";    // "none", "gzip" or "zstd".
-  std::string null_text = {};
-  int64_t file_mib = 64;     // A new file starts once the current one has this size.
-  TextMap annotations = {};  // They are only stored, for other APIs.
-};
-JSON_STRUCT(ExportSnapshotRequest) {
-  JSON_OPTIONAL(name, url, only, compression, file_mib, annotations);
-  json.Optional("to", value.to_url);
-  json.Optional("null", value.null_text);
-}
+using messages::ExportSnapshotRequest;
 
-/// Returns the parameters of the operation as a JSON object, or InvalidArgument.
-StatusOr<std::string> EncodeExportRequest(const ExportSnapshotRequest& request);
+/// Returns InvalidArgument unless the request is valid.
+Status CheckExportRequest(const ExportSnapshotRequest& request);
 
 class ExportTask final : public OperationTask {
  public:
@@ -54,17 +41,16 @@ class ExportTask final : public OperationTask {
   void Cancel() override;
 
  private:
-  using Step = void (ExportTask::*)(const StatusOr<std::string>& result);
+  using Step = void (ExportTask::*)(const StatusOr<JsonObject>& result);
 
-  /// Runs a job, and then `next`. `snapshot` is the result of `unpack_snapshot`, if there is one.
-  void StartJob(JobProgram program, std::string_view job, Step next,
-                const std::string& snapshot = "{}");
-  void OnClaimed(const StatusOr<std::string>& result);
-  void OnUnpacked(const StatusOr<std::string>& snapshot);
-  void OnWritten(const StatusOr<std::string>& result);
+  /// Runs a job of sixfold-compute, and then `next`.
+  void StartJob(const std::string& job, Step next, const JsonObject& snapshot = {});
+  void OnClaimed(const StatusOr<JsonObject>& result);
+  void OnUnpacked(const StatusOr<JsonObject>& snapshot);
+  void OnWritten(const StatusOr<JsonObject>& result);
   void Discard(const Status& reason);
-  void OnDiscarded(const StatusOr<std::string>& result);
-  void CleanUpAndFinish(const StatusOr<std::string>& result);
+  void OnDiscarded(const StatusOr<JsonObject>& result);
+  void CleanUpAndFinish(const StatusOr<JsonObject>& result);
 
   const BackupJobs& jobs_;
   OperationContext& context_;

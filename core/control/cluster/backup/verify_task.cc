@@ -18,12 +18,11 @@ VerifyTask::VerifyTask(EventLoop& loop, const Clock& clock, const ClusterConfig&
       cleaner_(loop) {}
 
 void VerifyTask::Run() {
-  const nlohmann::json request{{"job", "verify"}, {"scratch_dir", scratch_dir_}};
-  job_ = jobs_.Start(FormatJsonLossy(request), "verify", context_,
-                     [this](const StatusOr<std::string>& result) {
-                       if (!absl::IsCancelled(result.status())) Record(result);
-                       CleanUpAndFinish(result);
-                     });
+  const BackupJobRequest request{.job = "verify", .scratch_dir = scratch_dir_};
+  job_ = jobs_.Start(request, "verify", context_, [this](const StatusOr<JsonObject>& result) {
+    if (!absl::IsCancelled(result.status())) Record(result);
+    CleanUpAndFinish(result);
+  });
 }
 
 void VerifyTask::Cancel() {
@@ -32,12 +31,12 @@ void VerifyTask::Cancel() {
   job_->Cancel();
 }
 
-void VerifyTask::Record(const StatusOr<std::string>& result) {
+void VerifyTask::Record(const StatusOr<JsonObject>& outcome) {
+  const auto result = ParseReply<messages::VerifyResult>(outcome, "the result of sixfold-backup");
   BackupVerification verification{.url = url_, .finished_us = clock_.WallMicros()};
   if (result.ok()) {
-    auto json = ParseJsonText(*result);
-    if (json["lsn"].is_number_unsigned()) verification.lsn = json["lsn"];
-    if (json["bytes"].is_number_unsigned()) verification.bytes = json["bytes"];
+    verification.lsn = result->lsn;
+    verification.bytes = result->bytes;
   } else {
     verification.error = MessageOf(result.status());
     if (verification.error.empty()) verification.error = result.status().ToString();
@@ -45,7 +44,7 @@ void VerifyTask::Record(const StatusOr<std::string>& result) {
   monitor_.RecordVerification(verification);
 }
 
-void VerifyTask::CleanUpAndFinish(const StatusOr<std::string>& result) {
+void VerifyTask::CleanUpAndFinish(const StatusOr<JsonObject>& result) {
   finishing_ = true;
   RemoveScratchDirectory(cleaner_, scratch_dir_,
                          [this, result](const Status&) { context_.Finish(result); });

@@ -24,8 +24,8 @@ class VerifyTask final : public OperationTask {
   void Cancel() override;
 
  private:
-  void Record(const StatusOr<std::string>& result);
-  void CleanUpAndFinish(const StatusOr<std::string>& result);
+  void Record(const StatusOr<JsonObject>& outcome);
+  void CleanUpAndFinish(const StatusOr<JsonObject>& result);
 
   const Clock& clock_;
   const BackupJobs& jobs_;

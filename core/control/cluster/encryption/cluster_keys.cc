@@ -12,13 +12,9 @@
 #include "core/base/disk/fscrypt.h"
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/backup_jobs.h"
 #include "core/cluster/messages/json_struct.h"
 #include "core/control/store/state/preflight.h"
-
-namespace sixfold {
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(EncryptionConfig, key_file, kms_key, vault_key, vault_address,
-                                   vault_token_file, vault_mount)
-}  // namespace sixfold
 
 namespace sixfold::control {
 namespace {

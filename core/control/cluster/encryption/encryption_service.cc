@@ -19,24 +19,10 @@ constexpr uint64_t kAbandonedRotationUs = 16'000'000;  // A write to the store h
 constexpr uint64_t kUnlockDisksTimeoutMs = 2'000;
 constexpr uint64_t kRewrapBackupTimeoutMs = 120'000;
 
-nlohmann::json MasterKeyJson(const EncryptionConfig& config) {
-  if (!config.key_file.empty()) return {{"key_file", config.key_file}};
-  if (!config.kms_key.empty()) return {{"kms_key", config.kms_key}};
-  nlohmann::json json{{"vault_key", config.vault_key}, {"vault_mount", config.vault_mount}};
-  if (!config.vault_address.empty()) json["vault_address"] = config.vault_address;
-  if (!config.vault_token_file.empty()) json["vault_token_file"] = config.vault_token_file;
-  return json;
-}
-
-StatusOr<RotationResult> ParseRewrapResult(const StatusOr<std::string>& text) {
-  RETURN_IF_ERROR(WithContext(text.status(), "cannot rewrap the key of the backup"));
-  RotationResult result{.backup_rotated = true};
-  try {
-    ParseJsonText(*text).at("needed_keys").get_to(result.needed_keys);
-  } catch (const nlohmann::json::exception& error) {
-    return Unavailable("sixfold-backup returned an invalid result: {}", error.what());
-  }
-  return result;
+StatusOr<RotationResult> ParseRewrapResult(const StatusOr<JsonObject>& outcome) {
+  const auto result = ParseReply<messages::RewrapResult>(outcome, "the result of sixfold-backup");
+  RETURN_IF_ERROR(WithContext(result.status(), "cannot rewrap the key of the backup"));
+  return RotationResult{.backup_rotated = true, .needed_keys = result->needed_keys};
 }
 
 }  // namespace
@@ -194,15 +180,13 @@ void EncryptionService::StoreKey(const ClusterConfig& wanted, const encryption::
 void EncryptionService::RewrapBackup(const EncryptionConfig& target, bool keep_previous,
                                      const RotationCallback& done) {
   if (!config_.backup.enabled()) return done(RotationResult());
-  const nlohmann::json request{
-      {"job", "rewrap_keys"},
-      {"encryption", MasterKeyJson(target)},
-      {"master_keys", nlohmann::json::array({MasterKeyJson(entry_->cluster.encryption)})},
-      {"keep_previous", keep_previous}};
-  dependencies_.backup_jobs.RunShort(FormatJsonLossy(request), kRewrapBackupTimeoutMs,
-                                     lifetime_.Guard([done](const StatusOr<std::string>& result) {
-                                       done(ParseRewrapResult(result));
-                                     }));
+  const BackupJobRequest request{.job = "rewrap_keys",
+                                 .encryption = target,
+                                 .master_keys = {entry_->cluster.encryption},
+                                 .keep_previous = keep_previous};
+  dependencies_.backup_jobs.RunShort(
+      request, kRewrapBackupTimeoutMs,
+      lifetime_.Guard([done](const auto& result) { done(ParseRewrapResult(result)); }));
 }
 
 void EncryptionService::OnApplied(ChangeSummary* summary) {

@@ -158,14 +158,14 @@ GlobalJson DescribeGlobalClusters(GlobalClusters& global) {
   return {{"region", global.region()}, {"regions", regions}, {"global_clusters", clusters}};
 }
 
-std::string DescribeGlobalMembership(const GlobalRecords& records, const std::string& volume) {
+nlohmann::ordered_json DescribeGlobalMembership(const GlobalRecords& records,
+                                                const std::string& volume) {
   for (const auto& [uuid, record] : records)
     for (const auto& [key, member] : record.members)
       if (member.live() && member.volume == volume)
-        return FormatJsonLossy(
-            GlobalJson{{"id", record.settings.id},
-                       {"role", key == record.primary.member ? "primary" : "secondary"}});
-  return "null";
+        return {{"id", record.settings.id},
+                {"role", key == record.primary.member ? "primary" : "secondary"}};
+  return nullptr;
 }
 
 topology::GlobalStatus GlobalStatusOf(const GlobalRecord& record, const std::string& key,

@@ -16,7 +16,8 @@ nlohmann::ordered_json DescribeGlobalCluster(GlobalClusters& global, const Globa
 /// Returns the response to GET /v1/global_clusters.
 nlohmann::ordered_json DescribeGlobalClusters(GlobalClusters& global);
 /// Returns the "id" of the global cluster of a volume and its "role" there as JSON, or null.
-std::string DescribeGlobalMembership(const GlobalRecords& records, const std::string& volume);
+nlohmann::ordered_json DescribeGlobalMembership(const GlobalRecords& records,
+                                                const std::string& volume);
 /// Returns the contents of run/global.json for the member `key`, which is `cluster`.
 topology::GlobalStatus GlobalStatusOf(const GlobalRecord& record, const std::string& key,
                                       const MemberReports& reports, const ClusterConfig& cluster);

@@ -18,7 +18,8 @@ StatusOr<OperationRecord> StartGlobalTask(Operations& operations, const std::str
                                           const GlobalRecord& record, const std::string& key) {
   const GlobalTaskParameters parameters{record.settings.id, record.uuid, key,
                                         record.primary.generation};
-  auto operation = operations.Start(kind, record.members.at(key).cluster, EncodeStruct(parameters));
+  auto operation =
+      operations.Start(kind, record.members.at(key).cluster, JsonObject::Of(parameters));
   if (operation.ok()) return operation;
   return WithContext(operation.status(),
                      "the change is under way, but only `sixfoldctl global status` can follow it");
@@ -133,8 +134,8 @@ bool GlobalTask::MayWaitLonger() {
 }
 
 void GlobalTask::Succeed(const GlobalRecord& record, const std::vector<std::string>& warnings) {
-  context_.Finish(FormatJsonLossy(nlohmann::ordered_json{
-      {"global_cluster", DescribeGlobalCluster(global_, record)}, {"warnings", warnings}}));
+  context_.Finish(JsonObject::Of(
+      {{"global_cluster", DescribeGlobalCluster(global_, record)}, {"warnings", warnings}}));
 }
 
 }  // namespace sixfold::control

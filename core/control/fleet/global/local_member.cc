@@ -69,8 +69,7 @@ std::optional<OperationRecord> LastSnapshotOperation(const Operations& operation
                                                      const std::string& name) {
   std::optional<OperationRecord> last;
   for (const OperationRecord& operation : operations.List())
-    if (operation.kind == kCreateSnapshotKind &&
-        operation.parameters.find('"' + name + '"') != std::string::npos)
+    if (operation.kind == kCreateSnapshotKind && operation.parameters.Text("name") == name)
       last = operation;
   return last;
 }

@@ -20,14 +20,14 @@ EngineParameters::EngineParameters(EventLoop& loop, const ClusterConfig& owner,
       log_file_(owner.LogFile("parameter", "checks")),
       jobs_(loop) {}
 
-void EngineParameters::Run(const std::string& argument, ResultCallback<std::string> done) {
+void EngineParameters::Run(const std::string& argument, ResultCallback<JsonObject> done) {
   jobs_.Run({{program_, argument}, log_file_, /*lock_file=*/"", kParameterJobTimeoutMs},
             std::move(done));
 }
 
 void EngineParameters::Describe(const ResultCallback<const Description*>& done) {
   if (description_) return done(&*description_);
-  Run("--describe-parameters", [this, done](const StatusOr<std::string>& result) {
+  Run("--describe-parameters", [this, done](const StatusOr<JsonObject>& result) {
     auto description = ParseReply<Description>(result, "the result of sixfold-compute");
     if (!description.ok()) return done(description.status());
     description_ = *std::move(description);
@@ -41,7 +41,7 @@ void EngineParameters::Check(const TextMap& values, const ResultCallback<Paramet
   if (text.size() > kMaxCheckedBytes)
     return done(
         InvalidArgument("the parameters exceed {} bytes; set fewer at a time", kMaxCheckedBytes));
-  Run("--check-parameters=" + text, [done](const StatusOr<std::string>& result) {
+  Run("--check-parameters=" + text, [done](const StatusOr<JsonObject>& result) {
     done(ParseReply<ParameterFindings>(result, "the result of sixfold-compute"));
   });
 }

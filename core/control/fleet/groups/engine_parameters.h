@@ -29,7 +29,7 @@ class EngineParameters {
   void Check(const TextMap& values, const ResultCallback<ParameterFindings>& done);
 
  private:
-  void Run(const std::string& argument, ResultCallback<std::string> done);
+  void Run(const std::string& argument, ResultCallback<JsonObject> done);
 
   const std::string program_;
   const std::string log_file_;

@@ -20,8 +20,8 @@ constexpr uint64_t kCloneCopyBytes = 22 << 20;
 
 /// Returns the origin's parameters. They name this sixfoldd, so that a step can tell whether an
 /// earlier one may have begun it.
-nlohmann::json CloneParameters(const RuntimeClusters& clusters) {
-  return {{"sixfoldd_started_us", clusters.started_us()}};
+JsonObject CloneParameters(const RuntimeClusters& clusters) {
+  return JsonObject::Of({{"sixfoldd_started_us", clusters.started_us()}});
 }
 
 Status SourceIsNotRunning(const std::string& source) {
@@ -41,7 +41,7 @@ class CloneStep final : public VolumeStep {
  private:
   std::vector<ForkCoordinator::Az> Azs() const {
     const ClusterRecord& record = arguments_.record;
-    const bool resumed = record.origin_parameters != FormatJson(CloneParameters(clusters_));
+    const bool resumed = record.origin_parameters != CloneParameters(clusters_);
     std::vector<ForkCoordinator::Az> azs;
     for (const AzConfig& az : arguments_.cluster.azs)
       azs.push_back({az.name, resumed && record.prepared_hosts.contains(az.host)});

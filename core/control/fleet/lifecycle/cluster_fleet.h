@@ -62,9 +62,9 @@ class ClusterFleet {
   /// receives its description in JSON.
   virtual std::unique_ptr<VolumeStep> StartFinalSnapshot(OperationContext& operation,
                                                          const std::string& name,
-                                                         ResultCallback<std::string> done) = 0;
+                                                         ResultCallback<JsonObject> done) = 0;
   /// Returns the JSON object `Cluster` of docs/openapi.yaml.
-  virtual std::string Summarize(const ClusterRecord& record) const = 0;
+  virtual JsonObject Summarize(const ClusterRecord& record) const = 0;
 
   virtual TaskLoop& loop() const { return loop_; }
   const Clock& clock() const { return clock_; }

@@ -34,30 +34,24 @@ constexpr size_t kMaxIdentifierBytes = 63;
 constexpr uint64_t kValidationJobTimeoutMs = 100'000;
 
 /// `key` is the master key of the new cluster, which may be the only one that opens the backup.
-std::string PlanRestoreRequest(const RestorePoint& point, bool live, const std::string& volume,
-                               const EncryptionConfig& key) {
-  nlohmann::json request{{"job", "plan_restore"}, {"volume", volume}};
-  if (key.enabled())
-    request["encryption"] = {{"key_file", key.key_file},
-                             {"kms_key", key.kms_key},
-                             {"vault_key", key.vault_key},
-                             {"vault_address", key.vault_address},
-                             {"vault_token_file", key.vault_token_file},
-                             {"vault_mount", key.vault_mount}};
-  if (point.snapshot) request["snapshot"] = *point.snapshot;
-  if (point.time_us) request["time_us"] = *point.time_us;
-  if (point.latest) request["latest"] = true;
-  if (!point.url.empty()) request["url"] = (point.url[0] == '/' ? "file://" : "") + point.url;
-  if (!point.backup_source.empty()) request["source"] = point.backup_source;
-  if (live) request["live"] = true;
-  return FormatJsonLossy(request);
+BackupJobRequest PlanRestoreRequest(const RestorePoint& point, bool live, const std::string& volume,
+                                    const EncryptionConfig& key) {
+  return {.job = "plan_restore",
+          .url = (point.url.starts_with('/') ? "file://" : "") + point.url,
+          .volume = volume,
+          .source = point.backup_source,
+          .snapshot = point.snapshot,
+          .time_us = point.time_us,
+          .latest = point.latest,
+          .live = live,
+          .encryption = key};
 }
 
 /// Completes the request for a restore with the result of the job `plan_restore`.
 Status AddRestorePlan(NewClusterRequest& request, const ClusterConfig& cluster,
-                      const StatusOr<std::string>& plan) {
+                      const StatusOr<JsonObject>& plan) {
   RETURN_IF_ERROR(plan.status());
-  const auto json = TryParseJsonText(*plan);
+  const nlohmann::json json = *plan;
   if (!json.contains("bytes") || !json["bytes"].is_number_unsigned())
     return Internal("sixfold-backup returned a malformed restore plan");
   if (json.value("encrypted", false) && !cluster.encryption.enabled())
@@ -72,7 +66,7 @@ Status AddRestorePlan(NewClusterRequest& request, const ClusterConfig& cluster,
   for (const std::string_view key : kInitialDataKeys)
     if (const auto value = json.find(key); value != json.end())
       config[std::string(key)] = *value == "" ? nlohmann::json() : *value;
-  request.origin_parameters = {{"plan", json}, {"config", config}};
+  request.origin_parameters = JsonObject::Of({{"plan", *plan}, {"config", config}});
   return OkStatus();
 }
 
@@ -93,11 +87,9 @@ Status CheckCanRestart(ManagedCluster& cluster) {
 }
 
 /// Returns AlreadyExists if the result of the job `list` has a snapshot with this name.
-Status CheckSnapshotIsNew(const StatusOr<std::string>& listing, const std::string& name) {
+Status CheckSnapshotIsNew(const StatusOr<JsonObject>& listing, const std::string& name) {
   RETURN_IF_ERROR(WithContext(listing.status(), "no final snapshot can be taken"));
-  auto json = TryParseJsonText(*listing);
-  if (!json.is_object()) return OkStatus();
-  for (const auto& snapshot : json["snapshots"])
+  for (const auto& snapshot : listing->json().value("snapshots", nlohmann::ordered_json()))
     if (snapshot.contains("name") && snapshot["name"] == name)
       return AlreadyExists("snapshot {} already exists; choose another name", name);
   return OkStatus();
@@ -247,9 +239,9 @@ void ClusterLifecycle::Restore(NewClusterRequest request, const RestorePoint& po
     const bool is_own = point.url.empty() && records.contains(source) &&
                         (point.backup_source.empty() || point.backup_source == source);
     const bool live = is_own && clusters_.FindRunning(source) != nullptr;
-    const std::string job = PlanRestoreRequest(
+    const BackupJobRequest job = PlanRestoreRequest(
         point, live, is_own ? clusters_.VolumeOf(records.at(source)) : "", cluster->encryption);
-    PlanRestore(source, job, live && !point.snapshot, [=, this](const StatusOr<std::string>& plan) {
+    PlanRestore(source, job, live && !point.snapshot, [=, this](const StatusOr<JsonObject>& plan) {
       NewClusterRequest planned = request;
       if (const Status added = AddRestorePlan(planned, *cluster, plan); !added.ok())
         return done(added);
@@ -271,13 +263,13 @@ NodeShares ClusterLifecycle::ChooseNodesForRestore(const NewClusterRequest& requ
 
 /// The backup of a paused source ends where the pause began. Resuming it extends that to the
 /// present.
-void ClusterLifecycle::PlanRestore(const std::string& source, const std::string& request,
-                                   bool resumes_source, const ResultCallback<std::string>& done) {
+void ClusterLifecycle::PlanRestore(const std::string& source, const BackupJobRequest& request,
+                                   bool resumes_source, const ResultCallback<JsonObject>& done) {
   if (!resumes_source) return RunJob(source, request, done);
   PauseController& pause = clusters_.FindRunning(source)->pause();
   pause.WhenRunning("a restore", [=, this, hold = pause.KeepRunning()](const Status& resumed) {
     if (!resumed.ok()) return done(resumed);
-    RunJob(source, request, [hold, done](const StatusOr<std::string>& plan) { done(plan); });
+    RunJob(source, request, [hold, done](const StatusOr<JsonObject>& plan) { done(plan); });
   });
 }
 
@@ -335,7 +327,7 @@ StatusOr<OperationRecord> ClusterLifecycle::StartCreation(const NewClusterReques
                                       .inherit_all = request.inherit_all,
                                       .config = config};
   auto operation = operations_.Start(clusters_.origin(request.origin).operation_kind, request.id,
-                                     EncodeStruct(parameters));
+                                     JsonObject::Of(parameters));
   if (!operation.ok()) password_file.Remove().IgnoreError();
   return operation;
 }
@@ -352,7 +344,7 @@ void ClusterLifecycle::Switch(const std::string& id, const std::string& kind, co
   WithRecord(id, [=, this](const StatusOr<ClusterRecord>& record) {
     if (!record.ok()) return done(record.status());
     if (const Status allowed = CheckCanSwitch(*record); !allowed.ok()) return done(allowed);
-    done(operations_.Start(kind, id, FormatJsonLossy(nlohmann::json{{"volume", record->volume}})));
+    done(operations_.Start(kind, id, JsonObject::Of({{"volume", record->volume}})));
   });
 }
 
@@ -421,10 +413,9 @@ void ClusterLifecycle::Delete(const DeleteClusterRequest& request, const Started
     if (const Status allowed = check_deletion_(request.id); !allowed.ok()) return done(allowed);
     CheckSnapshots(request, [=, this](const Status& possible) {
       if (!possible.ok()) return done(possible);
-      done(operations_.Start(
-          kDeleteClusterKind, request.id,
-          FormatJsonLossy(nlohmann::json{{"volume", record->volume},
-                                         {"final_snapshot", request.final_snapshot}})));
+      done(operations_.Start(kDeleteClusterKind, request.id,
+                             JsonObject::Of({{"volume", record->volume},
+                                             {"final_snapshot", request.final_snapshot}})));
     });
   });
 }
@@ -441,7 +432,7 @@ void ClusterLifecycle::CheckSnapshots(const DeleteClusterRequest& request, Statu
         const std::string& name = request.final_snapshot;
         if (const Status valid = CheckIdentifier("snapshot name", name); !valid.ok())
           return done(valid);
-        RunJob(request.id, R"({"job":"list"})", [name, done](const StatusOr<std::string>& listing) {
+        RunJob(request.id, {.job = "list"}, [name, done](const StatusOr<JsonObject>& listing) {
           done(CheckSnapshotIsNew(listing, name));
         });
       });
@@ -501,8 +492,8 @@ void ClusterLifecycle::WithRecord(const std::string& id, ResultCallback<ClusterR
   });
 }
 
-void ClusterLifecycle::RunJob(const std::string& id, const std::string& request,
-                              ResultCallback<std::string> done) {
+void ClusterLifecycle::RunJob(const std::string& id, const BackupJobRequest& request,
+                              ResultCallback<JsonObject> done) {
   const auto cluster = clusters_.LoadCluster(id);
   if (!cluster.ok()) return done(cluster.status());
   JobSpec spec = BackupJobSpec(clusters_.program_dir(), cluster->config,

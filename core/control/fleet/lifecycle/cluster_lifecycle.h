@@ -30,7 +30,7 @@ struct NewClusterRequest {
 
   // Restore() and StartClone() set the remaining members.
   std::string origin = kEmptyOrigin;
-  nlohmann::json origin_parameters = nlohmann::json::object();
+  JsonObject origin_parameters = {};
   std::string clone_group = {};
   NodeShares node_shares = {};
   std::function<Status(const ClusterConfig&)> check_space = {};  // It runs on another thread.
@@ -117,12 +117,13 @@ class ClusterLifecycle {
                       const StatusCallback& done);
   StatusOr<OperationRecord> StartCreation(const NewClusterRequest& request);
   NodeShares ChooseNodesForRestore(const NewClusterRequest& request) const;
-  void PlanRestore(const std::string& source, const std::string& request, bool resumes_source,
-                   const ResultCallback<std::string>& done);
+  void PlanRestore(const std::string& source, const BackupJobRequest& request, bool resumes_source,
+                   const ResultCallback<JsonObject>& done);
   /// Checks that a deletion would remove no snapshot, and that its final snapshot can be taken.
   void CheckSnapshots(const DeleteClusterRequest& request, StatusCallback done);
   /// Runs a short job with the configuration of a cluster, which need not be running.
-  void RunJob(const std::string& id, const std::string& request, ResultCallback<std::string> done);
+  void RunJob(const std::string& id, const BackupJobRequest& request,
+              ResultCallback<JsonObject> done);
   std::string SourceOf(const NewClusterRequest& request) const;
 
   RuntimeClusters& clusters_;

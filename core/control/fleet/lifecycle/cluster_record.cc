@@ -23,7 +23,7 @@ void ClusterRecord::Enter(ClusterState next, const std::string& by_operation) {
   if (next == state) return;
   state = next;
   has_run |= next == ClusterState::kStarting;
-  origin_parameters = "{}";
+  origin_parameters = {};
 }
 
 bool ClusterRecord::IsRemovedFrom(const std::vector<std::string>& hosts) const {

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "core/base/status.h"
+#include "core/cluster/messages/json_object.h"
 #include "core/control/fleet/lifecycle/node_shares.h"
 
 namespace sixfold::control {
@@ -45,7 +46,7 @@ struct ClusterRecord {
   std::string volume;  // The volume's UUID. It distinguishes clusters that had the same ID.
   std::string source;  // The cluster whose configuration it inherited.
   std::string origin;  // The name of a VolumeOrigin.
-  std::string origin_parameters = "{}";  // A JSON object. It is cleared when the creation ends.
+  JsonObject origin_parameters = {};  // They are cleared when the creation ends.
   int64_t created_us = 0;
   bool deletion_protection = false;
   std::string clone_group;  // For a clone, the volume of its first ancestor that is not a clone.

@@ -206,7 +206,7 @@ SummaryJson SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecor
       {"clone_group",
        record.clone_group.empty() ? CloneGroupOfOriginal(clusters, volume) : record.clone_group},
       {"created_us", record.origin == kFileOrigin ? facts.times.cluster_us : record.created_us},
-      {"global_cluster", ParseJsonText<SummaryJson>(clusters.DescribeMembership(volume))},
+      {"global_cluster", clusters.DescribeMembership(volume)},
       {"problem", ClusterProblem(clusters, record)},
       {"pending_hosts", SummaryJson::array()}};
   for (const std::string& host : clusters.owner().HostNames())

@@ -19,14 +19,10 @@ constexpr uint64_t kHostConnectionGraceMs = 2'000;
 ClusterTask::ClusterTask(ClusterFleet& fleet, OperationContext& context)
     : fleet_(fleet),
       context_(context),
-      volume_(Parameter("volume")),
+      volume_(context.record().parameters.Text("volume")),
       created_ms_(fleet.clock().MonotonicMillis()),
-      updater_(fleet.store()) {
-  const auto saved = TryParseJsonText(context.record().checkpoint);
-  if (!saved.is_object()) return;
-  for (const auto& [key, value] : saved.items())
-    if (value.is_string()) checkpoint_[key] = value;
-}
+      updater_(fleet.store()),
+      checkpoint_(ParseStruct<Values>(context.record().checkpoint, "").value_or(Values())) {}
 
 void ClusterTask::Run() {
   timer_ = fleet_.loop().Every(kClusterTaskIntervalUs, [this] { Poll(); });
@@ -118,7 +114,7 @@ std::string ClusterTask::Saved(const std::string& key) const {
 bool ClusterTask::Save(Values values) {
   values.insert(checkpoint_.begin(), checkpoint_.end());
   if (values == checkpoint_) return true;
-  const Status saved = context_.SaveCheckpoint(FormatJsonLossy(nlohmann::json(values)));
+  const Status saved = context_.SaveCheckpoint(EncodeStruct(values));
   if (saved.ok())
     checkpoint_ = std::move(values);
   else
@@ -126,19 +122,14 @@ bool ClusterTask::Save(Values values) {
   return saved.ok();
 }
 
-std::string ClusterTask::Parameter(const std::string& key) const {
-  const auto parameters = TryParseJsonText(context_.record().parameters);
-  const auto found = parameters.find(key);
-  if (found == parameters.end()) return "";
-  return found->is_string() ? found->get<std::string>() : FormatJson(*found);
-}
-
 void ClusterTask::FinishWithSummary(const ClusterRecord& record) {
-  std::string details = Parameter("origin_parameters");
-  if (!details.empty() && !record.origin_warning.empty())
-    details += R"(,"warnings":)" + FormatJsonLossy(nlohmann::json::array({record.origin_warning}));
-  context_.Finish(fmt::format(R"({{"cluster":{}{}}})", fleet_.Summarize(record),
-                              details.empty() ? "" : R"(,"origin_parameters":)" + details));
+  nlohmann::ordered_json result{{"cluster", fleet_.Summarize(record)}};
+  if (const auto& request = context_.record().parameters.json();
+      request.contains("origin_parameters")) {
+    result["origin_parameters"] = request["origin_parameters"];
+    if (!record.origin_warning.empty()) result["warnings"].push_back(record.origin_warning);
+  }
+  context_.Finish(JsonObject::Of(result));
 }
 
 StatusCallback ClusterTask::FinishOnError() {

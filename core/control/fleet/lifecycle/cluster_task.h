@@ -52,8 +52,6 @@ class ClusterTask : public OperationTask {
   bool Save(const std::string& key, const std::string& value) { return Save(Values{{key, value}}); }
   /// Stores several values in one write.
   bool Save(Values values);
-  /// Returns a string parameter, or an empty string. Other values are returned as JSON.
-  std::string Parameter(const std::string& key) const;
 
   void ShowPhase(const std::string& phase) { context_.ReportProgress({phase}); }
   /// Ends the operation with the result {"cluster": ...}.

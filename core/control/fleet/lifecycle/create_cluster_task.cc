@@ -2,10 +2,6 @@
 
 #include <fmt/ranges.h>
 
-#include <nlohmann/json.hpp>
-
-#include "core/base/json_text.h"
-
 namespace sixfold::control {
 namespace {
 
@@ -60,13 +56,13 @@ void CreateClusterTask::Advance(const ClusterRecord* record) {
 
 void CreateClusterTask::AddRecord() {
   const auto parameters =
-      ParseStruct<CreationParameters>(context_.record().parameters, "the operation's record");
+      context_.record().parameters.As<CreationParameters>("the operation's record");
   if (!parameters.ok()) return RecordFailure(parameters.status());
   const ClusterRecord record{.id = id(),
                              .volume = volume_,
                              .source = parameters->source,
                              .origin = parameters->origin,
-                             .origin_parameters = FormatJson(parameters->origin_parameters),
+                             .origin_parameters = parameters->origin_parameters,
                              .created_us = context_.record().started_us,
                              .deletion_protection = parameters->deletion_protection,
                              .clone_group = parameters->clone_group,
@@ -75,7 +71,8 @@ void CreateClusterTask::AddRecord() {
   ClusterOverrides overrides{.inherit_all = parameters->inherit_all,
                              .has_data = fleet_.origin(record.origin).has_data()};
   overrides.patch = parameters->config;
-  overrides.patch.update(parameters->origin_parameters.value("config", ClusterPatch::object()));
+  overrides.patch.update(
+      ClusterPatch(record.origin_parameters).value("config", ClusterPatch::object()));
   const auto add = [record, overrides, &fleet = fleet_](StoreTransaction& transaction) {
     if (fleet.catalog().Find(record.id, record.volume) != nullptr) return OkStatus();
     RETURN_IF_ERROR(CheckCanAdd(fleet.catalog().records(), record.id));

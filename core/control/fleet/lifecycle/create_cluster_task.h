@@ -15,16 +15,17 @@ struct CreationParameters {
   std::string volume;
   std::string source;
   std::string origin;
-  nlohmann::json origin_parameters = nlohmann::json::object();
+  JsonObject origin_parameters = {};
   bool deletion_protection = false;
   std::string clone_group;
   NodeShares node_shares;
   bool inherit_all = true;
   ClusterPatch config = ClusterPatch::object();
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(CreationParameters, volume, source, origin,
-                                                origin_parameters, deletion_protection, clone_group,
-                                                node_shares, inherit_all, config)
+JSON_STRUCT(CreationParameters) {
+  JSON_OPTIONAL(volume, source, origin, origin_parameters, deletion_protection, clone_group,
+                node_shares, inherit_all, config);
+}
 
 /// Returns AlreadyExists or ResourceExhausted if the other clusters leave no room for a new one.
 Status CheckCanAdd(const ClusterRecords& records, const std::string& id);

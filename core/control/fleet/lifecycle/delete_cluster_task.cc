@@ -76,10 +76,10 @@ void DeleteClusterTask::TakeSnapshot(const ClusterRecord& record) {
   if (!*ready) return;
   ShowPhase("taking the final snapshot");
   snapshot_job_ = fleet_.StartFinalSnapshot(
-      context_, snapshot_name_, [this](const StatusOr<std::string>& snapshot) {
+      context_, snapshot_name_, [this](const StatusOr<JsonObject>& snapshot) {
         if (!snapshot.ok())
           return RecordFailure(WithContext(snapshot.status(), "the final snapshot failed"));
-        if (!Save("snapshot", *snapshot)) snapshot_job_.reset();
+        if (!Save("snapshot", EncodeStruct(*snapshot))) snapshot_job_.reset();
       });
 }
 
@@ -109,7 +109,7 @@ void DeleteClusterTask::AwaitRemoval(const ClusterRecord* record) {
   if (!snapshot_name_.empty()) result["final_snapshot"] = TryParseJsonText(Saved("snapshot"));
   if (const std::string warning = fleet_.TakeRemovalWarning(volume_); !warning.empty())
     result["warning"] = warning;
-  context_.Finish(FormatJsonLossy(result));
+  context_.Finish(JsonObject::Of(result));
 }
 
 void DeleteClusterTask::Reopen(const ClusterRecord* record) {

@@ -30,7 +30,7 @@ class DeleteClusterTask final : public ClusterTask {
   void Reopen(const ClusterRecord* record);
   bool IsClosedByThis(const ClusterRecord* record) const;
 
-  const std::string snapshot_name_ = Parameter("final_snapshot");
+  const std::string snapshot_name_ = context_.record().parameters.Text("final_snapshot");
   std::unique_ptr<VolumeStep> snapshot_job_;
   bool removing_ = !Saved("removing").empty();  // The change to `deleting` may have been sent.
 };

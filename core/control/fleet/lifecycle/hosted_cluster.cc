@@ -110,12 +110,12 @@ void HostedCluster::StartPurge(const ClusterConfig& cluster) {
   CheckDataDir(cluster).IgnoreError();
   // Naming the volume protects the backups of earlier clusters that had the same ID.
   const std::string volume = is_first() ? RecordedVolume(context_.data_dir.state()) : volume_;
-  const nlohmann::json request{{"job", "purge"}, {"volume", volume}};
+  const BackupJobRequest request{.job = "purge", .volume = volume};
   purge_ = std::make_unique<Job>(
       context_.loop,
-      BackupJobSpec(context_.program_dir, cluster, StoppedConfigFile(owner_, storage_id_),
-                    FormatJson(request), "purge"),
-      nullptr, [this, volume, url = cluster.backup.url](const StatusOr<std::string>& result) {
+      BackupJobSpec(context_.program_dir, cluster, StoppedConfigFile(owner_, storage_id_), request,
+                    "purge"),
+      nullptr, [this, volume, url = cluster.backup.url](const StatusOr<JsonObject>& result) {
         purged_ = true;
         if (result.ok()) return;
         warning_ = fmt::format("the continuous backup of volume {} remains in {}: {}", volume, url,

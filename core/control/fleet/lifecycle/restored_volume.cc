@@ -26,24 +26,22 @@ bool HasFilesOfEarlierAttempt(const ClusterConfig& cluster) {
 std::unique_ptr<VolumeStep> StartRestoreStep(const RuntimeClusters& clusters,
                                              const VolumeStepArguments& arguments) try {
   const auto& record = arguments.record;
-  auto request = ParseJsonText(record.origin_parameters);
-  request.update(
-      {{"job", "restore"}, {"volume", record.volume}, {"node_shares", record.node_shares}});
-  const uint64_t bytes = request.at("plan").value("bytes", uint64_t{0});
+  const BackupJobRequest request{.job = "restore",
+                                 .volume = record.volume,
+                                 .plan = JsonObject::Of(record.origin_parameters.json().at("plan")),
+                                 .node_shares = record.node_shares};
+  const uint64_t bytes = request.plan.json().value("bytes", uint64_t{0});
   const auto check = [bytes, cluster = arguments.cluster, shares = record.node_shares] {
     // The files of an earlier attempt occupy space that the job frees.
     if (HasFilesOfEarlierAttempt(cluster)) return OkStatus();
     return CheckSpaceForCopies(cluster, bytes, /*extra_log_bytes=*/0, shares);
   };
-  const auto finish = [arguments](const StatusOr<std::string>& result) {
-    const auto json = TryParseJsonText(result.value_or(""));
-    if (json.contains("warning") && json["warning"].is_string())
-      arguments.on_warning(json["warning"]);
+  const auto finish = [arguments](const StatusOr<JsonObject>& result) {
+    if (result.ok()) arguments.on_warning(result->Text("warning"));
     arguments.done(result.status());
   };
-  const JobSpec job =
-      BackupJobSpec(clusters.program_dir(), arguments.cluster,
-                    clusters.ConfigFileOf(arguments.cluster), FormatJson(request), "restore");
+  const JobSpec job = BackupJobSpec(clusters.program_dir(), arguments.cluster,
+                                    clusters.ConfigFileOf(arguments.cluster), request, "restore");
   return std::make_unique<JobStep>(clusters.loop(), check, job, arguments.on_progress, finish);
 } catch (const nlohmann::json::exception& error) {
   arguments.done(Corrupt("the restore plan is malformed: {}", error.what()));

@@ -169,20 +169,19 @@ StatusOr<ClusterReadiness> RuntimeClusters::Readiness(const std::string& id) con
 
 std::unique_ptr<VolumeStep> RuntimeClusters::StartFinalSnapshot(OperationContext& operation,
                                                                 const std::string& name,
-                                                                ResultCallback<std::string> done) {
+                                                                ResultCallback<JsonObject> done) {
   const ClusterConfig& cluster = FindRunning(operation.record().cluster)->config();
   const std::string& token = operation.record().id;
-  const nlohmann::json request{
-      {"job", "create_snapshot"}, {"name", name}, {"token", token}, {"check_objects", true}};
+  const BackupJobRequest request{
+      .job = "create_snapshot", .name = name, .token = token, .check_objects = true};
   return std::make_unique<JobStep>(
       loop(), std::bind_front(CheckBackupOutlivesCluster, cluster),
-      BackupJobSpec(program_dir(), cluster, cluster.AppliedConfigFile(), FormatJson(request),
-                    token),
+      BackupJobSpec(program_dir(), cluster, cluster.AppliedConfigFile(), request, token),
       std::bind_front(&OperationContext::ReportProgress, &operation), std::move(done));
 }
 
-std::string RuntimeClusters::Summarize(const ClusterRecord& record) const {
-  return FormatJsonLossy(SummarizeCluster(*this, record));
+JsonObject RuntimeClusters::Summarize(const ClusterRecord& record) const {
+  return JsonObject::Of(SummarizeCluster(*this, record));
 }
 
 }  // namespace sixfold::control

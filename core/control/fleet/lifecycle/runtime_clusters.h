@@ -28,11 +28,12 @@ class RuntimeClusters final : public ClusterFleet {
   /// Returns the UUID of a cluster's volume, or an empty string if it is not known yet.
   std::string VolumeOf(const ClusterRecord& record) const;
 
-  /// Sets the function that describes the membership of a volume in a global cluster, as JSON.
-  void set_describe_membership(std::function<std::string(const std::string& volume)> describe) {
-    describe_membership_ = std::move(describe);
+  /// Describes the membership of a volume in a global cluster, or returns null if it has none.
+  using MembershipLookup = std::function<nlohmann::ordered_json(const std::string& volume)>;
+  void set_describe_membership(MembershipLookup lookup) {
+    describe_membership_ = std::move(lookup);
   }
-  std::string DescribeMembership(const std::string& volume) const {
+  nlohmann::ordered_json DescribeMembership(const std::string& volume) const {
     return describe_membership_(volume);
   }
 
@@ -68,8 +69,8 @@ class RuntimeClusters final : public ClusterFleet {
   StatusOr<ClusterReadiness> Readiness(const std::string& id) const override;
   std::unique_ptr<VolumeStep> StartFinalSnapshot(OperationContext& operation,
                                                  const std::string& name,
-                                                 ResultCallback<std::string> done) override;
-  std::string Summarize(const ClusterRecord& record) const override;
+                                                 ResultCallback<JsonObject> done) override;
+  JsonObject Summarize(const ClusterRecord& record) const override;
 
   EventLoop& loop() const override { return context_.loop; }
   /// Returns the time at which this sixfoldd created the object.
@@ -90,9 +91,7 @@ class RuntimeClusters final : public ClusterFleet {
   const Hooks hooks_;
   const int64_t started_us_ = clock().WallMicros();
   AddressClaims claims_;
-  std::function<std::string(const std::string&)> describe_membership_ = [](const auto&) {
-    return "null";
-  };
+  MembershipLookup describe_membership_ = [](const auto&) { return nullptr; };
 };
 
 }  // namespace sixfold::control

@@ -38,7 +38,7 @@ inline constexpr uint64_t kMountCheckTimeoutMs = 10'000;
 class JobStep final : public VolumeStep {
  public:
   JobStep(EventLoop& loop, std::function<Status()> check, JobSpec spec, Job::OnProgress on_progress,
-          ResultCallback<std::string> done)
+          ResultCallback<JsonObject> done)
       : check_(loop) {
     check_.Run("the check of the mounts", kMountCheckTimeoutMs, std::move(check),
                [=, this, &loop](const Status& checked) {

@@ -54,12 +54,12 @@ Status AddMasterLogin(const MasterLogin& login, const std::string& key, nlohmann
 }  // namespace
 
 TableRestorePlan TableRestorePlan::Of(const OperationRecord& operation) {
-  auto plan = ParseJsonText(operation.parameters).get<TableRestorePlan>();
+  auto plan = operation.ParametersAs<TableRestorePlan>();
   plan.cluster = operation.cluster;
   return plan;
 }
 
-std::string TableRestorePlan::Encode() const { return EncodeStruct(*this); }
+JsonObject TableRestorePlan::Encode() const { return JsonObject::Of(*this); }
 
 StatusOr<JobSpec> TableRestorePlan::DescribeJob(const std::string& program_dir,
                                                 const std::string& job, const MasterLogin& target,

@@ -25,7 +25,7 @@ struct TableRestorePlan {
 
   /// Reads the plan of an operation, whose parameters are the result of Encode().
   static TableRestorePlan Of(const OperationRecord& operation);
-  std::string Encode() const;
+  JsonObject Encode() const;
 
   std::string staging_database() const { return "sixfold_restore_" + suffix; }
   /// Describes the job "check", "copy" or "clean_up". Only "copy" has a source. Returns

@@ -14,9 +14,8 @@
 namespace sixfold::control {
 namespace {
 
-/// Returns the strings of the array at `pointer` in a JSON text, or none if it has no such array.
-std::vector<std::string> StringsAtPointer(const std::string& text, const char* pointer) {
-  const auto json = TryParseJsonText(text);
+/// Returns the strings of the array at `pointer`, or none if there is no such array.
+std::vector<std::string> StringsAtPointer(const nlohmann::json& json, const char* pointer) {
   const nlohmann::json::json_pointer at(pointer);
   if (!json.contains(at) || !json[at].is_array()) return {};
   return json[at].get<std::vector<std::string>>();
@@ -73,10 +72,10 @@ void TableRestoreTask::Perform(const std::string& step) {
 }
 
 TableRestoreTask::Values TableRestoreTask::Conclude(const std::string& step,
-                                                    const StatusOr<std::string>& outcome) {
+                                                    const StatusOr<JsonObject>& outcome) {
   const std::string error(MessageOf(outcome.status()));
   for (const char* pointer : {"/origin_parameters/plan/warnings", "/warnings"})
-    AddWarnings(StringsAtPointer(outcome.value_or(""), pointer));
+    AddWarnings(StringsAtPointer(outcome.value_or(JsonObject()), pointer));
   if (step == "discard") {
     AddWarnings({"the backtrack window could not be used: " + Saved("window_error")});
     if (!outcome.ok()) AddWarnings({RemainingClusterWarning(temporary_id(), outcome.status())});
@@ -88,7 +87,8 @@ TableRestoreTask::Values TableRestoreTask::Conclude(const std::string& step,
                                plan_.staging_database())});
     return {{"step", "delete"}};
   }
-  if (outcome.ok() && step == "copy") return {{"step", "delete"}, {"copied", *outcome}};
+  if (outcome.ok() && step == "copy")
+    return {{"step", "delete"}, {"copied", EncodeStruct(*outcome)}};
   if (outcome.ok()) return {{"step", step == "clone" ? "backtrack" : "copy"}};
   if (uses_window() && step != "copy" && Failure().ok()) {
     // For example, the window may have passed that time since the request.
@@ -105,7 +105,8 @@ void TableRestoreTask::Finish(const Status& deleted) {
   const Status removed =
       MasterPasswordFile::OfTableRestore(clusters_.owner(), plan_.suffix).Remove();
   if (!removed.ok()) AddWarnings({std::string(MessageOf(removed))});
-  const std::vector<std::string> warnings = StringsAtPointer(Saved("warnings"), "");
+  const std::vector<std::string> warnings =
+      StringsAtPointer(TryParseJsonText(Saved("warnings")), "");
   if (Saved("copied").empty()) {
     std::string message(MessageOf(Failure()));
     for (const std::string& warning : warnings) message += ". Warning: " + warning;
@@ -114,7 +115,7 @@ void TableRestoreTask::Finish(const Status& deleted) {
   auto result = ParseJsonText(Saved("copied"));
   result["from"] = uses_window() ? "window" : "backup";
   result["warnings"] = warnings;
-  context_.Finish(FormatJsonLossy(result));
+  context_.Finish(JsonObject::Of(result));
 }
 
 void TableRestoreTask::Backtrack() {
@@ -144,7 +145,7 @@ void TableRestoreTask::CleanUp() {
 
 void TableRestoreTask::DeleteTemporaryCluster() {
   if (!step_->started && !clusters_.catalog().records().contains(temporary_id()))
-    return step_->End("{}");
+    return step_->End(JsonObject());
   Follow(operations_, kDeleteClusterKind, "deleting the temporary cluster",
          [this](const auto& started) {
            lifecycle_.Delete({.id = temporary_id(), .skip_final_snapshot = true}, started);
@@ -213,7 +214,7 @@ void TableRestoreTask::StartJob(const std::string& job, const ManagedCluster& ta
   job_ = std::make_unique<Job>(
       clusters_.loop(), *spec,
       [this](const OperationProgress& progress) { context_.ReportProgress(progress); },
-      [this](const StatusOr<std::string>& outcome) { step_->End(outcome); });
+      [this](const StatusOr<JsonObject>& outcome) { step_->End(outcome); });
 }
 
 /// The cluster has one instance and none of the features of its source.
@@ -237,7 +238,7 @@ NewClusterRequest TableRestoreTask::TemporaryClusterRequest() const {
 }
 
 void TableRestoreTask::AddWarnings(const std::vector<std::string>& added) {
-  std::vector<std::string> warnings = StringsAtPointer(Saved("warnings"), "");
+  std::vector<std::string> warnings = StringsAtPointer(TryParseJsonText(Saved("warnings")), "");
   for (const std::string& warning : added)
     if (std::ranges::count(warnings, warning) == 0) warnings.push_back(warning);
   Save("warnings", FormatJsonLossy(nlohmann::json(warnings)));

@@ -47,16 +47,16 @@ class TableRestoreTask final : public ClusterTask {
     bool started = false;
     std::string operation_id;
     std::string temporary_password;
-    std::optional<StatusOr<std::string>> outcome;
+    std::optional<StatusOr<JsonObject>> outcome;
 
-    void End(StatusOr<std::string> result) { outcome = std::move(result); }
+    void End(StatusOr<JsonObject> result) { outcome = std::move(result); }
   };
 
   void Advance(const ClusterRecord*) override;
   /// Starts or follows the work of a step, and eventually sets `step_->outcome`.
   void Perform(const std::string& step);
   /// Handles the outcome of a step other than "delete". Returns the changes of the checkpoint.
-  Values Conclude(const std::string& step, const StatusOr<std::string>& outcome);
+  Values Conclude(const std::string& step, const StatusOr<JsonObject>& outcome);
   void Finish(const Status& deleted);
 
   void Backtrack();

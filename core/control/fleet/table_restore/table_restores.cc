@@ -47,7 +47,7 @@ void TableRestores::Start(const RestoreTableRequest& request,
   // The login of this job also resumes a paused cluster.
   const auto check = plan.DescribeJob(clusters_.program_dir(), "check", {*cluster, password});
   if (!check.ok()) return done(check.status());
-  checks_.Run(*check, [=, this](const StatusOr<std::string>& checked) {
+  checks_.Run(*check, [=, this](const StatusOr<JsonObject>& checked) {
     if (!checked.ok()) return done(checked.status());
     ChooseWindow(plan, [=, this, chosen = plan](bool tries_window) mutable {
       chosen.tries_window = tries_window;

@@ -102,7 +102,7 @@ void DiskService::Add(const std::string& az, const std::string& path,
     checked.Update(WithMount(az, path).status());  // Another request may have come first.
     if (!checked.ok()) return done(checked);
     const DiskRequest request{az, path, ListsMount(*config_.FindAz(az), path)};
-    done(operations_.Start(kAddDiskKind, config_.id, EncodeStruct(request)));
+    done(operations_.Start(kAddDiskKind, config_.id, JsonObject::Of(request)));
   });
 }
 
@@ -124,7 +124,7 @@ StatusOr<OperationRecord> DiskService::Remove(const std::string& az, const std::
         path);
   }
   return operations_.Start(kRemoveDiskKind, config_.id,
-                           EncodeStruct(DiskRequest{az, path, /*was_listed=*/true, force}));
+                           JsonObject::Of(DiskRequest{az, path, /*was_listed=*/true, force}));
 }
 
 Status DiskService::CheckChange(const AzConfig& running, const AzConfig& wanted) const {

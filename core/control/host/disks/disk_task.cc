@@ -167,8 +167,7 @@ void DiskTask::Wait(const std::string& phase, uint64_t done, uint64_t total) {
 void DiskTask::Finish() {
   if (cancelled_) return context_.Finish(OperationCancelled());
   const auto finish = [this](const char* key, const nlohmann::ordered_json& value) {
-    context_.Finish(FormatJsonLossy(
-        nlohmann::ordered_json{{"az", request_.az}, {"path", request_.path}, {key, value}}));
+    context_.Finish(JsonObject::Of({{"az", request_.az}, {"path", request_.path}, {key, value}}));
   };
   if (adding_) return finish("groups", disk() != nullptr ? disk()->groups : 0);
   listing_.Run("the mount was removed, but the search for other clusters on it",

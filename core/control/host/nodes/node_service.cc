@@ -95,7 +95,7 @@ void NodeService::Add(const StorageNodeConfig& node, const ResultCallback<Operat
   parts_.reconfigurer.CheckDirectories(wanted, [=, this](Status checked) {
     checked.Update(CheckCanAdd(node));  // Another request may have come first.
     if (!checked.ok()) return done(checked);
-    done(parts_.operations.Start(kAddNodeKind, config_.id, EncodeStruct(node)));
+    done(parts_.operations.Start(kAddNodeKind, config_.id, JsonObject::Of(node)));
   });
 }
 
@@ -120,7 +120,7 @@ StatusOr<OperationRecord> NodeService::Remove(const std::string& name, bool lost
           name);
     }
   }
-  return parts_.operations.Start(kRemoveNodeKind, config_.id, EncodeStruct(*node));
+  return parts_.operations.Start(kRemoveNodeKind, config_.id, JsonObject::Of(*node));
 }
 
 Status NodeService::CheckCanRebuild(const StorageNodeConfig& node) const {

@@ -110,8 +110,10 @@ void AddNodeTask::AwaitRebalancing(const StorageStatus& first, const PlacedNodeS
     if (placement.pending_bytes == 0) return Wait("rebalancing");
     return Wait("moving ranges", moved, std::max(moved, placement.pending_bytes));
   }
-  context_.Finish(FormatJsonLossy(nlohmann::ordered_json{
-      {"name", node_.name}, {"az", node_.az}, {"ranges", placed.ranges}, {"bytes", placed.bytes}}));
+  context_.Finish(JsonObject::Of({{"name", node_.name},
+                                  {"az", node_.az},
+                                  {"ranges", placed.ranges},
+                                  {"bytes", placed.bytes}}));
 }
 
 Status RemoveNodeTask::CheckCancellable() const {
@@ -127,8 +129,7 @@ void RemoveNodeTask::Abandon(const Status& reason) {
 void RemoveNodeTask::Step() {
   if (!listed()) {
     if (parts_.supervisor.nodes().Has(node_.name)) return Wait("stopping the node");
-    return context_.Finish(
-        FormatJsonLossy(nlohmann::ordered_json{{"name", node_.name}, {"az", node_.az}}));
+    return context_.Finish(JsonObject::Of({{"name", node_.name}, {"az", node_.az}}));
   }
   parts_.roster.RequestDraining(node_, true);
   const StorageStatus* const first = first_node();

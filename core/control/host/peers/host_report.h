@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/base/status.h"
+#include "core/cluster/messages/json_object.h"
 #include "core/cluster/topology/instance_status.h"
 #include "core/control/host/supervisor/instance.h"
 
@@ -70,7 +71,7 @@ struct HostReport {
   std::map<std::string, InstanceReport> instances;
   std::map<std::string, ProcessReport> storage;  // By AZ name.
   ProcessReport proxy;
-  std::string backup;  // The result of BackupMonitor::EncodeReport().
+  JsonObject backup;  // The result of BackupMonitor::EncodeReport().
   UpgradeReport upgrade;
   HostResources resources;
   RevisionReport revision;

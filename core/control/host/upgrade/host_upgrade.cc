@@ -36,7 +36,7 @@ void HostUpgrade::ReplaceDaemon(const std::string& log_file) {
   JobSpec spec{{programs_.PathOf(kDaemonProgram), "--check"}, log_file, "", kDaemonCheckTimeoutMs};
   spec.arguments.insert(spec.arguments.end(), arguments_.begin(), arguments_.end());
   check_ = std::make_unique<Job>(
-      loop_, std::move(spec), nullptr, [this](const StatusOr<std::string>& result) {
+      loop_, std::move(spec), nullptr, [this](const StatusOr<JsonObject>& result) {
         if (result.ok()) return restart_();
         for (ClusterUpgrade* const cluster : clusters_)
           if (cluster->running())

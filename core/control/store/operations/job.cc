@@ -48,7 +48,7 @@ ProcessEnd ReapJob(pid_t pid) {
 
 }  // namespace
 
-Job::Job(EventLoop& loop, JobSpec spec, OnProgress on_progress, ResultCallback<std::string> done)
+Job::Job(EventLoop& loop, JobSpec spec, OnProgress on_progress, ResultCallback<JsonObject> done)
     : loop_(loop),
       spec_(std::move(spec)),
       on_progress_(std::move(on_progress)),
@@ -137,7 +137,7 @@ void Job::HandleLine(const std::string& line) {
   try {
     const auto json = ParseJsonText<nlohmann::ordered_json>(line);
     if (json.contains("progress") && on_progress_) on_progress_(json["progress"]);
-    if (json.contains("result")) outcome_ = FormatJson(json["result"]);
+    if (json.contains("result")) outcome_ = JsonObject::Of(json["result"]);
     if (const auto at = json.find("error"); at != json.end()) {
       const int code = at->value("code", 0);
       outcome_ = Status(code == 0 ? StatusCode::kUnknown : static_cast<StatusCode>(code),
@@ -163,7 +163,7 @@ void Job::OnExit() {
   next_attempt_ = loop_.After(kJobRetryDelayUs, [this] { StartAttempt(); });
 }
 
-void Job::Finish(StatusOr<std::string> outcome) {
+void Job::Finish(StatusOr<JsonObject> outcome) {
   timeout_.Cancel();
   if (!spec_.lock_file.empty() && attempts_ > 0) ::unlink(spec_.lock_file.c_str());
   std::exchange(done_, nullptr)(std::move(outcome));

@@ -36,9 +36,9 @@ class Job {
  public:
   using OnProgress = std::function<void(const OperationProgress& progress)>;
 
-  /// Starts the job in the loop's next round. `done` receives the result as a JSON object, or the
+  /// Starts the job in the loop's next round. `done` receives the result or the
   /// error. `on_progress` may be empty, and must not destroy the Job.
-  Job(EventLoop& loop, JobSpec spec, OnProgress on_progress, ResultCallback<std::string> done);
+  Job(EventLoop& loop, JobSpec spec, OnProgress on_progress, ResultCallback<JsonObject> done);
   /// Kills the child, without waiting for it or running the callback.
   ~Job();
   Job(const Job&) = delete;
@@ -53,18 +53,18 @@ class Job {
   void ReadOutput();
   void HandleLine(const std::string& line);
   void OnExit();
-  void Finish(StatusOr<std::string> outcome);
+  void Finish(StatusOr<JsonObject> outcome);
 
   EventLoop& loop_;
   const JobSpec spec_;
   const OnProgress on_progress_;
-  ResultCallback<std::string> done_;
+  ResultCallback<JsonObject> done_;
   int attempts_ = 0;
   int pid_ = 0;  // The running child, or 0.
   UniqueFd pidfd_;
   UniqueFd output_;
   std::string partial_line_;
-  std::optional<StatusOr<std::string>> outcome_;  // The result or error that the child printed.
+  std::optional<StatusOr<JsonObject>> outcome_;  // The result or error that the child printed.
   Status abort_reason_;
   EventLoop::Watch next_attempt_;
   EventLoop::Watch timeout_;

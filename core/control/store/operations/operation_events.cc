@@ -49,12 +49,6 @@ constexpr OperationWording kOperationWordings[] = {
     {"disk-remove", EventCategory::kConfigurationChange, "", "Disk removed."},
 };
 
-std::string SnapshotNameOf(const OperationRecord& operation) {
-  const auto json = TryParseJsonText(operation.parameters);
-  const auto name = json.find("name");
-  return name != json.end() && name->is_string() ? name->get<std::string>() : "";
-}
-
 }  // namespace
 
 void RecordOperationEvent(EventHistory& events, const OperationRecord& operation) {
@@ -73,8 +67,8 @@ void RecordOperationEvent(EventHistory& events, const OperationRecord& operation
   if (message.empty()) return;
   const bool of_snapshot = operation.kind.ends_with("-snapshot");
   events.Record(operation.cluster, of_snapshot ? EventSource::kSnapshot : EventSource::kCluster,
-                of_snapshot ? SnapshotNameOf(operation) : operation.cluster, wording->category,
-                message, EventScope::kThisHost);
+                of_snapshot ? operation.parameters.Text("name") : operation.cluster,
+                wording->category, message, EventScope::kThisHost);
 }
 
 }  // namespace sixfold::control

@@ -8,11 +8,6 @@ namespace {
 constexpr std::string_view kOperationStateNames[] = {"running", "cancelling", "succeeded", "failed",
                                                      "cancelled"};
 
-nlohmann::ordered_json ObjectOrEmpty(const std::string& text) {
-  auto json = TryParseJsonText<nlohmann::ordered_json>(text);
-  return json.is_object() ? json : nlohmann::ordered_json::object();
-}
-
 StatusOr<OperationRecord> OperationFromJson(const nlohmann::ordered_json& json) {
   const auto state = std::ranges::find(kOperationStateNames, json.at("state").get<std::string>());
   if (state == std::end(kOperationStateNames)) return Corrupt("the operation's state is unknown");
@@ -20,13 +15,13 @@ StatusOr<OperationRecord> OperationFromJson(const nlohmann::ordered_json& json) 
   record.id = json.at("id");
   record.kind = json.at("kind");
   record.cluster = json.at("cluster");
-  record.parameters = FormatJson(json.at("parameters"));
+  record.parameters = JsonObject::Of(json.at("parameters"));
   record.checkpoint = json.value("checkpoint", "");
   record.state = static_cast<OperationState>(state - std::begin(kOperationStateNames));
   record.progress = json.at("progress");
   record.started_us = json.at("started_us");
   record.finished_us = json.value("finished_us", int64_t{0});
-  if (json.contains("result")) record.result = FormatJson(json["result"]);
+  if (json.contains("result")) record.result = JsonObject::Of(json["result"]);
   if (json.contains("error"))
     record.error = Status(static_cast<StatusCode>(json["error"].at("code").get<int>()),
                           json["error"].at("message").get<std::string>());
@@ -41,10 +36,10 @@ std::string_view ToString(OperationState state) {
 
 void to_json(nlohmann::ordered_json& json, const OperationRecord& record) {
   json = JSON_MEMBERS(record, id, kind, cluster, progress, started_us);
-  json["parameters"] = ObjectOrEmpty(record.parameters);
+  json["parameters"] = record.parameters;
   json["state"] = ToString(record.state);
   if (record.finished()) json["finished_us"] = record.finished_us;
-  if (record.state == OperationState::kSucceeded) json["result"] = ObjectOrEmpty(record.result);
+  if (record.state == OperationState::kSucceeded) json["result"] = record.result;
   if (!record.error.ok())
     json["error"] = {{"code", record.error.raw_code()}, {"message", MessageOf(record.error)}};
 }

@@ -12,7 +12,7 @@
 #include <string_view>
 
 #include "core/base/status.h"
-#include "core/cluster/messages/json_struct.h"
+#include "core/cluster/messages/json_object.h"
 
 namespace sixfold::control {
 
@@ -29,21 +29,21 @@ JSON_STRUCT(OperationProgress) { JSON_OPTIONAL(phase, done, total); }
 
 struct OperationRecord {
   std::string id;
-  std::string kind;               // For example "restore".
-  std::string cluster;            // The cluster that the operation creates or changes.
-  std::string parameters = "{}";  // A JSON object. Viewers can read it, so it holds no secrets.
-  std::string checkpoint;         // The task's own note of how far it got. The API omits it.
+  std::string kind;        // For example "restore".
+  std::string cluster;     // The cluster that the operation creates or changes.
+  JsonObject parameters;   // Viewers can read them, so they hold no secrets.
+  std::string checkpoint;  // The task's own note of how far it got. The API omits it.
   OperationState state = OperationState::kRunning;
   OperationProgress progress;
-  std::string result = "{}";  // A JSON object, if the operation has succeeded.
-  Status error;               // Set if the operation has failed or was cancelled.
-  int64_t started_us = 0;     // Unix time.
-  int64_t finished_us = 0;    // Unix time, or 0.
+  JsonObject result;        // Set if the operation has succeeded.
+  Status error;             // Set if the operation has failed or was cancelled.
+  int64_t started_us = 0;   // Unix time.
+  int64_t finished_us = 0;  // Unix time, or 0.
 
   /// Returns the parameters, or a struct with its defaults if they are malformed.
   template <typename Struct>
   Struct ParametersAs() const {
-    return ParseStruct<Struct>(parameters, "").value_or(Struct());
+    return parameters.As<Struct>("").value_or(Struct());
   }
   bool finished() const {
     return state != OperationState::kRunning && state != OperationState::kCancelling;

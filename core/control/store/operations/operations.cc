@@ -32,12 +32,12 @@ class Operations::Entry final : public OperationContext {
     return Replace(changed);
   }
 
-  void Finish(const StatusOr<std::string>& result) override {
+  void Finish(const StatusOr<JsonObject>& result) override {
     if (record_.finished()) return;
     record_.state = result.ok()                          ? OperationState::kSucceeded
                     : absl::IsCancelled(result.status()) ? OperationState::kCancelled
                                                          : OperationState::kFailed;
-    record_.result = result.value_or("{}");
+    record_.result = result.value_or(JsonObject());
     record_.error = result.status();
     record_.finished_us = owner_.clock_.WallMicros();
     if (record_.state == OperationState::kFailed)
@@ -116,7 +116,7 @@ void Operations::Register(const std::string& kind, Factory factory) {
 }
 
 StatusOr<OperationRecord> Operations::Start(const std::string& kind, const std::string& cluster,
-                                            const std::string& parameters) {
+                                            const JsonObject& parameters) {
   CHECK(factories_.contains(kind));
   const auto is_unfinished = [](const auto& entry) { return !entry.second->record().finished(); };
   if (std::ranges::count_if(entries_, is_unfinished) >= kMaxUnfinishedOperations)

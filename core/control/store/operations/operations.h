@@ -38,7 +38,7 @@ class OperationContext {
   virtual Status SaveCheckpoint(const std::string& checkpoint) = 0;
   /// Ends the operation with a JSON object or an error. The code kCancelled makes its state
   /// "cancelled". Later calls do nothing.
-  virtual void Finish(const StatusOr<std::string>& result) = 0;
+  virtual void Finish(const StatusOr<JsonObject>& result) = 0;
 };
 
 /// Does the work of one operation. When the cluster stops, the task is destroyed without notice.
@@ -73,10 +73,10 @@ class Operations {
   void set_observer(std::function<void(const OperationRecord&)> observer) {
     observer_ = std::move(observer);
   }
-  /// Records an operation of a registered kind, which starts in the loop's next round. `parameters`
-  /// is a JSON object. Returns ResourceExhausted if too many operations are unfinished.
+  /// Records an operation of a registered kind, which starts in the loop's next round.
+  /// Returns ResourceExhausted if too many operations are unfinished.
   StatusOr<OperationRecord> Start(const std::string& kind, const std::string& cluster,
-                                  const std::string& parameters);
+                                  const JsonObject& parameters);
   /// Requests the cancellation of an operation. Returns NotFound, or FailedPrecondition if it is
   /// too late. Repeating the request is not an error.
   Status Cancel(const std::string& id);

@@ -35,12 +35,12 @@ class OperationsTest : public testing::Test {
   void AwaitCalls(size_t count) {
     while (calls_.size() < count) loop_.RunOnce();
   }
-  StatusOr<std::string> RunScript(const std::string& script, uint64_t timeout_ms = 0) {
-    std::optional<StatusOr<std::string>> outcome;
+  StatusOr<JsonObject> RunScript(const std::string& script, uint64_t timeout_ms = 0) {
+    std::optional<StatusOr<JsonObject>> outcome;
     const Job job(
         loop_, {{"/bin/sh", "-c", script}, directory_ / "log", directory_ / "lock", timeout_ms},
         [this](const OperationProgress& progress) { calls_.push_back(progress.phase); },
-        [&](StatusOr<std::string> result) { outcome = std::move(result); });
+        [&](StatusOr<JsonObject> result) { outcome = std::move(result); });
     while (!outcome) loop_.RunOnce();
     return *outcome;
   }
@@ -56,7 +56,7 @@ class OperationsTest : public testing::Test {
 
 TEST_F(OperationsTest, WorkAndCancellationResumeAfterRestarts) {
   Restart();
-  const std::string id = operations_->Start("test", "demo", R"({"n":1})").value().id;
+  const std::string id = operations_->Start("test", "demo", JsonObject::Of({{"n", 1}})).value().id;
   AwaitCalls(1);
   ASSERT_TRUE(context_->SaveCheckpoint("half").ok());
   Restart();
@@ -68,17 +68,17 @@ TEST_F(OperationsTest, WorkAndCancellationResumeAfterRestarts) {
   context_->Finish(OperationCancelled());
   Restart();
   EXPECT_EQ(operations_->Find(id)->state, OperationState::kCancelled);
-  EXPECT_EQ(operations_->Find(id)->parameters, R"({"n":1})");
+  EXPECT_EQ(operations_->Find(id)->parameters, JsonObject::Of({{"n", 1}}));
 }
 
 TEST_F(OperationsTest, OnlyTheNewestFinishedRecordsAreKept) {
   Restart();
-  const std::string running = operations_->Start("test", "demo", "{}").value().id;
+  const std::string running = operations_->Start("test", "demo", JsonObject()).value().id;
   AwaitCalls(1);
   for (size_t i = 0; i < 103; ++i) {
-    ASSERT_TRUE(operations_->Start("test", "demo", "{}").ok());
+    ASSERT_TRUE(operations_->Start("test", "demo", JsonObject()).ok());
     AwaitCalls(i + 2);
-    context_->Finish("{}");
+    context_->Finish(JsonObject());
   }
   Restart();
   AwaitCalls(105);
@@ -88,7 +88,7 @@ TEST_F(OperationsTest, OnlyTheNewestFinishedRecordsAreKept) {
 
 TEST_F(OperationsTest, JobReportsProgressResultsAndErrors) {
   EXPECT_EQ(RunScript(R"(echo '{"progress":{"phase":"p"}}'; echo '{"result":{"n":1}}')").value(),
-            R"({"n":1})");
+            JsonObject::Of({{"n", 1}}));
   EXPECT_THAT(calls_, testing::ElementsAre("p"));
   EXPECT_EQ(RunScript(R"(echo '{"error":{"code":5,"message":"gone"}}'; exit 1)").status(),
             NotFound("gone"));
