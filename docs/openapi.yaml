@@ -281,7 +281,7 @@ paths:
       tags: [monitoring]
       operationId: showEventHistory
       summary: List the events of the last 14 days
-      description: Covers the file-defined cluster and its run-time clusters, including deleted ones, as this host has seen them.
+      description: Covers all clusters of the deployment, including deleted ones, as this host has seen them.
       x-role: viewer
       parameters:
         - {name: cluster_id, in: query, description: Lists only the events of this cluster., schema: {type: string}}

@@ -28,7 +28,7 @@ int ShowEncryption(const Invocation& call) {
                        text.empty() ? "cluster " + call.cluster.id + " is not encrypted" : text);
 }
 
-/// Returns the encrypted ones among a file-defined cluster and its run-time clusters.
+/// Returns the encrypted ones among the first cluster and its run-time clusters.
 StatusOr<std::vector<ClusterConfig>> EncryptedClustersOf(const ClusterConfig& owner) {
   ASSIGN_OR_RETURN(const Json response, RequestJson(owner, "GET", "/v1/clusters"));
   std::vector<ClusterConfig> clusters;

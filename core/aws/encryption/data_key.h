@@ -23,7 +23,7 @@ namespace sixfold::encryption {
 struct DataKey {
   std::string bytes;  // It is empty if only the kernel has the key.
   std::string id;     // The kernel's ID of the key.
-  /// It is absent if a run-time cluster uses the key of its file-defined cluster.
+  /// It is absent if a run-time cluster uses the key of the first cluster.
   std::optional<StoredKey> stored;
 };
 

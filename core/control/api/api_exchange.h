@@ -33,7 +33,7 @@ struct Exchange {
   OrderedJson body;
 };
 
-/// What a handler needs in addition to the caller's role.
+/// Describes the prerequisite of a handler, in addition to the caller's role.
 enum class RouteNeed {
   kCluster,      // The target is open on this host. It may be paused.
   kProcesses,    // A paused cluster resumes. For changes of the spec, Reconfigurer decides that.

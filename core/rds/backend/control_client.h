@@ -52,7 +52,7 @@ class ControlClient {
   /// Returns the directory of a cluster's Unix sockets. Throws kClusterNotFound.
   std::string RunDir(const std::string& cluster) const;
 
-  /// Returns the elements of GET /v1/clusters of all file-defined clusters.
+  /// Returns the elements of GET /v1/clusters of all deployments.
   std::vector<Json> ListClusters() const;
   /// Sends a request to the API of a cluster and returns the JSON response. Throws
   /// kClusterNotFound if there is no such cluster, and `request.conflict` if it is not running.

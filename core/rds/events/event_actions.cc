@@ -1,4 +1,4 @@
-// The actions that describe events, from the event histories of all file-defined clusters.
+// The actions that describe events, from the event histories of all deployments.
 #include "core/rds/events/event_actions.h"
 
 #include <absl/strings/match.h>

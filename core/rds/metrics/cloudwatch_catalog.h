@@ -49,7 +49,7 @@ struct MetricPeriods {
 
 class CloudWatchCatalog {
  public:
-  /// Reads which metrics the file-defined clusters have. `control` must outlive the object.
+  /// Reads which metrics the deployments have. `control` must outlive the object.
   CloudWatchCatalog(const ControlClient& control, const Config& config);
 
   /// Returns the metrics that have data at or after `since_s`.

@@ -1,4 +1,4 @@
-// Finds manual snapshots by name in the backup locations of the file-defined clusters, which their
+// Finds manual snapshots by name in the backup locations of the deployments, which their
 // run-time clusters share. A snapshot is found whether its cluster is running, stopped or deleted.
 #pragma once
 
@@ -15,7 +15,7 @@ inline constexpr ErrorCode kSnapshotAlreadyExists{"DBClusterSnapshotAlreadyExist
 inline constexpr ErrorCode kInvalidSnapshotState{"InvalidDBClusterSnapshotStateFault"};
 
 struct Snapshot {
-  std::string owner;  // The file-defined cluster whose API can restore and change it.
+  std::string owner;  // The deployment whose API can restore and change it.
   /// The object `Snapshot` or `UnfinishedSnapshot` of docs/openapi.yaml, always with `state`.
   Json json;
 

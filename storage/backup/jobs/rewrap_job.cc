@@ -57,7 +57,7 @@ StatusOr<std::set<std::string>> RetainedVolumes(const JobContext& job) {
 }
 
 /// Returns the RetainedVolumes() that share a master key with one of `own`. They are left to the
-/// file-defined cluster, so that the key of one run-time cluster never opens the backup of another.
+/// first cluster, so that the key of one run-time cluster never opens the backup of another.
 StatusOr<std::vector<std::string>> AdoptedVolumes(const JobContext& job,
                                                   const std::vector<std::string>& own) {
   std::vector<std::string> volumes;

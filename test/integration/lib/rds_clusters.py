@@ -92,7 +92,7 @@ class DbCluster:
 
 
 class DbClusterTest(AwsTest):
-    """Runs one sixfoldd for all tests of a class. Its file-defined cluster has the single instance db-1."""
+    """Runs one sixfoldd for all tests of a class. Its first cluster has the single instance db-1."""
 
     @classmethod
     def setUpClass(cls):

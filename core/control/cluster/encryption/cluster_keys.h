@@ -1,4 +1,4 @@
-// ClusterKeys holds the unwrapped data keys of a file-defined cluster, the "owner", and of its
+// ClusterKeys holds the unwrapped data keys of the first cluster, the "owner", and of its
 // run-time clusters on this host.
 //
 // 1. A cluster is unlocked before anything else reads or writes its directories.

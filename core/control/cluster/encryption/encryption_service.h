@@ -42,7 +42,7 @@ struct ChangeSummary;
 struct EncryptionStatus {
   bool enabled = false;
   std::string data_key_id;
-  /// True if the directories use the data key of the file-defined cluster. The next three members
+  /// True if the directories use the data key of the first cluster. The next three members
   /// are then not set.
   bool uses_owner_key = false;
   std::string master_key_id;  // The master key that wraps the data key.

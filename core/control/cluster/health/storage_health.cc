@@ -149,7 +149,7 @@ void StorageHealth::ReportAz(const std::string& name, const Az& az, Health* heal
     health->Add({ReasonKind::kCopy, fmt::format("the copy in {} at {}", name, copy.path),
                  fmt::format("copy {} in {} {}{}", copy.id, name, problem,
                              copy.reason.empty() || !az.reachable ? "" : ": " + copy.reason),
-                 problem});
+                 problem, az.reachable});
   }
   if (!az.reachable) return;
   for (const std::string& warning : az.status->warnings)

@@ -1,6 +1,6 @@
-// GlobalClusters runs this region's part of all global clusters. A region is a file-defined cluster
-// together with its run-time clusters. The class polls a LocalMember for each member among those,
-// and keeps the gateway's routes and the peers up to date. GlobalService changes the records.
+// GlobalClusters runs this region's part of all global clusters. A region is one deployment. The
+// class polls a LocalMember for each member among its clusters, and keeps the gateway's routes and
+// the peers up to date. GlobalService changes the records.
 //
 // Without records and peers it has no timer, thread or socket. All methods run on the event loop's
 // thread.

@@ -30,7 +30,7 @@ class PeerRegions {
   /// Carries out a request that another region has passed to Send().
   using Handler = std::function<void(const std::string& request, const StatusCallback& done)>;
 
-  /// The references must outlive the object. `config` is the file-defined cluster.
+  /// The references must outlive the object. `config` is the first cluster.
   PeerRegions(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
               GlobalCatalog& catalog, MemberReports& reports)
       : loop_(loop), clock_(clock), config_(config), catalog_(catalog), reports_(reports) {}

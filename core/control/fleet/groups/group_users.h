@@ -1,5 +1,5 @@
 // Finds and notifies the clusters and instances that follow parameter groups. The functions cover a
-// file-defined cluster and its run-time clusters, as this host has them.
+// deployment's clusters, as this host has them.
 #pragma once
 
 #include <functional>

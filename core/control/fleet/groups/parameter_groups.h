@@ -1,5 +1,5 @@
 // ParameterGroups offers the operations on parameter groups that every API shares, with their
-// validation and error messages. The groups belong to a file-defined cluster; it and its run-time
+// validation and error messages. The groups belong to the deployment, and any of its
 // clusters can follow them (cluster/reconfigure/instance_parameters.h). A request that is refused
 // has changed nothing.
 //

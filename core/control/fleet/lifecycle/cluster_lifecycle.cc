@@ -73,12 +73,8 @@ Status AddRestorePlan(NewClusterRequest& request, const ClusterConfig& cluster,
 /// A failing copy may be on a hung disk, which prevents a restart. A host that is down does not.
 Status CheckCanRestart(ManagedCluster& cluster) {
   const Health health = cluster.view().CheckHealth();
-  const std::set<std::string> down = cluster.storage().UnreachableAzs();
   for (const HealthReason& reason : health.reasons) {
-    const auto concerns = [&reason](const std::string& az) {
-      return reason.text.find(" in " + az + " ") != std::string::npos;
-    };
-    if (reason.kind == ReasonKind::kCopy && std::ranges::none_of(down, concerns))
+    if (reason.kind == ReasonKind::kCopy && reason.is_observed)
       return FailedPrecondition(
           "it may not start again, because {}. Repair that first, or stop the cluster",
           reason.text);

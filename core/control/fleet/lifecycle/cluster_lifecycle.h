@@ -21,7 +21,7 @@ inline constexpr char kDeleteClusterKind[] = "delete_cluster";
 struct NewClusterRequest {
   std::string id;
   std::string source;  // The cluster to inherit from. Default: SpecCatalog::default_id().
-  /// Default: `deletion_protection` of the file-defined cluster.
+  /// Default: `deletion_protection` of the first cluster.
   std::optional<bool> deletion_protection;
   bool inherit_all = true;                       // See ClusterOverrides.
   ClusterPatch config = ClusterPatch::object();  // The overrides.

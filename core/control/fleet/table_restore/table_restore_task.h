@@ -35,7 +35,7 @@ namespace sixfold::control {
 
 class TableRestoreTask final : public ClusterTask {
  public:
-  /// The arguments must outlive the task. `operations` are those of the file-defined cluster.
+  /// The arguments must outlive the task. `operations` are those of the deployment.
   TableRestoreTask(ClusterLifecycle& lifecycle, Operations& operations, OperationContext& context);
 
   Status CheckCancellable() const override;

@@ -1,5 +1,5 @@
 // TableRestores brings back a table or a database of a running cluster as it was at an earlier
-// time. It checks a request, and then starts an operation of the file-defined cluster
+// time. It checks a request, and then starts an operation of the deployment
 // (table_restore_task.h). All methods run on the event loop's thread.
 #pragma once
 
@@ -12,7 +12,7 @@
 namespace sixfold::control {
 
 struct RestoreTableRequest {
-  std::string cluster;   // Default: the file-defined cluster.
+  std::string cluster;   // Default: the first cluster.
   std::string name;      // DATABASE or DATABASE.TABLE, whose parts may be in backticks.
   std::string new_name;  // Default: `name`.
   RestorePoint point;    // A snapshot or a time.

@@ -16,7 +16,7 @@
 
 namespace sixfold::control {
 
-/// The name of the file in the log directory of a file-defined cluster.
+/// The name of the file in the log directory of a deployment.
 inline constexpr char kAdminAuditProgram[] = "admin-audit";
 
 struct AuditedRequest {

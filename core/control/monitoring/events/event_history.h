@@ -1,6 +1,6 @@
-// EventHistory keeps the events of a file-defined cluster and of its run-time clusters, as this
-// host has seen them. It is a KeyStore in <data_dir>/events of the file-defined cluster, so events
-// outlive a deleted cluster. The key is the time in 20 decimal digits, and the value is JSON.
+// EventHistory keeps the events of a deployment's clusters, as this host has seen them. It is a
+// KeyStore in <data_dir>/events of the deployment, so events outlive a deleted cluster. The key is
+// the time in 20 decimal digits, and the value is JSON.
 //
 // Invariants
 // 1. Recording never fails and never waits for the disk. Events are written in batches, so a crash

@@ -1,7 +1,6 @@
-// Metering records the usage and the history of metrics of one file-defined cluster and of its
-// run-time clusters, and answers the requests for them. Both are stored in <data_dir>/history of
-// the file-defined cluster, so they outlive a run-time cluster. On several hosts, each host keeps
-// its own records of the whole cluster.
+// Metering records the usage and the history of metrics of a deployment's clusters, and answers the
+// requests for them. Both are stored in <data_dir>/history of the deployment, so they outlive a
+// run-time cluster. On several hosts, each host keeps its own records of the whole cluster.
 //
 // The store is written once a minute, when sixfoldd stops, and before usage is reported. Reported
 // usage therefore never changes after a crash. All methods run on the event loop's thread.
@@ -47,7 +46,7 @@ struct UsageReport {
 };
 
 struct HistoryRequest {
-  std::optional<std::string> cluster;  // Default: the file-defined cluster.
+  std::optional<std::string> cluster;  // Default: the first cluster.
   std::optional<std::string> instance;
   std::optional<std::string> role;
   bool by_instance = false;

@@ -33,7 +33,7 @@ def make_certificates(directory, *names):
 
 
 class Region(Cluster):
-    """A region whose file-defined cluster has the instances db-1 to db-`instances`."""
+    """A region whose first cluster has the instances db-1 to db-`instances`."""
 
     def __init__(self, build, name, instances=1, settings=None):
         def shrink(config):
