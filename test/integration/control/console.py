@@ -249,8 +249,8 @@ class ConsoleInBrowser(IntegrationTest):
             self.run_script(cluster, "console_backups_app.js", *links, cluster.id, before)
 
             self.assertEqual(sorted(snapshot_names(cluster)), ["final", "second"])
-            self.assertEqual(sorted(listed(cluster)), [cluster.id, f"{cluster.id}-c"])
-            self.assertEqual(query_at(address_of(cluster, f"{cluster.id}-c"), "SELECT id FROM d.t"), ((1,),))
+            self.assertEqual(sorted(listed(cluster)), [cluster.id, f"{cluster.id}-c2"])
+            self.assertEqual(query_at(address_of(cluster, f"{cluster.id}-c2"), "SELECT id FROM d.t"), ((1,),))
             undo_time = cluster.api("GET", "/v1/backtracks")[1]["backtrack"]["history"][1]["undo_time"]
             self.assertEqual(cluster.query(f"SELECT id FROM d.t AS OF TIMESTAMP '{undo_time.replace('Z', '+00:00')}'"), ((1,),))
             self.assertEqual(cluster.query("SELECT id FROM d.t"), ((2,),))

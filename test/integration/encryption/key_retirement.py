@@ -81,6 +81,8 @@ class KeyRetirement(IntegrationTest):
             apply(cluster, encryption=self.new_key("new"))
             needed = {cluster.encryption()["master_key_id"]: [cluster.id], old: [clone]}
             self.assertEqual(rotate_all(cluster), needed)
+            cluster.ctl("cluster", "modify", cluster.id, "--no-deletion-protection")
+            self.assertIn("its data key encrypts all clusters", cluster.ctl("cluster", "delete", cluster.id, "--skip-final-snapshot", check=False).stderr)
             cluster.ctl("cluster", "delete", clone, "--skip-final-snapshot")
             self.assertIn(f"{old}, for the data or backups of {clone}", cluster.ctl("encryption", "rotate", "--all").stdout)
             cluster.ctl("snapshot", "delete", "retained")

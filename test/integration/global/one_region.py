@@ -24,6 +24,7 @@ class OneRegion(IntegrationTest):
             self.assertEqual((described["state"], described["instances"], described["global_cluster"]), ("available", [], {"id": "world", "role": "secondary"}))
             self.assertIn("has no instance", region.manage("switchover", "--to", far, check=False).stderr)
             self.assertIn("is a member of", region.ctl("cluster", "delete", far, "--skip-final-snapshot", check=False).stderr)
+            self.assertIn("is a member of", region.ctl("cluster", "rename", far, far + "ther", check=False).stderr)
 
             region.sql("INSERT INTO app.notes VALUES (2)")
             api.add_instance(far, "far-1")

@@ -3,10 +3,10 @@ import os
 import shutil
 import subprocess
 
-from lib.backups import one_instance
+from lib.backups import now_us, one_instance, timestamp, wait_until_backed_up
 from lib.cluster import apply_edited_export, eventually, exported
 from lib.runtime_clusters import address_of, ctl_json, listed, processes_of, query_at, states_on_mounts
-from lib.test_case import IntegrationTest
+from lib.test_case import IntegrationTest, slow
 
 
 class Takeover(IntegrationTest):
@@ -87,6 +87,20 @@ class Takeover(IntegrationTest):
         self.ctl("clone", self.new)
         self.assertEqual(self.databases(self.new), self.databases())
         self.assertEqual(self.databases(self.old), {"d_original"})
+
+    @slow
+    def test_the_times_before_a_renaming_stay_restorable(self):
+        query_at(self.address, "CREATE TABLE d_original.t (i INT PRIMARY KEY) SELECT 1 AS i")
+        wait_until_backed_up(self.first)
+        before = timestamp(now_us())
+        query_at(self.address, "DELETE FROM d_original.t")
+        self.ctl("cluster", "rename", self.name, self.old)
+        self.ctl("restore", self.new, "--source", self.old, "--time", before)
+        self.assertEqual(query_at(address_of(self.first, self.new), "SELECT i FROM d_original.t"), ((1,),))
+        self.ctl("--cluster", self.old, "restore-table", "d_original.t", "--time", before, "--as", "d_original.earlier")
+        self.assertEqual(query_at(self.address, "SELECT i FROM d_original.earlier"), ((1,),))
+        metrics = self.first.api_text("GET", f"/metrics?target_cluster={self.new}")[1]
+        self.assertRegex(metrics, rf'cluster="{self.new}".*"db-1"')
 
     def test_clusters_that_are_renamed_while_stopped_keep_their_backups(self):
         self.take_over()

@@ -90,6 +90,9 @@ async function testRestoreAndClone() {
   await ui.button("Start…", ui.row("clusters", clone)).click();
   await ui.confirm("Start");
   await succeeded("start cluster", 1, "cluster-operations");
+  await ui.button("Rename…", ui.row("clusters", clone)).click();
+  await ui.confirm("Rename", { "New ID": `${clone}2` });
+  await succeeded("start cluster", 2, "cluster-operations");
 
   await ui.button("Unprotect…", ui.row("clusters", restored)).click();
   await ui.confirm("Turn off");
