@@ -30,7 +30,7 @@ def intercept_retirement(cluster, script):
     shutil.copy2(real / "sixfoldd", programs)  # It looks for the other programs beside its own file.
     (programs / "sixfold-backup").write_text(f"""#!/bin/sh
 real={real}/sixfold-backup
-case "$*" in *'"keep_previous":false'*) {script};; esac
+case "$*" in *'"job":"rewrap_keys"'*'"keep_previous":false'*) {script};; esac
 exec $real "$@"
 """)
     (programs / "sixfold-backup").chmod(0o700)

@@ -1,4 +1,4 @@
-"""Tests that a cluster that a command has created on several hosts is managed and recovered like the first one."""
+"""Tests that a restored cluster on several hosts is managed and recovered like the first one."""
 import shutil
 
 from lib.cluster import eventually, exported
@@ -18,10 +18,13 @@ class EqualClusters(IntegrationTest):
     def setUp(self):
         if reason := three_hosts_skip_reason():
             self.skipTest(reason)
-        self.first = self.enterContext(ManyHosts(self.build, compute_hosts=0))
+        first = ManyHosts(self.build, compute_hosts=0)
+        for host in first.hosts.values():
+            first.rewrite(lambda config: config.update(backup={"url": str(first.directory / "backup")}), host)
+        self.first = self.enterContext(first)
         self.hosts = list(self.first.hosts.values())
         self.shop = self.first.id + "-shop"
-        self.hosts[0].ctl("cluster", "create", self.shop, timeout_s=180)
+        self.hosts[0].ctl("restore", self.shop, "--latest", timeout_s=180)
         self.query(self.hosts[0], "CREATE DATABASE shop")
 
     def query(self, host, sql):

@@ -6,7 +6,7 @@ import subprocess
 
 from lib.backups import one_instance
 from lib.cluster import apply_edited_export, eventually, exported
-from lib.runtime_clusters import address_of, ctl_json, listed, processes_of, query_at, states_on_mounts
+from lib.runtime_clusters import PausedRestores, address_of, ctl_json, listed, processes_of, query_at, states_on_mounts
 from lib.test_case import IntegrationTest
 
 FIXTURE = pathlib.Path(__file__).parent / "fixtures/before_the_store.tar.xz"
@@ -99,21 +99,25 @@ class LostStore(IntegrationTest):
             for name in (shop, cluster.id):
                 cluster.ctl("cluster", "stop", name)
                 eventually(lambda: states_on_mounts(cluster, name) == ["stopped"] * 6, what="the states")
-            cluster.stop()
+            cluster.kill_daemon()
             store.write_bytes(older)
             cluster.start_daemon()
             self.assertEqual([entry["state"] for entry in eventually(lambda: listed(cluster), 60, "the API").values()], ["stopped"] * 2)
             self.assertEqual(processes_of(cluster.id) | processes_of(shop), set())
+            cluster.ctl("cluster", "start", cluster.id)
 
     def test_an_older_data_dir_does_not_repeat_a_completed_restore(self):
         cluster = self.cluster(change=one_instance)
         cluster.rewrite(lambda config: config.update(backup={"url": str(cluster.directory / "bucket")}))
+        restores = PausedRestores(cluster)
         with cluster:
             shop, data_dir, older = cluster.id + "-shop", cluster.directory / "var", cluster.directory / "older"
             cluster.ctl("snapshot", "create", "first")
             cluster.ctl("restore", shop, "--snapshot", "first", "--no-wait")
+            restores.wait_for_job()
             cluster.stop()
             subprocess.run(["cp", "-a", data_dir, older], check=True)
+            restores.resume()
             cluster.start()
             eventually(lambda: states_on_mounts(cluster, shop) == ["available"] * 6, 60, "the end of the restore")
             query_at(address_of(cluster, shop), "CREATE DATABASE shop")
