@@ -3,7 +3,7 @@ import shutil
 
 from lib.cluster import eventually, exported
 from lib.many_hosts_cluster import ManyHosts
-from lib.runtime_clusters import address_of, ctl_json, listed, query_at
+from lib.runtime_clusters import address_of, ctl_json, listed, query_at, states_on_mounts
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import three_hosts_skip_reason
 
@@ -162,4 +162,29 @@ class EqualClusters(IntegrationTest):
         self.first.wait()
         self.assertNotIn(self.shop, listed(a))
         b.ctl("cluster", "adopt", self.shop, "--confirm", timeout_s=180)
+        self.query(a, "CREATE TABLE shop.t (i INT)")
+
+    @slow
+    def test_the_mounts_repair_an_older_store_after_the_loss_of_everything_else(self):
+        a, b, _ = self.hosts
+        stop_etcd(self.hosts)
+        for host in self.hosts:
+            shutil.copytree(host.directory / "etcd", host.directory / "snapshot")
+            shutil.copy2(host.directory / "var/control/deployment.key", host.directory)
+            host.start_etcd()
+        eventually(lambda: self.ctl(b, "tag", "set", "after=snapshot"), 60, "etcd")
+        b.ctl("cluster", "stop", self.shop, timeout_s=180)
+        eventually(lambda: states_on_mounts(self.first, self.shop) == ["stopped"] * 6, what="the states")
+        for host in self.hosts:
+            host.kill()
+        for host in self.hosts:
+            for lost in ("etcd", "var/control", "var/clusters", "var/run"):
+                shutil.rmtree(host.directory / lost)
+            (host.directory / "snapshot").rename(host.directory / "etcd")
+            (host.directory / "var/control").mkdir(0o700)
+            shutil.copy2(host.directory / "deployment.key", host.directory / "var/control")
+            host.start()
+        self.first.wait()
+        self.assertEqual((listed(a)[self.shop]["state"], exported(a, self.shop)["tags"]), ("stopped", {"after": "snapshot"}))
+        a.ctl("cluster", "start", self.shop, timeout_s=180)
         self.query(a, "CREATE TABLE shop.t (i INT)")

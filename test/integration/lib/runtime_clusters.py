@@ -47,7 +47,7 @@ def remains_of(directory, cluster_id):
 
 def states_on_mounts(cluster, storage_id):
     """Returns the state of a cluster according to each mount."""
-    records = (json.loads(path.read_text())["record"] for path in cluster.directory.glob(f"az-*/**/{storage_id}.spec"))
+    records = (json.loads(path.read_text())["record"] for path in cluster.directory.rglob(f"{storage_id}.spec"))
     return [json.loads(record)["state"] for record in records if record]
 
 

@@ -1,4 +1,5 @@
 """Tests the recovery from the loss of data_dir, the swap of endpoints, and the import of an older installation."""
+import json
 import pathlib
 import shutil
 import socket
@@ -129,6 +130,19 @@ class LostStore(IntegrationTest):
             eventually(lambda: {each["state"] for each in ctl_json(cluster, "operation", "list")["operations"]} == {"succeeded"}, 60, "the operation")
             cluster.ctl("--cluster", shop, "wait")
             self.assertEqual(query_at(address_of(cluster, shop), HAS_SHOP), (("shop",),))
+
+    def test_a_file_on_a_mount_never_causes_a_deletion(self):
+        with self.cluster(change=one_instance) as cluster:
+            cluster.query("CREATE DATABASE shop")
+            cluster.ctl("cluster", "modify", cluster.id, "--no-deletion-protection")
+            eventually(lambda: states_on_mounts(cluster, cluster.id) == ["available"] * 6, what="the states")
+            cluster.stop()
+            path = next(cluster.directory.glob("az-*/*/*.spec"))
+            file = json.loads(path.read_text())
+            path.write_text(json.dumps({**file, "record": file["record"].replace("available", "deleting"), "record_generation": 1002}))
+            shutil.rmtree(cluster.directory / "var")
+            cluster.start()
+            self.assertEqual(cluster.query(HAS_SHOP), (("shop",),))
 
     def test_a_clone_takes_over_the_addresses(self):
         with self.cluster(change=one_instance) as cluster:

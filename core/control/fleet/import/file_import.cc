@@ -94,8 +94,12 @@ std::optional<MountSpec> FileImport::NewerOnMounts(const std::string& id,
 }
 
 bool FileImport::HasNewerRecord(const MountSpec& found, const std::string& storage_id) const {
-  return found.record_generation >
-         GenerationOf(specs_.store().Find(kClusterRecordPrefix + storage_id));
+  const auto record = ParseClusterRecord(storage_id, found.record);
+  // A disk may come from another cluster with this ID, so its file must never cause a deletion.
+  return record.ok() && record->volume == found.stored.volume &&
+         record->state != ClusterState::kClosed && record->state != ClusterState::kDeleting &&
+         found.record_generation >
+             GenerationOf(specs_.store().Find(kClusterRecordPrefix + storage_id));
 }
 
 bool FileImport::IsFirstClusterAvailable() const {

@@ -51,6 +51,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ClusterRecord, volume, source, o
 std::string EncodeClusterRecord(const ClusterRecord& record) {
   nlohmann::json json = record;
   json["state"] = ToString(record.state);
+  json["origin_parameters"] = EncodeStruct(record.origin_parameters);
   return FormatJsonLossy(json);
 }
 

@@ -19,7 +19,7 @@ constexpr uint64_t kFindCopiesTimeoutMs = 8'000;
 /// to.
 StatusOr<std::string> FindLostCluster(const SpecCatalog& specs, const std::string& name,
                                       std::vector<FoundMount> mounts) {
-  std::ranges::sort(mounts, {}, [](const FoundMount& mount) { return mount.spec.generation; });
+  std::ranges::sort(mounts, {}, [](const FoundMount& mount) { return mount.spec.version(); });
   std::map<std::string, std::string> ids;  // By storage ID.
   for (const FoundMount& mount : mounts)
     if (specs.NewStorageId(mount.storage_id) == mount.storage_id)
@@ -58,7 +58,7 @@ StatusOr<MountSpec> ChooseSpecToAdopt(const AdoptRequest& request,
         "the other hosts. If those copies are lost, use --without-quorum and then `sixfoldctl copy "
         "declare-lost`",
         copies, kCopiesForAdoption);
-  return std::ranges::max(mounts, {}, [](const FoundMount& mount) { return mount.spec.generation; })
+  return std::ranges::max(mounts, {}, [](const FoundMount& mount) { return mount.spec.version(); })
       .spec;
 }
 
@@ -144,13 +144,15 @@ Status Adoptions::AddCluster(const AdoptRequest& request, std::vector<FoundMount
         "a newer cluster has taken its ports from {} on; delete that cluster first",
         FirstPortOf(spec));
   PutSpec(transaction, request.id, found.stored, found.generation + 1);
-  ClusterCatalog::PutRecord(transaction, {.id = storage_id,
-                                          .volume = found.stored.volume,
-                                          .origin = kAdoptedOrigin,
-                                          .created_us = clusters_.clock().WallMicros(),
-                                          .deletion_protection = true,
-                                          .state = ClusterState::kStopped,
-                                          .has_run = true});
+  const ClusterRecord record{.id = storage_id,
+                             .volume = found.stored.volume,
+                             .origin = kAdoptedOrigin,
+                             .created_us = clusters_.clock().WallMicros(),
+                             .deletion_protection = true,
+                             .state = ClusterState::kStopped,
+                             .has_run = true};
+  transaction.Put(kClusterRecordPrefix + storage_id, EncodeClusterRecord(record),
+                  found.record_generation + 1);
   return OkStatus();
 }
 
