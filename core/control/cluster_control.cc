@@ -24,6 +24,7 @@
 #include "core/control/cluster/view/cluster_view.h"
 #include "core/control/fleet/credentials/cluster_access.h"
 #include "core/control/fleet/gateway/gateway.h"
+#include "core/control/fleet/lifecycle/cloned_volume.h"
 #include "core/control/fleet/lifecycle/cluster_definition.h"
 #include "core/control/fleet/lifecycle/runtime_clusters.h"
 #include "core/control/host/access/private_directories.h"
@@ -228,7 +229,9 @@ void ClusterControl::CreateControllers(RuntimeClusters& clusters) {
   reconfigurer_->AddFileObserver(
       [this](const Config&, ChangeSummary*) { publisher_->NoticeChangedSettings(); });
   disks_ = std::make_unique<DiskService>(
-      DiskTask::Dependencies{loop_, config_, *storage_, *reconfigurer_, *editor_}, *operations_);
+      DiskTask::Dependencies{loop_, config_, *storage_, *reconfigurer_, *editor_,
+                             [this] { return IsBeingCloned(context_.specs.store(), config_.id); }},
+      *operations_);
   encryption_ = std::make_unique<EncryptionService>(EncryptionService::Dependencies{
       loop_, config_, context_.keys, *reconfigurer_, *backup_jobs_, context_.events});
   capacity_ = std::make_unique<CapacityControl>(config_, *supervisor_);

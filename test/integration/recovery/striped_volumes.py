@@ -1,5 +1,7 @@
 """Tests clones and restores of a volume whose protection groups are spread over data mounts."""
+import os
 import pathlib
+import signal
 
 from lib.cluster import eventually
 from lib.runtime_clusters import address_of, ctl_json, listed, query_at, remains_of
@@ -84,13 +86,19 @@ class StripedVolumes(IntegrationTest):
 
     @slow
     def test_disks_are_added_while_a_clone_is_created(self):
-        with self.cluster(settings=SETTINGS, change=one_instance) as cluster:
+        with self.cluster(settings={**SETTINGS, "hang_after_ms": 60000}, change=one_instance) as cluster:
             clone = cluster.id + "-c"
             fill(cluster)
+            stalled = [cluster.pids()[az] for az in ("az-b", "az-c")]
+            for pid in stalled:
+                os.kill(pid, signal.SIGSTOP)
             operations = [cluster.ctl("clone", clone, "--no-wait").stdout.strip()]
             for az in ("az-a", "az-b", "az-c"):
                 (cluster.directory / az / "new").mkdir()
                 operations.append(ctl_json(cluster, "disk", "add", az, str(cluster.directory / az / "new"), "--no-wait")["id"])
+            eventually(lambda: "waiting for a clone" in cluster.ctl("operation", "list", "--json").stdout, what="the first disk to wait")
+            for pid in stalled:
+                os.kill(pid, signal.SIGCONT)
             for operation in operations:
                 cluster.ctl("operation", "wait", operation, timeout_s=180)
             self.check_cluster(cluster, clone, 0)

@@ -16,4 +16,7 @@ VolumeOrigin ClonedVolumeOrigin(RuntimeClusters& clusters);
 void StartClone(ClusterLifecycle& lifecycle, const NewClusterRequest& request,
                 const ClusterLifecycle::Started& done);
 
+/// Returns true while any host is creating the volume of a clone of the cluster `id`.
+bool IsBeingCloned(const StoreReplica& store, const std::string& id);
+
 }  // namespace sixfold::control

@@ -30,7 +30,7 @@ DiskService::DiskService(const DiskTask::Dependencies& dependencies, Operations&
     : dependencies_(dependencies), config_(dependencies.config), operations_(operations) {
   for (const char* kind : {kAddDiskKind, kRemoveDiskKind}) {
     operations.Register(kind, [this, kind](OperationContext& context) {
-      return std::make_unique<DiskTask>(dependencies_, operations_, context, kind == kAddDiskKind);
+      return std::make_unique<DiskTask>(dependencies_, context, kind == kAddDiskKind);
     });
   }
   dependencies.reconfigurer.set_check_mounts(std::bind_front(&DiskService::CheckChange, this));

@@ -42,10 +42,8 @@ std::string DiskCommand(std::string_view action, const std::string& path) {
       nlohmann::ordered_json{{"cmd", "disk"}, {"action", action}, {"mount", path}});
 }
 
-DiskTask::DiskTask(const Dependencies& dependencies, const Operations& operations,
-                   OperationContext& context, bool adding)
+DiskTask::DiskTask(const Dependencies& dependencies, OperationContext& context, bool adding)
     : dependencies_(dependencies),
-      operations_(operations),
       context_(context),
       request_(context.record().ParametersAs<DiskRequest>()),
       adding_(adding) {
@@ -91,7 +89,7 @@ void DiskTask::Step() {
 
 void DiskTask::StepAdd() {
   // A clone lacks the mounts that are added after it has begun, and could not share their groups.
-  if (!listed() && !operations_.Unfinished("clone").empty())
+  if (!listed() && dependencies_.is_being_cloned())
     return Wait("waiting for a clone to be created", 0, 0);
   if (!listed()) return EditConfig(true);
   if (!labelled_) return Send("add", &labelled_);

@@ -42,10 +42,10 @@ class DiskTask final : public OperationTask {
     StorageDaemons& storage;
     Reconfigurer& reconfigurer;
     SpecEditor& editor;
+    std::function<bool()> is_being_cloned;
   };
 
-  DiskTask(const Dependencies& dependencies, const Operations& operations,
-           OperationContext& context, bool adding);
+  DiskTask(const Dependencies& dependencies, OperationContext& context, bool adding);
 
   void Run() override { Schedule(); }
   Status CheckCancellable() const override;
@@ -73,7 +73,6 @@ class DiskTask final : public OperationTask {
   const DiskStatus* disk() const;
 
   const Dependencies dependencies_;
-  const Operations& operations_;
   OperationContext& context_;
   const DiskRequest request_;
   size_t az_index_ = 0;
