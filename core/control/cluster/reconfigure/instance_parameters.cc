@@ -9,6 +9,8 @@
 namespace sixfold::control {
 namespace {
 
+using Json = nlohmann::json;
+
 constexpr uint64_t kDeliveryIntervalMs = 1'000;
 
 /// Returns the list `key` of a reply, or an empty list if the reply has no such key.
@@ -111,8 +113,6 @@ void InstanceParameters::Poll(uint64_t now_ms) {
   delivered_ms_ = now_ms;
   Deliver([] {});
 }
-
-using Json = nlohmann::json;
 
 std::string CheckParametersRequest(const std::vector<ParameterChange>& changes) {
   auto parameters = Json::array();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/control/cluster/failover/election.h"
 #include "core/control/cluster/view/feature_metrics.h"
 #include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/supervisor/process_usage.h"

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/cluster/topology/instance_status.h"
+#include "core/control/host/supervisor/callbacks.h"
 
 namespace sixfold::control {
 
