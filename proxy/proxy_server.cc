@@ -6,12 +6,10 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/proxy_commands.h"
 
 namespace sixfold::proxy {
-
-using Json = nlohmann::json;
 
 namespace {
 
@@ -178,35 +176,33 @@ void ProxyServer::Retire(std::function<void()> done) {
 }
 
 std::string ProxyServer::StatusJson() {
-  Json endpoints = Json::array();
+  std::vector<messages::ProxyEndpointStatus> endpoints;
   for (const auto& endpoint : endpoints_) {
     if (endpoint->config.name == topology::kInternalEndpoint) continue;
-    Json targets = Json::array();
+    std::vector<std::string> targets;
     for (const auto& target : dispatcher_.view().Targets(endpoint->config))
       targets.push_back(target.member->id);
-    endpoints.push_back(
-        Json{{"name", endpoint->config.name},
-             {"address", topology::ListenerAddress(endpoint->config, endpoint->listener)},
-             {"targets", std::move(targets)},
-             {"accepted", endpoint->accepted},
-             {"handed_over", endpoint->handed_over},
-             {"relayed", endpoint->relayed},
-             {"returned", endpoint->returned},
-             {"relays", dispatcher_.relays(endpoint.get())},
-             {"waiting", dispatcher_.waiting(endpoint.get())},
-             {"denied", endpoint->filter.denied()},
-             {"failed", endpoint->failed}});
+    endpoints.push_back({.name = endpoint->config.name,
+                         .address = topology::ListenerAddress(endpoint->config, endpoint->listener),
+                         .targets = std::move(targets),
+                         .accepted = endpoint->accepted,
+                         .handed_over = endpoint->handed_over,
+                         .relayed = endpoint->relayed,
+                         .returned = endpoint->returned,
+                         .relays = dispatcher_.relays(endpoint.get()),
+                         .waiting = dispatcher_.waiting(endpoint.get()),
+                         .denied = endpoint->filter.denied(),
+                         .failed = endpoint->failed});
   }
-  return FormatJson(Json{{"ok", true},
-                         {"pid", ::getpid()},
-                         {"epoch", dispatcher_.view().topology().epoch.value()},
-                         {"endpoints", std::move(endpoints)}});
+  return EncodeSuccess(messages::ProxyStatus{.pid = static_cast<uint64_t>(::getpid()),
+                                             .epoch = dispatcher_.view().topology().epoch.value(),
+                                             .endpoints = std::move(endpoints)});
 }
 
 Status ProxyServer::Execute(const std::string& command) {
-  if (command == "reload") return Reload();
-  if (command == "hold") return Hold();
-  if (command != "release")
+  if (command == messages::ReloadCommand::kCommand) return Reload();
+  if (command == messages::HoldCommand::kCommand) return Hold();
+  if (command != messages::ReleaseCommand::kCommand)
     return InvalidArgument("unknown command \"{}\"; expected status, reload, hold or release",
                            command);
   Release();
@@ -214,13 +210,10 @@ Status ProxyServer::Execute(const std::string& command) {
 }
 
 void ProxyServer::OnControl(const std::string& request, const topology::ControlReply& reply) {
-  const Json json = TryParseJsonText(request);
-  const std::string command =
-      json.is_object() && json.contains("cmd") && json["cmd"].is_string() ? json["cmd"] : "";
-  if (command == "status") return reply(StatusJson());
+  const std::string command = ReceivedCommand(request).name().value_or("");
+  if (command == messages::StatusCommand::kCommand) return reply(StatusJson());
   const Status status = Execute(command);
-  if (status.ok()) return reply(FormatJson(Json{{"ok", true}}));
-  reply(FormatJson(Json{{"ok", false}, {"error", MessageOf(status)}}));
+  reply(status.ok() ? EncodeSuccess() : EncodeRefusal(MessageOf(status)));
 }
 
 }  // namespace sixfold::proxy

@@ -4,8 +4,9 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/replicator_commands.h"
+#include "core/cluster/messages/storage_commands.h"
 #include "core/cluster/release/feature_level.h"
 
 namespace sixfold::storage::global {
@@ -20,18 +21,17 @@ StatusOr<topology::ReplicatorSettings> ReadSettings(const std::string& path) {
   return topology::ReplicatorSettings::FromJson(std::string(std::istreambuf_iterator(file), {}));
 }
 
-StatusOr<RoleChange> ParseRoleChange(const std::string& command,
-                                     const nlohmann::json& request) try {
+StatusOr<RoleChange> ParseRoleChange(const ReceivedCommand& request) try {
   using Kind = RoleChange::Kind;
-  const auto generation = [&] { return request.at("generation").get<uint64_t>(); };
-  if (command == "follow")
-    return RoleChange{Kind::kFollow, generation(), request.at("source"),
-                      request.value("discard", false)};
-  if (command == "demote") return RoleChange{Kind::kDemote, generation(), request.at("successor")};
-  if (command == "promote")
-    return RoleChange{Kind::kPromote, generation(), "", request.value("force", false)};
-  if (command == "reseed") return RoleChange{Kind::kReseed, generation()};
-  return InvalidArgument("unknown command \"{}\"", command);
+  if (const auto command = request.As<messages::FollowMemberCommand>())
+    return RoleChange{Kind::kFollow, command->generation, command->source, command->discard};
+  if (const auto command = request.As<messages::DemoteMemberCommand>())
+    return RoleChange{Kind::kDemote, command->generation, command->successor};
+  if (const auto command = request.As<messages::PromoteMemberCommand>())
+    return RoleChange{Kind::kPromote, command->generation, "", command->force};
+  if (const auto command = request.As<messages::ReseedMemberCommand>())
+    return RoleChange{Kind::kReseed, command->generation};
+  return InvalidArgument("unknown command \"{}\"", *request.name());
 } catch (const nlohmann::json::exception& error) {
   return InvalidArgument("invalid request: {}", error.what());
 }
@@ -110,30 +110,26 @@ void ReplicatorProcess::RequestCheckpoint() {
   // A daemon that misses the request has its next scheduled checkpoint.
   for (const AzConfig& az : cluster_.azs) {
     if (!cluster_.IsLocal(az)) continue;
-    checkpoint_calls_.push_back(
-        topology::ControlCallAsync(loop_, cluster_.StorageControlSocket(az.name),
-                                   R"({"cmd":"checkpoint"})", kCheckpointCallMs, [](auto) {}));
+    checkpoint_calls_.push_back(topology::ControlCallAsync(
+        loop_, cluster_.StorageControlSocket(az.name), EncodeCommand(messages::CheckpointCommand{}),
+        kCheckpointCallMs, [](auto) {}));
   }
 }
 
 void ReplicatorProcess::Serve(const std::string& request, const topology::ControlReply& reply) {
-  const auto parsed = TryParseJsonText(request);
-  if (!parsed.is_object() || !parsed.contains("cmd") || !parsed["cmd"].is_string())
+  const ReceivedCommand command(request);
+  if (!command.name())
     return reply(Answer(InvalidArgument("expected a JSON object with the key \"cmd\"")));
-  const std::string command = parsed["cmd"];
-  if (command == "status") return reply(Answer(OkStatus()));
-  if (command == "reload") return reply(Answer(Reload()));
-  const StatusOr<RoleChange> change = ParseRoleChange(command, parsed);
+  if (command.Is<messages::StatusCommand>()) return reply(Answer(OkStatus()));
+  if (command.Is<messages::ReloadCommand>()) return reply(Answer(Reload()));
+  const StatusOr<RoleChange> change = ParseRoleChange(command);
   if (!change.ok()) return reply(Answer(change.status()));
   if (replicator_ == nullptr) return reply(Answer(Unavailable("the replicator is starting")));
   replicator_->Change(*change, [this, reply](const Status& result) { reply(Answer(result)); });
 }
 
 std::string ReplicatorProcess::Answer(const Status& result) const {
-  if (!result.ok()) {
-    return FormatJsonLossy(nlohmann::json{
-        {"ok", false}, {"error", MessageOf(result)}, {"code", static_cast<int>(result.code())}});
-  }
+  if (!result.ok()) return EncodeRefusal(result);
   if (replicator_ != nullptr) return replicator_->status().ToJson();
   return topology::ReplicatorStatus{.error = std::string(MessageOf(reader_error_))}.ToJson();
 }

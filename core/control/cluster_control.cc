@@ -1,11 +1,11 @@
 #include "core/control/cluster_control.h"
 
 #include <filesystem>
-#include <nlohmann/json.hpp>
 
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/cluster/config/feature_conflicts.h"
+#include "core/cluster/messages/peer_commands.h"
 #include "core/control/api/http_servers.h"
 #include "core/control/api/native_api.h"
 #include "core/control/cluster/backtrack/backtracks.h"
@@ -230,7 +230,7 @@ void ClusterControl::CreateControllers(RuntimeClusters& clusters) {
       [this](const Config&, ChangeSummary*) { publisher_->NoticeChangedSettings(); });
   disks_ = std::make_unique<DiskService>(
       DiskTask::Dependencies{loop_, config_, *storage_, *reconfigurer_, *editor_,
-                             [this] { return IsBeingCloned(context_.specs.store(), config_.id); }},
+                             [this] { return IsBeingCloned(context_.catalog, config_.id); }},
       *operations_);
   encryption_ = std::make_unique<EncryptionService>(EncryptionService::Dependencies{
       loop_, config_, context_.keys, *reconfigurer_, *backup_jobs_, context_.events});
@@ -338,15 +338,14 @@ void ClusterControl::CreateServices(const HttpServers& http) {
       PeerRequestHandler::Dependencies{clock_, config_, *supervisor_, *topology_, *failover_,
                                        reconfigurer_->maintenance(), *backup_monitor_, *upgrade_});
   peer_requests_->AddCommandsTo(*peers_);
-  peers_->AddCommand(NodeRoster::kPeerCommand,
-                     [this](const nlohmann::json& request, const Call::Done& answer) {
-                       nodes_->roster().SetDraining(request.at("node"), request.at("draining"));
-                       answer("{}");
-                     });
-  peers_->AddCommand(SpecEditor::kValidateCommand,
-                     std::bind_front(&SpecEditor::AnswerValidate, editor_.get()));
-  peers_->AddCommand(SpecEditor::kFollowCommand,
-                     std::bind_front(&SpecEditor::AnswerFollow, editor_.get()));
+  peers_->AddCommand<messages::DrainNodeCommand>([this](const auto& command, const auto& answer) {
+    nodes_->roster().SetDraining(command.node, command.draining);
+    answer("{}");
+  });
+  peers_->AddCommand<ValidateSpecCommand>(
+      std::bind_front(&SpecEditor::AnswerValidate, editor_.get()));
+  peers_->AddCommand<messages::FollowSpecCommand>(
+      [this](const auto&, const auto& answer) { editor_->AnswerFollow(answer); });
 }
 
 void ClusterControl::PublishAccess() {

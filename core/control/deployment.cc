@@ -3,6 +3,7 @@
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/cluster/config/runtime_mounts.h"
+#include "core/cluster/messages/peer_commands.h"
 #include "core/cluster/release/feature_level.h"
 #include "core/cluster/topology/data_dir_identity.h"
 #include "core/control/api/http_servers.h"
@@ -156,12 +157,11 @@ Status Deployment::ConnectHosts() {
   peers_ = std::make_unique<PeerHosts>(context_->loop, context_->clock, config_, links_.get(),
                                        "deployment/" + config_.storage_id());
   resources_->set_announce([this](const std::function<void()>& done) {
-    peers_->Announce(fmt::format(R"({{"cmd":"{}"}})", ResourceStore::kPeerCommand), done);
+    peers_->Announce(EncodeCommand(messages::ReadResourcesCommand{}), done);
   });
-  peers_->AddCommand(ResourceStore::kPeerCommand,
-                     [this](const nlohmann::json&, const Call::Done& answer) {
-                       resources_->Refresh(ReplyOnSuccess(answer, "{}"));
-                     });
+  peers_->AddCommand<messages::ReadResourcesCommand>([this](const auto&, const Call::Done& answer) {
+    resources_->Refresh(ReplyOnSuccess(answer, "{}"));
+  });
   return OkStatus();
 }
 
@@ -212,10 +212,11 @@ void Deployment::StartServices(std::unique_ptr<ClusterControl> first) {
       *context_, *peers_, std::move(first),
       RuntimeClusters::Hooks{std::bind_front(&Deployment::OpenCluster, this),
                              std::bind_front(&Deployment::FollowSpec, this)});
+  context_->catalog = &clusters_->catalog();
   metering_->Start(*clusters_);
   fleet_ = std::make_unique<FleetServices>(*clusters_, *operations_, *peers_);
-  peers_->AddCommand(Adoptions::kPeerCommand,
-                     std::bind_front(&Adoptions::AnswerPeer, &fleet_->adoptions));
+  peers_->AddCommand<messages::FindCopiesCommand>(
+      [this](const auto&, const auto& answer) { fleet_->adoptions.AnswerPeer(answer); });
   if (links_ != nullptr) hosts_ = std::make_unique<HostMembership>(*clusters_, *store_, *peers_);
   api_ = std::make_unique<NativeApi>(
       context_->clock,

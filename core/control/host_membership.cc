@@ -6,6 +6,7 @@
 #include <csignal>
 
 #include "core/base/log.h"
+#include "core/cluster/messages/peer_commands.h"
 #include "core/control/cluster/failover/failover_coordinator.h"
 #include "core/control/fleet/lifecycle/cluster_modification.h"
 #include "core/control/host/enrollment/host_certificates.h"
@@ -49,10 +50,10 @@ HostMembership::HostMembership(RuntimeClusters& clusters, HostStore& store, Peer
                 }}),
       timer_(clusters.loop().Every(kMembershipPollUs, [this] { Poll(); })) {
   store.replica().hooks().fetch_keys = std::bind_front(&KeyExchange::Exchange, &keys_);
-  peers.AddCommand(KeyExchange::kPeerCommand, std::bind_front(&KeyExchange::Answer, &keys_));
-  peers.AddCommand("report", [this](const nlohmann::json&, const Call::Done& answer) {
-    answer(EncodeHostReport(MakeReport()));
-  });
+  peers.AddCommand<messages::ExchangeKeysCommand>(
+      [this](const auto& command, const auto& answer) { keys_.Answer(command.keys, answer); });
+  peers.AddCommand<messages::ReportCommand>(
+      [this](const auto&, const Call::Done& answer) { answer(EncodeHostReport(MakeReport())); });
 }
 
 HostReport HostMembership::MakeReport() const {
@@ -72,8 +73,7 @@ void HostMembership::ChangeHosts(const SpecChange& change, const ChangeCallback&
   ChangeCluster(clusters_, config_.id, change,
                 [this, done](const StatusOr<ChangeSummary>& summary) {
                   if (!summary.ok() || !summary->hosts.empty()) return done(summary);
-                  peers_.CallHosts(peers_.Names(),
-                                   fmt::format(R"({{"cmd":"{}"}})", ResourceStore::kPeerCommand),
+                  peers_.CallHosts(peers_.Names(), EncodeCommand(messages::ReadResourcesCommand{}),
                                    kTimeoutMs, /*retries=*/10, [=](const auto&) { done(summary); });
                 });
 }

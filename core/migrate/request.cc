@@ -69,21 +69,22 @@ ServerAddress SourceOfRequest(const nlohmann::json& json) {
   return source;
 }
 
-/// Returns the endpoint of a Sixfold cluster, whose members in the request begin with `key`.
-ServerAddress ClusterOfRequest(const nlohmann::json& json, const std::string& key) {
-  ServerAddress cluster{.user = json.at(key + "_user"), .password = json.at(key + "_password")};
-  ParseHostAndPort(json.at(key).get<std::string>(), &cluster);
+/// Returns the endpoint of a Sixfold cluster.
+ServerAddress ClusterOfRequest(const std::string& address, const std::string& user,
+                               const std::string& password) {
+  ServerAddress cluster{.user = user, .password = password};
+  ParseHostAndPort(address, &cluster);
   if (cluster.host == "0.0.0.0") cluster.host = "127.0.0.1";
   if (cluster.host == "::") cluster.host = "::1";
   return cluster;
 }
 
-Request ParseRestoreRequest(const nlohmann::json& json) {
-  return {.restore = TableRestoreRequest{json.at("job"), json.at("schema"), json.at("table"),
-                                         json.at("new_schema"), json.at("new_table"),
-                                         json.at("staging_schema")},
-          .source = json.contains("source") ? ClusterOfRequest(json, "source") : ServerAddress(),
-          .target = ClusterOfRequest(json, "target"),
+Request ParseRestoreRequest(const messages::TableRestoreJob& job) {
+  return {.restore = job,
+          .source = job.source ? ClusterOfRequest(*job.source, job.source_user.value_or(""),
+                                                  job.source_password.value_or(""))
+                               : ServerAddress(),
+          .target = ClusterOfRequest(job.target, job.target_user, job.target_password),
           .as_json = true};
 }
 
@@ -108,10 +109,11 @@ ServerAddress ParseSourceUrl(std::string_view url) {
 Request ParseRequest(const std::string& text) {
   try {
     const auto json = ParseJsonText(text);
-    if (json.contains("job")) return ParseRestoreRequest(json);
+    if (json.contains("job")) return ParseRestoreRequest(json.get<messages::TableRestoreJob>());
     const auto flag = [&](const char* name) { return json.value(name, false); };
     const ServerAddress source = SourceOfRequest(json);
-    ServerAddress target = ClusterOfRequest(json, "target");
+    ServerAddress target =
+        ClusterOfRequest(json.at("target"), json.at("target_user"), json.at("target_password"));
     // A cluster that hangs must not keep the application waiting.
     if (flag("cutover")) target.read_timeout_s = source.read_timeout_s;
     return {.source = source,

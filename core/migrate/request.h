@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "core/cluster/messages/table_restore_job.h"
 #include "core/migrate/connection.h"
 
 namespace sixfold::migrate {
@@ -14,19 +15,9 @@ namespace sixfold::migrate {
 /// The largest number of threads. Each has one connection to the source and one to the cluster.
 inline constexpr int kMaxThreads = 64;
 
-/// Describes a job that sixfoldd runs to restore a table (docs/internals/formats/backup-jobs.md).
-struct TableRestoreRequest {
-  std::string job;  // "check", "copy" or "clean_up".
-  std::string schema;
-  std::string table;  // Empty for the whole database.
-  std::string new_schema;
-  std::string new_table;
-  std::string staging_schema;  // A database that neither cluster has.
-};
-
 struct Request {
   /// If this is set, only `source` and `target` apply.
-  std::optional<TableRestoreRequest> restore;
+  std::optional<messages::TableRestoreJob> restore;
   ServerAddress source;
   ServerAddress target;
   std::set<std::string> databases;  // Empty for all user databases.

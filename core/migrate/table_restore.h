@@ -44,7 +44,7 @@ class TableRestore {
   void RestorePrograms(DefinitionWriter& writer, const Definitions& originals);
 
   const Request& request_;
-  const TableRestoreRequest& names_;
+  const messages::TableRestoreJob& names_;
   Report& report_;
   Connection target_;
 };

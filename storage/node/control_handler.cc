@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/cluster/topology/storage_commands.h"
+#include "core/cluster/messages/storage_commands.h"
 #include "storage/node/placement/placement_service.h"
 
 namespace sixfold::storage {
@@ -24,43 +24,44 @@ ControlHandler::ControlHandler(const CopySet& copies, ServingState& serving,
       placement_(placement),
       status_json_(std::move(status_json)) {}
 
+/// The commands that are decoded here have only lenient keys, so nothing throws.
 void ControlHandler::Answer(const std::string& request, topology::ControlReply reply) {
-  const std::string command = ControlCommand(request);
-  if (std::ranges::count(topology::kStorageCommands, command) == 0)
-    return reply(fmt::format(R"({{"error":"unknown command; the commands are {}"}})",
-                             fmt::join(topology::kStorageCommands, ", ")));
-  if (command == "status") return reply(status_json_());
-  if (command == "attach" || command == "detach")
-    return AnswerAttachOrDetach(request, command == "attach", std::move(reply));
-  if (command == "declare_lost") return loss_declarer_.Answer(request, std::move(reply));
-  if (command == "fork") return forker_.Answer(request, std::move(reply));
-  if (command == "nodes") return reply(EncodeOutcome(placement_.SetRoster(request)));
-  if (command == "disk")
-    return reply(EncodeOutcome(disks_.Run(ControlAction(request), ControlMount(request))));
-  if (command == "replace" && disks_.IsDataMount(ControlMount(request)))
-    return reply(EncodeOutcome(disks_.Run("replace", ControlMount(request))));
-  if (command == "replace")
-    return reply(EncodeOutcome(copy_switch_.AcceptNewDisk(ControlMount(request))));
-  if (!serving_.started()) return reply(R"({"error":"this AZ has no usable copy yet"})");
-  if (command == "writer_silence")
-    return reply(fmt::format(R"({{"epoch":{},"silent_ms":{}}})", serving_.writer_epoch().value(),
-                             serving_.writer_silence_ms()));
-  if (command == "checkpoint") {
+  const ReceivedCommand received(request);
+  const auto done = [reply](const Status& status) {
+    reply(messages::EncodeStorageOutcome(status));
+  };
+  const auto refuse = [&reply](const std::string& error) {
+    reply(EncodeStruct(messages::Outcome{.error = error}));
+  };
+  if (std::ranges::count(messages::kStorageCommands, received.name().value_or("")) == 0)
+    return refuse(fmt::format("unknown command; the commands are {}",
+                              fmt::join(messages::kStorageCommands, ", ")));
+  if (received.Is<messages::StatusCommand>()) return reply(status_json_());
+  if (const auto command = received.As<messages::AttachCommand>())
+    return copy_switch_.Attach(CopyId(command->copy.value_or(0)), done);
+  if (const auto command = received.As<messages::DetachCommand>())
+    return copy_switch_.Detach(CopyId(command->copy.value_or(0)), done);
+  if (received.Is<messages::DeclareLostCommand>())
+    return loss_declarer_.Answer(request, std::move(reply));
+  if (received.name() == "fork") return forker_.Answer(request, std::move(reply));
+  if (received.Is<messages::NodesCommand>()) return done(placement_.SetRoster(request));
+  if (const auto command = received.As<messages::DiskCommand>())
+    return done(disks_.Run(command->action, command->mount));
+  if (const auto command = received.As<messages::ReplaceDiskCommand>())
+    return done(disks_.IsDataMount(command->mount) ? disks_.Run("replace", command->mount)
+                                                   : copy_switch_.AcceptNewDisk(command->mount));
+  if (!serving_.started()) return refuse("this AZ has no usable copy yet");
+  if (received.Is<messages::WriterSilenceCommand>())
+    return reply(EncodeStruct(messages::WriterSilenceResult{serving_.writer_epoch().value(),
+                                                            serving_.writer_silence_ms()}));
+  if (const auto command = received.As<messages::CheckpointCommand>()) {
     serving_.checkpointer().ForceCheckpoint();
-    if (ControlAction(request) == "release_log") serving_.checkpointer().ReleaseLog();
+    if (command->action == messages::CheckpointCommand::kReleaseLog)
+      serving_.checkpointer().ReleaseLog();
     return reply("{}");
   }
-  if (command == "hash") return AnswerHash(std::move(reply));
-  reply(R"({"error":"this command is not implemented"})");
-}
-
-void ControlHandler::AnswerAttachOrDetach(const std::string& request, bool attach,
-                                          topology::ControlReply reply) {
-  const CopyId copy = ControlCopy(request);
-  const auto done = [reply = std::move(reply)](const Status& status) {
-    reply(EncodeOutcome(status));
-  };
-  attach ? copy_switch_.Attach(copy, done) : copy_switch_.Detach(copy, done);
+  if (received.Is<messages::HashCommand>()) return AnswerHash(std::move(reply));
+  refuse("this command is not implemented");
 }
 
 /// Reads the whole base store of each copy, between two checkpoints.

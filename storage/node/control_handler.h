@@ -32,7 +32,6 @@ class ControlHandler {
   void Answer(const std::string& request, topology::ControlReply reply);
 
  private:
-  void AnswerAttachOrDetach(const std::string& request, bool attach, topology::ControlReply reply);
   void AnswerHash(topology::ControlReply reply);
   void FailCopyIfCorrupt(const CopyHash& hash);
 

@@ -1,12 +1,11 @@
 #include "storage/node/loss_declarer.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <optional>
 
-#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
+#include "core/cluster/messages/storage_commands.h"
 #include "storage/node/state/mounts.h"
 #include "storage/stream/peer_links.h"
 
@@ -17,39 +16,25 @@ namespace {
 constexpr uint64_t kSurveyTimeoutMs = 3'000;
 
 StatusOr<LossDeclarer::Request> ParseLossRequest(const std::string& text) {
-  const auto json = TryParseJsonText(text);
-  const Status malformed = InvalidArgument(R"(expected "copies": [ID, ...] and "confirm": BOOL)");
-  if (!json.is_object()) return malformed;
-  const auto copies = json.value("copies", nlohmann::json::array());
-  const auto confirm = json.value("confirm", nlohmann::json(false));
-  if (!copies.is_array() || !confirm.is_boolean()) return malformed;
-  LossDeclarer::Request request{.confirmed = confirm.get<bool>()};
-  for (const auto& copy : copies) {
-    if (!copy.is_number_unsigned()) return malformed;
-    request.lost.emplace(copy.get<uint64_t>());
-  }
+  const auto command = ParseStruct<messages::DeclareLostCommand>(text, "the request");
+  if (!command.ok()) return InvalidArgument(R"(expected "copies": [ID, ...] and "confirm": BOOL)");
+  LossDeclarer::Request request{.confirmed = command->confirm};
+  for (const uint64_t copy : command->copies) request.lost.emplace(copy);
   return request;
 }
 
-nlohmann::json CopyIdsJson(const std::set<CopyId>& copies) {
-  nlohmann::json list = nlohmann::json::array();
-  for (const CopyId copy : copies) list.push_back(copy.value());
-  return list;
-}
-
-nlohmann::json LossResultJson(const StatusOr<LossDeclarer::Result>& result) {
-  if (!result.ok()) return {{"ok", false}, {"error", std::string(MessageOf(result.status()))}};
-  nlohmann::json replacements = nlohmann::json::array();
+std::string EncodeLossResult(const StatusOr<LossDeclarer::Result>& result) {
+  if (!result.ok()) return EncodeRefusal(MessageOf(result.status()));
+  const LossDeclaration& declaration = result->declaration;
+  messages::DeclareLostResult message{.stored = result->stored,
+                                      .membership_version = declaration.membership.version};
+  for (const CopyId copy : declaration.survivors) message.survivors.push_back(copy.value());
+  for (const CopyId copy : declaration.uncertain) message.uncertain.push_back(copy.value());
   for (const auto& [directory, status] : result->replacements) {
-    replacements.push_back(nlohmann::json{{"path", directory}});
-    if (!status.ok()) replacements.back()["error"] = std::string(MessageOf(status));
+    message.replacements.push_back({directory});
+    if (!status.ok()) message.replacements.back().error = MessageOf(status);
   }
-  return {{"ok", true},
-          {"stored", result->stored},
-          {"survivors", CopyIdsJson(result->declaration.survivors)},
-          {"uncertain", CopyIdsJson(result->declaration.uncertain)},
-          {"membership_version", result->declaration.membership.version},
-          {"replacements", std::move(replacements)}};
+  return EncodeSuccess(message);
 }
 
 }  // namespace
@@ -76,7 +61,7 @@ LossDeclarer::~LossDeclarer() = default;
 
 void LossDeclarer::Answer(const std::string& request, std::function<void(std::string)> reply) {
   const Done done = [reply = std::move(reply)](const StatusOr<Result>& result) {
-    reply(FormatJsonLossy(LossResultJson(result)));
+    reply(EncodeLossResult(result));
   };
   auto parsed = ParseLossRequest(request);
   if (!parsed.ok()) return done(parsed.status());

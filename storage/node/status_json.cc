@@ -1,8 +1,7 @@
 #include "storage/node/status_json.h"
 
-#include <nlohmann/json.hpp>
-
 #include "core/base/json_text.h"
+#include "core/cluster/messages/storage_commands.h"
 #include "core/cluster/messages/storage_status.h"
 #include "storage/node/disk/disk_space_monitor.h"
 #include "storage/node/state/mounts.h"
@@ -90,14 +89,6 @@ std::vector<messages::DiskStatus> DescribeDisks(const std::vector<DiskStatus>& d
   return list;
 }
 
-/// Returns a string member of a request, or "" if it has none.
-std::string TextOfRequest(const std::string& request, const char* key) {
-  const auto json = TryParseJsonText(request);
-  if (!json.is_object()) return "";
-  const auto member = json.find(key);
-  return member != json.end() && member->is_string() ? member->get<std::string>() : "";
-}
-
 }  // namespace
 
 std::string EncodeNodeStatus(const NodeStatus& status) {
@@ -172,36 +163,17 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
 }
 
 std::string EncodeCopyHashes(const std::vector<CopyHash>& hashes, bool has_log_only) {
-  nlohmann::json copies = nlohmann::json::array();
+  std::vector<messages::HashedCopy> copies;
   for (const CopyHash& each : hashes) {
-    nlohmann::json copy = {{"id", each.copy.value()}, {"base_lsn", each.base_lsn.value()}};
+    messages::HashedCopy copy{each.copy.value(), each.base_lsn.value()};
     if (each.hash.ok()) {
-      copy["hash"] = fmt::format("{:016x}", *each.hash);
+      copy.hash = fmt::format("{:016x}", *each.hash);
     } else {
-      copy["error"] = ToString(each.hash.status());
+      copy.error = ToString(each.hash.status());
     }
     copies.push_back(std::move(copy));
   }
-  return FormatJson(nlohmann::json{{"copies", std::move(copies)}, {"has_log_only", has_log_only}});
-}
-
-std::string ControlCommand(const std::string& request) { return TextOfRequest(request, "cmd"); }
-
-CopyId ControlCopy(const std::string& request) {
-  const auto json = TryParseJsonText(request);
-  if (!json.is_object()) return CopyId();
-  const auto copy = json.find("copy");
-  return copy != json.end() && copy->is_number_unsigned() ? CopyId(copy->get<uint64_t>())
-                                                          : CopyId();
-}
-
-std::string ControlMount(const std::string& request) { return TextOfRequest(request, "mount"); }
-
-std::string ControlAction(const std::string& request) { return TextOfRequest(request, "action"); }
-
-std::string EncodeOutcome(const Status& status) {
-  if (status.ok()) return R"({"ok":true})";
-  return FormatJson(nlohmann::json{{"error", ToString(status)}});
+  return EncodeStruct(messages::HashResult{std::move(copies), has_log_only});
 }
 
 }  // namespace sixfold::storage

@@ -1,5 +1,5 @@
-// Encodes the storage daemon's status and its other control replies as JSON, and reads the fields
-// of control requests. docs/internals/formats/control-api.md lists the fields.
+// Encodes the storage daemon's status and the hashes of its copies as JSON.
+// docs/internals/formats/control-api.md lists the fields.
 #pragma once
 
 #include <string>
@@ -53,15 +53,5 @@ std::string EncodeCopyHashes(const std::vector<CopyHash>& hashes, bool has_log_o
 
 /// Returns the reply to the `status` command.
 std::string EncodeNodeStatus(const NodeStatus& status);
-/// Returns the copy that a request names ("copy": id), or CopyId() if it names none.
-CopyId ControlCopy(const std::string& request);
-/// Returns the mount that a request names ("mount": path), or "" if it names none.
-std::string ControlMount(const std::string& request);
-/// Returns the action that a request names ("action": text), or "" if it names none.
-std::string ControlAction(const std::string& request);
-/// Returns {"ok":true} if `status` is OK, and otherwise {"error": message}.
-std::string EncodeOutcome(const Status& status);
-/// Returns the command of a request ("cmd": name), or "" if the request is malformed.
-std::string ControlCommand(const std::string& request);
 
 }  // namespace sixfold::storage

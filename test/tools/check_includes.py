@@ -27,6 +27,7 @@ MODULES = {module: order[:order.index(module)] for order in (ENGINE, MIGRATION, 
 MODULES["core/engine/txn"] += group("storage", "client backtrack")
 MODULES["core/server"] = [*ENGINE, "core/engine/replication", *CLUSTER, *group("core/aws", "signature cloud"),
                           *group("storage", "client backtrack global access remote")]
+MODULES["core/migrate"] += ["core/cluster/messages"]
 MODULES["proxy"] = CLUSTER + ["core/protocol"]
 MODULES["core/control"] = CLUSTER + ["core/protocol", *group("core/aws", "signature cloud encryption")]
 MODULES["core/rds"] = MODULES["core/publisher"] = MODULES["core/control"] + ["core/control"]

@@ -11,6 +11,7 @@
 #include "cmd/sixfoldctl/command/table.h"
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
+#include "core/cluster/messages/backup_contents.h"
 #include "core/control/cluster/health/health.h"
 
 namespace sixfold::control {
@@ -65,9 +66,10 @@ std::string CopiedClusterText(const JsonObject& result) {
 std::string RestoredClusterText(const JsonObject& result) {
   const auto& json = result.json();
   const Json& plan = json.at("origin_parameters").at("plan");
-  return fmt::format("restored the data of cluster {} as of {}{}\n{}", plan.value("cluster", ""),
-                     FormatUtcTime(plan.value("time_us", int64_t{0})),
-                     WarningLines(plan) + WarningLines(json), CopiedClusterText(result));
+  const auto point = plan.get<messages::BackupPoint>();
+  return fmt::format("restored the data of cluster {} as of {}{}\n{}", point.cluster,
+                     FormatUtcTime(point.time_us), WarningLines(plan) + WarningLines(json),
+                     CopiedClusterText(result));
 }
 
 std::string PendingHostsText(const Json& json) {

@@ -5,6 +5,7 @@
 #include "cmd/sixfoldctl/command/table.h"
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
+#include "core/cluster/messages/backup_contents.h"
 #include "core/control/cluster/backup/backup_status.h"
 
 namespace sixfold::control {
@@ -57,24 +58,22 @@ std::string SummarizeBackup(const BackupStatus& status) {
   return text;
 }
 
-void PrintVolumeTable(const nlohmann::json& volumes) {
+void PrintVolumeTable(const std::vector<messages::VolumeBackup>& volumes) {
   ReportRows rows{{"CLUSTER", "VOLUME", "EARLIEST RESTORABLE", "LATEST RESTORABLE"}};
-  for (const nlohmann::json& volume : volumes) {
-    const std::string cluster = volume.value("cluster", ""), id = volume.value("volume", "");
-    if (volume.at("intervals").empty()) rows.push_back({cluster, id, "-", "-"});
-    for (const nlohmann::json& interval : volume.at("intervals"))
-      rows.push_back({cluster, id, FormatUtcTime(interval.at("from_us")),
-                      FormatUtcTime(interval.at("to_us"))});
+  for (const auto& volume : volumes) {
+    const std::string cluster = volume.cluster, id = volume.volume;
+    if (volume.intervals.empty()) rows.push_back({cluster, id, "-", "-"});
+    for (const auto& interval : volume.intervals)
+      rows.push_back({cluster, id, FormatUtcTime(interval.from_us), FormatUtcTime(interval.to_us)});
   }
   PrintTable(rows);
 }
 
-void PrintSnapshotTable(const nlohmann::json& snapshots) {
+void PrintSnapshotTable(const std::vector<messages::SnapshotDescription>& snapshots) {
   ReportRows rows{{"SNAPSHOT", "CLUSTER", "TIME", "SIZE", "ENCRYPTED"}};
-  for (const nlohmann::json& snapshot : snapshots)
-    rows.push_back({snapshot.value("name", ""), snapshot.value("cluster", ""),
-                    FormatUtcTime(snapshot.at("time_us")), SizeText(snapshot.at("bytes")),
-                    snapshot.value("encrypted", false) ? "yes" : "no"});
+  for (const auto& snapshot : snapshots)
+    rows.push_back({snapshot.name, snapshot.cluster, FormatUtcTime(snapshot.time_us),
+                    SizeText(snapshot.bytes), snapshot.encrypted ? "yes" : "no"});
   PrintTable(rows);
 }
 
@@ -101,15 +100,14 @@ void PrintBackupDetails(const std::string& response) {
 }
 
 void PrintBackupListing(const std::string& response) {
-  nlohmann::json listing = ParseJsonText(response);
-  if (listing.contains("volumes")) PrintVolumeTable(listing["volumes"]);
-  if (listing["snapshots"].empty()) {
-    fmt::print("no snapshots in {}\n", listing.value("url", "the backup location"));
+  const auto listing = ParseJsonText(response).get<messages::BackupListing>();
+  if (listing.volumes) PrintVolumeTable(*listing.volumes);
+  if (listing.snapshots.empty()) {
+    fmt::print("no snapshots in {}\n", listing.url.value_or("the backup location"));
   } else {
-    PrintSnapshotTable(listing["snapshots"]);
+    PrintSnapshotTable(listing.snapshots);
   }
-  for (const nlohmann::json& problem : listing["damaged"])
-    fmt::print("warning: {}\n", problem.get<std::string>());
+  for (const auto& problem : listing.damaged) fmt::print("warning: {}\n", problem);
 }
 
 }  // namespace sixfold::control

@@ -3,11 +3,11 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/storage/storage_call.h"
 #include "core/base/clock.h"
-#include "core/base/json_text.h"
+#include "core/cluster/messages/storage_commands.h"
+#include "core/cluster/messages/storage_status.h"
 
 namespace sixfold::control {
 namespace {
@@ -19,27 +19,28 @@ constexpr unsigned kRetryDelayUs = 200'000;
 /// Appends the digests of the AZ, and returns its number of full copies.
 size_t CollectDigests(const ClusterConfig& cluster, const AzConfig& az,
                       std::vector<CopyDigest>* digests) {
-  const auto reply = StorageCall(cluster, az, R"({"cmd":"hash"})", kHashTimeoutMs);
-  const auto json = TryParseJsonText(reply.ok() ? *reply : "");
-  if (!json.is_object() || !json.contains("copies")) {
+  const auto reply =
+      StorageCall(cluster, az, EncodeCommand(messages::HashCommand{}), kHashTimeoutMs);
+  const auto result = ParseReply<messages::HashResult>(reply, "the reply");
+  if (!result.ok()) {
     digests->push_back(
         {az.name, 0, 0, "", reply.ok() ? *reply : std::string(MessageOf(reply.status()))});
     return 2;
   }
-  for (const auto& entry : json["copies"])
-    digests->push_back({az.name, entry.value("id", uint64_t{0}),
-                        entry.value("base_lsn", uint64_t{0}), entry.value("hash", ""),
-                        entry.value("error", "")});
-  return json.value("has_log_only", false) ? 1 : 2;
+  for (const messages::HashedCopy& copy : result->copies)
+    digests->push_back(
+        {az.name, copy.id, copy.base_lsn, copy.hash.value_or(""), copy.error.value_or("")});
+  return result->has_log_only ? 1 : 2;
 }
 
 /// Returns the highest LSN that an AZ has applied, ignoring unreachable AZs.
 uint64_t HighestAppliedLsn(const ClusterConfig& cluster) {
   uint64_t highest = 0;
   for (const AzConfig& az : cluster.azs) {
-    const auto reply = StorageCall(cluster, az, R"({"cmd":"status"})", kStorageRequestTimeoutMs);
-    const auto json = TryParseJsonText(reply.value_or(""));
-    if (json.is_object()) highest = std::max(highest, json.value("applied_lsn", uint64_t{0}));
+    const auto reply = StorageCall(cluster, az, EncodeCommand(messages::StatusCommand{}),
+                                   kStorageRequestTimeoutMs);
+    const auto status = ParseReply<messages::StorageStatus>(reply, "the reply");
+    if (status.ok()) highest = std::max(highest, status->applied_lsn);
   }
   return highest;
 }
@@ -63,7 +64,8 @@ Comparison CompareCopies(const ClusterConfig& cluster, double timeout_s,
   const uint64_t wanted_lsn = HighestAppliedLsn(cluster);
   while (true) {
     for (const AzConfig& az : cluster.azs)
-      (void)StorageCall(cluster, az, R"({"cmd":"checkpoint"})", kStorageRequestTimeoutMs);
+      (void)StorageCall(cluster, az, EncodeCommand(messages::CheckpointCommand{}),
+                        kStorageRequestTimeoutMs);
     ::usleep(kRetryDelayUs);
     digests->clear();
     size_t full_copies = 0;

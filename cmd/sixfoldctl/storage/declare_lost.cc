@@ -12,6 +12,7 @@
 #include "cmd/sixfoldctl/storage/storage_call.h"
 #include "core/base/clock.h"
 #include "core/base/json_text.h"
+#include "core/cluster/messages/storage_commands.h"
 #include "core/control/api/api_server.h"
 
 namespace sixfold::control {
@@ -41,7 +42,8 @@ struct RecoveryState {
 
 /// Returns the daemon's status, or a null value if it does not answer.
 nlohmann::json PollStorage(const ClusterConfig& cluster, const AzConfig& az) {
-  const auto reply = StorageCall(cluster, az, R"({"cmd":"status"})", kStoragePollTimeoutMs);
+  const auto reply =
+      StorageCall(cluster, az, EncodeCommand(messages::StatusCommand{}), kStoragePollTimeoutMs);
   if (!reply.ok()) return nullptr;
   auto status = TryParseJsonText(*reply);
   return status.contains("membership") ? status : nlohmann::json();
@@ -50,7 +52,7 @@ nlohmann::json PollStorage(const ClusterConfig& cluster, const AzConfig& az) {
 StatusOr<DeclarationReplies> SendDeclaration(const ClusterConfig& cluster,
                                              const std::vector<AzConfig>& azs,
                                              const std::vector<uint64_t>& copies, bool confirm) {
-  const std::string body = FormatJson(nlohmann::json{{"copies", copies}, {"confirm", confirm}});
+  const std::string body = EncodeStruct(messages::DeclareLostCommand{copies, confirm});
   DeclarationReplies replies;
   for (const AzConfig& az : azs) {
     const auto text =
@@ -62,18 +64,18 @@ StatusOr<DeclarationReplies> SendDeclaration(const ClusterConfig& cluster,
       continue;
     }
     if (!text.ok()) return text.status();
-    const auto reply = ParseJsonText(*text);
+    ASSIGN_OR_RETURN(const auto reply, ResultOfReply<messages::DeclareLostResult>(text));
     if (replies.survivors.empty()) {
-      replies.membership_version = reply.at("membership_version").get<uint64_t>();
-      reply.at("survivors").get_to(replies.survivors);
-      reply.at("uncertain").get_to(replies.uncertain);
+      replies.membership_version = reply.membership_version;
+      replies.survivors = reply.survivors;
+      replies.uncertain = reply.uncertain;
     }
-    replies.stored |= reply.at("stored").get<bool>();
-    for (const auto& replacement : reply.at("replacements")) {
-      const std::string where = fmt::format("{} ({})", replacement.value("path", ""), az.name);
-      if (replacement.contains("error")) {
+    replies.stored |= reply.stored;
+    for (const auto& replacement : reply.replacements) {
+      const std::string where = fmt::format("{} ({})", replacement.path, az.name);
+      if (replacement.error) {
         replies.problems.push_back(
-            fmt::format("no copy can be built in {}: {}", where, replacement.value("error", "")));
+            fmt::format("no copy can be built in {}: {}", where, *replacement.error));
       } else {
         replies.directories.push_back(where);
       }

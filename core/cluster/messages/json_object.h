@@ -1,6 +1,6 @@
 // JsonObject carries a JSON object through code that does not depend on its type, such as the
 // parameters and the result of an operation. Unlike the JSON library's values, it cannot be
-// mistaken for text, and reading it never throws.
+// mistaken for text, and Text() and As() never throw.
 #pragma once
 
 #include <string>
@@ -22,10 +22,7 @@ class JsonObject {
   const nlohmann::ordered_json& json() const { return json_; }
 
   /// Returns the string under `key`, or an empty string if there is none.
-  std::string Text(const char* key) const {
-    const auto found = json_.find(key);
-    return found != json_.end() && found->is_string() ? found->get<std::string>() : "";
-  }
+  std::string Text(const char* key) const { return JsonMemberText(json_, key); }
 
   /// Converts the object to a struct. Returns DataLoss, which names `what`, if it does not fit.
   template <typename Struct>

@@ -9,7 +9,8 @@
 //
 // Unknown keys are ignored, and an absent optional key leaves the member's default. A key that is
 // added to an existing message must be optional. An empty std::optional is null if its key is
-// required, and is omitted otherwise.
+// required, and is omitted otherwise. A lenient key is an optional one that also counts as absent
+// if its value has the wrong type.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -20,6 +21,22 @@
 #include "core/base/status.h"
 
 namespace sixfold {
+
+/// Returns the member `key`, or nothing if there is none or it has another type.
+template <typename T>
+std::optional<T> FindJsonMember(const auto& object, const char* key) try {
+  const auto found = object.find(key);
+  if (found == object.end() || (std::is_same_v<T, uint64_t> && !found->is_number_unsigned()))
+    return std::nullopt;
+  return found->template get<T>();
+} catch (const nlohmann::json::exception&) {
+  return std::nullopt;
+}
+
+/// Returns the string under `key`, or an empty string if there is none.
+std::string JsonMemberText(const auto& object, const char* key) {
+  return FindJsonMember<std::string>(object, key).value_or("");
+}
 
 template <typename Json>
 struct JsonMemberReader {
@@ -36,6 +53,14 @@ struct JsonMemberReader {
   template <typename T>
   void Optional(const char* key, std::optional<T>& member) const {
     if (object.contains(key)) Required(key, member.emplace());
+  }
+  template <typename T>
+  void Lenient(const char* key, T& member) const {
+    member = FindJsonMember<T>(object, key).value_or(member);
+  }
+  template <typename T>
+  void Lenient(const char* key, std::optional<T>& member) const {
+    member = FindJsonMember<T>(object, key);
   }
   void Computed(const char*, const auto&) const {}
 
@@ -55,6 +80,7 @@ struct JsonMemberWriter {
   void Optional(const char* key, const std::optional<T>& member) const {
     if (member) object[key] = *member;
   }
+  void Lenient(const char* key, const auto& member) const { Optional(key, member); }
   /// Adds a key that is only written, because its value follows from the members.
   void Computed(const char* key, const auto& value) const { Optional(key, value); }
 
@@ -79,8 +105,10 @@ struct JsonMemberWriter {
 #define JSON_BASE(Type) MapJsonMembers(std::type_identity<Type>(), json, value)
 #define JSON_REQUIRED(...) NLOHMANN_JSON_PASTE(JSON_REQUIRED_MEMBER, __VA_ARGS__)
 #define JSON_OPTIONAL(...) NLOHMANN_JSON_PASTE(JSON_OPTIONAL_MEMBER, __VA_ARGS__)
+#define JSON_LENIENT(...) NLOHMANN_JSON_PASTE(JSON_LENIENT_MEMBER, __VA_ARGS__)
 #define JSON_REQUIRED_MEMBER(name) json.Required(#name, value.name);
 #define JSON_OPTIONAL_MEMBER(name) json.Optional(#name, value.name);
+#define JSON_LENIENT_MEMBER(name) json.Lenient(#name, value.name);
 
 /// Returns a JSON object with the named members of `source`, in that order.
 #define JSON_MEMBERS(source, ...)                                \

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/cluster/messages/command.h"
 #include "core/cluster/topology/replication_json.h"
 
 namespace sixfold::topology {
@@ -45,19 +46,11 @@ StatusOr<ReplicatorSettings> ReplicatorSettings::FromJson(std::string_view text)
   return InvalidArgument("invalid replicator settings: {}", error.what());
 }
 
-std::string ReplicatorStatus::ToJson() const {
-  nlohmann::json json = *this;
-  json["ok"] = true;
-  return FormatJsonLossy(json);
-}
+std::string ReplicatorStatus::ToJson() const { return EncodeSuccess(*this); }
 
 StatusOr<ReplicatorStatus> ReplicatorStatus::FromJson(std::string_view reply) try {
   const auto json = ParseJsonText(reply);
-  if (json.at("ok") != true) {
-    const int code = json.value("code", 0);
-    return Status(code == 0 ? StatusCode::kUnknown : static_cast<StatusCode>(code),
-                  json.at("error").get<std::string>());
-  }
+  if (json.at("ok") != true) return StatusOfReply(std::string(reply), StatusCode::kUnknown);
   return json.get<ReplicatorStatus>();
 } catch (const nlohmann::json::exception& error) {
   return InvalidArgument("invalid reply from the replicator: {}", error.what());

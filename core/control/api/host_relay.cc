@@ -28,9 +28,11 @@ constexpr HostList kHostLists[] = {{"/v1/operations", "operations", "started_us"
                                    {"/v1/logs", "logs", "name"},
                                    {"/v1/event_history", "events", "time_us"}};
 
-std::string RelayCommand(const ApiRequest& request) {
-  return FormatJsonLossy(nlohmann::json{{"cmd", HostRelay::kPeerCommand}, {"request", request}});
-}
+struct RelayCommand {
+  static constexpr char kCommand[] = "api_request";
+  ApiRequest request;
+};
+JSON_STRUCT(RelayCommand) { JSON_REQUIRED(request); }
 
 StatusOr<ApiResponse> RelayedResponse(const StatusOr<std::string>& reply) {
   RETURN_IF_ERROR(reply.status());
@@ -90,8 +92,8 @@ void HostRelay::Handle(const ApiRequest& request, const ApiReply& reply) {
       if (is_entry) return SendFoundEntry(body, replies, reply);
       reply(200, MergeHostLists(*list, this_host_, body, replies));
     };
-    peers_.CallHosts(peers_.Names(), RelayCommand(request), kGatherTimeoutMs, /*retries=*/0,
-                     finish);
+    peers_.CallHosts(peers_.Names(), EncodeCommand(RelayCommand{request}), kGatherTimeoutMs,
+                     /*retries=*/0, finish);
   });
 }
 
@@ -99,16 +101,20 @@ void HostRelay::Send(const std::string& host, const ApiRequest& request, const A
   if (host == this_host_) return local_(request, reply);
   if (std::ranges::count(peers_.Names(), host) == 0)
     return SendError(reply, NotFound("there is no host {}; see `sixfoldctl host list`", host));
-  peers_.CallHost(host, RelayCommand(request), kTargetHostTimeoutMs, [reply](const auto& text) {
-    const StatusOr<ApiResponse> response = RelayedResponse(text);
-    if (!response.ok()) return SendError(reply, response.status());
-    reply(response->http_status, response->body);
-  });
+  peers_.CallHost(host, EncodeCommand(RelayCommand{request}), kTargetHostTimeoutMs,
+                  [reply](const auto& text) {
+                    const StatusOr<ApiResponse> response = RelayedResponse(text);
+                    if (!response.ok()) return SendError(reply, response.status());
+                    reply(response->http_status, response->body);
+                  });
 }
 
-void HostRelay::AnswerPeer(const nlohmann::json& message, const Call::Done& answer) const {
-  local_(message.at("request"), [answer](int http_status, const std::string& body) {
-    answer(EncodeStruct(ApiResponse{http_status, EncodeBase64(body)}));  // Logs need not be UTF-8.
+void HostRelay::AnswerPeers() {
+  peers_.AddCommand<RelayCommand>([this](const RelayCommand& command, const Call::Done& answer) {
+    local_(command.request, [answer](int http_status, const std::string& body) {
+      // Logs need not be UTF-8.
+      answer(EncodeStruct(ApiResponse{http_status, EncodeBase64(body)}));
+    });
   });
 }
 

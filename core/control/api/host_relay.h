@@ -11,8 +11,6 @@
 // All methods run on the event loop's thread.
 #pragma once
 
-#include <nlohmann/json_fwd.hpp>
-
 #include "core/control/api/api_server.h"
 #include "core/control/host/peers/peer_hosts.h"
 
@@ -20,14 +18,13 @@ namespace sixfold::control {
 
 class HostRelay {
  public:
-  static constexpr char kPeerCommand[] = "api_request";
-
   /// `local` handles a request on this host. `peers` must outlive the object.
   HostRelay(PeerHosts& peers, std::string this_host, ApiHandler local)
       : peers_(peers), this_host_(std::move(this_host)), local_(std::move(local)) {}
 
   void Handle(const ApiRequest& request, const ApiReply& reply);
-  void AnswerPeer(const nlohmann::json& message, const Call::Done& answer) const;
+  /// Starts to serve the requests that other hosts relay.
+  void AnswerPeers();
 
  private:
   void Send(const std::string& host, const ApiRequest& request, const ApiReply& reply);

@@ -1,7 +1,5 @@
 #include "core/control/api/http_servers.h"
 
-#include <nlohmann/json.hpp>
-
 #include "core/base/json_text.h"
 #include "core/cluster/topology/listeners.h"
 #include "core/control/api/api_exchange.h"
@@ -105,7 +103,7 @@ void HttpServers::Serve(NativeApi& api, PeerHosts& peers) {
   api_ = &api;
   relay_ = std::make_unique<HostRelay>(peers, config_.this_host,
                                        std::bind_front(&NativeApi::Handle, &api));
-  peers.AddCommand(HostRelay::kPeerCommand, std::bind_front(&HostRelay::AnswerPeer, relay_.get()));
+  relay_->AnswerPeers();
 }
 
 void HttpServers::Dispatch(const ApiRequest& request, const ApiReply& reply) const {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <set>
 
-#include "core/cluster/topology/storage_commands.h"
+#include "core/cluster/messages/storage_commands.h"
 #include "core/control/api/native_api.h"
 
 namespace sixfold::control {
@@ -32,8 +32,8 @@ TEST(Permissions, EveryRouteDeclaresOneRole) {
 }
 
 TEST(Permissions, EveryCommandOfTheStorageDaemonIsDeclaredOnce) {
-  const std::multiset<std::string_view> served(std::begin(topology::kStorageCommands),
-                                               std::end(topology::kStorageCommands));
+  const std::multiset<std::string_view> served(std::begin(messages::kStorageCommands),
+                                               std::end(messages::kStorageCommands));
   std::multiset<std::string_view> declared;
   for (const Permission& row : Permissions())
     if (row.route() == kStorageRoute && !row.command.empty()) declared.insert(row.command);

@@ -8,6 +8,7 @@
 #include "core/base/log.h"
 #include "core/base/os/process_memory.h"
 #include "core/base/runtime/event_loop.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/cluster/topology/control_socket.h"
 #include "core/engine/txn/lock/lock_table.h"
 #include "core/engine/txn/transaction_manager.h"
@@ -48,63 +49,49 @@ namespace {
 
 using nlohmann::json;
 
-std::string Failure(std::string_view error) {
-  return FormatJsonLossy(json{{"ok", false}, {"error", error}});
-}
-
-/// Adds the number of the status code to a failure, from which sixfoldd derives the HTTP status.
 std::string ReplyOrFailure(const StatusOr<std::string>& reply) {
-  if (reply.ok()) return *reply;
-  return FormatJsonLossy(json{{"ok", false},
-                              {"error", MessageOf(reply.status())},
-                              {"code", static_cast<int>(reply.status().code())}});
+  return reply.ok() ? *reply : EncodeRefusal(reply.status());
 }
 
 /// Validates changed parameters, names the static ones, and warns of those that will have no
 /// effect. An entry without a value is a parameter that is being removed.
-std::string CheckParameters(const json& request, const PersistedVariables& persisted) {
-  json fixed = json::array(), warnings = json::array();
-  for (const json& entry : request.at("parameters")) {
-    const auto name = entry.at("name").get<std::string>();
-    if (entry.contains("value")) {
-      const auto parsed = ParseParameter(name, entry["value"].get<std::string>());
-      if (!parsed.ok()) return Failure(MessageOf(parsed.status()));
+std::string CheckParameters(const messages::CheckParametersCommand& command,
+                            const PersistedVariables& persisted) {
+  messages::ParameterFindings findings;
+  for (const auto& [name, proposed] : command.parameters) {
+    if (proposed) {
+      const auto parsed = ParseParameter(name, *proposed);
+      if (!parsed.ok()) return EncodeRefusal(MessageOf(parsed.status()));
       if (const auto refusal =
               UnsupportedBinlogSetting(AllVariables()[parsed->index], parsed->value))
-        return Failure(*refusal);
+        return EncodeRefusal(*refusal);
       if (const auto warning = NoEffectWarning(AllVariables()[parsed->index], parsed->value))
-        warnings.push_back(*warning);
+        findings.warnings.emplace_back(*warning);
     }
     const VariableIndex index = FindVariable(name);
     if (index == kNoVariable) continue;
     const VariableDef& def = AllVariables()[index];
-    if (NeedsRestart(def)) fixed.push_back(name);
+    if (NeedsRestart(def)) findings.static_names.push_back(name);
     if (const auto value = persisted.PersistedValue(def.name)) {
-      warnings.push_back(
+      findings.warnings.emplace_back(
           fmt::format("{0} is overridden by SET PERSIST {0} = {1}; to use the parameter, run RESET "
                       "PERSIST {0} and reboot the instances",
                       def.name, *value));
     }
   }
-  return FormatJsonLossy(
-      json{{"ok", true}, {"static", std::move(fixed)}, {"warnings", std::move(warnings)}});
+  return EncodeSuccess(findings);
 }
 
-/// Returns the result of `answer`, or a failure if a key of the request is missing or has the wrong
-/// type.
-template <typename Answer>
-std::string AnswerOrFailure(Answer answer) {
-  try {
-    return answer();
-  } catch (const json::exception& error) {
-    return Failure(error.what());
-  }
-}
-
-std::optional<ServerlessConfig> CapacityRangeIn(const json& request) {
-  const auto range = request.find("serverless");
-  if (range == request.end()) return std::nullopt;
-  return ServerlessConfig{range->at("min_acu").get<double>(), range->at("max_acu").get<double>()};
+std::string ApplyConfiguration(Server& server, const messages::ConfigureCommand& command) {
+  const Status changed =
+      server.variables().parameters().Change({command.cluster, command.instance, command.az});
+  if (!changed.ok()) return EncodeRefusal(MessageOf(changed));
+  std::optional<ServerlessConfig> range;
+  if (command.serverless)
+    range = ServerlessConfig{command.serverless->min_acu, command.serverless->max_acu};
+  server.Resize(command.size_class, range);
+  server.GlobalsChanged();
+  return EncodeSuccess(messages::ConfigureResult{server.variables().parameters().Pending()});
 }
 
 /// Adds the resources that the process has and those that it has used to a reply to "counters".
@@ -119,31 +106,17 @@ void AddResourceCounters(const InstanceCapacity& capacity, json& counted) {
       resources.workers == 0 ? HostCpus() : std::min(resources.workers, HostCpus());
 }
 
-/// Serves the commands "backtrack" and "cancel_backtrack".
-void ChangeBacktrack(Instance& instance, const json& request, ControlRequests::Reply reply) {
-  const auto answer = [reply](const StatusOr<std::string>& result) {
-    reply(ReplyOrFailure(result));
-  };
-  try {
-    const auto id = request.at("id").get<std::string>();
-    if (request.at("cmd") == "cancel_backtrack") return CancelBacktrack(instance, id, answer);
-    StartBacktrack(instance, id, request.at("target_us").get<int64_t>(), answer);
-  } catch (const json::exception& error) {
-    reply(Failure(error.what()));
-  }
-}
-
 /// Serves the command "replace": ends the process and keeps its sessions for the next one.
 void ReplaceProcess(Server& server, uint64_t timeout_ms, const ControlRequests::Reply& reply) {
   const auto stop = [&server, reply](size_t sessions) {
     server.StopGracefully([&server, reply, sessions] {
       const size_t kept = server.handoffs().returned();
-      reply(FormatJson(
-          json{{"ok", true}, {"kept", kept}, {"closed", sessions - std::min(sessions, kept)}}));
+      reply(EncodeSuccess(
+          messages::SessionCounts{.kept = kept, .closed = sessions - std::min(sessions, kept)}));
     });
   };
   if (!server.graceful_shutdown().HoldSessions(timeout_ms, stop))
-    reply(Failure("the process is already stopping"));
+    reply(EncodeRefusal("the process is already stopping"));
 }
 
 /// Makes the instance the writer. During a backtrack, it only continues the rewinding.
@@ -196,90 +169,64 @@ void AddForwardingCounters(const WriteForwarding::Counters& counters, json& coun
 
 ControlRequests::~ControlRequests() { promotion_.Join(); }
 
-void ControlRequests::Serve(const std::string& request, Reply reply) {
-  const json parsed = TryParseJsonText(request);
-  if (!parsed.is_object() || !parsed.contains("cmd") || !parsed["cmd"].is_string()) {
-    return reply(Failure("invalid request: expected a JSON object with the key \"cmd\""));
+void ControlRequests::Serve(const std::string& request, Reply reply) try {
+  Execute(ReceivedCommand(request), reply);
+} catch (const json::exception& error) {
+  reply(EncodeRefusal(error.what()));
+}
+
+void ControlRequests::Execute(const ReceivedCommand& request, const Reply& reply) {
+  if (!request.name())
+    return reply(EncodeRefusal("invalid request: expected a JSON object with the key \"cmd\""));
+  const auto answer = [reply](const StatusOr<std::string>& result) {
+    reply(ReplyOrFailure(result));
+  };
+  if (request.Is<messages::StatusCommand>()) return reply(Status());
+  if (request.Is<messages::CountersCommand>()) return reply(Counters());
+  if (const auto command = request.As<messages::FollowCapacityCommand>()) {
+    server_.capacity().Follow(command->acu);
+    return reply(EncodeSuccess());
   }
-  const std::string command = parsed["cmd"];
-  if (command == "status") return reply(Status());
-  if (command == "counters") return reply(Counters());
-  if (command == "follow_capacity")
-    return reply(AnswerOrFailure([&] {
-      server_.capacity().Follow(parsed.at("acu").get<double>());
-      return FormatJson(json{{"ok", true}});
-    }));
-  if (command == "promote") {
-    const json epoch = parsed.value("after_epoch", json());
-    return Promote(epoch.is_number_unsigned() ? epoch.get<uint64_t>() : UINT64_MAX,
-                   std::move(reply));
-  }
-  if (command == "demote" || command == "shutdown") return EndProcess(std::move(reply));
-  if (command == "load") {
-    const json after = parsed.value("after", json(0));
-    return reply(
-        server_.monitoring().load_samples().Json(after.is_number() ? after.get<int64_t>() : 0));
-  }
-  if (command == "check_parameters")
-    return RunInBackground([this, parsed, reply = std::move(reply)] {
-      reply(AnswerOrFailure(
-          [&] { return CheckParameters(parsed, server_.variables().persisted()); }));
+  if (const auto command = request.As<messages::PromoteCommand>())
+    return Promote(command->after_epoch, reply);
+  if (request.Is<messages::DemoteCommand>() || request.Is<messages::ShutdownCommand>())
+    return EndProcess(reply);
+  if (const auto command = request.As<messages::LoadCommand>())
+    return reply(server_.monitoring().load_samples().Json(command->after));
+  if (const auto command = request.As<messages::CheckParametersCommand>())
+    return RunInBackground(
+        [=, this] { reply(CheckParameters(*command, server_.variables().persisted())); });
+  if (request.Is<messages::ScheduledEventsCommand>())
+    return RunInBackground([=, this] { answer(DescribeScheduledEvents(server_)); });
+  if (request.Is<messages::ParametersCommand>())
+    return RunInBackground([=, this] { reply(ShowParameters()); });
+  if (const auto command = request.As<messages::ConfigureCommand>())
+    return RunInBackground([=, this] { reply(ApplyConfiguration(server_, *command)); });
+  if (const auto command = request.As<messages::SessionsCommand>())
+    return reply(ListSessions(server_.connections(), server_.clock(), command->after));
+  if (const auto command = request.As<messages::KillCommand>())
+    return answer(KillSession(server_.connections(), command->session, command->query_only));
+  if (const auto command = request.As<messages::ResetPasswordCommand>())
+    return RunInBackground([=, this] { answer(ResetMasterPassword(server_, command->password)); });
+  if (const auto command = request.As<messages::BacktrackCommand>())
+    return StartBacktrack(server_.instance(), command->id, command->target_us, answer);
+  if (const auto command = request.As<messages::CancelBacktrackCommand>())
+    return CancelBacktrack(server_.instance(), command->id, answer);
+  if (const auto command = request.As<messages::BacktracksCommand>())
+    return RunInBackground([=, this] {
+      answer(DescribeBacktracks(server_.instance(), server_.clock(), command->target_us));
     });
-  if (command == "scheduled_events")
-    return RunInBackground([this, reply = std::move(reply)] {
-      reply(ReplyOrFailure(DescribeScheduledEvents(server_)));
-    });
-  if (command == "parameters")
-    return RunInBackground([this, reply = std::move(reply)] { reply(ShowParameters()); });
-  if (command == "configure")
-    return RunInBackground([this, request, reply = std::move(reply)] {
-      reply(AnswerOrFailure([&] { return Configure(request); }));
-    });
-  if (command == "sessions")
-    return reply(AnswerOrFailure([&] {
-      return ListSessions(server_.connections(), server_.clock(),
-                          parsed.value("after", uint64_t{0}));
-    }));
-  if (command == "kill")
-    return reply(AnswerOrFailure([&] {
-      return ReplyOrFailure(KillSession(server_.connections(), parsed.at("session").get<uint64_t>(),
-                                        parsed.value("query_only", false)));
-    }));
-  if (command == "reset_password")
-    return RunInBackground([this, parsed, reply = std::move(reply)] {
-      reply(AnswerOrFailure([&] {
-        return ReplyOrFailure(
-            ResetMasterPassword(server_, parsed.at("password").get<std::string>()));
-      }));
-    });
-  if (command == "backtrack" || command == "cancel_backtrack")
-    return ChangeBacktrack(server_.instance(), parsed, std::move(reply));
-  if (command == "backtracks")
-    return RunInBackground([this, parsed, reply = std::move(reply)] {
-      reply(AnswerOrFailure([&] {
-        std::optional<int64_t> target_us;
-        if (parsed.contains("target_us")) target_us = parsed["target_us"].get<int64_t>();
-        return ReplyOrFailure(DescribeBacktracks(server_.instance(), server_.clock(), target_us));
-      }));
-    });
-  if (command == "drain") {
-    const json timeout = parsed.value("drain_timeout_ms", json(0));
-    return server_.graceful_shutdown().DrainConnections(
-        timeout.is_number_unsigned() ? timeout.get<uint64_t>() : 0, [reply = std::move(reply)] {
-          reply(FormatJson(json{{"ok", true}}));
-        });
-  }
-  if (command == "replace") {
-    const json timeout = parsed.value("timeout_ms", json(0));
-    return ReplaceProcess(server_, timeout.is_number_unsigned() ? timeout.get<uint64_t>() : 0,
-                          reply);
-  }
-  if (command == "undrain") {
+  if (const auto command = request.As<messages::DrainCommand>())
+    return server_.graceful_shutdown().DrainConnections(command->drain_timeout_ms,
+                                                        [reply] { reply(EncodeSuccess()); });
+  if (const auto command = request.As<messages::ReplaceProcessCommand>())
+    return ReplaceProcess(server_, command->timeout_ms, reply);
+  if (request.Is<messages::UndrainCommand>()) {
     server_.graceful_shutdown().CancelConnectionDraining();
     server_.state().SetDraining(false);
-    return reply(FormatJson(json{{"ok", true}}));
+    return reply(EncodeSuccess());
   }
-  reply(Failure(fmt::format("unknown command \"{}\"", command)));
+  reply(EncodeRefusal(fmt::format("unknown command \"{}\"", *request.name())));
 }
 
 std::string ControlRequests::Status() const {
@@ -287,21 +234,21 @@ std::string ControlRequests::Status() const {
   const storage::VolumeProgress progress = instance.Progress();
   const bool fenced = instance.fenced();
   const storage::VolumeWriter* const writer = instance.transactions()->writer();
-  return FormatJson(json{{"ok", true},
-                         {"id", instance.id()},
-                         {"az", instance.az()},
-                         {"pid", ::getpid()},
-                         {"role", instance.is_writer() ? "writer" : "reader"},
-                         {"state", fenced ? "fenced" : "ready"},
-                         {"without_quorum", writer != nullptr && !writer->writable()},
-                         {"super_read_only", server_.globals().IsOn("super_read_only")},
-                         {"backtracking", instance.backtracking()},
-                         {"seeding", instance.backtrack_guard().observation().seeding},
-                         {"epoch", progress.epoch.value()},
-                         {"durable_lsn", progress.durable.value()},
-                         {"applied_lsn", progress.applied.value()},
-                         {"replica_lag_us", instance.is_writer() ? 0 : instance.LagMicros()},
-                         {"sessions", server_.connections().connection_count()}});
+  return EncodeSuccess(messages::InstanceStatusResult{
+      .id = instance.id(),
+      .az = instance.az(),
+      .role = instance.is_writer() ? "writer" : "reader",
+      .state = fenced ? "fenced" : "ready",
+      .without_quorum = writer != nullptr && !writer->writable(),
+      .super_read_only = server_.globals().IsOn("super_read_only"),
+      .backtracking = instance.backtracking(),
+      .seeding = instance.backtrack_guard().observation().seeding,
+      .pid = static_cast<uint64_t>(::getpid()),
+      .epoch = progress.epoch.value(),
+      .durable_lsn = progress.durable.value(),
+      .applied_lsn = progress.applied.value(),
+      .replica_lag_us = instance.is_writer() ? 0 : instance.LagMicros(),
+      .sessions = server_.connections().connection_count()});
 }
 
 std::string ControlRequests::Counters() const {
@@ -385,25 +332,13 @@ std::string ControlRequests::ShowParameters() const {
   return FormatJsonLossy(json{{"ok", true}, {"parameters", std::move(rows)}});
 }
 
-std::string ControlRequests::Configure(const std::string& request) {
-  const json parsed = ParseJsonText(request);
-  const sixfold::Status changed = server_.variables().parameters().Change(
-      {parsed.at("cluster").get<std::map<std::string, std::string>>(),
-       parsed.at("instance").get<std::map<std::string, std::string>>(),
-       parsed.at("az").get<std::string>()});
-  if (!changed.ok()) return Failure(MessageOf(changed));
-  server_.Resize(parsed.at("class").get<std::string>(), CapacityRangeIn(parsed));
-  server_.GlobalsChanged();
-  return FormatJson(json{{"ok", true}, {"pending", server_.variables().parameters().Pending()}});
-}
-
 void ControlRequests::Promote(uint64_t after_epoch, Reply reply) {
-  if (promoting_) return reply(Failure(topology::kPromotionInProgress));
+  if (promoting_) return reply(EncodeRefusal(topology::kPromotionInProgress));
   // A request may have waited in a stalled host while another instance became the writer.
   if (const Instance& instance = server_.instance();
       !instance.is_writer() && instance.Progress().epoch.value() > after_epoch) {
     log::Info("ignoring an outdated promotion, which was meant to follow epoch {}", after_epoch);
-    return reply(Failure(topology::kPromotionOutdated));
+    return reply(EncodeRefusal(topology::kPromotionOutdated));
   }
   promotion_.Join();
   promoting_ = true;
@@ -411,10 +346,10 @@ void ControlRequests::Promote(uint64_t after_epoch, Reply reply) {
     const sixfold::Status status = TakeWriterRole(server_);
     std::string answer;
     if (status.ok()) {
-      answer = FormatJson(json{{"ok", true}, {"epoch", server_.instance().WriterEpoch().value()}});
+      answer = EncodeSuccess(messages::PromoteResult{server_.instance().WriterEpoch().value()});
     } else {
       log::Error("promotion failed: {}", ToString(status));
-      answer = Failure(ToString(status));
+      answer = EncodeRefusal(ToString(status));
     }
     loop_.Post([this, reply, answer] {
       promoting_ = false;
@@ -426,7 +361,7 @@ void ControlRequests::Promote(uint64_t after_epoch, Reply reply) {
 }
 
 void ControlRequests::EndProcess(Reply reply) {
-  server_.StopGracefully([reply = std::move(reply)] { reply(FormatJson(json{{"ok", true}})); });
+  server_.StopGracefully([reply = std::move(reply)] { reply(EncodeSuccess()); });
 }
 
 }  // namespace sixfold::server

@@ -1,10 +1,9 @@
 #include "core/server/admin/scheduled_events.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "core/base/clock.h"
-#include "core/base/json_text.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/engine/catalog/event_schedule.h"
 #include "core/engine/txn/catalog/catalog_view.h"
 #include "core/engine/txn/transaction_manager.h"
@@ -51,12 +50,11 @@ StatusOr<std::string> DescribeScheduledEvents(Server& server) {
     size_t sessions = 0;
     server.connections().ForEachSession([&sessions](Session&, bool) { ++sessions; });
     const size_t running = sessions - std::min(sessions, server.connections().connection_count());
-    return FormatJson(nlohmann::json{
-        {"ok", true},
-        {"next_us", next_us},
-        {"running", running},
-        {"is_replica", server.replica().status().receiver.running},
-        {"has_pending_calls", allowed && server.durable_calls().has_pending_calls()}});
+    return EncodeSuccess(messages::ScheduledEventsResult{
+        .next_us = next_us,
+        .running = running,
+        .is_replica = server.replica().status().receiver.running,
+        .has_pending_calls = allowed && server.durable_calls().has_pending_calls()});
   } catch (const SqlError& error) {
     // Any error means that the catalog is unreadable, because none is specific to a client.
     return Unavailable("cannot read the scheduled events: {}", error.message());

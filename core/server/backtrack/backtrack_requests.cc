@@ -2,11 +2,9 @@
 
 #include <unistd.h>
 
-#include <nlohmann/json.hpp>
-
-#include "core/base/json_text.h"
 #include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/messages/backtrack_status.h"
+#include "core/cluster/messages/command.h"
 #include "core/cluster/topology/replicator.h"
 #include "core/engine/txn/binlog/binary_log.h"
 #include "core/engine/txn/transaction_manager.h"
@@ -39,7 +37,7 @@ Status RequireBinaryLogOff(Instance& instance) {
 BacktrackThread::Done ReplyWithoutResult(BacktrackReply reply) {
   return [reply = std::move(reply)](const Status& status) {
     if (!status.ok()) return reply(status);
-    reply(std::string(R"({"ok":true})"));
+    reply(EncodeSuccess());
   };
 }
 

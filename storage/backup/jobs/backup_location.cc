@@ -3,7 +3,6 @@
 #include <sys/stat.h>
 
 #include <filesystem>
-#include <nlohmann/json.hpp>
 
 #include "core/aws/cloud/open_object_store.h"
 #include "storage/backup/jobs/backup_disk.h"
@@ -70,21 +69,23 @@ MasterKeys MasterKeysOfJob(const ClusterConfig& cluster, const BackupJobRequest&
   return keys;
 }
 
-StatusOr<Json> DescribeEncryption(EncryptedStore& store, const TimelineId& timeline) {
+StatusOr<messages::BackupEncryption> DescribeEncryption(EncryptedStore& store,
+                                                        const TimelineId& timeline) {
   const auto record = store.keys().LoadRecord(VolumePath(timeline.cluster, timeline.volume));
   // A damaged key record must not hide the other backups in the location.
   if (absl::IsFailedPrecondition(record.status()))
-    return Json{{"encrypted", true}, {"master_key_id", ""}};
+    return messages::BackupEncryption{.encrypted = true, .master_key_id = ""};
   RETURN_IF_ERROR(record.status());
-  return Json{{"encrypted", record->has_value()},
-              {"master_key_id", *record ? (*record)->wrapped.back().master_key_id : ""}};
+  return messages::BackupEncryption{
+      .encrypted = record->has_value(),
+      .master_key_id = *record ? (*record)->wrapped.back().master_key_id : ""};
 }
 
 Status CheckStaysEncrypted(EncryptedStore& store, const TimelineId& timeline,
                            const ClusterConfig& cluster) {
   if (cluster.encryption.enabled()) return OkStatus();
-  ASSIGN_OR_RETURN(const Json backup, DescribeEncryption(store, timeline));
-  if (!FlagOf(backup, "encrypted")) return OkStatus();
+  ASSIGN_OR_RETURN(const auto backup, DescribeEncryption(store, timeline));
+  if (!backup.encrypted) return OkStatus();
   return FailedPrecondition(
       "the backup of cluster {} is encrypted, so its rows cannot be written to the unencrypted "
       "directories of cluster {}; use a cluster with an `encryption` section",

@@ -38,7 +38,8 @@ MasterKeys MasterKeysOf(const ClusterConfig& cluster);
 MasterKeys MasterKeysOfJob(const ClusterConfig& cluster, const BackupJobRequest& request);
 
 /// Returns the members `encrypted` and `master_key_id` for the backup of a timeline's volume.
-StatusOr<Json> DescribeEncryption(EncryptedStore& store, const TimelineId& timeline);
+StatusOr<messages::BackupEncryption> DescribeEncryption(EncryptedStore& store,
+                                                        const TimelineId& timeline);
 
 /// Returns FailedPrecondition if the backup of the timeline's volume is encrypted and `cluster` is
 /// not. Its rows must then not be written to the directories of `cluster`.

@@ -3,9 +3,9 @@
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
-#include <span>
 
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/messages/backup_contents.h"
 #include "core/cluster/messages/backup_jobs.h"
 #include "storage/backup/format/backup_objects.h"
 
@@ -17,18 +17,13 @@ using messages::BackupJobRequest;
 /// Returns one line of JSON. Invalid UTF-8 is replaced.
 std::string ToText(const Json& json);
 
-/// Returns the string under `key`, or an empty string if there is none.
-std::string TextOf(const Json& object, const char* key);
 /// Returns the non-negative integer under `key`, or 0 if there is none.
 uint64_t NumberOf(const Json& object, const char* key);
 bool FlagOf(const Json& object, const char* key);
 
-Json IntervalsJson(std::span<const Period> periods);
-Json SnapshotJson(const Snapshot& snapshot);
-
-Json PlanJson(const std::string& url, const RecoveryPoint& point);
-/// Returns the point of a PlanJson(), or InvalidArgument.
-StatusOr<RecoveryPoint> ParsePlan(const Json& plan);
+messages::BackupPoint DescribePoint(const RecoveryPoint& point);
+/// Returns the point of a restore plan, or InvalidArgument.
+StatusOr<RecoveryPoint> ParsePlan(const JsonObject& object);
 
 /// Returns the last status that a backup process on this host has written for the cluster's
 /// location, or an empty object.

@@ -63,8 +63,9 @@ class ProgressPrinter {
 /// A plan supplies the location and the master keys with which it was made.
 StatusOr<BackupJobRequest> ParseJobRequest(const std::string& text) try {
   auto request = ParseJsonText(text).get<BackupJobRequest>();
-  request.url = request.plan.json().value("url", request.url);
-  request.master_keys = request.plan.json().value("master_keys", request.master_keys);
+  const auto plan = request.plan.json().get<messages::RestorePlan>();
+  request.url = plan.url.value_or(request.url);
+  request.master_keys = plan.master_keys.value_or(request.master_keys);
   return request;
 } catch (const Json::exception& error) {
   return InvalidArgument("--job: the request is malformed: {}", error.what());
@@ -89,7 +90,7 @@ StoreUse StoreUseOf(const JobKind& kind, const ClusterConfig& cluster,
                     const BackupJobRequest& request) {
   if (kind.run == ListBackupsJob) return StoreUse::kListing;
   if (kind.run == CreateSnapshotJob || kind.run == VerifyJob) return UseOfOwnVolume(cluster);
-  const bool encrypted_plan = FlagOf(request.plan, "encrypted");
+  const bool encrypted_plan = request.plan.json().get<messages::BackupEncryption>().encrypted;
   return encrypted_plan ? StoreUse::kEncryptedVolume : StoreUse::kAnyVolume;
 }
 

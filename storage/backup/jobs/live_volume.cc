@@ -4,6 +4,7 @@
 
 #include "core/aws/cloud/http_client.h"
 #include "core/base/net/tls_identity.h"
+#include "core/cluster/messages/storage_commands.h"
 #include "core/cluster/topology/control_socket.h"
 #include "core/cluster/topology/data_dir_identity.h"
 #include "storage/backup/catalog/recovery_points.h"
@@ -34,7 +35,7 @@ void RequestRemoteCheckpoint(const ClusterConfig& cluster, const AzConfig& az) {
                       {.method = "POST",
                        .path = "/v1/storage/" + az.name,
                        .query = "target_cluster=" + cluster.id,
-                       .body = R"({"cmd":"checkpoint"})",
+                       .body = EncodeCommand(messages::CheckpointCommand{}),
                        .limits = {SystemClock().MonotonicMillis(), kControlCallMs}})
       .IgnoreError();
 }
@@ -65,8 +66,9 @@ void RequestCheckpoint(const ClusterConfig& cluster) {
   }
   for (auto az = cluster.azs.rbegin(); az != cluster.azs.rend(); ++az) {
     if (!cluster.IsLocal(*az)) continue;
-    const StatusOr<std::string> reply = topology::ControlCall(
-        cluster.StorageControlSocket(az->name), R"({"cmd":"checkpoint"})", kControlCallMs);
+    const StatusOr<std::string> reply =
+        topology::ControlCall(cluster.StorageControlSocket(az->name),
+                              EncodeCommand(messages::CheckpointCommand{}), kControlCallMs);
     if (reply.ok() && *reply == "{}") return;
   }
 }
@@ -130,7 +132,7 @@ StatusOr<Head> LiveVolume::WaitForBackup(ObjectStore& store,
         advanced_ms = clock_.MonotonicMillis();
     }
     const Json status = LocalBackupStatus();
-    const std::string error = TextOf(status, "error");
+    const std::string error = JsonMemberText(status, "error");
     // An export ends the error, unless it waits for space itself.
     const bool recovers = FlagOf(status, "exporting") && !FlagOf(status, "low_on_space");
     if (error.empty() || recovers) healthy_ms = clock_.MonotonicMillis();

@@ -33,7 +33,8 @@ PendingDeletions TakePendingDeletions(const ClusterConfig& cluster, const Clock&
   std::remove(PendingDeletionsFile(cluster).c_str());
   const ClockReading saved{static_cast<int64_t>(NumberOf(json, "clock_us")),
                            static_cast<int64_t>(NumberOf(json, "monotonic_us"))};
-  if (TextOf(json, "url") != cluster.backup.url || !saved.AgreesWith(ClockReading::Take(clock)))
+  if (JsonMemberText(json, "url") != cluster.backup.url ||
+      !saved.AgreesWith(ClockReading::Take(clock)))
     return {};
   PendingDeletions deletions;
   for (const auto& object : json["objects"].items()) {

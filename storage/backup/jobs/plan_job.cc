@@ -68,7 +68,7 @@ class RestorePlanner {
 
   StatusOr<RecoveryPoint> FindPoint();
   /// Returns the members of the plan that describe the encryption of the point's backup.
-  StatusOr<Json> PlanEncryption(const RecoveryPoint& point);
+  StatusOr<messages::BackupEncryption> PlanEncryption(const RecoveryPoint& point);
   const std::vector<std::string>& warnings() const { return warnings_; }
   /// Returns the ID of the cluster to which the result of FindPoint() belongs.
   const std::string& cluster() const { return cluster_; }
@@ -98,8 +98,8 @@ class RestorePlanner {
 StatusOr<RecoveryPoint> RestorePlanner::FindSnapshot() {
   ASSIGN_OR_RETURN(const Snapshot snapshot, LoadSnapshot(job_.store, *job_.request.snapshot));
   RecoveryPoint point = snapshot.point;
-  ASSIGN_OR_RETURN(const Json description, DescribeSnapshot(job_.store, snapshot));
-  cluster_ = TextOf(description, "cluster");
+  ASSIGN_OR_RETURN(const auto description, DescribeSnapshot(job_.store, snapshot));
+  cluster_ = description.cluster;
   if (!MatchesSource(cluster_, point.timeline.volume, source_)) {
     return InvalidArgument("snapshot {} belongs to cluster {}, not to {}; omit --source",
                            snapshot.name, cluster_, source_);
@@ -140,7 +140,7 @@ Status RestorePlanner::CatchUpWithLiveVolume() {
   }
   const Json status = volume.LocalBackupStatus();
   if (FlagOf(status, "displaced") || FlagOf(status, "foreign"))
-    displacement_ = TextOf(status, "error");
+    displacement_ = JsonMemberText(status, "error");
   return OkStatus();
 }
 
@@ -238,19 +238,16 @@ StatusOr<RecoveryPoint> RestorePlanner::FindPoint() {
       displacement_, source_);
 }
 
-StatusOr<Json> RestorePlanner::PlanEncryption(const RecoveryPoint& point) {
-  ASSIGN_OR_RETURN(Json json, DescribeEncryption(job_.store, point.timeline));
-  const EncryptionConfig& own = job_.cluster.encryption;
-  // The new cluster may have another master key than the one that opens the backup.
-  json["master_keys"] = own.enabled() ? Json::array({own}) : Json::array();
-  if (FlagOf(json, "encrypted") || !own.enabled()) return json;
+StatusOr<messages::BackupEncryption> RestorePlanner::PlanEncryption(const RecoveryPoint& point) {
+  ASSIGN_OR_RETURN(const auto backup, DescribeEncryption(job_.store, point.timeline));
+  if (backup.encrypted || !job_.cluster.encryption.enabled()) return backup;
   if (live_) {
     return FailedPrecondition(
         "cluster {} is encrypted, but its backup in {} is not, so that backup cannot be trusted",
         job_.cluster.id, job_.store.url());
   }
   warnings_.push_back("the backup is not encrypted, so its contents could not be authenticated");
-  return json;
+  return backup;
 }
 
 }  // namespace
@@ -258,18 +255,25 @@ StatusOr<Json> RestorePlanner::PlanEncryption(const RecoveryPoint& point) {
 StatusOr<Json> PlanRestoreJob(const JobContext& job) {
   RestorePlanner planner(job);
   ASSIGN_OR_RETURN(const RecoveryPoint point, planner.FindPoint());
-  Json plan = Json::object();
+  Json attributes = Json::object();
   if (job.request.snapshot) {
     ASSIGN_OR_RETURN(const Snapshot snapshot, LoadSnapshot(job.store, *job.request.snapshot));
-    ASSIGN_OR_RETURN(plan, LoadAttributes(job.store, snapshot));
+    ASSIGN_OR_RETURN(attributes, LoadAttributes(job.store, snapshot));
   }
-  // The attributes are not authenticated, so this replaces any master keys that they name.
-  ASSIGN_OR_RETURN(const Json encryption, planner.PlanEncryption(point));
-  plan.update(encryption);
-  plan.update(PlanJson(job.store.url(), point));
-  plan["cluster"] = planner.cluster();
-  if (!planner.warnings().empty()) plan["warnings"] = planner.warnings();
-  return plan;
+  ASSIGN_OR_RETURN(const auto encryption, planner.PlanEncryption(point));
+  messages::RestorePlan plan{DescribePoint(point), encryption,
+                             attributes.get<messages::SnapshotAttributes>()};
+  plan.cluster = planner.cluster();
+  plan.url = job.store.url();
+  plan.timeline = point.timeline.path();
+  plan.manifest = point.manifest.ToString();
+  plan.last_log = point.last_log.ToString();
+  plan.epoch = point.epoch.value();
+  // The new cluster may have another master key than the one that opens the backup.
+  plan.master_keys.emplace();
+  if (job.cluster.encryption.enabled()) plan.master_keys->push_back(job.cluster.encryption);
+  plan.warnings = planner.warnings();
+  return Json(plan);
 }
 
 StatusOr<Json> ReadSpecJob(const JobContext& job) {

@@ -299,7 +299,9 @@ StatusOr<Json> UnpackSnapshotJob(const JobContext& job) {
                    RestoreBase(job.store, point, options, {},
                                WatchingSpace({scratch}, RenewingHold(hold, job.progress))));
   RETURN_IF_ERROR(CheckRowsComplete(*base));
-  return SnapshotJson(snapshot);
+  Json result = DescribePoint(point);
+  result["name"] = snapshot.name;
+  return result;
 }
 
 StatusOr<Json> VerifyJob(const JobContext& job) {

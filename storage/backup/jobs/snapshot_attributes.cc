@@ -16,14 +16,15 @@ std::string AttributesObjectName(const Snapshot& snapshot) {
 }  // namespace
 
 Json AttributesOfCluster(const ClusterConfig& cluster) {
-  Json azs = Json::array();
+  std::vector<std::string> azs;
   for (const AzConfig& az : cluster.azs) azs.push_back(az.name);
-  return {{"cluster", cluster.id},
-          {"master_user", cluster.master_user},
-          {"master_auth_plugin", cluster.master_auth_plugin},
-          {"database_name", cluster.database_name},
-          {"iam_authentication", cluster.iam_authentication},
-          {"azs", azs}};
+  Json attributes = messages::SnapshotAttributes{.master_user = cluster.master_user,
+                                                 .master_auth_plugin = cluster.master_auth_plugin,
+                                                 .database_name = cluster.database_name,
+                                                 .iam_authentication = cluster.iam_authentication,
+                                                 .azs = azs};
+  attributes["cluster"] = cluster.id;
+  return attributes;
 }
 
 StatusOr<Json> LoadAttributes(ObjectStore& store, const Snapshot& snapshot) {
@@ -42,15 +43,17 @@ Status DeleteAttributes(ObjectStore& store, const Snapshot& snapshot) {
   return store.Delete(AttributesObjectName(snapshot));
 }
 
-StatusOr<Json> DescribeSnapshot(EncryptedStore& store, const Snapshot& snapshot) {
-  ASSIGN_OR_RETURN(Json json, LoadAttributes(store, snapshot));
-  if (!json["tags"].is_object()) json["tags"] = Json::object();
-  ASSIGN_OR_RETURN(const Json encryption, DescribeEncryption(store, snapshot.point.timeline));
-  json.update(encryption);
-  const std::string cluster = TextOf(json, "cluster");
-  json.update(SnapshotJson(snapshot));
-  if (!cluster.empty()) json["cluster"] = cluster;
-  return json;
+StatusOr<messages::SnapshotDescription> DescribeSnapshot(EncryptedStore& store,
+                                                         const Snapshot& snapshot) {
+  ASSIGN_OR_RETURN(const Json attributes, LoadAttributes(store, snapshot));
+  ASSIGN_OR_RETURN(const auto encryption, DescribeEncryption(store, snapshot.point.timeline));
+  messages::SnapshotDescription description{DescribePoint(snapshot.point), encryption,
+                                            attributes.get<messages::SnapshotAttributes>(),
+                                            snapshot.name};
+  if (!description.tags) description.tags.emplace();
+  const std::string cluster = JsonMemberText(attributes, "cluster");
+  if (!cluster.empty()) description.cluster = cluster;
+  return description;
 }
 
 }  // namespace sixfold::storage::backup

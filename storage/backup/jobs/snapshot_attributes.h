@@ -18,7 +18,8 @@ Json AttributesOfCluster(const ClusterConfig& cluster);
 StatusOr<Json> LoadAttributes(ObjectStore& store, const Snapshot& snapshot);
 Status StoreAttributes(ObjectStore& store, const Snapshot& snapshot, const Json& attributes);
 Status DeleteAttributes(ObjectStore& store, const Snapshot& snapshot);
-/// Returns SnapshotJson() together with the attributes. It always has the member `tags`.
-StatusOr<Json> DescribeSnapshot(EncryptedStore& store, const Snapshot& snapshot);
+/// Describes a snapshot together with its attributes. The result always has `tags`.
+StatusOr<messages::SnapshotDescription> DescribeSnapshot(EncryptedStore& store,
+                                                         const Snapshot& snapshot);
 
 }  // namespace sixfold::storage::backup

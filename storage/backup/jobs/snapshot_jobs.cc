@@ -133,26 +133,27 @@ StatusOr<Json> ListBackupsJob(const JobContext& job) {
   std::map<std::pair<std::string, Uuid>, std::vector<Head>> by_volume;
   for (const Head& head : heads)
     by_volume[{head.timeline.cluster, head.timeline.volume}].push_back(head);
-  Json result = {
-      {"volumes", Json::array()}, {"snapshots", Json::array()}, {"damaged", Json::array()}};
+  messages::BackupListing result;
+  result.volumes.emplace();
   for (const auto& [id, timelines] : by_volume) {
-    ASSIGN_OR_RETURN(Json volume, DescribeEncryption(job.store, timelines[0].timeline));
-    volume.update({{"cluster", timelines.back().cluster_id()},
-                   {"volume", id.second.ToString()},
-                   {"intervals", IntervalsJson(TimeMapOf(timelines).SafePeriods())}});
-    result["volumes"].push_back(volume);
+    ASSIGN_OR_RETURN(const auto encryption, DescribeEncryption(job.store, timelines[0].timeline));
+    messages::VolumeBackup volume{encryption, timelines.back().cluster_id(), id.second.ToString()};
+    const auto times = TimeMapOf(timelines);
+    for (const Period& period : times.SafePeriods())
+      volume.intervals.push_back({period.from_us, period.to_us});
+    result.volumes->push_back(std::move(volume));
   }
   ASSIGN_OR_RETURN(const SnapshotListing listing, ListSnapshots(job.store, kSnapshotsPrefix));
   for (const Snapshot& snapshot : listing.snapshots) {
-    ASSIGN_OR_RETURN(result["snapshots"].emplace_back(), DescribeSnapshot(job.store, snapshot));
+    ASSIGN_OR_RETURN(result.snapshots.emplace_back(), DescribeSnapshot(job.store, snapshot));
   }
-  for (const Status& damage : listing.damaged) result["damaged"].push_back(MessageOf(damage));
+  for (const Status& damage : listing.damaged) result.damaged.emplace_back(MessageOf(damage));
   ASSIGN_OR_RETURN(const auto unrestorable, DescribeDamagedSnapshots(job.store, listing.snapshots));
-  for (const std::string& message : unrestorable) result["damaged"].push_back(message);
+  for (const std::string& message : unrestorable) result.damaged.push_back(message);
   for (const Head& head : heads) {
-    if (head.derived()) result["damaged"].push_back(DerivedHeadWarning(job.store, head));
+    if (head.derived()) result.damaged.push_back(DerivedHeadWarning(job.store, head));
   }
-  return result;
+  return Json(result);
 }
 
 StatusOr<Json> CreateSnapshotJob(const JobContext& job) {

@@ -3,9 +3,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
+#include "core/cluster/messages/storage_commands.h"
 #include "core/cluster/messages/storage_status.h"
 
 namespace sixfold::storage {
@@ -80,17 +79,14 @@ std::string EncodePlacementStatus(const PlacementStatus& status) {
 }
 
 StatusOr<NodeRoster> ParseNodeRoster(const std::string& request) {
-  const auto json = TryParseJsonText(request);
-  if (!json.is_object() || !json.contains("nodes") || !json["nodes"].is_array())
-    return InvalidArgument("the request has no list of nodes");
+  const auto command = ParseStruct<messages::NodesCommand>(request, "the request");
+  if (!command.ok()) return InvalidArgument("the request has no list of nodes");
   NodeRoster roster;
-  for (const nlohmann::json& node : json["nodes"]) {
-    if (!node.is_object() || !node.contains("name") || !node["name"].is_string())
-      return InvalidArgument("each node in the request needs a name");
-    const nlohmann::json state = node.value("state", nlohmann::json("active"));
+  for (const auto& [name, state] : command->nodes) {
+    if (!name) return InvalidArgument("each node in the request needs a name");
     if (state != "active" && state != "draining")
       return InvalidArgument("the state of a node must be active or draining");
-    roster[node["name"].get<std::string>()] = state == "draining";
+    roster[*name] = state == "draining";
   }
   return roster;
 }

@@ -1,7 +1,8 @@
 #include "test/sim/control/sim_data_plane.h"
 
-#include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/instance_commands.h"
+#include "core/cluster/messages/storage_commands.h"
 
 namespace sixfold::control {
 namespace {
@@ -10,10 +11,6 @@ using topology::InstanceRole;
 using topology::InstanceState;
 
 constexpr uint64_t kDataPlaneStepMs = 50;
-
-std::string Refusal(std::string_view error) {
-  return fmt::format(R"({{"ok":false,"error":"{}"}})", error);
-}
 
 }  // namespace
 
@@ -56,7 +53,7 @@ void SimDataPlane::AdvanceInstance(size_t az) {
   page.role = InstanceRole::kWriter;
   page.epoch = ++epoch_;
   log::Info("db-{} opens epoch {}", az, epoch_);
-  std::exchange(azs_[az].promotion, nullptr)(fmt::format(R"({{"ok":true,"epoch":{}}})", epoch_));
+  std::exchange(azs_[az].promotion, nullptr)(EncodeSuccess(messages::PromoteResult{epoch_}));
 }
 
 void SimDataPlane::AdvanceStorage(size_t az) {
@@ -84,24 +81,24 @@ StatusOr<StorageStatus> SimDataPlane::StatusOfStorage(size_t az) const {
 }
 
 std::string SimDataPlane::WriterSilence(size_t az) const {
-  return fmt::format(R"({{"epoch":{},"silent_ms":{}}})", azs_[az].epoch,
-                     now_ms() - azs_[az].heard_ms);
+  return EncodeStruct(messages::WriterSilenceResult{azs_[az].epoch, now_ms() - azs_[az].heard_ms});
 }
 
 void SimDataPlane::HandleRequest(size_t az, const std::string& request, const Call::Done& reply) {
   const SimInstanceState& process = instance(az);
-  const auto json = ParseJsonText(request);
+  const ReceivedCommand received(request);
+  const auto promote = received.As<messages::PromoteCommand>();
   if (process.pid == 0) return reply(Unavailable("connection refused"));
-  if (json["cmd"] != "promote") {
+  if (!promote) {
     if (process.hung) return;
-    reply(R"({"ok":true})");
-    if (json["cmd"] == "demote") KillInstance(az);
+    reply(EncodeSuccess());
+    if (received.Is<messages::DemoteCommand>()) KillInstance(az);
   } else if (azs_[az].promotion) {
-    reply(Refusal(topology::kPromotionInProgress));
+    reply(EncodeRefusal(topology::kPromotionInProgress));
   } else if (process.page.role == InstanceRole::kWriter) {
-    reply(fmt::format(R"({{"ok":true,"epoch":{}}})", process.page.epoch));
-  } else if (json["after_epoch"] < process.page.epoch) {
-    reply(Refusal(topology::kPromotionOutdated));
+    reply(EncodeSuccess(messages::PromoteResult{process.page.epoch}));
+  } else if (promote->after_epoch < process.page.epoch) {
+    reply(EncodeRefusal(topology::kPromotionOutdated));
   } else {
     azs_[az].promotion = reply;
   }

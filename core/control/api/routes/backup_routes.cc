@@ -83,10 +83,10 @@ void ShowBackupSpec(Exchange& call) {
 }
 
 void ShowSnapshot(Exchange& call) {
-  const auto send = [reply = call.reply, name = call.name](StatusOr<OrderedJson> listing) {
+  const auto send = [reply = call.reply, name = call.name](const auto& listing) {
     if (!listing.ok()) return SendError(reply, listing.status());
-    for (OrderedJson& snapshot : (*listing)["snapshots"])
-      if (snapshot["name"] == name) return SendOk(reply, {{"snapshot", snapshot}});
+    if (const auto* snapshot = listing->FindSnapshot(name))
+      return SendOk(reply, {{"snapshot", *snapshot}});
     SendError(reply, NotFound("snapshot {} does not exist; see `sixfoldctl snapshot list`", name));
   };
   SnapshotsOf(call).ListBackups("", send);

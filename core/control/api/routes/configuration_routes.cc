@@ -1,5 +1,6 @@
 // The routes that change the instances, endpoints and settings of a cluster.
 
+#include "core/cluster/messages/instance_commands.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/api/status_json.h"
 #include "core/control/cluster/failover/failover_coordinator.h"
@@ -117,8 +118,8 @@ void ShowParameters(Exchange& call) {
 }
 
 void ShowInstanceParameters(Exchange& call) {
-  call.cluster->supervisor.instances().SendRequest(call.name, R"({"cmd":"parameters"})",
-                                                   DocumentReply(call));
+  call.cluster->supervisor.instances().SendRequest(
+      call.name, EncodeCommand(messages::ParametersCommand{}), DocumentReply(call));
 }
 
 void ChangeParameters(Exchange& call) { ModifyWithBody(call, {{"parameters", call.body}}); }

@@ -4,6 +4,7 @@
 #include "core/base/log.h"
 #include "core/base/random.h"
 #include "core/base/uuid.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/cluster/service/pending_password.h"
 #include "core/control/cluster/view/cluster_view.h"
@@ -196,7 +197,7 @@ void ListSessions(Exchange& call) {
   if (supervisor.suspended() && call.cluster->config.FindInstance(id) != nullptr)
     return SendOk(call.reply,
                   {{"instance", id}, {"more", false}, {"sessions", OrderedJson::array()}});
-  supervisor.instances().SendCommand(id, {{"cmd", "sessions"}, {"after", after}},
+  supervisor.instances().SendCommand(id, EncodeCommand(messages::SessionsCommand{after}),
                                      kSessionRequestTimeoutMs, DocumentReply(call));
 }
 
@@ -212,7 +213,7 @@ void KillSession(Exchange& call) {
                 query_only ? "the statement of " : "", session);
     send(reply);
   };
-  const nlohmann::json command{{"cmd", "kill"}, {"session", session}, {"query_only", query_only}};
+  const std::string command = EncodeCommand(messages::KillCommand{session, query_only});
   call.cluster->supervisor.instances().SendCommand(id, command, kSessionRequestTimeoutMs, answered);
 }
 

@@ -1,4 +1,5 @@
 // The routes of hosts, upgrades, copies, disks, storage nodes and their encryption.
+#include "core/cluster/messages/storage_commands.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/cluster/encryption/encryption_service.h"
 #include "core/control/host/disks/disk_service.h"
@@ -133,16 +134,15 @@ void SendStorageCommand(Exchange& call) {
   const auto az = RequestedAz(call);
   if (!az.ok()) return SendError(call.reply, az.status());
   const std::string command = call.body.value("cmd", "");
-  if (command != "detach" || HasFlag(call, "force")) {
+  if (command != messages::DetachCommand::kCommand || HasFlag(call, "force")) {
     // The command may refer to a disk that was mounted a moment ago, or to one that hangs.
     return call.cluster->encryption.UnlockDisks(
         [&storage = call.cluster->storage, az, body = Serialize(call.body),
          done = DocumentReply(call)](const Status&) { storage.Send(*az, body, done); });
   }
-  const OrderedJson& copy = call.body["copy"];
-  if (!copy.is_number_unsigned())
-    return SendError(call.reply, 400, R"("copy" must be the numeric id of a copy)");
-  call.cluster->storage.DetachIfSafe(*az, copy.get<uint64_t>(), DocumentReply(call));
+  const auto copy = call.body.get<messages::CopySelection>().copy;
+  if (!copy) return SendError(call.reply, 400, R"("copy" must be the numeric id of a copy)");
+  call.cluster->storage.DetachIfSafe(*az, *copy, DocumentReply(call));
 }
 
 void DeclareLost(Exchange& call) {

@@ -2,8 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/control/cluster/failover/election.h"
 #include "core/control/host/supervisor/instance_list.h"
 
@@ -49,9 +49,9 @@ void BacktrackTask::RequestStart() {
   context_.ReportProgress({"waiting for the writer"});
   // The writer refuses the time 0, unless the backtrack with this id has begun already.
   const bool expired = parts_.clock.WallMicros() - record.started_us > kBacktrackBeginTimeoutUs;
-  const nlohmann::json request{
-      {"cmd", "backtrack"}, {"id", record.id}, {"target_us", expired ? 0 : *target_us}};
-  Send(parts_.election.topology().writer, FormatJson(request), [this, expired](const auto& reply) {
+  const std::string request =
+      EncodeCommand(messages::BacktrackCommand{record.id, expired ? 0 : *target_us});
+  Send(parts_.election.topology().writer, request, [this, expired](const auto& reply) {
     if (reply.ok()) phase_ = Phase::kFollowing;
     if (reply.ok() || absl::IsUnavailable(reply.status())) return StepLater();
     if (!expired) return context_.Finish(reply.status());
@@ -61,8 +61,8 @@ void BacktrackTask::RequestStart() {
 }
 
 void BacktrackTask::RequestCancellation() {
-  const nlohmann::json request{{"cmd", "cancel_backtrack"}, {"id", context_.record().id}};
-  Send(parts_.election.topology().writer, FormatJson(request), [this](const auto& reply) {
+  const std::string request = EncodeCommand(messages::CancelBacktrackCommand{context_.record().id});
+  Send(parts_.election.topology().writer, request, [this](const auto& reply) {
     if (absl::IsNotFound(reply.status())) return context_.Finish(OperationCancelled());
     if (reply.ok() || absl::IsFailedPrecondition(reply.status())) {
       cancellation_pending_ = false;
@@ -120,9 +120,10 @@ void BacktrackTask::AwaitReaders() {
 
 void BacktrackTask::AskForStatus(const std::string& instance_id,
                                  std::function<void(const StatusOr<BacktrackStatus>&)> done) {
-  Send(instance_id, R"({"cmd":"backtracks"})", [done = std::move(done)](const auto& reply) {
-    done(ParseReply<BacktrackStatus>(reply, "the description of the backtracks"));
-  });
+  Send(instance_id, EncodeCommand(messages::BacktracksCommand{}),
+       [done = std::move(done)](const auto& reply) {
+         done(ParseReply<BacktrackStatus>(reply, "the description of the backtracks"));
+       });
 }
 
 void BacktrackTask::Send(const std::string& instance_id, const std::string& request,

@@ -4,6 +4,7 @@
 
 #include "core/base/log.h"
 #include "core/base/utc_time.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/control/cluster/backtrack/backtrack_task.h"
 #include "core/control/cluster/failover/election.h"
 #include "core/control/host/peers/host_report.h"
@@ -83,8 +84,6 @@ Status Backtracks::CheckNoneInProgress() const {
 void Backtracks::Describe(std::optional<int64_t> target_us, ResultCallback<BacktrackStatus> done) {
   if (parts_.election.read_only())
     return done(FailedPrecondition("a secondary of a global cluster cannot be backtracked"));
-  nlohmann::json request{{"cmd", "backtracks"}};
-  if (target_us) request["target_us"] = *target_us;
   const auto answered = [this, target_us, sent_us = parts_.clock.WallMicros(),
                          done = std::move(done)](const StatusOr<std::string>& reply) {
     const auto status = ParseReply<BacktrackStatus>(reply, "the description of the backtracks");
@@ -94,7 +93,8 @@ void Backtracks::Describe(std::optional<int64_t> target_us, ResultCallback<Backt
     clocks.ok() ? done(status) : done(clocks);
   };
   calls_.Keep(SendBacktrackRequest(parts_.loop, parts_.instances, parts_.election.topology().writer,
-                                   FormatJson(request), answered));
+                                   EncodeCommand(messages::BacktracksCommand{target_us}),
+                                   answered));
 }
 
 void Backtracks::Start(int64_t target_us, ResultCallback<OperationRecord> done) {

@@ -120,14 +120,14 @@ Status BackupService::CheckSnapshotIsIdle(const std::string& name, const std::st
 }
 
 void BackupService::ListBackups(const std::string& url,
-                                const ResultCallback<nlohmann::ordered_json>& done) {
+                                const ResultCallback<messages::BackupListing>& done) {
   const StatusOr<std::string> location = ResolveLocation(url);
   if (!location.ok()) return done(location.status());
   jobs_.RunShort({.job = "list", .url = *location}, kListBackupsTimeoutMs,
                  [done, url = *location](const StatusOr<JsonObject>& result) {
-                   if (!result.ok()) return done(result.status());
-                   auto listing = result->json();
-                   listing["url"] = url;
+                   auto listing =
+                       ParseReply<messages::BackupListing>(result, "the list of backups");
+                   if (listing.ok()) listing->url = url;
                    done(listing);
                  });
 }

@@ -13,6 +13,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/cluster/messages/backup_contents.h"
 #include "core/cluster/messages/json_struct.h"
 #include "core/control/cluster/backup/backup_monitor.h"
 #include "core/control/cluster/backup/export_task.h"
@@ -55,7 +56,7 @@ class BackupService {
   BackupStatus DescribeBackup() const { return monitor_->Describe(); }
   /// Lists the backups and snapshots of all clusters in a location. `done` receives the result of
   /// the `list` job (docs/internals/formats/backup-jobs.md), with the key `url` added.
-  void ListBackups(const std::string& url, const ResultCallback<nlohmann::ordered_json>& done);
+  void ListBackups(const std::string& url, const ResultCallback<messages::BackupListing>& done);
   /// Returns {"yaml": ...} with the spec in a snapshot, or else the latest one in the continuous
   /// backup of `source`. The arguments may be empty, and have the same defaults as in a restore.
   void ReadSpec(const std::string& url, const std::string& source, const std::string& snapshot,

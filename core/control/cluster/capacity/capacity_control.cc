@@ -1,6 +1,7 @@
 #include "core/control/cluster/capacity/capacity_control.h"
 
 #include "core/cluster/config/size_class.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/control/host/supervisor/supervisor.h"
 
 namespace sixfold::control {
@@ -47,7 +48,7 @@ void CapacityControl::Follow(const Instance& instance, double acu, uint64_t now_
   if (applied.followed_acu == acu || now_ms < applied.retry_ms) return;
   applied.retry_ms = now_ms + kFollowRetryMs;
   supervisor_.instances().SendRequest(
-      instance.id(), fmt::format(R"({{"cmd":"follow_capacity","acu":{}}})", acu),
+      instance.id(), EncodeCommand(messages::FollowCapacityCommand{acu}),
       [this, id = instance.id(), pid = applied.pid, acu](const StatusOr<std::string>& reply) {
         const auto found = applied_.find(id);
         if (!reply.ok() || found == applied_.end() || found->second.pid != pid) return;

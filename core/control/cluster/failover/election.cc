@@ -1,18 +1,15 @@
 #include "core/control/cluster/failover/election.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/cluster/topology/control_socket.h"
 #include "core/control/cluster/failover/failover_target.h"
-#include "core/control/cluster/failover/promote_reply.h"
 #include "core/control/cluster/health/storage_health.h"
 
 namespace sixfold::control {
 
-using Json = nlohmann::json;
 using topology::Member;
 using topology::MemberState;
 
@@ -186,7 +183,7 @@ void Election::StopWriters() {
   if (writer == instances_.end() || call_.active() || clock_.MonotonicMillis() < not_before_ms_)
     return;
   not_before_ms_ = clock_.MonotonicMillis() + kRetryPromotionMs;
-  call_ = (*writer)->SendRequest(R"({"cmd":"demote"})", kDemoteTimeoutMs,
+  call_ = (*writer)->SendRequest(EncodeCommand(messages::DemoteCommand{}), kDemoteTimeoutMs,
                                  [this, id = (*writer)->id()](const StatusOr<std::string>& reply) {
                                    Instance* const instance = Find(id);
                                    if (absl::IsDeadlineExceeded(reply.status()) && instance)
@@ -399,17 +396,19 @@ void Election::Promote(const std::string& id) {
   for (const Instance* const instance : instances_) {
     if (instance->page()) newest = std::max(newest, Epoch(instance->page()->epoch));
   }
-  call_ = Find(id)->SendRequest(PromoteRequest(newest), config_.settings.promote_timeout_ms,
+  call_ = Find(id)->SendRequest(EncodeCommand(messages::PromoteCommand{newest.value()}),
+                                config_.settings.promote_timeout_ms,
                                 [this, id](StatusOr<std::string> reply) { OnPromoted(id, reply); });
 }
 
 void Election::OnPromoted(const std::string& id, const StatusOr<std::string>& reply) {
-  const auto epoch = PromotedEpoch(reply);
-  if (epoch.ok() && *epoch > topology_.epoch) return SetWriter(id, *epoch);
+  const auto result = ResultOfReply<messages::PromoteResult>(reply);
+  if (result.ok() && Epoch(result->epoch) > topology_.epoch)
+    return SetWriter(id, Epoch(result->epoch));
   const Status why =
-      epoch.ok() ? Internal("it reported epoch {}, which is not higher than the current epoch {}",
-                            epoch->value(), topology_.epoch.value())
-                 : epoch.status();
+      result.ok() ? Internal("it reported epoch {}, which is not higher than the current epoch {}",
+                             result->epoch, topology_.epoch.value())
+                  : result.status();
   // Without a quorum of copies no candidate can open the volume, and a second candidate would only
   // compete with the first. So the current one continues. If it hangs, CheckCandidate() kills it.
   if (why.code() == StatusCode::kDeadlineExceeded ||
@@ -523,7 +522,7 @@ void Election::Demote(const std::string& old_writer) {
   RefreshMembers();
   Publish();
   call_ = Find(old_writer)
-              ->SendRequest(R"({"cmd":"demote"})", kDemoteTimeoutMs,
+              ->SendRequest(EncodeCommand(messages::DemoteCommand{}), kDemoteTimeoutMs,
                             [this, old_writer, target](StatusOr<std::string> answer) {
                               OnDemoted(old_writer, target, answer);
                             });
@@ -531,8 +530,7 @@ void Election::Demote(const std::string& old_writer) {
 
 void Election::OnDemoted(const std::string& old_writer, const std::string& target,
                          const StatusOr<std::string>& reply) {
-  const Json json = reply.ok() ? TryParseJsonText(*reply) : Json();
-  if (!json.is_object() || !json.value("ok", false)) {
+  if (!StatusOfReply(reply).ok()) {
     log::Warning("cannot demote writer {} ({}); it will be fenced when {} opens the volume",
                  old_writer, reply.ok() ? *reply : std::string(MessageOf(reply.status())), target);
     if (config_.settings.kill_old_writer) Find(old_writer)->Kill();

@@ -2,13 +2,12 @@
 
 #include <utility>
 
+#include "core/cluster/messages/peer_commands.h"
 #include "core/control/cluster/health/storage_health.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/supervisor/instance_list.h"
 
 namespace sixfold::control {
-
-using Json = nlohmann::json;
 
 namespace {
 
@@ -64,8 +63,8 @@ void FailoverCoordinator::Failover(const std::string& target, uint64_t drain_tim
   if (leader.empty() || leader == config_.this_host || config_.FindHost(leader) == nullptr)
     return done(
         Unavailable("cannot fail over: the cluster has no leader at the moment; try again"));
-  const Json request{{"cmd", "failover"}, {"to", target}, {"drain_timeout_ms", drain_timeout_ms}};
-  peers_.CallHost(leader, FormatJson(request), drain_timeout_ms + kForwardTimeoutMs,
+  const messages::FailoverCommand command{target, drain_timeout_ms};
+  peers_.CallHost(leader, EncodeCommand(command), drain_timeout_ms + kForwardTimeoutMs,
                   [done](const StatusOr<std::string>& reply) { done(ParseFailoverReply(reply)); });
 }
 
@@ -96,7 +95,7 @@ void FailoverCoordinator::KeepWriter(const std::string& id, const StatusCallback
   const std::string leader = store_.leader();
   if (store_.is_leader() || leader == config_.this_host || config_.FindHost(leader) == nullptr)
     return done(election_.KeepWriter(id));
-  peers_.CallHost(leader, FormatJson(Json{{"cmd", "keep_writer"}, {"instance", id}}),
+  peers_.CallHost(leader, EncodeCommand(messages::KeepWriterCommand{id}),
                   config_.settings.host_timeout_ms,
                   [done](const StatusOr<std::string>& reply) { done(reply.status()); });
 }
@@ -106,11 +105,8 @@ void FailoverCoordinator::Reboot(const std::string& id, uint64_t drain_timeout_m
   Instance* const instance = instances_.Find(id);
   if (instance == nullptr) return done(NotFound("there is no instance {}", id));
   if (config_.IsLocal(instance->config())) return reboots_.Add(*instance, drain_timeout_ms, done);
-  const nlohmann::ordered_json request{{"cmd", "reboot"},
-                                       {"instance", id},
-                                       {"drain_timeout_ms", drain_timeout_ms},
-                                       {"turn", maintenance_turn}};
-  peers_.CallHost(config_.HostOf(instance->config()), FormatJson(request),
+  const messages::RebootCommand command{id, drain_timeout_ms, maintenance_turn};
+  peers_.CallHost(config_.HostOf(instance->config()), EncodeCommand(command),
                   drain_timeout_ms + kRemoteRebootMs,
                   [done](const StatusOr<std::string>& reply) { done(reply.status()); });
 }

@@ -1,12 +1,11 @@
 #include "core/control/cluster/failover/fast_failover.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/instance_commands.h"
+#include "core/cluster/messages/storage_commands.h"
 #include "core/control/cluster/failover/failover_target.h"
-#include "core/control/cluster/failover/promote_reply.h"
 
 namespace sixfold::control {
 namespace {
@@ -19,10 +18,8 @@ constexpr ptrdiff_t kConfirmingAzs = 2;
 
 /// Returns true if `reply` says that the writer of `epoch` has been silent for `silence_ms`.
 bool ConfirmsSilence(const StatusOr<std::string>& reply, Epoch epoch, uint64_t silence_ms) {
-  if (!reply.ok()) return false;
-  nlohmann::json json = TryParseJsonText(*reply);
-  return json.is_object() && json["epoch"] == epoch.value() &&
-         json["silent_ms"].is_number_unsigned() && json["silent_ms"] >= silence_ms;
+  const auto result = ParseReply<messages::WriterSilenceResult>(reply, "the reply");
+  return result.ok() && result->epoch == epoch.value() && result->silent_ms >= silence_ms;
 }
 
 }  // namespace
@@ -114,8 +111,8 @@ bool FastFailover::StorageConfirmsSilence(Epoch epoch) {
     if (inquiry.call.active() || now_ms - inquiry.sent_ms < kSilenceInquiryIntervalMs) continue;
     inquiry.sent_ms = now_ms;
     inquiry.call = call_storage_(
-        config_.azs.at(i), R"({"cmd":"writer_silence"})", kSilenceInquiryTimeoutMs,
-        [this, &inquiry, epoch](StatusOr<std::string> reply) {
+        config_.azs.at(i), EncodeCommand(messages::WriterSilenceCommand{}),
+        kSilenceInquiryTimeoutMs, [this, &inquiry, epoch](StatusOr<std::string> reply) {
           const bool silent = ConfirmsSilence(reply, epoch, config_.settings.writer_silence_ms);
           inquiry.silent_epoch = silent ? epoch : Epoch();
         });
@@ -132,10 +129,10 @@ void FastFailover::Promote(Instance& target) {
       store_.record().writer, replaced_epoch_.value(), config_.settings.writer_silence_ms,
       target.id());
   promotion_ = target.SendRequest(
-      PromoteRequest(replaced_epoch_), config_.settings.promote_timeout_ms,
-      [id = target.id()](const StatusOr<std::string>& reply) {
-        if (const StatusOr<Epoch> epoch = PromotedEpoch(reply); !epoch.ok())
-          log::Warning("{} could not be promoted: {}", id, MessageOf(epoch.status()));
+      EncodeCommand(messages::PromoteCommand{replaced_epoch_.value()}),
+      config_.settings.promote_timeout_ms, [id = target.id()](const StatusOr<std::string>& reply) {
+        if (const auto result = ResultOfReply<messages::PromoteResult>(reply); !result.ok())
+          log::Warning("{} could not be promoted: {}", id, MessageOf(result.status()));
       });
 }
 

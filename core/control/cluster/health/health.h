@@ -34,8 +34,8 @@ struct HealthReason {
   /// A full statement of the problem. It may contain durations, so it can differ from one check to
   /// the next.
   std::string text;
-  std::string state = {};   // The state of the subject. Each change is logged as an event.
-  bool is_observed = true;  // False for a copy whose storage daemon is unreachable.
+  std::string state = {};           // The state of the subject. Each change is logged as an event.
+  bool is_daemon_reachable = true;  // Refers to the storage daemon of a copy.
 };
 void to_json(auto& json, const HealthReason& reason) { json = reason.text; }
 

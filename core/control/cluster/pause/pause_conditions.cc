@@ -1,10 +1,9 @@
 #include "core/control/cluster/pause/pause_conditions.h"
 
-#include <nlohmann/json.hpp>
 #include <utility>
 
-#include "core/base/json_text.h"
 #include "core/cluster/config/feature_conflicts.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/control/cluster/backup/backup_status.h"
 #include "core/control/cluster/health/health.h"
 #include "core/control/host/supervisor/instance_list.h"
@@ -53,16 +52,16 @@ Status CheckNoBackgroundWork(const std::string& cluster, const Health& health,
 }
 
 StatusOr<int64_t> ResumeTimeForEvents(const StatusOr<std::string>& reply, int64_t now_us) {
-  auto json = TryParseJsonText(reply.value_or(""));
-  if (!json.is_object() || !json["next_us"].is_number_integer())
+  const auto events = ResultOfReply<messages::ScheduledEventsResult>(reply);
+  if (!events.ok())
     return FailedPrecondition("the writer did not report its scheduled events: {}",
                               reply.ok() ? *reply : std::string(MessageOf(reply.status())));
-  if (json["running"] != 0) return FailedPrecondition("a scheduled event is running");
-  if (json["has_pending_calls"] == true)
+  if (events->running != 0) return FailedPrecondition("a scheduled event is running");
+  if (events->has_pending_calls)
     return FailedPrecondition("a durable Lambda call has not been delivered");
-  if (json["is_replica"] == true)
+  if (events->is_replica)
     return FailedPrecondition("it replicates from an external source; run STOP REPLICA");
-  const int64_t next_us = json["next_us"];
+  const int64_t next_us = events->next_us;
   if (next_us == 0) return 0;
   if (next_us - kResumeBeforeEventUs < now_us + kShortestPauseUs)
     return FailedPrecondition("a scheduled event is due");

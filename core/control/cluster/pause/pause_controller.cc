@@ -1,6 +1,7 @@
 #include "core/control/cluster/pause/pause_controller.h"
 
 #include "core/base/log.h"
+#include "core/cluster/messages/proxy_commands.h"
 #include "core/control/cluster/backup/backup_monitor.h"
 #include "core/control/cluster/failover/election.h"
 #include "core/control/cluster/pause/pause_preparation.h"
@@ -126,7 +127,8 @@ void PauseController::AbandonPreparation() {
 void PauseController::Postpone(const Status& obstacle) {
   if (preparation_ != nullptr && preparation_->holds_proxy())
     release_ = Call::OnSocket(parts_.loop, parts_.config.ProxyControlSocket(),
-                              R"({"cmd":"release"})", kReleaseProxyTimeoutMs, [](const auto&) {});
+                              EncodeCommand(messages::ReleaseCommand{}), kReleaseProxyTimeoutMs,
+                              [](const auto&) {});
   preparation_.reset();
   const uint64_t now_ms = parts_.clock.MonotonicMillis();
   status_.obstacle = MessageOf(obstacle);

@@ -1,8 +1,8 @@
 #include "core/control/cluster/pause/pause_preparation.h"
 
-#include <nlohmann/json.hpp>
-
-#include "core/base/json_text.h"
+#include "core/cluster/messages/instance_commands.h"
+#include "core/cluster/messages/proxy_commands.h"
+#include "core/cluster/messages/storage_commands.h"
 #include "core/control/cluster/pause/pause_conditions.h"
 #include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/supervisor/instance_list.h"
@@ -26,19 +26,20 @@ PausePreparation::PausePreparation(const Dependencies& dependencies, std::string
 void PausePreparation::CheckEvents(void (PausePreparation::*next)()) {
   Instance* const writer = parts_.supervisor.instances().Find(writer_);
   if (writer == nullptr) return Finish(FailedPrecondition("it has no writer"));
-  call_ = writer->SendRequest(R"({"cmd":"scheduled_events"})", kPauseRequestTimeoutMs,
-                              [this, next](const StatusOr<std::string>& reply) {
-                                const auto resume_at_us =
-                                    ResumeTimeForEvents(reply, parts_.clock.WallMicros());
-                                if (!resume_at_us.ok()) return Finish(resume_at_us);
-                                resume_at_us_ = *resume_at_us;
-                                (this->*next)();
-                              });
+  call_ = writer->SendRequest(
+      EncodeCommand(messages::ScheduledEventsCommand{}), kPauseRequestTimeoutMs,
+      [this, next](const StatusOr<std::string>& reply) {
+        const auto resume_at_us = ResumeTimeForEvents(reply, parts_.clock.WallMicros());
+        if (!resume_at_us.ok()) return Finish(resume_at_us);
+        resume_at_us_ = *resume_at_us;
+        (this->*next)();
+      });
 }
 
 void PausePreparation::Checkpoint() {
+  const messages::CheckpointCommand command{messages::CheckpointCommand::kReleaseLog};
   for (size_t i = 0; i < parts_.config.azs.size(); ++i)
-    parts_.storage.Send(i, R"({"cmd":"checkpoint","action":"release_log"})", [](const auto&) {});
+    parts_.storage.Send(i, EncodeCommand(command), [](const auto&) {});
   checkpoint_deadline_ms_ = parts_.clock.MonotonicMillis() + kPauseCheckpointTimeoutMs;
   const Instance* const writer = parts_.supervisor.instances().Find(writer_);
   if (writer != nullptr && writer->page()) checkpoint_lsn_ = writer->page()->applied_lsn;
@@ -65,13 +66,13 @@ void PausePreparation::AwaitCheckpoint() {
 
 void PausePreparation::HoldProxy() {
   holds_proxy_ = true;
-  call_ = Call::OnSocket(parts_.loop, parts_.config.ProxyControlSocket(), R"({"cmd":"hold"})",
-                         kPauseRequestTimeoutMs, [this](const StatusOr<std::string>& reply) {
+  call_ = Call::OnSocket(parts_.loop, parts_.config.ProxyControlSocket(),
+                         EncodeCommand(messages::HoldCommand{}), kPauseRequestTimeoutMs,
+                         [this](const StatusOr<std::string>& reply) {
                            if (!reply.ok())
                              return Finish(FailedPrecondition("the proxy is unreachable: {}",
                                                               MessageOf(reply.status())));
-                           auto json = TryParseJsonText(*reply);
-                           if (json.is_object() && json["ok"] == true) return Finish(resume_at_us_);
+                           if (StatusOfReply(reply).ok()) return Finish(resume_at_us_);
                            Finish(FailedPrecondition("the proxy is serving a client"));
                          });
 }

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/cluster/config/cluster_config.h"
-#include "core/cluster/messages/json_struct.h"
+#include "core/cluster/messages/instance_commands.h"
 
 namespace sixfold::control {
 
@@ -23,15 +23,7 @@ struct ParameterChange {
   bool operator==(const ParameterChange&) const = default;
 };
 
-/// Holds the result of an instance's validation of parameter changes that it accepts.
-struct ParameterFindings {
-  std::vector<std::string> static_names = {};  // Parameters that need a restart.
-  std::vector<std::string> warnings = {};  // Warnings about parameters that will have no effect.
-};
-JSON_STRUCT(ParameterFindings) {
-  JSON_OPTIONAL(warnings);
-  json.Optional("static", value.static_names);
-}
+using messages::ParameterFindings;
 
 /// Lists the differences between the running configuration and a new one.
 struct ConfigChange {

@@ -126,13 +126,16 @@ TEST(ConfigChange, AnInstanceMovesToAnotherAzAtItsNextStart) {
 }
 
 TEST(ConfigChange, HandlesMalformedInstanceReplies) {
-  EXPECT_THAT(ParseParameterFindings(R"({"ok": true, "static": ["back_log"]})")->static_names,
-              ElementsAre("back_log"));
-  EXPECT_THAT(*PendingParameters(R"({"ok": true})"), testing::IsEmpty());
+  EXPECT_THAT(
+      ResultOfReply<ParameterFindings>(R"({"ok": true, "static": ["back_log"]})")->static_names,
+      ElementsAre("back_log"));
+  EXPECT_THAT(ResultOfReply<messages::ConfigureResult>(R"({"ok": true})")->pending,
+              testing::IsEmpty());
   for (const char* reply :
        {"", "[]", R"({"ok": 1})", R"({"ok": true, "pending": 7})", R"({"ok": false, "error": []})"})
-    EXPECT_FALSE(PendingParameters(reply).ok()) << reply;
-  EXPECT_EQ(MessageOf(ParseParameterFindings(R"({"ok": false, "error": "no"})").status()), "no");
+    EXPECT_FALSE(ResultOfReply<messages::ConfigureResult>(reply).ok()) << reply;
+  EXPECT_EQ(MessageOf(ResultOfReply<ParameterFindings>(R"({"ok": false, "error": "no"})").status()),
+            "no");
 }
 
 TEST(ConfigChange, DataLocationCannotChange) {

@@ -1,28 +1,20 @@
 #include "core/control/cluster/reconfigure/instance_parameters.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/instance_commands.h"
 
 namespace sixfold::control {
 namespace {
 
-using Json = nlohmann::json;
-
 constexpr uint64_t kDeliveryIntervalMs = 1'000;
 
-/// Returns the list `key` of a reply, or an empty list if the reply has no such key.
-StatusOr<std::vector<std::string>> NamesIn(std::string_view reply, const char* key) {
-  const auto json = TryParseJsonText(reply);
-  if (!json.is_object()) return Unavailable("an instance sent a malformed reply \"{}\"", reply);
-  try {
-    if (!json.value("ok", false)) return InvalidArgument("{}", json.value("error", "refused"));
-    return json.value(key, std::vector<std::string>());
-  } catch (const Json::exception& error) {
-    return Unavailable("an instance sent a malformed reply \"{}\": {}", reply, error.what());
-  }
+std::string ConfigureRequest(const ClusterConfig& cluster, const InstanceConfig& instance) {
+  messages::ConfigureCommand command{cluster.parameters, instance.parameters, instance.az,
+                                     instance.size_class};
+  if (const auto& range = cluster.serverless) command.serverless = {range->min_acu, range->max_acu};
+  return EncodeCommand(command);
 }
 
 }  // namespace
@@ -60,9 +52,12 @@ void InstanceParameters::CheckHere(const std::vector<ParameterChange>& changes,
       for (const auto& instance : instances_)
         if (instance->ready() == ready && instance->writer() == writer)
           ids.push_back(instance->id());
-  SendToAny(std::move(ids), CheckParametersRequest(changes),
+  messages::CheckParametersCommand command;
+  for (const auto& change : changes) command.parameters.push_back({change.name, change.value});
+  SendToAny(std::move(ids), EncodeCommand(command),
             [changes, done](const StatusOr<std::string>& reply) {
-              if (reply.ok()) return done(ParseParameterFindings(*reply));
+              if (reply.ok())
+                return done(ResultOfReply<ParameterFindings>(reply, StatusCode::kInvalidArgument));
               // Parameters can be unset without validation. That takes effect at the next restart.
               std::vector<std::string> names;
               for (const ParameterChange& change : changes) {
@@ -96,14 +91,14 @@ void InstanceParameters::Configure(const LocalInstance& instance, const std::str
       [this, id, pid = instance.pid(), configuration,
        done = std::move(done)](const StatusOr<std::string>& reply) {
         --pending_deliveries_;
-        auto pending = reply.ok() ? PendingParameters(*reply) : reply.status();
-        if (!pending.ok())
-          log::Warning("cannot apply parameters to {}: {}", id, MessageOf(pending.status()));
+        const auto result = ResultOfReply<messages::ConfigureResult>(reply);
+        if (!result.ok())
+          log::Warning("cannot apply parameters to {}: {}", id, MessageOf(result.status()));
         // An instance that refused the parameters is not retried until they change.
         for (LocalInstance* const each : instances_.local())
           if (reply.ok() && each->id() == id)
             each->RecordConfigured(pid, configuration,
-                                   pending.ok() ? *pending : std::vector<std::string>());
+                                   result.ok() ? result->pending : std::vector<std::string>());
         done();
       });
 }
@@ -112,38 +107,6 @@ void InstanceParameters::Poll(uint64_t now_ms) {
   if (now_ms - delivered_ms_ < kDeliveryIntervalMs || pending_deliveries_ != 0) return;
   delivered_ms_ = now_ms;
   Deliver([] {});
-}
-
-std::string CheckParametersRequest(const std::vector<ParameterChange>& changes) {
-  auto parameters = Json::array();
-  for (const ParameterChange& change : changes) {
-    Json parameter{{"name", change.name}};
-    if (change.value) parameter["value"] = *change.value;
-    parameters.push_back(std::move(parameter));
-  }
-  return FormatJsonLossy(Json{{"cmd", "check_parameters"}, {"parameters", std::move(parameters)}});
-}
-
-StatusOr<ParameterFindings> ParseParameterFindings(std::string_view reply) {
-  ParameterFindings findings;
-  ASSIGN_OR_RETURN(findings.static_names, NamesIn(reply, "static"));
-  ASSIGN_OR_RETURN(findings.warnings, NamesIn(reply, "warnings"));
-  return findings;
-}
-
-std::string ConfigureRequest(const ClusterConfig& cluster, const InstanceConfig& instance) {
-  Json request{{"cmd", "configure"},
-               {"class", instance.size_class},
-               {"az", instance.az},
-               {"cluster", cluster.parameters},
-               {"instance", instance.parameters}};
-  if (const auto& range = cluster.serverless)
-    request["serverless"] = {{"min_acu", range->min_acu}, {"max_acu", range->max_acu}};
-  return FormatJsonLossy(request);
-}
-
-StatusOr<std::vector<std::string>> PendingParameters(std::string_view reply) {
-  return NamesIn(reply, "pending");
 }
 
 GroupFollower::GroupFollower(const ClusterConfig& config, const ResourceStore& store)

@@ -91,16 +91,4 @@ class InstanceParameters {
   uint64_t delivered_ms_ = 0;
 };
 
-/// Returns a request to validate the changes. A parameter that is being unset has no value in it.
-std::string CheckParametersRequest(const std::vector<ParameterChange>& changes);
-/// Parses the reply to CheckParametersRequest(). Returns InvalidArgument if a parameter was
-/// refused, and Unavailable if the reply is malformed.
-StatusOr<ParameterFindings> ParseParameterFindings(std::string_view reply);
-
-/// Returns a request that gives an instance its configured parameters, size class and AZ.
-std::string ConfigureRequest(const ClusterConfig& cluster, const InstanceConfig& instance);
-/// Parses the reply to ConfigureRequest() and returns the names of the changes that need a restart.
-/// Returns InvalidArgument if the request was refused, and Unavailable if the reply is malformed.
-StatusOr<std::vector<std::string>> PendingParameters(std::string_view reply);
-
 }  // namespace sixfold::control

@@ -2,9 +2,12 @@
 
 #include <algorithm>
 
-#include "core/cluster/messages/json_struct.h"
+#include "core/cluster/messages/peer_commands.h"
 
 namespace sixfold::control {
+
+/// Converts a spec for EncodeCommand(), which uses ordered JSON.
+void to_json(nlohmann::ordered_json& json, const StoredSpec& spec) { json = SpecValue(spec); }
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RevisionReport, applied, problem)
 
@@ -89,11 +92,9 @@ void SpecEditor::ValidateOnOtherHosts() {
     return proposal_.after.config.FindHost(host) == nullptr;
   });
   if (proposal_.after.stored.spec == proposal_.before->stored.spec) hosts.clear();
-  const nlohmann::json request{{"cmd", kValidateCommand},
-                               {"spec", proposal_.after.stored},
-                               {"revision", proposal_.before->generation}};
+  const ValidateSpecCommand command{proposal_.after.stored, proposal_.before->generation};
   parts_.peers.CallHosts(
-      hosts, FormatJsonLossy(request), kValidateSpecTimeoutMs, kSpecRetries,
+      hosts, EncodeCommand(command), kValidateSpecTimeoutMs, kSpecRetries,
       [this](const HostReplies& replies) {
         for (const auto& [host, reply] : replies) {
           const auto report = ReportInReply(reply);
@@ -149,9 +150,9 @@ void SpecEditor::ApplyHere() {
 
 void SpecEditor::ApplyOnOtherHosts() {
   summary_.revision = parts_.follower.report().applied;
-  const nlohmann::json request{{"cmd", kFollowCommand}};
-  parts_.peers.CallHosts(parts_.peers.Names(), FormatJson(request), kFollowSpecTimeoutMs,
-                         kSpecRetries, [this](HostReplies replies) {
+  const std::string request = EncodeCommand(messages::FollowSpecCommand{});
+  parts_.peers.CallHosts(parts_.peers.Names(), request, kFollowSpecTimeoutMs, kSpecRetries,
+                         [this](HostReplies replies) {
                            replies[parts_.config.this_host] =
                                EncodeStruct(parts_.follower.report());
                            for (const HostConfig& host : parts_.config.hosts)
@@ -171,19 +172,19 @@ void SpecEditor::Finish(StatusOr<ChangeSummary> summary) {
   done(std::move(summary));
 }
 
-void SpecEditor::AnswerValidate(const nlohmann::json& request, const Call::Done& answer) const {
+void SpecEditor::AnswerValidate(const ValidateSpecCommand& command,
+                                const Call::Done& answer) const {
   const uint64_t applied = parts_.follower.report().applied;
   const auto report = [applied, answer](const Status& valid) {
     answer(EncodeStruct(RevisionReport{applied, std::string(MessageOf(valid))}));
   };
   // An outdated proposal is not refused, because its author starts again after step 3.
-  if (applied > request.at("revision")) return report(OkStatus());
-  const auto wanted =
-      parts_.specs.file().Define(parts_.config.id, request.at("spec").get<StoredSpec>());
+  if (applied > command.revision) return report(OkStatus());
+  const auto wanted = parts_.specs.file().Define(parts_.config.id, command.spec);
   wanted.ok() ? parts_.reconfigurer.Validate(wanted->config, report) : report(wanted.status());
 }
 
-void SpecEditor::AnswerFollow(const nlohmann::json&, const Call::Done& answer) {
+void SpecEditor::AnswerFollow(const Call::Done& answer) {
   parts_.specs.store().Refresh(lifetime_.Guard([this, answer](const Status&) {
     parts_.follower.CatchUp(
         [this, answer](const auto&) { answer(EncodeStruct(parts_.follower.report())); });

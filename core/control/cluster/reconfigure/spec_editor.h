@@ -11,7 +11,6 @@
 #pragma once
 
 #include <deque>
-#include <nlohmann/json_fwd.hpp>
 
 #include "core/base/clock.h"
 #include "core/base/status.h"
@@ -27,6 +26,14 @@
 
 namespace sixfold::control {
 
+/// Asks another host to validate a proposal in step 2. The reply is its RevisionReport.
+struct ValidateSpecCommand {
+  static constexpr char kCommand[] = "validate_spec";
+  StoredSpec spec;
+  uint64_t revision = 0;  // The revision on which the proposal is based.
+};
+JSON_STRUCT(ValidateSpecCommand) { JSON_REQUIRED(spec, revision); }
+
 class SpecEditor {
  public:
   struct Dependencies {
@@ -37,10 +44,6 @@ class SpecEditor {
     Reconfigurer& reconfigurer;
     PeerHosts& peers;
   };
-
-  /// The commands that other hosts send in steps 2 and 4.
-  static constexpr char kValidateCommand[] = "validate_spec";
-  static constexpr char kFollowCommand[] = "follow_spec";
 
   /// The dependencies must outlive the object.
   explicit SpecEditor(const Dependencies& dependencies) : parts_(dependencies) {}
@@ -53,8 +56,8 @@ class SpecEditor {
   /// Answers the unfinished changes and refuses later ones, because the cluster is stopping.
   void Stop();
 
-  void AnswerValidate(const nlohmann::json& request, const Call::Done& answer) const;
-  void AnswerFollow(const nlohmann::json& request, const Call::Done& answer);
+  void AnswerValidate(const ValidateSpecCommand& command, const Call::Done& answer) const;
+  void AnswerFollow(const Call::Done& answer);
 
  private:
   struct Request {

@@ -1,8 +1,6 @@
 #include "core/control/cluster/service/peer_request_handler.h"
 
-#include <nlohmann/json.hpp>
-
-#include "core/base/json_text.h"
+#include "core/cluster/messages/peer_commands.h"
 #include "core/control/cluster/backup/backup_monitor.h"
 #include "core/control/cluster/failover/failover_coordinator.h"
 #include "core/control/cluster/reconfigure/maintenance.h"
@@ -12,8 +10,6 @@
 #include "core/control/host/upgrade/cluster_upgrade.h"
 
 namespace sixfold::control {
-
-using Json = nlohmann::json;
 
 namespace {
 
@@ -25,7 +21,7 @@ ProcessReport ReportOf(const Supervised& child) {
 }  // namespace
 
 void PeerRequestHandler::AddCommandsTo(PeerHosts& peers) {
-  peers.AddCommand("report", [this](const Json&, const Call::Done& answer) {
+  peers.AddCommand<messages::ReportCommand>([this](const auto&, const Call::Done& answer) {
     // Refresh the instances first. The requester assumes that the report is newer than its
     // request, and an older state might not show a newly promoted writer.
     const uint64_t now_ms = parts_.clock.MonotonicMillis();
@@ -33,17 +29,16 @@ void PeerRequestHandler::AddCommandsTo(PeerHosts& peers) {
       instance->Poll(now_ms);
     answer(EncodeHostReport(MakeReport()));
   });
-  peers.AddCommand("failover", [this](const Json& json, const Call::Done& answer) {
-    Failover(json.value("to", ""), json.value("drain_timeout_ms", uint64_t{0}), answer);
+  peers.AddCommand<messages::FailoverCommand>([this](const auto& command, const auto& answer) {
+    Failover(command.to, command.drain_timeout_ms, answer);
   });
-  peers.AddCommand("reboot", [this](const Json& json, const Call::Done& answer) {
-    Reboot(json.at("instance"), json.value("turn", ""), json.value("drain_timeout_ms", uint64_t{0}),
-           answer);
+  peers.AddCommand<messages::RebootCommand>([this](const auto& command, const auto& answer) {
+    Reboot(command.instance, command.turn, command.drain_timeout_ms, answer);
   });
-  peers.AddCommand("keep_writer", [this](const Json& json, const Call::Done& answer) {
-    ReplyOnSuccess(answer, "{}")(parts_.failover.election().KeepWriter(json.at("instance")));
+  peers.AddCommand<messages::KeepWriterCommand>([this](const auto& command, const auto& answer) {
+    ReplyOnSuccess(answer, "{}")(parts_.failover.election().KeepWriter(command.instance));
   });
-  peers.AddCommand("look", [this](const Json&, const Call::Done& answer) {
+  peers.AddCommand<messages::ReadTopologyCommand>([this](const auto&, const Call::Done& answer) {
     parts_.topology.etcd()->ReadSoon();
     answer("{}");
   });
@@ -89,8 +84,8 @@ void PeerRequestHandler::Reboot(const std::string& id, const std::string& turn,
   if (instance == nullptr || !parts_.config.IsLocal(*instance))
     return answer(NotFound("there is no {} on {}", id, parts_.config.this_host));
   if (!turn.empty() && !parts_.maintenance.TakeTurn(id, turn)) return answer("{}");
-  const nlohmann::ordered_json reply{{"ok", true}, {"instance", id}};
-  parts_.failover.Reboot(id, drain_timeout_ms, ReplyOnSuccess(answer, FormatJson(reply)));
+  const std::string reply = EncodeSuccess(messages::RebootResult{id});
+  parts_.failover.Reboot(id, drain_timeout_ms, ReplyOnSuccess(answer, reply));
 }
 
 }  // namespace sixfold::control

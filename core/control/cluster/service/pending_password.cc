@@ -1,6 +1,7 @@
 #include "core/control/cluster/service/pending_password.h"
 
 #include "core/base/log.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/control/cluster/failover/election.h"
 
 namespace sixfold::control {
@@ -45,7 +46,7 @@ void PendingPassword::Deliver(const ResultCallback<bool>& done) {
 
 void SendMasterPassword(const InstanceList& instances, const std::string& writer,
                         const std::string& password, const Call::Done& answer) {
-  const nlohmann::json command{{"cmd", "reset_password"}, {"password", password}};
+  const std::string command = EncodeCommand(messages::ResetPasswordCommand{password});
   instances.SendCommand(writer, command, kPasswordResetTimeoutMs, [answer](const auto& reply) {
     if (reply.ok()) log::Warning("the master password was reset at an administrator's request");
     answer(reply);

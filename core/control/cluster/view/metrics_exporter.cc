@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/cluster/messages/instance_commands.h"
 #include "core/control/cluster/failover/election.h"
 #include "core/control/cluster/view/feature_metrics.h"
 #include "core/control/host/peers/storage_daemons.h"
@@ -416,10 +417,11 @@ void CollectMetrics(EventLoop& loop, OpenCalls& calls, StorageMonitor& storage,
   };
   storage.Refresh(settle);
   for (const auto& instance : instances)
-    calls.Keep(instance->SendRequest(R"({"cmd":"counters"})", kTimeoutMs,
+    calls.Keep(instance->SendRequest(EncodeCommand(messages::CountersCommand{}), kTimeoutMs,
                                      store_in(&replies->instances[instance->id()])));
-  calls.Keep(Call::OnSocket(loop, view.sources().config.ProxyControlSocket(), R"({"cmd":"status"})",
-                            kTimeoutMs, store_in(&replies->proxy)));
+  calls.Keep(Call::OnSocket(loop, view.sources().config.ProxyControlSocket(),
+                            EncodeCommand(messages::StatusCommand{}), kTimeoutMs,
+                            store_in(&replies->proxy)));
 }
 
 }  // namespace sixfold::control

@@ -1,9 +1,8 @@
 #include "core/control/fleet/global/member_step.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
+#include "core/cluster/messages/replicator_commands.h"
 
 namespace sixfold::control {
 namespace {
@@ -11,12 +10,10 @@ namespace {
 using StepKind = MemberStep::Kind;
 using topology::ReplicatorStatus;
 
-MemberStep CommandStep(const nlohmann::json& command) {
-  return {StepKind::kCommand, FormatJson(command)};
-}
+MemberStep CommandStep(const auto& command) { return {StepKind::kCommand, EncodeCommand(command)}; }
 
 MemberStep PromotionStep(uint64_t generation, bool force) {
-  return CommandStep({{"cmd", "promote"}, {"generation", generation}, {"force", force}});
+  return CommandStep(messages::PromoteMemberCommand{generation, force});
 }
 
 MemberStep StepOfPrimary(const PrimaryAssignment& primary, const ReplicatorStatus& status) {
@@ -41,10 +38,7 @@ MemberStep StepOfLeavingMember(const GlobalRecord& record, const std::string& ke
 }
 
 MemberStep FollowStep(const PrimaryAssignment& primary, bool discard) {
-  return CommandStep({{"cmd", "follow"},
-                      {"source", primary.member},
-                      {"generation", primary.generation},
-                      {"discard", discard}});
+  return CommandStep(messages::FollowMemberCommand{primary.generation, primary.member, discard});
 }
 
 MemberStep StepOfSecondary(const PrimaryAssignment& primary, const std::string& key,
@@ -53,8 +47,7 @@ MemberStep StepOfSecondary(const PrimaryAssignment& primary, const std::string& 
   if (!primary.confirmed) {
     if (primary.change == PrimaryChange::kSwitchover && primary.previous == key) {
       if (status.state != "primary") return {};
-      return CommandStep(
-          {{"cmd", "demote"}, {"generation", status.generation}, {"successor", primary.member}});
+      return CommandStep(messages::DemoteMemberCommand{status.generation, primary.member});
     }
     // After a failover, no further commit of the old primary may be applied or accepted.
     if (joining || primary.change != PrimaryChange::kFailover) return {};
@@ -66,7 +59,7 @@ MemberStep StepOfSecondary(const PrimaryAssignment& primary, const std::string& 
   if (member.divergent.generation != primary.generation ||
       member.divergent.position_lsn != status.position.lsn)
     return {StepKind::kSaveDivergent};
-  return CommandStep({{"cmd", "reseed"}, {"generation", primary.generation}});
+  return CommandStep(messages::ReseedMemberCommand{primary.generation});
 }
 
 }  // namespace

@@ -62,7 +62,8 @@ class FileImport {
   /// Returns the spec on a cluster's mounts if it shows that the store has been rolled back. On
   /// several hosts, the host's own copy shows that, unless it was lost too.
   std::optional<MountSpec> NewerOnMounts(const std::string& id, const ClusterConfig& cluster) const;
-  /// Returns true if the mounts have a newer record of a cluster than the store.
+  /// Returns true if the mounts have a newer record of a cluster than the store. A record of a
+  /// deletion, or of another volume, does not count.
   bool HasNewerRecord(const MountSpec& found, const std::string& storage_id) const;
   /// Restores the run-time clusters after a rollback. Otherwise a completed creation could resume,
   /// and discard the copies or delete the cluster after a failure.

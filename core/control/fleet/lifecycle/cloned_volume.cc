@@ -128,11 +128,12 @@ void StartClone(ClusterLifecycle& lifecycle, const NewClusterRequest& request,
   lifecycle.Create(clone, done);
 }
 
-bool IsBeingCloned(const StoreReplica& store, const std::string& id) {
-  return std::ranges::any_of(store.List(kClusterRecordPrefix), [&id](const auto& entry) {
-    const auto record = ParseClusterRecord(entry.first, entry.second);
-    return record.ok() && record->state == ClusterState::kCreating &&
-           record->origin == kClonedOrigin && record->source == id;
+bool IsBeingCloned(const ClusterCatalog* catalog, const std::string& id) {
+  if (catalog == nullptr) return true;
+  return std::ranges::any_of(catalog->records(), [&id](const auto& entry) {
+    const ClusterRecord& record = entry.second;
+    return record.state == ClusterState::kCreating && record.origin == kClonedOrigin &&
+           record.source == id;
   });
 }
 

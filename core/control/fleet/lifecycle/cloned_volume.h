@@ -16,7 +16,8 @@ VolumeOrigin ClonedVolumeOrigin(RuntimeClusters& clusters);
 void StartClone(ClusterLifecycle& lifecycle, const NewClusterRequest& request,
                 const ClusterLifecycle::Started& done);
 
-/// Returns true while any host is creating the volume of a clone of the cluster `id`.
-bool IsBeingCloned(const StoreReplica& store, const std::string& id);
+/// Returns true while any host is creating the volume of a clone of the cluster `id`, and while
+/// that is unknown because `catalog` is null.
+bool IsBeingCloned(const ClusterCatalog* catalog, const std::string& id);
 
 }  // namespace sixfold::control

@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/base/random.h"
 #include "core/base/uuid.h"
 #include "core/cluster/config/feature_conflicts.h"
+#include "core/cluster/messages/backup_contents.h"
 #include "core/control/cluster/pause/pause_controller.h"
 #include "core/control/cluster/view/cluster_view.h"
 #include "core/control/fleet/lifecycle/cloned_volume.h"
@@ -49,24 +49,22 @@ BackupJobRequest PlanRestoreRequest(const RestorePoint& point, bool live, const 
 
 /// Completes the request for a restore with the result of the job `plan_restore`.
 Status AddRestorePlan(NewClusterRequest& request, const ClusterConfig& cluster,
-                      const StatusOr<JsonObject>& plan) {
-  RETURN_IF_ERROR(plan.status());
-  const nlohmann::json json = *plan;
-  if (!json.contains("bytes") || !json["bytes"].is_number_unsigned())
-    return Internal("sixfold-backup returned a malformed restore plan");
-  if (json.value("encrypted", false) && !cluster.encryption.enabled())
+                      const StatusOr<JsonObject>& result) {
+  ASSIGN_OR_RETURN(const auto plan, ParseReply<messages::RestorePlan>(result, "the restore plan"));
+  if (plan.lsn == 0) return Internal("sixfold-backup returned a malformed restore plan");
+  if (plan.encrypted && !cluster.encryption.enabled())
     return FailedPrecondition(
         "the backup is encrypted, so the restored cluster must be encrypted too; name its master "
         "key with --key-file, --kms-key or --vault-key");
-  request.check_space = [bytes = json["bytes"], shares = request.node_shares](const auto& placed) {
+  request.check_space = [bytes = plan.bytes, shares = request.node_shares](const auto& placed) {
     return CheckSpaceForCopies(placed, bytes, /*extra_log_bytes=*/0, shares);
   };
   // A snapshot knows the master user and the database of its cluster, which may have been deleted.
   auto config = nlohmann::json::object();
   for (const std::string_view key : kInitialDataKeys)
-    if (const auto value = json.find(key); value != json.end())
-      config[std::string(key)] = *value == "" ? nlohmann::json() : *value;
-  request.origin_parameters = JsonObject::Of({{"plan", *plan}, {"config", config}});
+    if (const auto value = FindJsonMember<std::string>(result->json(), std::string(key).c_str()))
+      config[std::string(key)] = value->empty() ? nlohmann::json() : nlohmann::json(*value);
+  request.origin_parameters = JsonObject::Of({{"plan", *result}, {"config", config}});
   return OkStatus();
 }
 
@@ -74,7 +72,7 @@ Status AddRestorePlan(NewClusterRequest& request, const ClusterConfig& cluster,
 Status CheckCanRestart(ManagedCluster& cluster) {
   const Health health = cluster.view().CheckHealth();
   for (const HealthReason& reason : health.reasons) {
-    if (reason.kind == ReasonKind::kCopy && reason.is_observed)
+    if (reason.kind == ReasonKind::kCopy && reason.is_daemon_reachable)
       return FailedPrecondition(
           "it may not start again, because {}. Repair that first, or stop the cluster",
           reason.text);
@@ -83,11 +81,11 @@ Status CheckCanRestart(ManagedCluster& cluster) {
 }
 
 /// Returns AlreadyExists if the result of the job `list` has a snapshot with this name.
-Status CheckSnapshotIsNew(const StatusOr<JsonObject>& listing, const std::string& name) {
+Status CheckSnapshotIsNew(const StatusOr<JsonObject>& result, const std::string& name) {
+  const auto listing = ParseReply<messages::BackupListing>(result, "the list of backups");
   RETURN_IF_ERROR(WithContext(listing.status(), "no final snapshot can be taken"));
-  for (const auto& snapshot : listing->json().value("snapshots", nlohmann::ordered_json()))
-    if (snapshot.contains("name") && snapshot["name"] == name)
-      return AlreadyExists("snapshot {} already exists; choose another name", name);
+  if (listing->FindSnapshot(name) != nullptr)
+    return AlreadyExists("snapshot {} already exists; choose another name", name);
   return OkStatus();
 }
 

@@ -23,6 +23,7 @@ class ControlGroups;
 class EndpointSockets;
 class HostUpgrade;
 class BackupService;
+class ClusterCatalog;
 class ClusterKeys;
 class ClusterView;
 class Election;
@@ -58,6 +59,7 @@ struct DeploymentContext : DaemonContext {
   DataDirectory& data_dir;  // The first cluster keeps its state there too.
   HostLinks* links;         // Null on a single host.
   const std::string& rds_api_url;
+  const ClusterCatalog* catalog = nullptr;  // Null while the first cluster is being opened.
 };
 
 class ManagedCluster {

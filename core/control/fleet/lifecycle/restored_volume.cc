@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/disk/file_system.h"
-#include "core/base/json_text.h"
+#include "core/cluster/messages/backup_contents.h"
 #include "core/control/store/operations/backup_jobs.h"
 
 namespace sixfold::control {
@@ -30,7 +30,7 @@ std::unique_ptr<VolumeStep> StartRestoreStep(const RuntimeClusters& clusters,
                                  .volume = record.volume,
                                  .plan = JsonObject::Of(record.origin_parameters.json().at("plan")),
                                  .node_shares = record.node_shares};
-  const uint64_t bytes = request.plan.json().value("bytes", uint64_t{0});
+  const uint64_t bytes = request.plan.json().get<messages::RestorePlan>().bytes;
   const auto check = [bytes, cluster = arguments.cluster, shares = record.node_shares] {
     // The files of an earlier attempt occupy space that the job frees.
     if (HasFilesOfEarlierAttempt(cluster)) return OkStatus();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/cluster/messages/json_struct.h"
+#include "core/cluster/messages/table_restore_job.h"
 #include "core/control/cluster/view/cluster_view.h"
 
 namespace sixfold::control {
@@ -37,18 +38,12 @@ StatusOr<std::pair<std::string, std::string>> SplitTableName(const std::string& 
   return std::pair(parts[0], parts.size() == 2 ? parts[1] : "");
 }
 
-/// Adds the cluster endpoint and the master account, as the members that begin with `key`.
-Status AddMasterLogin(const MasterLogin& login, const std::string& key, nlohmann::json& request) {
-  for (const EndpointDescription& endpoint : login.cluster.view().Describe().endpoints) {
-    if (endpoint.config.type != EndpointType::kCluster) continue;
-    request[key] = endpoint.address;
-    request[key + "_user"] = login.cluster.config().master_user;
-    request[key + "_password"] = login.password;
-    return OkStatus();
-  }
+StatusOr<std::string> ClusterEndpointOf(const ManagedCluster& cluster) {
+  for (const EndpointDescription& endpoint : cluster.view().Describe().endpoints)
+    if (endpoint.config.type == EndpointType::kCluster) return endpoint.address;
   return FailedPrecondition(
       "cluster {} has no cluster endpoint; add one with `sixfoldctl endpoint add`",
-      login.cluster.config().id);
+      cluster.config().id);
 }
 
 }  // namespace
@@ -70,18 +65,24 @@ StatusOr<JobSpec> TableRestorePlan::DescribeJob(const std::string& program_dir,
     return InvalidArgument("the new name must have the same form as the name: {}",
                            from.second.empty() ? "DATABASE" : "DATABASE.TABLE");
   }
-  nlohmann::json request{{"job", job},
-                         {"schema", from.first},
-                         {"table", from.second},
-                         {"new_schema", to.first},
-                         {"new_table", to.second},
-                         {"staging_schema", staging_database()}};
-  RETURN_IF_ERROR(AddMasterLogin(target, "target", request));
-  if (source) RETURN_IF_ERROR(AddMasterLogin(*source, "source", request));
+  messages::TableRestoreJob request{.job = job,
+                                    .schema = from.first,
+                                    .table = from.second,
+                                    .new_schema = to.first,
+                                    .new_table = to.second,
+                                    .staging_schema = staging_database(),
+                                    .target_user = target.cluster.config().master_user,
+                                    .target_password = target.password};
+  ASSIGN_OR_RETURN(request.target, ClusterEndpointOf(target.cluster));
+  if (source) {
+    ASSIGN_OR_RETURN(request.source, ClusterEndpointOf(source->cluster));
+    request.source_user = source->cluster.config().master_user;
+    request.source_password = source->password;
+  }
   return JobSpec{.arguments = {program_dir + "/sixfold-migrate"},
                  .log_file = target.cluster.config().LogFile("backup", "jobs"),
                  .timeout_ms = source ? 0 : kShortTableJobTimeoutMs,
-                 .input = FormatJsonLossy(request)};
+                 .input = EncodeStruct(request)};
 }
 
 }  // namespace sixfold::control

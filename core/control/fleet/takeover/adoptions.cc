@@ -4,7 +4,7 @@
 
 #include "core/base/uuid.h"
 #include "core/cluster/config/runtime_mounts.h"
-#include "core/cluster/messages/json_struct.h"
+#include "core/cluster/messages/peer_commands.h"
 #include "core/control/fleet/lifecycle/cluster_modification.h"
 #include "core/control/store/spec/host_edits.h"
 #include "core/control/store/spec/port_assignment.h"
@@ -174,12 +174,12 @@ void Adoptions::SearchAllHosts(const CopiesFound& done) {
       }
       done(all);
     };
-    const std::string request = FormatJson(nlohmann::json{{"cmd", kPeerCommand}});
+    const std::string request = EncodeCommand(messages::FindCopiesCommand{});
     peers_.CallHosts(peers_.Names(), request, kFindCopiesTimeoutMs, /*retries=*/0, collect);
   });
 }
 
-void Adoptions::AnswerPeer(const nlohmann::json& request, const Call::Done& answer) {
+void Adoptions::AnswerPeer(const Call::Done& answer) {
   SearchCopies(searches_, clusters_.owner(),
                [answer](const std::vector<FoundMount>& mounts) { answer(EncodeStruct(mounts)); });
 }

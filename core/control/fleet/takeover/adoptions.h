@@ -11,7 +11,6 @@
 // All methods run on the event loop's thread.
 #pragma once
 
-#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <vector>
 
@@ -34,14 +33,12 @@ struct AdoptRequest {
 
 class Adoptions {
  public:
-  static constexpr char kPeerCommand[] = "find_copies";
-
   /// The arguments must outlive the object. `peers` are those of the deployment.
   Adoptions(ClusterLifecycle& lifecycle, PeerHosts& peers);
 
   /// `done` receives the operation that starts the cluster.
   void Adopt(const AdoptRequest& request, const ClusterLifecycle::Started& done);
-  void AnswerPeer(const nlohmann::json& request, const Call::Done& answer);
+  void AnswerPeer(const Call::Done& answer);
 
  private:
   void SearchAllHosts(const CopiesFound& done);

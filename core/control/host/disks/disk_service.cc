@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "core/cluster/messages/storage_commands.h"
 #include "core/control/host/disks/mount_overlap.h"
 
 namespace sixfold::control {
@@ -158,8 +159,8 @@ void DiskService::Poll(uint64_t now_ms) {
     const AzConfig& az = config_.azs[i];
     if (!config_.IsLocal(az) || !storage.monitor().answers(i)) continue;
     const StorageStatus& status = *storage.monitor().last(i);
-    const auto send = [&](std::string_view action, const std::string& path) {
-      storage.Send(i, DiskCommand(action, path), [](const StatusOr<std::string>&) {});
+    const auto send = [&](const char* action, const std::string& path) {
+      storage.Send(i, EncodeCommand(messages::DiskCommand{action, path}), [](const auto&) {});
     };
     for (size_t n = kMountsWithLogs; n < az.mounts.size(); ++n) {
       if (status.FindDisk(az.mounts[n]) == nullptr) send("add", az.mounts[n]);

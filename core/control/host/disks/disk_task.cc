@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "core/cluster/messages/storage_commands.h"
 #include "core/control/store/spec/host_edits.h"
 
 namespace sixfold::control {
@@ -10,19 +11,6 @@ namespace {
 
 constexpr uint64_t kListClustersTimeoutMs = 10'000;
 constexpr uint64_t kDiskStepUs = 200'000;
-
-/// Converts a storage daemon's reply, whose error starts with the name of its code.
-Status StatusOfDiskReply(const StatusOr<std::string>& reply) {
-  if (!reply.ok()) return Unavailable("{}", MessageOf(reply.status()));
-  const auto json = TryParseJsonText(*reply);
-  if (!json.is_object()) return Internal("the storage daemon sent a malformed reply: {}", *reply);
-  if (!json.contains("error")) return OkStatus();
-  const std::string error = json["error"].is_string() ? json["error"].get<std::string>() : *reply;
-  const size_t colon = error.find(": ");
-  const std::string text = colon == std::string::npos ? error : error.substr(colon + 2);
-  return error.starts_with("UNAVAILABLE") ? Unavailable("{}", text)
-                                          : FailedPrecondition("{}", text);
-}
 
 /// Returns the clusters that were created at run time and have a directory on the mount.
 StatusOr<std::vector<std::string>> OtherClustersOn(const std::string& path) {
@@ -36,11 +24,6 @@ StatusOr<std::vector<std::string>> OtherClustersOn(const std::string& path) {
 }
 
 }  // namespace
-
-std::string DiskCommand(std::string_view action, const std::string& path) {
-  return FormatJsonLossy(
-      nlohmann::ordered_json{{"cmd", "disk"}, {"action", action}, {"mount", path}});
-}
 
 DiskTask::DiskTask(const Dependencies& dependencies, OperationContext& context, bool adding)
     : dependencies_(dependencies),
@@ -120,9 +103,10 @@ void DiskTask::StepRemove() {
 }
 
 void DiskTask::Send(std::string_view action, bool* sent) {
-  dependencies_.storage.Send(az_index_, DiskCommand(action, request_.path),
+  const messages::DiskCommand command{std::string(action), request_.path};
+  dependencies_.storage.Send(az_index_, EncodeCommand(command),
                              lifetime_.Guard([this, sent](const StatusOr<std::string>& reply) {
-                               const Status status = StatusOfDiskReply(reply);
+                               const Status status = messages::ParseStorageOutcome(reply);
                                if (sent != nullptr) *sent = status.ok();
                                Continue(status);
                              }));

@@ -31,9 +31,6 @@ struct DiskRequest {
 };
 JSON_STRUCT(DiskRequest) { JSON_OPTIONAL(az, path, was_listed, force); }
 
-/// Returns the command that makes a storage daemon run `action` on a mount.
-std::string DiskCommand(std::string_view action, const std::string& path);
-
 class DiskTask final : public OperationTask {
  public:
   struct Dependencies {

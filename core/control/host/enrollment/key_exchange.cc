@@ -1,10 +1,9 @@
 #include "core/control/host/enrollment/key_exchange.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/peer_commands.h"
 #include "core/control/host/peers/etcd_client.h"
 #include "core/control/store/spec/host_record.h"
 
@@ -31,8 +30,7 @@ void KeyExchange::Exchange(const std::function<void()>& done) {
   std::vector<std::string> hosts = peers_.Names();
   std::erase_if(hosts, [&](const std::string& host) { return records[host].departed; });
   if (hosts.empty()) return done();
-  const std::string request =
-      FormatJson(nlohmann::json{{"cmd", kPeerCommand}, {"keys", store_.keys().Encode()}});
+  const std::string request = EncodeCommand(messages::ExchangeKeysCommand{store_.keys().Encode()});
   const auto answered = Countdown(hosts.size(), done);
   for (const std::string& host : hosts) {
     peers_.CallHost(host, request, kKeyExchangeTimeoutMs,
@@ -43,9 +41,9 @@ void KeyExchange::Exchange(const std::function<void()>& done) {
   }
 }
 
-void KeyExchange::Answer(const nlohmann::json& request, const Call::Done& answer) {
+void KeyExchange::Answer(const std::string& keys, const Call::Done& answer) {
   if (TrustsDepartedHost()) return answer(Unavailable("a host is being removed"));
-  Receive(request.at("keys"));
+  Receive(keys);
   answer(EncodeBase64(store_.keys().Encode()));
 }
 

@@ -5,7 +5,6 @@
 #pragma once
 
 #include <functional>
-#include <nlohmann/json_fwd.hpp>
 #include <string>
 
 #include "core/cluster/config/cluster_config.h"
@@ -17,15 +16,13 @@ namespace sixfold::control {
 
 class KeyExchange {
  public:
-  static constexpr char kPeerCommand[] = "exchange_keys";
-
   /// The arguments must outlive the object. `config` and `peers` are those of the deployment.
   KeyExchange(const ClusterConfig& config, HostStore& store, PeerHosts& peers)
       : config_(config), store_(store), peers_(peers) {}
 
   /// Exchanges keys with every other host, and then runs `done`.
   void Exchange(const std::function<void()>& done);
-  void Answer(const nlohmann::json& request, const Call::Done& answer);
+  void Answer(const std::string& keys, const Call::Done& answer);
   /// If a round is due, the leader begins it, and the other hosts ask for its key.
   void Poll(bool is_leader);
 

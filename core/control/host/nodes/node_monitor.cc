@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "core/cluster/messages/peer_commands.h"
+#include "core/cluster/messages/storage_commands.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -59,7 +62,7 @@ void NodeMonitor::Poll(uint64_t now_ms) {
 }
 
 void NodeMonitor::RequestStatus(const StorageNodeConfig& node) {
-  storage_.SendToNode(node, R"({"cmd":"status"})", kNodeStatusTimeoutMs,
+  storage_.SendToNode(node, EncodeCommand(messages::StatusCommand{}), kNodeStatusTimeoutMs,
                       [this, node](const StatusOr<std::string>& reply) {
                         const auto polled = polled_.find(node.name);
                         if (polled == polled_.end()) return;
@@ -161,9 +164,8 @@ void NodeMonitor::Report(Health* health) const {
 void NodeRoster::RequestDraining(const StorageNodeConfig& node, bool draining) {
   const AzConfig& az = *config_.FindAz(node.az);
   if (config_.IsLocal(az)) return SetDraining(node.name, draining);
-  const nlohmann::json request = {
-      {"cmd", kPeerCommand}, {"node", node.name}, {"draining", draining}};
-  peers_.CallHost(az.host, FormatJson(request), kRosterCallTimeoutMs, [](const auto&) {});
+  const messages::DrainNodeCommand command{node.name, draining};
+  peers_.CallHost(az.host, EncodeCommand(command), kRosterCallTimeoutMs, [](const auto&) {});
 }
 
 void NodeRoster::SetDraining(const std::string& node, bool draining) {
@@ -184,12 +186,12 @@ void NodeRoster::Poll(uint64_t now_ms) {
     if (az.nodes.empty() &&
         storage_.monitor().last(i)->placement.nodes.size() <= config_.azs.size())
       continue;
-    nlohmann::json command = {{"cmd", "nodes"}, {"nodes", nlohmann::json::array()}};
+    messages::NodesCommand command;
     for (const StorageNodeConfig& node : az.nodes) {
       const char* const state = draining_until_ms_.contains(node.name) ? "draining" : "active";
-      command["nodes"].push_back({{"name", node.name}, {"state", state}});
+      command.nodes.push_back({node.name, state});
     }
-    storage_.Send(i, FormatJson(command), kRosterCallTimeoutMs, [](const auto&) {});
+    storage_.Send(i, EncodeCommand(command), kRosterCallTimeoutMs, [](const auto&) {});
   }
 }
 

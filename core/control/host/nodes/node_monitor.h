@@ -88,9 +88,6 @@ class NodeMonitor {
 /// loop's thread.
 class NodeRoster {
  public:
-  /// The command with which another host calls SetDraining(). It has `node` and `draining`.
-  static constexpr char kPeerCommand[] = "drain_node";
-
   /// The arguments must outlive the object.
   NodeRoster(const Clock& clock, const ClusterConfig& config, StorageDaemons& storage,
              PeerHosts& peers)

@@ -1,9 +1,8 @@
 #include "core/control/host/nodes/node_task.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
+#include "core/cluster/messages/storage_commands.h"
 #include "core/control/store/spec/host_edits.h"
 
 namespace sixfold::control {
@@ -100,7 +99,8 @@ void AddNodeTask::AwaitRebalancing(const StorageStatus& first, const PlacedNodeS
   if (std::ranges::none_of(first.copies, [this](const CopyStatus& copy) {
         return copy.base_lsn >= *checkpoint_lsn_;
       })) {
-    parts_.storage.Send(az_index(), R"({"cmd":"checkpoint"})", [](const auto&) {});
+    parts_.storage.Send(az_index(), EncodeCommand(messages::CheckpointCommand{}),
+                        [](const auto&) {});
     return Wait("waiting for a checkpoint");
   }
   const PlacementStatus& placement = first.placement;

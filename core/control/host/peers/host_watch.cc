@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/log.h"
+#include "core/cluster/messages/peer_commands.h"
 
 namespace sixfold::control {
 namespace {
@@ -56,18 +57,18 @@ void HostWatch::Poll(bool is_leader) {
 
 void HostWatch::SendRequest(const std::string& name, Host& host) {
   const uint64_t sent_ms = host.sent_ms = clock_.MonotonicMillis();
-  host.call =
-      links_.SendRequest(name, "sixfoldd", R"({"cmd":"report"})", config_.settings.host_timeout_ms,
-                         [this, &name, &host, sent_ms](StatusOr<std::string> reply) {
-                           if (!reply.ok()) return;
-                           auto report = ParseHostReport(*reply);
-                           if (!report.ok())
-                             return log::Warning("ignoring an invalid reply from host {}: {}", name,
-                                                 MessageOf(report.status()));
-                           host.last = std::move(*report);
-                           host.seen_ms = sent_ms;
-                           host.received_ms = clock_.MonotonicMillis();
-                         });
+  host.call = links_.SendRequest(
+      name, "sixfoldd", EncodeCommand(messages::ReportCommand{}), config_.settings.host_timeout_ms,
+      [this, &name, &host, sent_ms](StatusOr<std::string> reply) {
+        if (!reply.ok()) return;
+        auto report = ParseHostReport(*reply);
+        if (!report.ok())
+          return log::Warning("ignoring an invalid reply from host {}: {}", name,
+                              MessageOf(report.status()));
+        host.last = std::move(*report);
+        host.seen_ms = sent_ms;
+        host.received_ms = clock_.MonotonicMillis();
+      });
 }
 
 bool HostWatch::unreachable(const std::string& name) const {

@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
+#include "core/cluster/messages/peer_commands.h"
 #include "core/control/host/peers/remote_instance.h"
 
 namespace sixfold::control {
@@ -40,11 +40,11 @@ void PeerHosts::Handle(const std::string& to, const std::string& request,
 }
 
 void PeerHosts::HandleCommand(const std::string& request, const Call::Done& answer) try {
-  const nlohmann::json json = ParseJsonText(request);
-  const std::string name = json.at("cmd");
+  const ReceivedCommand received(request);
+  const std::string name = received.name().value_or("");
   const auto command = commands_.find(name);
   if (command == commands_.end()) return answer(InvalidArgument("unknown command \"{}\"", name));
-  command->second(json, answer);
+  command->second(received, answer);
 } catch (const nlohmann::json::exception& error) {
   answer(InvalidArgument("{}", error.what()));
 }
@@ -114,7 +114,7 @@ void PeerHosts::Announce(const std::string& request, const std::function<void()>
 }
 
 void PeerHosts::AnnounceTopologyChange() {
-  Announce(R"({"cmd":"look"})", [] {});
+  Announce(EncodeCommand(messages::ReadTopologyCommand{}), [] {});
 }
 
 std::unique_ptr<Instance> PeerHosts::MakeRemoteInstance(const InstanceConfig& instance) {

@@ -8,11 +8,11 @@
 #include <functional>
 #include <list>
 #include <memory>
-#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
 
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/messages/command.h"
 #include "core/control/host/peers/host_links.h"
 #include "core/control/host/peers/host_watch.h"
 #include "core/control/host/supervisor/call.h"
@@ -30,15 +30,16 @@ using HostReplies = std::map<std::string, StatusOr<std::string>>;
 
 class PeerHosts {
  public:
-  /// Executes a command of another host. It may throw for a member of the wrong type.
-  using Command = std::function<void(const nlohmann::json& request, const Call::Done& answer)>;
-
   /// The arguments must outlive the object. `links` is null on a single host.
   PeerHosts(EventLoop& loop, const Clock& clock, const ClusterConfig& config, HostLinks* links,
             const std::string& channel);
 
-  void AddCommand(const std::string& name, Command command) {
-    commands_[name] = std::move(command);
+  /// Makes `handler(command, answer)` execute the commands of this type that other hosts send.
+  template <typename Command>
+  void AddCommand(auto handler) {
+    commands_[Command::kCommand] = [handler](const ReceivedCommand& request, const auto& answer) {
+      handler(*request.As<Command>(), answer);
+    };
   }
   /// Refuses all further requests of the other hosts.
   void Stop() { commands_.clear(); }
@@ -92,7 +93,7 @@ class PeerHosts {
   std::unique_ptr<HostWatch> watch_;           // Null on a single host.
   OpenCalls calls_;
   std::list<EventLoop::Watch> retries_;
-  std::map<std::string, Command> commands_;
+  std::map<std::string, std::function<void(const ReceivedCommand&, const Call::Done&)>> commands_;
 };
 
 }  // namespace sixfold::control

@@ -1,14 +1,10 @@
 #include "core/control/host/peers/storage_daemons.h"
 
-#include <nlohmann/json.hpp>
-
-#include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/storage_commands.h"
 #include "core/control/host/peers/peer_hosts.h"
 
 namespace sixfold::control {
-
-using OrderedJson = nlohmann::ordered_json;
 
 namespace {
 
@@ -16,13 +12,10 @@ constexpr uint64_t kStorageCallTimeoutMs = 60'000;
 
 /// Turns a storage daemon's refusal into an error, and logs a stored declaration as an event.
 StatusOr<std::string> CheckLossDeclaration(const std::string& az, const std::string& answer) {
-  const OrderedJson json = TryParseJsonText<OrderedJson>(answer);
-  if (!json.is_object())
-    return Internal("the storage daemon of {} sent a malformed reply: {}", az, answer);
-  if (json.contains("error")) return FailedPrecondition("{}", json.value("error", ""));
-  if (json.value("stored", false)) {
+  ASSIGN_OR_RETURN(const auto result, ResultOfReply<messages::DeclareLostResult>(answer));
+  if (result.stored) {
     log::Warning("copies were declared lost in {}; the surviving copies are {}", az,
-                 FormatJson(json.value("survivors", OrderedJson::array())));
+                 EncodeStruct(result.survivors));
   }
   return answer;
 }
@@ -61,8 +54,7 @@ void StorageDaemons::SendToNode(const StorageNodeConfig& node, const std::string
 void StorageDaemons::DetachIfSafe(size_t az_index, uint64_t copy_id, Call::Done done) {
   monitor_.Refresh([this, az_index, copy_id, done = std::move(done)] {
     if (const Status safe = health_.BeginDetach(az_index, copy_id); !safe.ok()) return done(safe);
-    const OrderedJson command{{"cmd", "detach"}, {"copy", copy_id}};
-    Send(az_index, FormatJson(command),
+    Send(az_index, EncodeCommand(messages::DetachCommand{{copy_id}}),
          [this, az_index, copy_id, done](const StatusOr<std::string>& reply) {
            health_.EndDetach(az_index, copy_id);
            done(reply);
@@ -72,8 +64,7 @@ void StorageDaemons::DetachIfSafe(size_t az_index, uint64_t copy_id, Call::Done 
 
 void StorageDaemons::DeclareLost(size_t az_index, const std::vector<uint64_t>& copy_ids,
                                  bool confirm, Call::Done done) {
-  const OrderedJson command{{"cmd", "declare_lost"}, {"copies", copy_ids}, {"confirm", confirm}};
-  Send(az_index, FormatJson(command),
+  Send(az_index, EncodeCommand(messages::DeclareLostCommand{copy_ids, confirm}),
        [az = config_.azs[az_index].name,
         done = std::move(done)](const StatusOr<std::string>& reply) {
          done(reply.ok() ? CheckLossDeclaration(az, *reply) : reply);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/cluster/topology/instance_status.h"
 #include "core/cluster/topology/topology.h"
 #include "core/control/host/supervisor/call.h"
@@ -46,7 +47,7 @@ class Instance {
   /// can exit without disturbing clients, or after `drain_timeout_ms`.
   Call Drain(uint64_t drain_timeout_ms, Call::Done done) {
     constexpr uint64_t kReplyMarginMs = 1'000;
-    return SendRequest(fmt::format(R"({{"cmd":"drain","drain_timeout_ms":{}}})", drain_timeout_ms),
+    return SendRequest(EncodeCommand(messages::DrainCommand{drain_timeout_ms}),
                        drain_timeout_ms + kReplyMarginMs, std::move(done));
   }
   /// Sends SIGKILL to the process, which is then restarted. Does nothing for a remote instance.

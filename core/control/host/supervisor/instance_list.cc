@@ -58,7 +58,7 @@ void InstanceList::SendRequest(const std::string& id, const std::string& request
   calls_.Keep(instance->SendRequest(request, timeout_ms, answer));
 }
 
-void InstanceList::SendCommand(const std::string& id, const nlohmann::json& command,
+void InstanceList::SendCommand(const std::string& id, const std::string& command,
                                uint64_t timeout_ms, const Call::Done& answer) const {
   if (id.empty()) return answer(NoWriterError());
   if (Find(id) == nullptr) return answer(NotFound("there is no instance {}", id));
@@ -69,20 +69,16 @@ void InstanceList::SendCommand(const std::string& id, const nlohmann::json& comm
     json["instance"] = id;
     answer(FormatJson(json));
   };
-  SendRequest(id, FormatJson(command), answered, timeout_ms);
+  SendRequest(id, command, answered, timeout_ms);
 }
 
 StatusOr<std::string> CheckInstanceReply(const std::string& instance_id,
                                          StatusOr<std::string> reply, std::string_view prefix) {
   if (!reply.ok())
     return Unavailable("instance {} is unreachable: {}", instance_id, MessageOf(reply.status()));
-  auto json = TryParseJsonText(*reply);
-  if (!json.is_object()) return Internal("instance {} sent a malformed reply", instance_id);
-  if (json["ok"] == true) return reply;
-  const bool has_code = json["code"].is_number_unsigned() && json["code"] != 0;
-  return MakeStatus(
-      has_code ? static_cast<StatusCode>(json["code"].get<int>()) : StatusCode::kInternal, "{}{}",
-      prefix, json["error"].is_string() ? json["error"].get<std::string>() : *reply);
+  const Status status = StatusOfReply(reply, StatusCode::kInternal);
+  if (status.ok()) return reply;
+  return MakeStatus(status.code(), "{}{}", prefix, MessageOf(status));
 }
 
 }  // namespace sixfold::control

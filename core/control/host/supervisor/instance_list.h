@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/cluster/messages/json_struct.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/control/host/supervisor/call.h"
 #include "core/control/host/supervisor/local_instance.h"
 
@@ -51,11 +51,11 @@ class InstanceList {
                    uint64_t timeout_ms = 5'000) const;
   /// Sends an administrator's command (core/server/admin/admin_commands.h). `answer` receives the
   /// reply with the key "instance" added, or the refusal. An empty `id` means a missing writer.
-  void SendCommand(const std::string& id, const nlohmann::json& command, uint64_t timeout_ms,
+  void SendCommand(const std::string& id, const std::string& command, uint64_t timeout_ms,
                    const Call::Done& answer) const;
   /// Tells an instance to stop draining connections and to accept new clients again.
   void StopDraining(const std::string& id) const {
-    SendRequest(id, R"({"cmd":"undrain"})", [](const auto&) {});
+    SendRequest(id, EncodeCommand(messages::UndrainCommand{}), [](const auto&) {});
   }
 
  private:

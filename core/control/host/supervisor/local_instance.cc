@@ -3,11 +3,11 @@
 #include <unistd.h>
 
 #include <filesystem>
-#include <nlohmann/json.hpp>
 
 #include "core/base/disk/text_file.h"
 #include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/control/host/supervisor/process_usage.h"
 
 namespace sixfold::control {
@@ -140,17 +140,17 @@ void LocalInstance::Probe(uint64_t now_ms) {
   probed_ms_ = now_ms;
   const uint64_t sent_ms = now_ms, sent_cpu_ms = CpuMillis();
   probe_ = topology::ControlCallAsync(
-      loop_, config_.ControlSocket(id()), R"({"cmd":"status"})", config_.settings.hang_after_ms,
-      [this, sent_ms, sent_cpu_ms](StatusOr<std::string> reply) {
+      loop_, config_.ControlSocket(id()), EncodeCommand(messages::StatusCommand{}),
+      config_.settings.hang_after_ms, [this, sent_ms, sent_cpu_ms](StatusOr<std::string> reply) {
         // A timeout proves nothing if sixfoldd itself was paused. The next probe decides.
         const bool slept = polled_ms_ - sent_ms > config_.settings.hang_after_ms + kAsleepMs;
         probe_failed_ = reply.status().code() == StatusCode::kDeadlineExceeded && !slept &&
                         !UsedCpu(sent_cpu_ms, config_.settings.hang_after_ms) && !Runnable();
         if (!reply.ok()) return;
-        const auto status = TryParseJsonText(*reply);
-        RecordQuorum(status.contains("without_quorum") && status["without_quorum"] == true);
-        super_read_only_ = status.contains("super_read_only") && status["super_read_only"] == true;
-        backtracking_ = status.contains("backtracking") && status["backtracking"] == true;
+        const auto status = TryParseJsonText(*reply).get<messages::InstanceStatusResult>();
+        RecordQuorum(status.without_quorum);
+        super_read_only_ = status.super_read_only;
+        backtracking_ = status.backtracking;
       });
 }
 

@@ -8,6 +8,7 @@
 
 #include "core/base/disk/replace_file.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/command.h"
 
 namespace sixfold::control {
 namespace {
@@ -87,7 +88,8 @@ void ReplicatorProcess::RequestStatus() {
   const bool settled = status_ && status_->state != "starting";
   next_status_ms_ = clock_.MonotonicMillis() + (settled ? kReplicatorStatusIntervalMs : 0);
   status_call_ = Call::OnSocket(loop_, topology::ReplicatorSocket(config_.data_dir),
-                                reload_due_ ? R"({"cmd":"reload"})" : R"({"cmd":"status"})",
+                                reload_due_ ? EncodeCommand(messages::ReloadCommand{})
+                                            : EncodeCommand(messages::StatusCommand{}),
                                 kReplicatorStatusTimeoutMs, [this](const auto& reply) {
                                   const auto status = ParseReplicatorReply(reply);
                                   if (!status.ok()) return status_.reset();

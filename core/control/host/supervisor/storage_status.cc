@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "core/base/json_text.h"
+#include "core/cluster/messages/command.h"
 
 namespace sixfold::control {
 
@@ -55,8 +56,8 @@ void StorageMonitor::Poll() {
 void StorageMonitor::RequestStatus(size_t az_index) {
   Az& az = azs_[az_index];
   az.sent_ms = clock_.MonotonicMillis();
-  az.call = sender_(config_.azs[az_index], R"({"cmd":"status"})", kStatusTimeoutMs,
-                    [this, az_index](StatusOr<std::string> reply) {
+  az.call = sender_(config_.azs[az_index], EncodeCommand(messages::StatusCommand{}),
+                    kStatusTimeoutMs, [this, az_index](StatusOr<std::string> reply) {
                       Az& answered = azs_[az_index];
                       auto status = ParseStorageStatus(reply);
                       answered.answers = status.ok();

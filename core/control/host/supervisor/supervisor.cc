@@ -4,13 +4,12 @@
 
 #include <algorithm>
 #include <csignal>
-#include <nlohmann/json.hpp>
 #include <set>
 
 #include "core/base/check.h"
 #include "core/base/disk/shared_memory_directories.h"
-#include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/command.h"
 #include "core/control/host/supervisor/endpoint_sockets.h"
 #include "core/control/host/supervisor/storage_status.h"
 
@@ -189,7 +188,7 @@ void Supervisor::ProbeProxy(uint64_t now_ms) {
   const uint64_t limit_ms = kProxyHangFactor * config_.settings.hang_after_ms;
   const uint64_t pid = proxy_.pid();
   proxy_probe_ = topology::ControlCallAsync(
-      loop_, config_.ProxyControlSocket(), R"({"cmd":"status"})", limit_ms,
+      loop_, config_.ProxyControlSocket(), EncodeCommand(messages::StatusCommand{}), limit_ms,
       [this, limit_ms, pid, now_ms](StatusOr<std::string> reply) {
         const bool slept = clock_.MonotonicMillis() - now_ms > limit_ms + kProbeProxyMs;
         if (reply.status().code() != StatusCode::kDeadlineExceeded || slept || proxy_.pid() != pid)
@@ -203,8 +202,7 @@ void Supervisor::ProbeProxy(uint64_t now_ms) {
 void Supervisor::ReloadProxy(std::function<void()> done) {
   if (suspended_) return done();  // The next proxy reads the configuration when it starts.
   const auto answered = [this, done = std::move(done)](const StatusOr<std::string>& reply) {
-    const auto json = TryParseJsonText(reply.ok() ? *reply : "");
-    if (!json.is_object() || !json.value("ok", false)) {
+    if (!StatusOfReply(reply).ok()) {
       log::Warning(
           "the proxy failed to reload its endpoints ({}); restarting it, which closes the "
           "connections that it relays",
@@ -213,8 +211,8 @@ void Supervisor::ReloadProxy(std::function<void()> done) {
     }
     done();
   };
-  calls_.Keep(Call::OnSocket(loop_, config_.ProxyControlSocket(), R"({"cmd":"reload"})",
-                             kReloadTimeoutMs, answered));
+  calls_.Keep(Call::OnSocket(loop_, config_.ProxyControlSocket(),
+                             EncodeCommand(messages::ReloadCommand{}), kReloadTimeoutMs, answered));
 }
 
 std::optional<std::string> Supervisor::FatalProblem() const {

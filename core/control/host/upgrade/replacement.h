@@ -16,7 +16,7 @@
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/cluster/messages/json_struct.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/control/host/upgrade/installed_programs.h"
 
 namespace sixfold::control {
@@ -36,12 +36,7 @@ struct ReplacementContext {
   FailoverCoordinator& failover;
 };
 
-/// Counts the sessions of an instance at the moment of its replacement.
-struct SessionCounts {
-  uint64_t kept = 0;
-  uint64_t closed = 0;
-};
-JSON_STRUCT(SessionCounts) { JSON_REQUIRED(kept, closed); }
+using messages::SessionCounts;
 
 class Replacement {
  public:

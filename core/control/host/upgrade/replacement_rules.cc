@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <csignal>
 #include <memory>
-#include <nlohmann/json.hpp>
 
-#include "core/base/json_text.h"
+#include "core/cluster/messages/instance_commands.h"
+#include "core/cluster/messages/proxy_commands.h"
 #include "core/cluster/topology/unix_socket.h"
 #include "core/control/cluster/failover/failover_coordinator.h"
 #include "core/control/host/peers/storage_daemons.h"
@@ -81,7 +81,8 @@ class NodeReplacement final : public Replacement {
       answer_ = ParseStorageStatus(reply);
     };
     context_.storage.SendToNode({.name = process_.subject, .host = context_.config.this_host},
-                                R"({"cmd":"status"})", kStatusTimeoutMs, lifetime_.Guard(answered));
+                                EncodeCommand(messages::StatusCommand{}), kStatusTimeoutMs,
+                                lifetime_.Guard(answered));
     return answer_;
   }
 
@@ -112,13 +113,12 @@ class ProxyReplacement final : public Replacement {
       return true;
     }
     if (probe_.active()) return false;
-    probe_ =
-        Call::OnSocket(context_.loop, context_.config.ProxyControlSocket(), R"({"cmd":"status"})",
-                       kNewProxyProbeMs, [this](const StatusOr<std::string>& reply) {
-                         auto json = TryParseJsonText(reply.value_or(""));
-                         if (json.is_object() && json["pid"].is_number_unsigned())
-                           answering_pid_ = json["pid"];
-                       });
+    probe_ = Call::OnSocket(context_.loop, context_.config.ProxyControlSocket(),
+                            EncodeCommand(messages::StatusCommand{}), kNewProxyProbeMs,
+                            [this](const StatusOr<std::string>& reply) {
+                              const auto status = ResultOfReply<messages::ProxyStatus>(reply);
+                              if (status.ok()) answering_pid_ = status->pid;
+                            });
     return false;
   }
 
@@ -154,9 +154,8 @@ class InstanceReplacement final : public Replacement {
     const uint64_t timeout_ms = settings.upgrade_session_timeout_ms;
     const auto answered = [this](const StatusOr<std::string>& reply) { OnOldProcessReply(reply); };
     child()->ExpectExit();
-    request_ =
-        instance().SendRequest(fmt::format(R"({{"cmd":"replace","timeout_ms":{}}})", timeout_ms),
-                               timeout_ms + settings.stop_timeout_ms, answered);
+    request_ = instance().SendRequest(EncodeCommand(messages::ReplaceProcessCommand{timeout_ms}),
+                                      timeout_ms + settings.stop_timeout_ms, answered);
     return timeout_ms;
   }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/cluster/messages/command.h"
 #include "core/control/host/peers/storage_daemons.h"
 
 namespace sixfold::control {
@@ -52,7 +53,7 @@ std::optional<AzStatuses> StorageReplacement::PollSurvey(uint64_t now_ms) {
   const size_t count = context_.config.azs.size();
   survey_ = std::make_shared<Survey>(Survey{AzStatuses(count), count});
   for (size_t i = 0; i < count; ++i)
-    context_.storage.Send(i, R"({"cmd":"status"})", kSurveyTimeoutMs,
+    context_.storage.Send(i, EncodeCommand(messages::StatusCommand{}), kSurveyTimeoutMs,
                           [survey = survey_, i](const StatusOr<std::string>& reply) {
                             auto status = ParseStorageStatus(reply);
                             if (status.ok()) survey->azs[i] = *std::move(status);

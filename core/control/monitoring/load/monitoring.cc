@@ -4,6 +4,7 @@
 
 #include "core/base/disk/shared_memory_directories.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/control/host/supervisor/supervisor.h"
 
 namespace sixfold::control {
@@ -56,7 +57,7 @@ void Monitoring::CollectLoad(uint64_t now_ms) {
   for (const auto& instance : instances_) {
     if (!instance->ready()) continue;
     const std::string& id = instance->id();
-    const std::string request = fmt::format(R"({{"cmd":"load","after":{}}})", after_s_[id]);
+    const std::string request = EncodeCommand(messages::LoadCommand{after_s_[id]});
     instances_.SendRequest(id, request, [this, id](const StatusOr<std::string>& answer) {
       if (!answer.ok()) return;
       const auto next = history_->Add(id, *answer);

@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "core/base/aligned_buffer.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/control/cluster/view/cluster_view.h"
 #include "core/control/fleet/lifecycle/managed_cluster.h"
 #include "core/control/host/peers/storage_daemons.h"
@@ -201,7 +202,7 @@ void ClusterMeter::RequestCounters(ManagedCluster& cluster) {
   const InstanceList& instances = cluster.supervisor().instances();
   for (const auto& instance : instances) {
     if (!instance->ready()) continue;
-    instances.SendRequest(instance->id(), R"({"cmd":"counters"})",
+    instances.SendRequest(instance->id(), EncodeCommand(messages::CountersCommand{}),
                           [weak = weak_from_this(), source = SourceOf(cluster, *instance),
                            pid = instance->pid()](const StatusOr<std::string>& reply) {
                             const auto meter = weak.lock();

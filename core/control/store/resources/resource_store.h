@@ -29,9 +29,7 @@ using Resources = std::map<std::string, std::string>;
 
 class ResourceStore {
  public:
-  /// The command that makes another host call Refresh().
-  static constexpr char kPeerCommand[] = "read_resources";
-  /// Sends kPeerCommand to the other hosts, and runs `done` when it has waited for them.
+  /// Makes the other hosts call Refresh(), and runs `done` when it has waited for them.
   using Announce = std::function<void(const std::function<void()>& done)>;
 
   /// `store` must outlive the object.
