@@ -4,7 +4,6 @@
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/base_sink.h>
 #include <spdlog/sinks/ringbuffer_sink.h>
-#include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -13,6 +12,7 @@
 #include <cstdlib>
 
 #include "core/base/os/systemd_journal.h"
+#include "core/base/runtime/write_queue.h"
 
 namespace sixfold::log {
 namespace {
@@ -47,6 +47,45 @@ class CallbackSink final : public spdlog::sinks::base_sink<spdlog::details::null
   void flush_() override {}
 
   Sink sink_;
+};
+
+/// Writes to standard error. A line has normally been written when the call returns. While the disk
+/// or the reader of a pipe hangs, lines are queued instead, and dropped once the queue is full.
+class StderrSink final : public spdlog::sinks::base_sink<std::mutex> {
+ public:
+  StderrSink() {
+    // A thread that waits for a disk survives SIGKILL. It must not keep the sockets open.
+    queue_.Post([] { ::close_range(STDERR_FILENO + 1, ~0u, CLOSE_RANGE_UNSHARE); });
+    queue_.Flush();
+  }
+
+ private:
+  static constexpr uint64_t kTimeoutMs = 100;
+
+  /// Does not use stdio, whose lock would make a hung write block the report of a crash.
+  static void WriteLine(std::string_view text) {
+    while (!text.empty()) {
+      const ssize_t bytes = ::write(STDERR_FILENO, text.data(), text.size());
+      if (bytes <= 0 && errno != EINTR) return;
+      if (bytes > 0) text.remove_prefix(static_cast<size_t>(bytes));
+    }
+  }
+
+  void sink_it_(const spdlog::details::log_msg& line) override {
+    spdlog::memory_buf_t text;
+    if (dropped_ != 0) {
+      const std::string note =
+          fmt::format("{} messages were dropped while the log could not be written", dropped_);
+      formatter_->format({line.logger_name, spdlog::level::warn, note}, text);
+    }
+    formatter_->format(line, text);
+    dropped_ = queue_.Post(std::bind_front(WriteLine, fmt::to_string(text))) ? 0 : dropped_ + 1;
+    queue_.Flush();
+  }
+  void flush_() override {}
+
+  WriteQueue queue_{kTimeoutMs};
+  uint64_t dropped_ = 0;
 };
 
 /// Formats the prefix, such as "<4>", that gives a line its priority in systemd's journal. See
@@ -93,7 +132,7 @@ bool StderrIsTheJournal() {
 }  // namespace
 
 void Init(std::string_view program, Level min_level) {
-  auto logger = spdlog::stderr_logger_mt(std::string(program));
+  auto logger = spdlog::create<StderrSink>(std::string(program));
   if (StderrIsTheJournal()) {  // The journal adds its own timestamps.
     auto formatter = std::make_unique<spdlog::pattern_formatter>();
     formatter->add_flag<JournalPriority>('*').set_pattern("%*[%n] %v");

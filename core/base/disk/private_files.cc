@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <filesystem>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/log.h"
 
 namespace sixfold {
@@ -49,6 +50,14 @@ void RestrictEntriesBelow(const std::string& directory) {
   }
 }
 
+Status CreateOneDirectory(const std::string& path) {
+  if (::mkdir(path.c_str(), kPrivateDirectoryMode) == 0) return OkStatus();
+  const int error = errno;
+  // Another process may have just created it.
+  if (std::error_code ignored; std::filesystem::is_directory(path, ignored)) return OkStatus();
+  return ErrnoStatus(error == EEXIST ? ENOTDIR : error, "create directory " + path);
+}
+
 }  // namespace
 
 void UsePrivateUmask() { ::umask(kGroupAndOthers); }
@@ -58,12 +67,8 @@ Status CreatePrivateDirectories(const std::string& path) {
   for (const auto& part : std::filesystem::path(path)) {
     prefix /= part;
     std::error_code ignored;
-    if (std::filesystem::is_directory(prefix, ignored)) continue;
-    if (::mkdir(prefix.c_str(), kPrivateDirectoryMode) == 0) continue;
-    const int error = errno;
-    // Another process may have created it since the first check.
-    if (std::filesystem::is_directory(prefix, ignored)) continue;
-    return ErrnoStatus(error == EEXIST ? ENOTDIR : error, "create directory " + prefix.string());
+    if (!std::filesystem::is_directory(prefix, ignored))
+      RETURN_IF_ERROR(AccessDisk(path, std::bind_front(CreateOneDirectory, prefix.string())));
   }
   return OkStatus();
 }

@@ -9,6 +9,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/unique_fd.h"
 
 namespace sixfold {
@@ -29,6 +30,29 @@ std::string ReadAll(const std::string& path) {
   return {std::istreambuf_iterator<char>(stream), {}};
 }
 
+/// Writes `partial` durably, with the mode and the owner of `file` if that exists.
+Status WritePartialFile(const std::string& partial, const std::string& file, std::string_view bytes,
+                        unsigned new_mode) {
+  struct stat before {};
+  const bool exists = ::stat(file.c_str(), &before) == 0;
+  const mode_t mode = exists ? before.st_mode & 07777 : new_mode;
+  const UniqueFd fd(::open(partial.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  if (!fd.valid()) return ErrnoStatus(errno, "write " + partial);
+  // If the process may not change the owner, the new file belongs to its own user.
+  if (exists) (void)!::fchown(fd.get(), before.st_uid, before.st_gid);
+  if (::fchmod(fd.get(), mode) == 0 && WriteAll(fd.get(), bytes) && ::fsync(fd.get()) == 0)
+    return OkStatus();
+  const int failure = errno;
+  ::unlink(partial.c_str());
+  return ErrnoStatus(failure, "write " + partial);
+}
+
+Status RenameDurably(const std::string& partial, const std::string& file) {
+  if (::rename(partial.c_str(), file.c_str()) != 0) return ErrnoStatus(errno, "rename to " + file);
+  const std::string parent = std::filesystem::path(file).parent_path().string();
+  return SyncDirectory(parent.empty() ? "." : parent);
+}
+
 /// Replaces the file. If `expected` is not null, the file must still have those contents.
 Status Replace(const std::string& path, const std::string_view* expected, std::string_view bytes,
                unsigned new_mode) {
@@ -36,27 +60,14 @@ Status Replace(const std::string& path, const std::string_view* expected, std::s
   const auto target = std::filesystem::canonical(path, error);
   const std::string file = error ? path : target.string();
   const std::string partial = file + ".new";
-  struct stat before {};
-  const bool exists = ::stat(file.c_str(), &before) == 0;
-  const mode_t mode = exists ? before.st_mode & 07777 : new_mode;
-  {
-    const UniqueFd fd(::open(partial.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-    if (!fd.valid()) return ErrnoStatus(errno, "write " + partial);
-    // If the process may not change the owner, the new file belongs to its own user.
-    if (exists) (void)!::fchown(fd.get(), before.st_uid, before.st_gid);
-    if (::fchmod(fd.get(), mode) != 0 || !WriteAll(fd.get(), bytes) || ::fsync(fd.get()) != 0) {
-      const int failure = errno;
-      ::unlink(partial.c_str());
-      return ErrnoStatus(failure, "write " + partial);
-    }
-  }
+  // With two accesses, the outcome is in doubt only if the disk begins to hang during the second.
+  RETURN_IF_ERROR(AccessDisk(
+      path, std::bind_front(WritePartialFile, partial, file, std::string(bytes), new_mode)));
   if (expected != nullptr && ReadAll(file) != *expected) {
-    ::unlink(partial.c_str());
+    RemovePath(partial).IgnoreError();
     return Aborted("{} was modified concurrently by another process; try again", path);
   }
-  if (::rename(partial.c_str(), file.c_str()) != 0) return ErrnoStatus(errno, "rename to " + file);
-  const std::string parent = std::filesystem::path(file).parent_path().string();
-  return SyncDirectory(parent.empty() ? "." : parent);
+  return AccessDisk(path, std::bind_front(RenameDurably, partial, file));
 }
 
 }  // namespace
@@ -70,10 +81,12 @@ Status ReplaceFileIf(const std::string& path, std::string_view expected, std::st
 }
 
 Status SyncDirectory(const std::string& directory) {
-  const UniqueFd opened(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!opened.valid() || ::fsync(opened.get()) != 0)
-    return ErrnoStatus(errno, "sync directory " + directory);
-  return OkStatus();
+  return AccessDisk(directory, [directory] {
+    const UniqueFd opened(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    if (!opened.valid() || ::fsync(opened.get()) != 0)
+      return ErrnoStatus(errno, "sync directory " + directory);
+    return OkStatus();
+  });
 }
 
 }  // namespace sixfold

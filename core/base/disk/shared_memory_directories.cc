@@ -10,6 +10,7 @@
 #include <filesystem>
 
 #include "core/base/checksum.h"
+#include "core/base/disk/disk_guard.h"
 #include "core/base/random.h"
 
 namespace sixfold {
@@ -38,9 +39,7 @@ Status RemoveUnlessLocked(const std::string& path) {
   if (!IsOwnDirectory(path, &info)) return OkStatus();
   const auto lock = SharedMemoryDirectories::Lock(path);
   if (absl::IsFailedPrecondition(lock.status())) return OkStatus();
-  std::error_code error;
-  std::filesystem::remove_all(path, error);
-  return error ? ErrnoStatus(error.value(), "remove " + path) : OkStatus();
+  return RemovePath(path).status();
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 
 #include <cstring>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/disk/private_files.h"
 #include "core/base/net/tcp_options.h"
 
@@ -56,6 +57,23 @@ std::string BoundAddress(int fd) {
   return NumericAddress(storage, length);
 }
 
+StatusOr<ListeningSocket> BindAndListen(SocketAddress& address, const std::string& text) {
+  UniqueFd fd(socket(address.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (!fd.valid()) return ErrnoStatus(errno, "create a socket");
+  const int on = 1;
+  if (address.family() == AF_UNIX) {
+    RETURN_IF_ERROR(PrepareSocketFile(fd.get(), text.substr(5)));
+  } else {
+    setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
+  }
+  if (bind(fd.get(), address.get(), address.length) != 0 || listen(fd.get(), 128) != 0) {
+    return ErrnoStatus(errno, fmt::format("listen on {}", text));
+  }
+  std::string bound = text;
+  if (address.family() != AF_UNIX) bound = text.substr(0, 4) + BoundAddress(fd.get());
+  return ListeningSocket{std::move(fd), std::move(bound)};
+}
+
 }  // namespace
 
 StatusOr<SocketAddress> ParseSocketAddress(const std::string& text) {
@@ -101,20 +119,11 @@ StatusOr<UniqueFd> BeginConnect(SocketAddress& address, const std::string& text)
 }
 
 StatusOr<ListeningSocket> OpenListeningSocket(SocketAddress& address, const std::string& text) {
-  UniqueFd fd(socket(address.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  if (!fd.valid()) return ErrnoStatus(errno, "create a socket");
-  const int on = 1;
-  if (address.family() == AF_UNIX) {
-    RETURN_IF_ERROR(PrepareSocketFile(fd.get(), text.substr(5)));
-  } else {
-    setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-  }
-  if (bind(fd.get(), address.get(), address.length) != 0 || listen(fd.get(), 128) != 0) {
-    return ErrnoStatus(errno, fmt::format("listen on {}", text));
-  }
-  std::string bound = text;
-  if (address.family() != AF_UNIX) bound = text.substr(0, 4) + BoundAddress(fd.get());
-  return ListeningSocket{std::move(fd), std::move(bound)};
+  if (address.family() != AF_UNIX) return BindAndListen(address, text);
+  return AccessDisk(text.substr(5), [text]() -> StatusOr<ListeningSocket> {
+    ASSIGN_OR_RETURN(SocketAddress own, ParseSocketAddress(text));
+    return BindAndListen(own, text);
+  });
 }
 
 }  // namespace sixfold
