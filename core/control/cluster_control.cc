@@ -301,8 +301,7 @@ std::optional<PauseRecord> ClusterControl::RecoverPause() {
   if (!record ||
       (accepts_clients() && !AnyProcessAlive(recorded_) && CheckConfigAllowsPause(config_).ok()))
     return record;
-  if (const Status deleted = DeletePauseRecord(data_dir_->state()); !deleted.ok())
-    log::Warning("cannot record that cluster {} resumes: {}", config_.id, MessageOf(deleted));
+  DeletePauseRecord(data_dir_->state());
   return std::nullopt;
 }
 
@@ -418,7 +417,7 @@ uint64_t ClusterControl::Poll() {
 void ClusterControl::PollProcesses() {
   storage_->monitor().Poll();
   peers_->Poll(topology_->store().is_leader());
-  topology_->Poll();
+  topology_->Poll(clock_.MonotonicMillis());
   if (volume_->TryComplete(storage_->monitor())) failover_->election().AllowPromotion();
   supervisor_->StartInstancesWhenStorageAnswers();
 

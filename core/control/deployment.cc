@@ -34,6 +34,7 @@ namespace sixfold::control {
 
 namespace {
 
+constexpr uint64_t kDiskProbeUs = 1'000'000;
 constexpr uint64_t kFollowSettingsUs = 1'000'000;
 
 /// As a deployment of its own, a run-time cluster would replace the specs from which it is adopted.
@@ -98,7 +99,17 @@ StatusOr<std::unique_ptr<Deployment>> Deployment::Start(const DaemonContext& dae
   RETURN_IF_ERROR(deployment->OpenOwnState());
   RETURN_IF_ERROR(deployment->OpenListeners());
   deployment->StartServices(std::move(control));
+  deployment->GuardDisks();
   return deployment;
+}
+
+void Deployment::GuardDisks() {
+  data_dir_guard_.emplace(config_.data_dir);
+  if (DiskGuard::Of(config_.LogDir()) == nullptr) log_dir_guard_.emplace(config_.LogDir());
+  disk_probe_ = context_->loop.Every(kDiskProbeUs, [this] {
+    data_dir_guard_->Probe(DataDirLockFile(config_));
+    if (log_dir_guard_) log_dir_guard_->Probe(config_.LogFile(kAdminAuditProgram, ""));
+  });
 }
 
 Status Deployment::OpenStore(const DaemonContext& daemon, const Config& file,

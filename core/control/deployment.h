@@ -14,6 +14,7 @@
 #include <memory>
 #include <optional>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
@@ -25,7 +26,6 @@
 #include "core/control/rds_api_process.h"
 #include "core/control/store/resources/resource_store.h"
 #include "core/control/store/spec/spec_catalog.h"
-#include "core/control/store/spec/stored_spec.h"
 #include "core/control/store/state/data_directory.h"
 
 namespace sixfold::control {
@@ -71,6 +71,8 @@ class Deployment {
   StatusOr<std::unique_ptr<ClusterControl>> OpenFirstCluster(const DefinedCluster& cluster);
   Status OpenOwnState();
   Status OpenListeners();
+  /// Ends the part of the start that may wait for the disks without a limit.
+  void GuardDisks();
   void StartServices(std::unique_ptr<ClusterControl> first);
   StatusOr<std::unique_ptr<ManagedCluster>> OpenCluster(const DefinedCluster& cluster,
                                                         const RuntimeStart& start);
@@ -82,6 +84,8 @@ class Deployment {
 
   // A part holds references only to the parts above it.
   ClusterKeys keys_;  // It locks the directories after all files are closed.
+  std::optional<DiskGuard> data_dir_guard_;
+  std::optional<DiskGuard> log_dir_guard_;  // Empty if log_dir is in data_dir.
   ClusterConfig config_;
   std::unique_ptr<DataDirectory> data_dir_;
   std::unique_ptr<EventHistory> events_;
@@ -106,6 +110,7 @@ class Deployment {
   std::unique_ptr<NativeApi> api_;
   SpecCatalog::Cluster followed_;
   EventLoop::Watch follow_;
+  EventLoop::Watch disk_probe_;
 };
 
 }  // namespace sixfold::control

@@ -1,10 +1,11 @@
 #include "core/cluster/topology/access_files.h"
 
-#include <fstream>
 #include <nlohmann/json.hpp>
 
 #include "core/base/disk/replace_file.h"
+#include "core/base/disk/text_file.h"
 #include "core/base/json_text.h"
+#include "core/cluster/topology/memory_file.h"
 
 namespace sixfold::topology {
 namespace {
@@ -16,10 +17,11 @@ Status WriteAccessFile(const std::string& path, const nlohmann::json& json) {
 template <typename Contents>
 StatusOr<Contents> ReadAccessFile(const std::string& path,
                                   Contents (*decode)(const nlohmann::json&)) {
-  std::ifstream file(path);
-  if (!file) return NotFound("cannot read {}", path);
+  StatusOr<std::string> text = LiveFile::Read(path);
+  if (!text.ok()) text = ReadTextFile(path);
+  if (!text.ok()) return NotFound("cannot read {}", path);
   try {
-    return decode(ParseJsonText(file));
+    return decode(ParseJsonText(*text));
   } catch (const std::exception&) {  // The message of the exception could quote a secret.
     return Corrupt("{} is malformed; restart sixfoldd to write it again", path);
   }
@@ -54,14 +56,14 @@ std::string AccessKeysFile(const ClusterConfig& first_cluster) {
 
 std::string ClusterAccessFile(const std::string& run_dir) { return run_dir + "/access.json"; }
 
-Status WriteAccessKeys(const std::string& path, const ValidAccessKeys& keys) {
+std::string EncodeAccessKeys(const ValidAccessKeys& keys) {
   nlohmann::json entries = nlohmann::json::array();
   for (const AccessKey& key : keys.keys) {
     entries.push_back(
         {{"access_key", key.access_key}, {"secret_key", key.secret_key}, {"role", key.role}});
     if (key.db_users) entries.back()["db_users"] = *key.db_users;
   }
-  return WriteAccessFile(path, {{"region", keys.region}, {"keys", std::move(entries)}});
+  return FormatJsonLossy(nlohmann::json{{"region", keys.region}, {"keys", std::move(entries)}});
 }
 
 Status WriteClusterAccess(const std::string& path, const ClusterAccess& access) {

@@ -1,6 +1,7 @@
 // Defines the two files in which sixfoldd publishes who may access a cluster. Both are JSON
 // objects, are readable only by their owner, and are replaced atomically. Readers read them for
-// every login or request, so a change takes effect at once.
+// every login or request, so a change takes effect at once. The keys also have a LiveFile, so that
+// a hung disk does not delay a revocation.
 //
 //   run/access-keys.json   The valid access keys. Only the first cluster of the configuration file
 //                          has this file, and it applies to all clusters.
@@ -38,7 +39,7 @@ struct ClusterAccess {
 std::string AccessKeysFile(const ClusterConfig& first_cluster);
 std::string ClusterAccessFile(const std::string& run_dir);
 
-Status WriteAccessKeys(const std::string& path, const ValidAccessKeys& keys);
+std::string EncodeAccessKeys(const ValidAccessKeys& keys);
 Status WriteClusterAccess(const std::string& path, const ClusterAccess& access);
 
 /// These functions return NotFound if the file cannot be read, and DataLoss if it is malformed.

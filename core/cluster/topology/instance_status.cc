@@ -67,26 +67,18 @@ bool ProcessAlive(uint64_t pid, uint64_t start_time) {
 
 StatusOr<std::unique_ptr<InstanceStatusWriter>> InstanceStatusWriter::Create(
     const std::string& path, std::string_view instance, std::string_view address) {
-  const std::string temporary = fmt::format("{}.{}", path, ::getpid());
-  const UniqueFd fd(::open(temporary.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  if (!fd.valid()) return ErrnoStatus(errno, "create status page " + temporary);
-  // Allocate the blocks, so that a full disk causes an error here instead of SIGBUS later.
-  if (const int error = ::posix_fallocate(fd.get(), 0, sizeof(InstanceStatusPage)); error != 0)
-    return ErrnoStatus(error, "allocate status page " + temporary);
-  void* memory =
-      ::mmap(nullptr, sizeof(InstanceStatusPage), PROT_READ | PROT_WRITE, MAP_SHARED, fd.get(), 0);
-  if (memory == MAP_FAILED) return ErrnoStatus(errno, "map status page " + temporary);
-  auto* page = static_cast<InstanceStatusPage*>(memory);
-  page->magic = kInstanceStatusMagic;
-  page->version = kInstanceStatusVersion;
-  CopyName(page->instance, sizeof(page->instance), instance);
-  CopyName(page->address, sizeof(page->address), address);
-  page->pid.store(static_cast<uint64_t>(::getpid()));
-  page->start_time.store(ProcessStartTime(static_cast<uint64_t>(::getpid())));
-  std::unique_ptr<InstanceStatusWriter> writer(new InstanceStatusWriter(page));
-  if (::rename(temporary.c_str(), path.c_str()) != 0)
-    return ErrnoStatus(errno, "install status page " + path);
-  return writer;
+  InstanceStatusPage page{.magic = kInstanceStatusMagic, .version = kInstanceStatusVersion};
+  CopyName(page.instance, sizeof(page.instance), instance);
+  CopyName(page.address, sizeof(page.address), address);
+  page.pid.store(static_cast<uint64_t>(::getpid()));
+  page.start_time.store(ProcessStartTime(static_cast<uint64_t>(::getpid())));
+  ASSIGN_OR_RETURN(MemoryFile file,
+                   MemoryFile::Create(path, {reinterpret_cast<const char*>(&page), sizeof(page)}));
+  void* const memory =
+      ::mmap(nullptr, sizeof(page), PROT_READ | PROT_WRITE, MAP_SHARED, file.fd(), 0);
+  if (memory == MAP_FAILED) return ErrnoStatus(errno, "map status page " + path);
+  return std::unique_ptr<InstanceStatusWriter>(
+      new InstanceStatusWriter(std::move(file), static_cast<InstanceStatusPage*>(memory)));
 }
 
 InstanceStatusWriter::~InstanceStatusWriter() { ::munmap(page_, sizeof(*page_)); }
@@ -145,10 +137,7 @@ void InstanceStatusReader::Unmap() {
 
 Status InstanceStatusReader::Remap() {
   Unmap();
-  const UniqueFd fd(::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!fd.valid())
-    return errno == ENOENT ? NotFound("no status page {}", path_)
-                           : ErrnoStatus(errno, "open " + path_);
+  ASSIGN_OR_RETURN(const UniqueFd fd, MemoryFile::Open(path_));
   struct stat info {};
   if (::fstat(fd.get(), &info) != 0) return ErrnoStatus(errno, "stat " + path_);
   if (info.st_size != static_cast<off_t>(sizeof(InstanceStatusPage)))

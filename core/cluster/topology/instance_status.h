@@ -1,4 +1,4 @@
-// Provides the status page, a shared memory file in which an instance publishes its state:
+// Provides the status page, a MemoryFile in which an instance publishes its state:
 // <data_dir>/run/<instance>.status.
 //
 // The proxy uses the page for load balancing, and sixfoldd uses it to detect hangs. Reading it
@@ -24,14 +24,14 @@
 
 #include "core/base/mutex.h"
 #include "core/base/status.h"
+#include "core/cluster/topology/memory_file.h"
 
 namespace sixfold::topology {
 
 using sixfold::ToString;  // The overload for Status.
 
 enum class InstanceRole : uint32_t { kReader = 0, kWriter = 1 };
-/// Describes the state of a running instance. There is no state for a stopped instance: its page
-/// keeps its last contents, and its process no longer exists.
+/// Describes the state of a running instance. A stopped instance has no page.
 enum class InstanceState : uint32_t { kStarting = 0, kReady = 1, kDraining = 2, kFenced = 3 };
 std::string_view ToString(InstanceRole role);
 std::string_view ToString(InstanceState state);
@@ -118,9 +118,11 @@ class InstanceStatusWriter {
   void EndSession(int endpoint_index);
 
  private:
-  explicit InstanceStatusWriter(InstanceStatusPage* page) : page_(page) {}
+  InstanceStatusWriter(MemoryFile file, InstanceStatusPage* page)
+      : file_(std::move(file)), page_(page) {}
   int FindOrAddEndpoint(std::string_view name);
 
+  const MemoryFile file_;
   InstanceStatusPage* page_;
   /// Serializes the addition of endpoint entries. The page is not annotated as guarded, because
   /// other threads and processes read it without the mutex.

@@ -14,6 +14,7 @@
 #include <cstring>
 
 #include "core/base/check.h"
+#include "core/base/disk/disk_guard.h"
 #include "core/cluster/topology/unix_socket.h"
 
 namespace sixfold::topology {
@@ -91,7 +92,8 @@ StatusOr<UniqueFd> OpenUnixListener(const EndpointConfig& endpoint) {
 }  // namespace
 
 StatusOr<UniqueFd> OpenListener(const EndpointConfig& endpoint, const std::vector<int>& replaced) {
-  if (!endpoint.listen.unix_path.empty()) return OpenUnixListener(endpoint);
+  if (!endpoint.listen.unix_path.empty())
+    return AccessDisk(endpoint.listen.unix_path, std::bind_front(OpenUnixListener, endpoint));
   ASSIGN_OR_RETURN(const ResolvedAddress resolved, ResolveListen(endpoint));
   UniqueFd fd(::socket(resolved.address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!fd.valid()) return ListenFailed(endpoint, errno);

@@ -9,7 +9,9 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/disk/private_files.h"
+#include "core/base/disk/text_file.h"
 #include "core/base/json_text.h"
+#include "core/cluster/topology/memory_file.h"
 
 namespace sixfold::topology {
 namespace {
@@ -36,6 +38,17 @@ StatusOr<MemberState> ParseMemberState(const std::string& text) {
   for (const auto state : {MemberState::kDown, MemberState::kUp, MemberState::kDraining})
     if (text == ToString(state)) return state;
   return InvalidArgument("topology record: unknown state \"{}\"", text);
+}
+
+StatusOr<Topology> ReadTopologyFile(const std::string& path) {
+  const StatusOr<std::string> text = ReadTextFile(path);
+  if (!text.ok()) return NotFound("no topology record {}", path);
+  return ParseTopology(*text);
+}
+
+StatusOr<Topology> ReadLiveTopology(const std::string& path) {
+  ASSIGN_OR_RETURN(const std::string text, LiveFile::Read(path));
+  return ParseTopology(text);
 }
 
 }  // namespace
@@ -110,13 +123,13 @@ StatusOr<Topology> ParseTopology(std::string_view text) {
 }
 
 StatusOr<Topology> ReadTopology(const std::string& path) {
-  std::ifstream stream(path);
-  if (!stream) return NotFound("no topology record {}", path);
-  return ParseTopology(std::string(std::istreambuf_iterator<char>(stream), {}));
+  StatusOr<Topology> live = ReadLiveTopology(path);
+  return live.ok() ? live : ReadTopologyFile(path);
 }
 
 Status WriteTopology(const std::string& path, const Topology& topology) {
-  if (const auto existing = ReadTopology(path); existing.ok() && !topology.Supersedes(*existing))
+  if (const auto existing = ReadTopologyFile(path);
+      existing.ok() && !topology.Supersedes(*existing))
     return FailedPrecondition("topology record ({}, {}) does not supersede ({}, {})",
                               topology.epoch.value(), topology.revision, existing->epoch.value(),
                               existing->revision);
@@ -156,8 +169,14 @@ Status TopologyWatcher::Start() {
 }
 
 void TopologyWatcher::Check() {
-  auto next = ReadTopology(path_);
-  if (!next.ok() || !next->Supersedes(current_)) return;
+  const int watch = ::inotify_add_watch(inotify_.get(), LiveFile::LinkOf(path_).c_str(), IN_ATTRIB);
+  if (const int former = std::exchange(live_watch_, watch); former >= 0 && former != watch)
+    ::inotify_rm_watch(inotify_.get(), former);
+  auto next = ReadLiveTopology(path_);
+  const bool is_live = next.ok();
+  if (!is_live) next = ReadTopologyFile(path_);
+  if (!next.ok() || *next == current_) return;
+  if (is_live ? next->epoch < current_.epoch : !next->Supersedes(current_)) return;
   current_ = std::move(*next);
   changed_(current_);
 }

@@ -1,13 +1,15 @@
 // Defines the topology record, which names the cluster's writer and gives the state of each
 // instance. sixfoldd writes it as one JSON object to <data_dir>/run/topology (see
-// docs/internals/formats/topology.md). The proxy, the instances and sixfoldctl read that file, and
-// can watch it with inotify.
+// docs/internals/formats/topology.md). Because the disk may hang, a running sixfoldd first
+// publishes each record in a LiveFile, the live record. The proxy and the instances prefer that
+// one, and can watch both with inotify.
 //
 // Invariants:
 // 1. A record has at most one writer. A single field names it, and a record whose instance roles
 //    contradict that field is rejected.
 // 2. Records are ordered by (epoch, revision). A lower record never replaces a higher one, either
-//    in the file or in the memory of a process. Supersedes() is the only merge rule.
+//    in the file or in the memory of a process. The exception is a live record of the same epoch,
+//    because a new sixfoldd continues from the file, which may lack the last revisions.
 // 3. A writer is named only together with the epoch in which it opened the volume. Before a new
 //    writer is promoted, a record without a writer is published with the same epoch and the next
 //    revision.
@@ -82,7 +84,8 @@ StatusOr<Topology> ParseTopology(std::string_view text);
 /// Replaces the file atomically, without syncing it. Returns FailedPrecondition if the file holds a
 /// record that is at least as new.
 Status WriteTopology(const std::string& path, const Topology& topology);
-/// Reads and parses the file. Returns NotFound if it cannot be opened.
+
+/// Returns the live record, or else the one in the file. Returns NotFound if there is neither.
 StatusOr<Topology> ReadTopology(const std::string& path);
 
 /// Watches the topology file from an event loop. `changed` is called with the first record and with
@@ -101,6 +104,7 @@ class TopologyWatcher {
   std::string path_;
   std::function<void(const Topology&)> changed_;
   UniqueFd inotify_;
+  int live_watch_ = -1;
   EventLoop::Watch readable_;
   EventLoop::Watch periodic_;  // Polls the file in case an inotify event is missed.
   Topology current_;

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/disk/private_files.h"
 
 namespace sixfold::topology {
@@ -40,9 +41,7 @@ StatusOr<SocketFileAddress> UnixAddress(const std::string& path) {
   return result;
 }
 
-}  // namespace
-
-StatusOr<UniqueFd> ListenUnix(const std::string& path, int type) {
+StatusOr<UniqueFd> CreateSocketFile(const std::string& path, int type) {
   ASSIGN_OR_RETURN(const SocketFileAddress address, UnixAddress(path));
   UniqueFd fd(::socket(AF_UNIX, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!fd.valid()) return ErrnoStatus(errno, "create a socket for " + path);
@@ -51,6 +50,12 @@ StatusOr<UniqueFd> ListenUnix(const std::string& path, int type) {
     return ErrnoStatus(errno, "bind socket " + path);
   if (::listen(fd.get(), 512) != 0) return ErrnoStatus(errno, "listen on socket " + path);
   return fd;
+}
+
+}  // namespace
+
+StatusOr<UniqueFd> ListenUnix(const std::string& path, int type) {
+  return AccessDisk(path, std::bind_front(CreateSocketFile, path, type));
 }
 
 bool IsSocketInUse(const std::string& path) {

@@ -22,7 +22,7 @@ def entries(cluster):
         for directory, _, files in os.walk(top):
             for path in (directory, *(os.path.join(directory, name) for name in files)):
                 with contextlib.suppress(FileNotFoundError):
-                    yield path, os.lstat(path).st_mode
+                    yield path, os.stat(path).st_mode  # A symbolic link has no mode of its own.
 
 
 def not_private(cluster):

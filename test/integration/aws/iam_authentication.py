@@ -213,6 +213,16 @@ class IamAuthentication(AwsTest):
             self.assertEqual(current_user(connection), "jane@%")
         self.assertIn("there is no access key", self.server.ctl("key", "revoke", name, check=False).stderr)
 
+    def test_a_revocation_takes_effect_although_the_file_cannot_be_replaced(self):
+        kept, revoked = (self.create_key("--role", "admin") for _ in range(2))
+        self.server.allow_error("cannot store the access keys")
+        obstacle = self.server.run / "access-keys.json.new"
+        obstacle.mkdir()
+        self.addCleanup(obstacle.rmdir)
+        self.server.ctl("key", "revoke", revoked["access_key"], check=False)
+        self.assertRevoked(revoked)
+        self.assertTrue(self.key_logs_in(kept))
+
     def test_revocations_are_durable_and_reach_run_time_clusters(self):
         credentials = self.server.config["rds_api"]["credentials"]
         revoked, removed = ({"access_key": name, "secret_key": "the first secret", "role": "admin"} for name in ("revoked", "removed"))

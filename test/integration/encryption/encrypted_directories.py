@@ -39,7 +39,7 @@ def remove_key(directory, key_id):
 
 
 def listing(disk):
-    return {path: (path.stat().st_size, path.stat().st_mtime_ns) for path in disk.path.rglob("*")}
+    return {path: (path.lstat().st_size, path.lstat().st_mtime_ns) for path in disk.path.rglob("*")}
 
 
 def copy_ids(cluster):

@@ -8,7 +8,7 @@ import pathlib
 
 from lib.cluster import eventually
 from lib.encrypted_cluster import ClusterOnDisk
-from lib.encrypted_disk import EncryptedDisk, run_system_command
+from lib.encrypted_disk import EncryptedDisk
 from lib.runtime_clusters import ClusterApi
 from lib.skips import MachineLimit
 from lib.test_case import IntegrationTest, slow
@@ -23,14 +23,6 @@ class HungMount(IntegrationTest):
         def use_disk(config):
             config["azs"][2]["mounts"][1] = str(self.disk.path)
         self.server = self.enterContext(self.cluster(change=use_disk))
-
-    @contextlib.contextmanager
-    def frozen(self):
-        run_system_command("fsfreeze", "--freeze", self.disk.path)
-        try:
-            yield
-        finally:
-            run_system_command("fsfreeze", "--unfreeze", self.disk.path)
 
     @contextlib.contextmanager
     def unanswered(self, directory):
@@ -55,7 +47,7 @@ class HungMount(IntegrationTest):
 
     def test_a_failover_while_a_cluster_is_being_created(self):
         writer, other = self.server.writer(), self.server.id + "-other"
-        with self.frozen():
+        with self.disk.frozen():
             self.server.ctl("cluster", "create", other, "--no-wait")
             eventually((self.server.directory / "az-c/disk1/clusters" / other).exists, 20, "the creation to reach the last mount")
             self.server.kill(writer)
@@ -124,7 +116,7 @@ class HungMount(IntegrationTest):
     def test_the_creation_fails_and_is_undone_when_the_disk_returns(self):
         other = self.server.id + "-other"
         self.server.allow_error("whether a disk hangs")
-        with self.frozen():
+        with self.disk.frozen():
             self.assertIn("whether a disk hangs", self.server.ctl("cluster", "create", other, check=False).stderr)
         eventually(lambda: not self.states_of(other), 60, "the removal of the cluster")
         self.assertEqual(list(self.disk.path.glob("clusters/*")), [])

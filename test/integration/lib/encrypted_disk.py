@@ -3,6 +3,7 @@
 The test process moves into a private mount namespace, which the programs that it starts inherit. The mounts and the loop
 devices therefore disappear even if the test is killed. Create the first disk before starting any thread or program that uses it.
 """
+import contextlib
 import ctypes
 import functools
 import mmap
@@ -70,6 +71,15 @@ class EncryptedDisk:
 
     def __enter__(self):
         return self
+
+    @contextlib.contextmanager
+    def frozen(self):
+        """Makes every write to the file system wait until the end of the block."""
+        run_system_command("fsfreeze", "--freeze", self.path)
+        try:
+            yield
+        finally:
+            run_system_command("fsfreeze", "--unfreeze", self.path)
 
     def __exit__(self, *exception):
         self.close()

@@ -15,7 +15,7 @@ def copy_files(source, target):
     """Replaces the data directory and the mounts in `target` with those in `source`."""
     for name in ("var", "az-a", "az-b", "az-c"):
         shutil.rmtree(target / name, ignore_errors=True)
-        shutil.copytree(source / name, target / name, ignore=shutil.ignore_patterns("*.sock"))
+        shutil.copytree(source / name, target / name, symlinks=True, ignore=shutil.ignore_patterns("*.sock"))
 
 
 def contents_of(directory):

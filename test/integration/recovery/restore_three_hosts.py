@@ -79,7 +79,7 @@ class RestoreOnThreeHosts(IntegrationTest):
                 host.kill()
             for host in hosts:
                 original = (host.directory / "var").rename(host.directory / "original")
-                shutil.copytree(original, host.directory / "var", ignore=shutil.ignore_patterns("*.sock"))
+                shutil.copytree(original, host.directory / "var", symlinks=True, ignore=shutil.ignore_patterns("*.sock"))
                 host.start()
             cluster.wait()
             leader = cluster.hosts[wait_for_backup(hosts[0], lambda status: status["foreign"], "the refusal")["host"]]

@@ -4,6 +4,7 @@
 
 #include <cmath>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/cluster/config/size_class.h"
@@ -187,9 +188,9 @@ void ShowLog(Exchange& call) {
   constexpr int64_t kMaxBytes = 1 << 20;
   const int64_t bytes = QueryClamped(call, "bytes", kMaxBytes, kMaxBytes);
   const auto directory = LogDirOf(call);
-  DocumentReply(call)(directory.ok()
-                          ? ReadLogFile(*directory, call.name, QueryNumber(call, "from"), bytes)
-                          : directory);
+  if (!directory.ok()) return SendError(call.reply, directory.status());
+  DocumentReply(call)(AccessDisk(*directory, std::bind_front(ReadLogFile, *directory, call.name,
+                                                             QueryNumber(call, "from"), bytes)));
 }
 
 void ShowOpenApi(Exchange& call) { call.reply(200, std::string(OpenApiText())); }

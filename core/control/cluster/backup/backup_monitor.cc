@@ -63,7 +63,7 @@ void BackupMonitor::RecordSettings() {
   const std::string checksum = BackupSettingsChecksum(parts_.config);
   // If this write fails, the next sixfoldd merely replaces the process instead of keeping it.
   if (std::exchange(started_with_, checksum) != checksum)
-    (void)parts_.state.Put(kBackupSettingsKey, checksum);
+    parts_.state.PutLater(kBackupSettingsKey, checksum);
 }
 
 bool BackupMonitor::runs_here() const { return process_.wanted(); }

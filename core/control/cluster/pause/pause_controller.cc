@@ -215,9 +215,7 @@ void PauseController::RequestResume(std::string_view cause) {
   if (resume_cause_.empty()) resume_cause_ = cause;
   if (state() != PauseState::kPaused) return;
   log::Info("cluster {}: resuming for {}", parts_.config.id, resume_cause_);
-  // If the record remains, the next sixfoldd ignores it because processes are running.
-  if (const Status deleted = DeletePauseRecord(parts_.state); !deleted.ok())
-    log::Warning("cannot record that cluster {} resumes: {}", parts_.config.id, MessageOf(deleted));
+  DeletePauseRecord(parts_.state);  // It is durable before the first process starts.
   parts_.backup.SetPaused(false);
   Resume();
 }

@@ -29,6 +29,6 @@ Status StorePauseRecord(ControlState& state, const PauseRecord& record) {
   return state.Put(kPauseRecordKey, EncodeStruct(record));
 }
 
-Status DeletePauseRecord(ControlState& state) { return state.Delete(kPauseRecordKey); }
+void DeletePauseRecord(ControlState& state) { state.PutLater(kPauseRecordKey, std::nullopt); }
 
 }  // namespace sixfold::control

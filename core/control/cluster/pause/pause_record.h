@@ -56,6 +56,6 @@ struct PauseRecord {
 /// a cluster that may have been paused.
 std::optional<PauseRecord> LoadPauseRecord(const ControlState& state);
 Status StorePauseRecord(ControlState& state, const PauseRecord& record);
-Status DeletePauseRecord(ControlState& state);
+void DeletePauseRecord(ControlState& state);
 
 }  // namespace sixfold::control

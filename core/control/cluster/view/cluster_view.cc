@@ -4,8 +4,10 @@
 
 #include <algorithm>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/uuid.h"
 #include "core/cluster/topology/endpoint_rule.h"
+#include "core/cluster/topology/unix_socket.h"
 #include "core/control/cluster/backtrack/backtracks.h"
 #include "core/control/cluster/backup/backup_monitor.h"
 #include "core/control/cluster/failover/election.h"
@@ -153,6 +155,16 @@ void ReportEndpoints(const ClusterView::Sources& sources, Health* health) {
                  "there is no cluster endpoint, so no address follows the writer"});
 }
 
+void ReportHungDisk(const ClusterView::Sources& sources, Health* health) {
+  Status disk = CheckDiskResponds(sources.config.data_dir);
+  disk.Update(CheckDiskResponds(sources.config.LogDir()));
+  if (disk.ok()) return;
+  health->Add({ReasonKind::kControl, "the disk of sixfoldd",
+               fmt::format("this host cannot restart processes: {}", MessageOf(disk))});
+  // A new proxy may be waiting for that disk.
+  health->writable &= topology::IsSocketInUse(sources.config.ProxyControlSocket());
+}
+
 }  // namespace
 
 const std::string& ClusterView::writer() const { return sources_.election.topology().writer; }
@@ -175,6 +187,7 @@ Health ClusterView::CheckProcesses() const {
   ReportEndpoints(sources_, &health);
   health.writable = has_writer && sources_.storage.health().HasWriteQuorum() &&
                     sources_.supervisor.proxy().running();
+  ReportHungDisk(sources_, &health);
   if (sources_.nodes != nullptr) sources_.nodes->Report(&health);
   ReportReplication(sources_.supervisor.replicator().health(), &health);
   sources_.supervisor.AddWarnings(&health.warnings);

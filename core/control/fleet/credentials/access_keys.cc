@@ -6,6 +6,8 @@
 
 #include "core/aws/signature/credential_text.h"
 #include "core/aws/signature/signature_v4.h"
+#include "core/base/disk/disk_guard.h"
+#include "core/base/disk/replace_file.h"
 #include "core/base/log.h"
 #include "core/cluster/messages/json_struct.h"
 #include "core/control/store/resources/resource_store.h"
@@ -161,15 +163,17 @@ Status AccessKeys::Publish() {
   if (!file_) return OkStatus();
   topology::ValidAccessKeys valid{file_->region, ValidKeys()};
   if (valid == published_) return OkStatus();
-  const Status written = topology::WriteAccessKeys(path_, valid);
+  const std::string text = topology::EncodeAccessKeys(valid);
+  Status written = live_.Publish(text);
+  written.Update(ReplaceFile(path_, text));
   if (written.ok()) {
     published_ = std::move(valid);
     return OkStatus();
   }
-  ::unlink(path_.c_str());
+  RemovePath(path_).IgnoreError();
   published_.reset();
   retry_ = loop_.After(kPublishKeysRetryUs, [this] { Publish().IgnoreError(); });
-  Status failure = WithContext(written, "no access key works until they can be published");
+  Status failure = WithContext(written, "cannot store the access keys on this host; retrying");
   log::Error("{}", MessageOf(failure));
   return failure;
 }

@@ -9,7 +9,8 @@
 //
 // Invariants
 // 1. When a change is reported as done, it is durable and this host has published it.
-// 2. If the keys cannot be published, the file is removed, so that no revoked key stays valid.
+// 2. A revocation takes effect even if the file cannot be written. The file is then removed if
+// possible, so that the key stays invalid after the end of sixfoldd.
 //
 // All methods run on the event loop's thread.
 #pragma once
@@ -22,6 +23,7 @@
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/topology/access_files.h"
+#include "core/cluster/topology/memory_file.h"
 #include "core/control/host/supervisor/callbacks.h"
 
 namespace sixfold::control {
@@ -65,6 +67,7 @@ class AccessKeys {
   const Clock& clock_;
   ResourceStore& store_;
   const std::string path_;
+  topology::LiveFile live_{path_};
   std::optional<RdsApiConfig> file_;  // Empty until SetFileKeys() has been called.
   std::optional<topology::ValidAccessKeys> published_;
   EventLoop::Watch retry_;

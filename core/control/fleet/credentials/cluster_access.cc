@@ -8,6 +8,7 @@
 
 #include <set>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/log.h"
 #include "core/control/host/supervisor/endpoint_sockets.h"
 
@@ -73,12 +74,12 @@ Status ClusterAccessPublisher::Publish() {
     published_ = std::move(access);
     return OkStatus();
   }
-  ::unlink(path.c_str());
+  const char* const state = RemovePath(path).ok() ? "are unavailable" : "keep their old settings";
   published_.reset();
   retry_ = loop_.After(kPublishAccessRetryUs, [this] { Publish().IgnoreError(); });
   Status failure = WithContext(
       written,
-      fmt::format("IAM authentication and the Data API of cluster {} are unavailable", config_.id));
+      fmt::format("IAM authentication and the Data API of cluster {} {}", config_.id, state));
   log::Error("{}", MessageOf(failure));
   return failure;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/log.h"
 #include "core/control/fleet/global/global_description.h"
 #include "core/control/host/supervisor/supervisor.h"
@@ -142,11 +143,15 @@ void GlobalClusters::ReconcileRunningMember(const GlobalRecord& record, const st
   routes_.AddMember(record, key, cluster);
   const bool reports = replicator.wanted() || !cluster.config().is_multi_host();
   if (reports && reports_.Put(key, member.Report(record, cluster))) peers_.Announce();
-  if (!status_files_due_) return;
-  const Status written =
-      topology::WriteGlobalStatus(topology::GlobalStatusFile(cluster.config().RunDir()),
-                                  GlobalStatusOf(record, key, reports_, cluster.config()));
-  if (!written.ok()) log::Debug("{}", MessageOf(written));
+  const std::string path = topology::GlobalStatusFile(cluster.config().RunDir());
+  if (!status_files_due_ || !CheckDiskResponds(path).ok()) return;
+  const auto status = GlobalStatusOf(record, key, reports_, cluster.config());
+  const auto write = [path, status] {
+    if (const Status written = topology::WriteGlobalStatus(path, status); !written.ok())
+      log::Debug("{}", MessageOf(written));
+    return OkStatus();
+  };
+  AccessDiskLater(path, write).IgnoreError();
 }
 
 void GlobalClusters::ChangeMember(const GlobalRecord& record, const std::string& key,

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/status.h"
 #include "core/control/cluster/backup/backup_service.h"
 #include "core/control/cluster/pause/pause_controller.h"
@@ -252,7 +253,7 @@ Status LocalMember::SaveDivergent(const GlobalRecord& record, ManagedCluster& cl
 Status LocalMember::Leave(const GlobalRecord& record, ManagedCluster& cluster) {
   ReplicatorProcess& replicator = cluster.supervisor().replicator();
   RETURN_IF_ERROR(replicator.Configure(std::nullopt));
-  ::unlink(topology::GlobalStatusFile(cluster.config().RunDir()).c_str());
+  RemovePath(topology::GlobalStatusFile(cluster.config().RunDir())).IgnoreError();
   replicator.set_health({});
   cluster.election().SetWriterPolicy(WriterPolicy::kElect);
   if (IsDisplacedFounder(record, key_))

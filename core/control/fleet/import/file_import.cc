@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/control/cluster/reconfigure/config_change.h"
@@ -225,7 +226,7 @@ void FileImport::Finish() {
     state_.Delete(kStartedKey).IgnoreError();
   }
   if (applies_edits_ || is_first_use() || differences.empty()) specs_.SetAppliedFile(file_);
-  if (request_.ok()) ::unlink(ApplyAtStartFile(file_.first()).c_str());
+  if (request_.ok()) RemovePath(ApplyAtStartFile(file_.first())).IgnoreError();
 }
 
 void FileImport::RecordStarted() {

@@ -75,6 +75,17 @@ void RotateAuditFile(int fd, const std::string& path) {
              fmt::format("{}.{}", path, n).c_str());
 }
 
+void AppendAuditLine(const std::string& path, const std::string& line) {
+  const std::string text = line + "\n";
+  const UniqueFd file(::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600));
+  errno = file.valid() ? ENOSPC : errno;  // A short write sets no error.
+  if (!file.valid() ||
+      ::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()))
+    return log::Warning("cannot write to {}: {}; the entry is {}", path, std::strerror(errno),
+                        line);
+  RotateAuditFile(file.get(), path);
+}
+
 }  // namespace
 
 void AdminAuditLog::RecordRequest(const std::string& request_id,
@@ -99,14 +110,8 @@ void AdminAuditLog::RecordResult(const std::string& request_id, int http_status,
 }
 
 void AdminAuditLog::Append(const std::string& line) const {
-  const std::string text = line + "\n";
-  const UniqueFd file(::open(path_.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600));
-  errno = file.valid() ? ENOSPC : errno;  // A short write sets no error.
-  if (!file.valid() ||
-      ::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()))
-    return log::Warning("cannot write to {}: {}; the entry is {}", path_, std::strerror(errno),
-                        line);
-  RotateAuditFile(file.get(), path_);
+  if (!writes_->Post(std::bind_front(AppendAuditLine, path_, line)) || !writes_->Flush())
+    log::Info("the write to {} is delayed; the entry is {}", path_, line);
 }
 
 std::string NewRequestId() {

@@ -4,7 +4,8 @@
 //
 // A request is recorded before it is executed, and its result afterwards, so a crash cannot hide an
 // action. The file is opened for each line, so other programs may rotate it at any time. A failure
-// to write is logged and does not stop the request: a full disk must not prevent a failover.
+// to write is logged and does not stop the request: a full or hung disk must not prevent a
+// failover.
 //
 // The class is thread-safe.
 #pragma once
@@ -13,6 +14,7 @@
 #include <string_view>
 
 #include "core/base/clock.h"
+#include "core/base/runtime/write_queue.h"
 
 namespace sixfold::control {
 
@@ -42,6 +44,8 @@ class AdminAuditLog {
 
   const Clock& clock_;
   const std::string path_;
+  /// Copies of the object share the queue.
+  const std::shared_ptr<WriteQueue> writes_ = std::make_shared<WriteQueue>(/*timeout_ms=*/500);
 };
 
 /// Returns a random UUID that identifies a request.

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
+#include "core/base/disk/disk_guard.h"
 #include "core/base/log.h"
 #include "core/cluster/topology/instance_status.h"
 
@@ -39,9 +40,11 @@ StatusOr<std::string> StateFileIdentity(const ClusterConfig& config) {
 }
 
 /// Returns the value of the process's --config argument, or an empty string if the process has no
-/// such argument or is exiting.
+/// such argument, is exiting, or has not executed its program yet.
 std::string ConfigArgumentOf(const ProcessIdentity& process) {
   std::ifstream arguments(fmt::format("/proc/{}/cmdline", process.pid));
+  if (std::string program; std::getline(arguments, program, '\0') && program.ends_with("sixfoldd"))
+    return "";
   for (std::string argument; std::getline(arguments, argument, '\0');)
     if (argument == "--config" && std::getline(arguments, argument, '\0')) return argument;
   return "";
@@ -98,7 +101,7 @@ Status RemoveRoutingFiles(const ClusterConfig& config) {
        !error && entry != end; entry.increment(error)) {
     const std::filesystem::path& path = entry->path();
     if (path != config.TopologyFile() && path.extension() != ".status") continue;
-    if (::unlink(path.c_str()) != 0) return ErrnoStatus(errno, "remove " + path.string());
+    RETURN_IF_ERROR(RemovePath(path).status());
   }
   return error ? ErrnoStatus(error.value(), "list " + config.RunDir()) : OkStatus();
 }
@@ -136,7 +139,7 @@ StatusOr<std::map<std::string, ProcessIdentity>> ClaimProcesses(const ClusterCon
   if (running[Ownership::kOurs].empty() && (!disowned.empty() || same_state == false))
     RETURN_IF_ERROR(RemoveRoutingFiles(config));
   for (const std::string& name : disowned) {
-    RETURN_IF_ERROR(state.ForgetProcess(name));
+    state.ForgetProcess(name);
     recorded.erase(name);
   }
   if (same_state != true) RETURN_IF_ERROR(state.Put(kStateFileKey, identity));

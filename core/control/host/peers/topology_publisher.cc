@@ -1,8 +1,8 @@
 #include "core/control/host/peers/topology_publisher.h"
 
-#include <filesystem>
 #include <utility>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/log.h"
 #include "core/control/host/peers/etcd_topology_store.h"
 #include "core/control/host/peers/peer_hosts.h"
@@ -14,6 +14,8 @@ TopologyPublisher::TopologyPublisher(EventLoop& loop, const Clock& clock,
     : config_(config),
       peers_(peers),
       record_(topology::ReadTopology(config.TopologyFile()).value_or(topology::Topology())) {
+  // Its link needs the disk, so it must exist before a failover. WriteRecord() reports an error.
+  UpdateLiveRecord().IgnoreError();
   if (!config_.is_multi_host()) {
     MakeLocalStore();
     return;
@@ -25,14 +27,17 @@ TopologyPublisher::TopologyPublisher(EventLoop& loop, const Clock& clock,
   store_ = std::move(etcd);
 }
 
-void TopologyPublisher::Poll() {
-  if (!record_written_) WriteRecord();
+void TopologyPublisher::Poll(uint64_t now_ms) {
+  constexpr uint64_t kRetryMs = 1'000;
+  if (now_ms < retry_ms_ || !failed_->exchange(false)) return;
+  retry_ms_ = now_ms + kRetryMs;
+  WriteRecord();
 }
 
 void TopologyPublisher::DiscardRecord() {
-  std::error_code ignored;
-  std::filesystem::remove(config_.TopologyFile(), ignored);
+  RemovePath(config_.TopologyFile()).IgnoreError();
   record_ = {};
+  UpdateLiveRecord().IgnoreError();
   if (!config_.is_multi_host()) MakeLocalStore();
 }
 
@@ -54,14 +59,21 @@ void TopologyPublisher::OnRecord(topology::Topology record) {
   WriteRecord();
 }
 
+Status TopologyPublisher::UpdateLiveRecord() {
+  return live_.Publish(record_.cluster.empty() ? "" : topology::EncodeTopology(record_));
+}
+
 void TopologyPublisher::WriteRecord() {
-  const Status written = topology::WriteTopology(config_.TopologyFile(), record_);
-  // Poll() tries again until it succeeds; only the first failure is logged.
-  if (std::exchange(record_written_, written.ok()) && !written.ok())
-    log::Error(
-        "cannot write the topology file: {}; retrying, and this host uses the previous topology "
-        "until then",
-        MessageOf(written));
+  const auto write_file = [path = config_.TopologyFile(), record = record_, failed = failed_] {
+    Status written = topology::WriteTopology(path, record);
+    if (absl::IsFailedPrecondition(written)) return OkStatus();  // The file has it already.
+    if (!written.ok()) *failed = true;
+    return written;
+  };
+  Status published = UpdateLiveRecord();
+  published.Update(AccessDiskLater(config_.TopologyFile(), write_file));
+  if (!published.ok() && !failed_->exchange(true))
+    log::Error("cannot publish the topology record: {}; retrying", MessageOf(published));
 }
 
 }  // namespace sixfold::control

@@ -5,11 +5,13 @@
 // All methods run on the event loop's thread.
 #pragma once
 
+#include <atomic>
 #include <memory>
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/memory_file.h"
 #include "core/cluster/topology/topology.h"
 #include "core/control/host/peers/topology_store.h"
 
@@ -25,8 +27,8 @@ class TopologyPublisher {
                     PeerHosts& peers);
   TopologyPublisher(const TopologyPublisher&) = delete;
 
-  /// Writes the file again if the last attempt failed.
-  void Poll();
+  /// Publishes the record again if the last attempt has failed.
+  void Poll(uint64_t now_ms);
   /// Deletes the record of an earlier volume in this data directory, which would supersede every
   /// record of a new one. Invalidates the references that store() has returned.
   void DiscardRecord();
@@ -38,14 +40,18 @@ class TopologyPublisher {
  private:
   void MakeLocalStore();
   void OnRecord(topology::Topology record);
+  Status UpdateLiveRecord();
   void WriteRecord();
 
   const ClusterConfig& config_;
   PeerHosts& peers_;
   std::unique_ptr<TopologyStore> store_;
   EtcdTopologyStore* etcd_ = nullptr;
-  topology::Topology record_;   // The record as this host's processes see it.
-  bool record_written_ = true;  // True if the file contains record_.
+  topology::Topology record_;  // The record as this host's processes see it.
+  topology::LiveFile live_{config_.TopologyFile()};
+  /// True if the record must be published again. The thread that writes the file also sets it.
+  const std::shared_ptr<std::atomic<bool>> failed_ = std::make_shared<std::atomic<bool>>();
+  uint64_t retry_ms_ = 0;
 };
 
 }  // namespace sixfold::control

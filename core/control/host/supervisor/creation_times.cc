@@ -1,5 +1,6 @@
 #include "core/control/host/supervisor/creation_times.h"
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
@@ -44,7 +45,9 @@ void CreationTimes::Update(const ClusterConfig& cluster, const InstanceList& cur
     changed = true;
   }
   if (!changed) return;
-  const Status stored = ReplaceFile(CreationTimesFile(cluster), EncodeStruct(*this));
+  const std::string path = CreationTimesFile(cluster);
+  const Status stored =
+      AccessDiskLater(path, std::bind_front(UpdateTextFile, path, EncodeStruct(*this)));
   if (!stored.ok())
     log::Warning("cluster {}: cannot record the creation times: {}", cluster.id, MessageOf(stored));
 }

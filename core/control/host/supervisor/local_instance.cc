@@ -44,7 +44,7 @@ void LocalInstance::ForgetProcess(const ProcessEnd& end) {
   pending_reboot_.clear();
   if (const auto* now = config_.FindInstance(id())) SetAz(now->az);
   probe_ = {};
-  probed_ms_ = 0;
+  probed_ms_ = alive_ms_ = 0;
 }
 
 Call LocalInstance::SendRequest(std::string_view request, uint64_t timeout_ms, Call::Done done) {
@@ -61,11 +61,13 @@ void LocalInstance::RecordConfigured(uint64_t pid, std::string configuration,
 void LocalInstance::Poll(uint64_t now_ms) {
   const uint64_t gap_ms = polled_ms_ == 0 ? 0 : now_ms - polled_ms_;
   polled_ms_ = now_ms;
+  if (gap_ms > kAsleepMs) alive_ms_ = now_ms;
   page_.reset();
   if (!process_.running()) return;
   auto page = reader_.Read();
   // The page may have been left behind by the instance's previous process.
-  if (!page.ok() || page->pid != process_.identity().pid) return;
+  if (!page.ok() || page->pid != process_.identity().pid) return CheckStuckInExit(now_ms);
+  alive_ms_ = now_ms;
   page_ = std::move(*page);
   CheckProgress(now_ms, gap_ms > kAsleepMs ? gap_ms : 0);
   Probe(now_ms);
@@ -98,6 +100,12 @@ std::optional<CpuTime> LocalInstance::cpu_time() const {
 
 uint64_t LocalInstance::CpuMillis() const {
   return UsageOf(process_.identity().pid).value_or(ProcessUsage()).cpu_ms;
+}
+
+void LocalInstance::CheckStuckInExit(uint64_t now_ms) {
+  if (alive_ms_ == 0 || topology::ProcessAlive(pid(), start_time())) alive_ms_ = now_ms;
+  if (now_ms - alive_ms_ >= config_.settings.hang_after_ms && !std::exchange(hung_, true))
+    log::Warning("{} is hung: its process cannot finish exiting; check whether a disk hangs", id());
 }
 
 void LocalInstance::CheckProgress(uint64_t now_ms, uint64_t asleep_ms) {

@@ -1,7 +1,8 @@
 // LocalInstance supervises the process of an instance on this host, reads its status page and
 // detects hangs.
 //
-// An instance is hung in either of two cases:
+// An instance is hung in any of these cases:
+// - Its main thread has exited `hang_after_ms` ago, but another one still waits for a disk.
 // - The status page shows busy sessions, but no worker has made progress for `hang_after_ms`.
 // - The control socket does not answer a probe on a new connection within `hang_after_ms`. This
 //   detects a stopped process, which may have no busy sessions.
@@ -55,6 +56,7 @@ class LocalInstance final : public Instance {
   /// Updates hung() from the status page. `asleep_ms` is the time for which sixfoldd itself was not
   /// running.
   void CheckProgress(uint64_t now_ms, uint64_t asleep_ms);
+  void CheckStuckInExit(uint64_t now_ms);
   void Probe(uint64_t now_ms);
   void RecordQuorum(bool without_quorum);
   /// Returns true if a thread of the process is running or waiting for a CPU, for example on an
@@ -72,6 +74,7 @@ class LocalInstance final : public Instance {
   std::string configuration_;  // The last one sent to the process; empty if none.
   topology::InstanceStatusReader reader_;
   uint64_t polled_ms_ = 0;
+  uint64_t alive_ms_ = 0;
   uint64_t progress_ = 0;
   std::optional<uint64_t> progressed_cpu_ms_;  // The CPU time used when progress stopped.
   uint64_t progressed_ms_ = 0;                 // When it last made progress or was idle.

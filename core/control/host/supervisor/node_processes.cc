@@ -3,8 +3,8 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <filesystem>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/disk/file_system.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/disk/shared_memory_directories.h"
@@ -26,11 +26,7 @@ Status RemoveNodeFiles(const ClusterConfig& config, const StorageNodeConfig& nod
   for (const std::string& mount : node.mounts)
     paths.insert(paths.end(),
                  {mount + "/sixfold-" + config.storage_id(), WrappedKeyFile(mount, config)});
-  for (const std::string& path : paths) {
-    std::error_code error;
-    std::filesystem::remove_all(path, error);
-    if (error) first_error.Update(ErrnoStatus(error.value(), "remove " + path));
-  }
+  for (const std::string& path : paths) first_error.Update(RemovePath(path).status());
   // The mounts that a run-time cluster has inherited are directories of its own.
   for (const std::string& mount : node.mounts)
     if (mount.ends_with(RuntimeClusterSuffix(config.storage_id()))) ::rmdir(mount.c_str());

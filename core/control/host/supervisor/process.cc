@@ -17,23 +17,26 @@ extern "C" {
 #include <initializer_list>
 
 #include "core/base/check.h"
+#include "core/base/disk/disk_guard.h"
 #include "core/base/log.h"
 #include "core/cluster/topology/instance_status.h"
 
 namespace sixfold::control {
 namespace {
 
+/// Ends a forked child with a message that describes errno.
+[[noreturn]] void ExitWithError(const char* text, const char* subject = "") {
+  for (const char* part : {text, subject, ": ", ::strerrordesc_np(errno), "\n"})
+    if (part != nullptr) (void)!::write(2, part, std::strlen(part));
+  ::_exit(127);
+}
+
 /// Sets up the forked child and executes the program. Only async-signal-safe calls are allowed
 /// here.
-[[noreturn]] void RunProgram(char* const* arguments, char* const* environment, int gate, int log,
-                             int group, std::vector<int>& inherited) {
-  char go = 0;
-  if (::read(gate, &go, 1) != 1) ::_exit(127);  // sixfoldd did not record this process.
+[[noreturn]] void RunProgram(char* const* arguments, char* const* environment, int gate,
+                             const char* log_file, int group, std::vector<int>& inherited) {
   ::setsid();
-  const int null = ::open("/dev/null", O_RDONLY);
-  ::dup2(null, 0);
-  ::dup2(log, 1);
-  ::dup2(log, 2);
+  ::dup2(gate, 0);
   if (group >= 0 && ::write(group, "0", 1) != 1) {
     const char text[] = "cannot enter the control group of its size class\n";
     (void)!::write(2, text, sizeof(text) - 1);
@@ -44,13 +47,13 @@ namespace {
   int next = 3;
   for (const int fd : inherited) ::dup2(fd, next++);
   ::close_range(static_cast<unsigned>(end), ~0u, 0);
+  // The remaining steps wait for the disk, so the descriptors of sixfoldd must be closed by now.
+  if (char go = 0; ::read(0, &go, 1) != 1) ::_exit(127);  // sixfoldd did not record this process.
+  ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), 0);
+  OpenLogInChild(log_file);
+  ::dup2(2, 1);
   ::execve(arguments[0], arguments, environment);
-  const char text[] = "cannot run the program: ";
-  (void)!::write(2, text, sizeof(text) - 1);
-  const char* reason = ::strerrordesc_np(errno);
-  if (reason != nullptr) (void)!::write(2, reason, std::strlen(reason));
-  (void)!::write(2, "\n", 1);
-  ::_exit(127);
+  ExitWithError("cannot run the program");
 }
 
 std::vector<char*> Pointers(const std::vector<std::string>& texts) {
@@ -88,9 +91,7 @@ Process::Process(EventLoop& loop, const ProcessIdentity& identity, UniqueFd pidf
 StatusOr<std::unique_ptr<Process>> Process::Spawn(EventLoop& loop, ControlState& state,
                                                   const ProcessSpec& spec, OnEnd on_end) {
   CHECK(!spec.arguments.empty());
-  const UniqueFd log(
-      ::open(spec.log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
-  if (!log.valid()) return ErrnoStatus(errno, "open log " + spec.log_file);
+  RETURN_IF_ERROR(WithContext(CheckDiskResponds(spec.log_file), "cannot start " + spec.name));
   UniqueFd group;
   if (!spec.control_group.empty()) {
     const std::string procs = spec.control_group + "/cgroup.procs";
@@ -99,7 +100,9 @@ StatusOr<std::unique_ptr<Process>> Process::Spawn(EventLoop& loop, ControlState&
   }
   int gate[2];
   if (::pipe2(gate, O_CLOEXEC) != 0) return ErrnoStatus(errno, "create a pipe");
-  UniqueFd gate_read(gate[0]), gate_write(gate[1]);
+  const UniqueFd gate_read(gate[0]);
+  // If the last reference is dropped without a write, the child reads end-of-file and exits.
+  const auto gate_write = std::make_shared<UniqueFd>(gate[1]);
 
   std::vector<std::string> environment = spec.environment;
   for (char** entry = environ; *entry != nullptr; ++entry) environment.emplace_back(*entry);
@@ -108,21 +111,20 @@ StatusOr<std::unique_ptr<Process>> Process::Spawn(EventLoop& loop, ControlState&
   const pid_t pid = ForkChild();
   if (pid < 0) return ErrnoStatus(errno, "fork for " + spec.name);
   if (pid == 0) {
-    ::close(gate_write.get());
-    RunProgram(arguments.data(), variables.data(), gate_read.get(), log.get(), group.get(),
-               inherited);
+    RunProgram(arguments.data(), variables.data(), gate_read.get(), spec.log_file.c_str(),
+               group.get(), inherited);
   }
   const ProcessIdentity identity{static_cast<uint64_t>(pid),
                                  topology::ProcessStartTime(static_cast<uint64_t>(pid))};
   UniqueFd pidfd(::pidfd_open(pid, 0));
-  Status recorded =
-      pidfd.valid() ? state.RecordProcess(spec.name, identity) : ErrnoStatus(errno, "pidfd_open");
+  const auto open_gate = [gate_write] { (void)!::write(gate_write->get(), "g", 1); };
+  Status recorded = pidfd.valid() ? state.RecordProcess(spec.name, identity, open_gate)
+                                  : ErrnoStatus(errno, "pidfd_open");
   if (!recorded.ok()) {
-    gate_write.Reset();  // The child reads end-of-file from the pipe and exits.
+    ::kill(pid, SIGKILL);
     ::waitpid(pid, nullptr, 0);
     return WithContext(recorded, "cannot start " + spec.name);
   }
-  (void)!::write(gate_write.get(), "g", 1);
   return std::unique_ptr<Process>(new Process(loop, identity, std::move(pidfd), std::move(on_end)));
 }
 
@@ -167,6 +169,11 @@ pid_t ForkChild() {
   }
   ::pthread_sigmask(SIG_SETMASK, &restored, nullptr);
   return pid;
+}
+
+void OpenLogInChild(const char* path) {
+  if (::dup2(::open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600), 2) < 0)
+    ExitWithError("cannot open the log ", path);
 }
 
 }  // namespace sixfold::control

@@ -45,8 +45,8 @@ class Process {
   using OnEnd = std::function<void(const ProcessEnd&)>;
 
   /// Starts a child process. The program runs only after `state` has recorded the child durably, so
-  /// a crash of sixfoldd cannot leave an unrecorded process behind. If the program cannot be
-  /// executed, the child exits with status 127.
+  /// a crash of sixfoldd cannot leave an unrecorded process behind. If that fails or the program
+  /// cannot be executed, the child exits with status 127.
   static StatusOr<std::unique_ptr<Process>> Spawn(EventLoop& loop, ControlState& state,
                                                   const ProcessSpec& spec, OnEnd on_end);
   /// Starts tracking an existing process. Returns NotFound if it is no longer running.
@@ -73,5 +73,9 @@ BlockingCall KillProcess(const ProcessIdentity& process);
 /// loop's handler. That writes to a pipe which the parent reads, so a SIGTERM for the child would
 /// shut down sixfoldd.
 pid_t ForkChild();
+
+/// Redirects the standard error of a forked child to a log, or exits with status 127. The parent
+/// must not open the log, because its disk may hang.
+void OpenLogInChild(const char* path);
 
 }  // namespace sixfold::control

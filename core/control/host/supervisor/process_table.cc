@@ -20,7 +20,7 @@ Status EndOrphanedProcesses(ControlState& state, RecordedProcesses* recorded) {
     const BlockingCall exit = KillProcess(orphan.mapped());
     // It holds the API's address, and is found only while sixfoldd starts.
     if (kind == ProcessKind::kRdsApi) exit.Wait();
-    RETURN_IF_ERROR(state.ForgetProcess(orphan.key()));
+    state.ForgetProcess(orphan.key());
   }
   return OkStatus();
 }

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/log.h"
 #include "core/cluster/messages/command.h"
@@ -66,7 +67,7 @@ Status ReplicatorProcess::Configure(const std::optional<topology::ReplicatorSett
   if (settings) {
     RETURN_IF_ERROR(ReplaceFile(path, settings->ToJson()));
   } else {
-    if (::unlink(path.c_str()) != 0 && errno != ENOENT) return ErrnoStatus(errno, "remove " + path);
+    RETURN_IF_ERROR(RemovePath(path).status());
     RETURN_IF_ERROR(SyncDirectory(config_.data_dir));
   }
   settings_ = settings;

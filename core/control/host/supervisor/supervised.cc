@@ -10,6 +10,7 @@
 #include <iterator>
 
 #include "core/base/check.h"
+#include "core/base/disk/disk_guard.h"
 #include "core/base/log.h"
 #include "core/cluster/topology/control_socket.h"
 #include "core/cluster/topology/instance_status.h"
@@ -75,8 +76,8 @@ void Supervised::Spawn() {
   auto process = Process::Spawn(context_.loop, context_.state, spec,
                                 [this](const ProcessEnd& end) { OnEnd(end); });
   if (!process.ok()) {
-    failure_ = MessageOf(process.status());
-    log::Error("{}; retrying", failure_);
+    if (std::exchange(failure_, MessageOf(process.status())) != failure_)
+      log::Error("{}; retrying", failure_);
     return SpawnAfter(BackOff());
   }
   if (delay_ms_ == 0) failure_.clear();  // After a crash, the new process has yet to prove itself.
@@ -105,7 +106,7 @@ void Supervised::OnEnd(const ProcessEnd& end) {
   const bool expected = std::exchange(exit_expected_, false);
   if (std::exchange(stopping_, false)) {
     log::Info("{}: process {} stopped ({})", name(), ended_pid, end.ToString());
-    (void)context_.state.ForgetProcess(name());
+    context_.state.ForgetProcess(name());
     if (wanted_) SpawnAfter(0);
   } else if (expected || end.exit_status == topology::kRestartExitStatus) {
     log::Info("{}: process {} {}", name(), ended_pid,
@@ -129,7 +130,7 @@ Status Supervised::StartSuccessor() {
   const ProcessIdentity identity = process_->identity();
   const std::string record = fmt::format("{}-retired-{}", name(), identity.pid);
   const auto forget = [this, record, pid = identity.pid](const ProcessEnd&) {
-    (void)context_.state.ForgetProcess(record);
+    context_.state.ForgetProcess(record);
     predecessors_.erase(pid);
   };
   auto predecessor = Process::Adopt(context_.loop, identity, forget);
@@ -176,6 +177,7 @@ void Supervised::Terminate() {
 }
 
 std::string LastLogLine(const std::string& path) {
+  if (!CheckDiskResponds(path).ok()) return "";
   std::ifstream stream(path);
   std::string last;
   for (std::string line; std::getline(stream, line);)

@@ -89,7 +89,7 @@ void Supervisor::StopUnconfiguredProcesses(const RecordedProcesses& recorded) {
       log::Warning("{} is no longer in the configuration; stopping process {}", name, identity.pid);
       (*unconfigured)->Signal(SIGTERM);
     }
-    (void)state_.ForgetProcess(name);
+    state_.ForgetProcess(name);
   }
 }
 

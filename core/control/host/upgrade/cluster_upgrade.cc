@@ -76,7 +76,8 @@ Status ClusterUpgrade::Record(bool running, const std::string& failure) {
   const std::string record = running ? std::string(kUpgradeRunning) : failure;
   Status stored = record.empty() ? state_.Delete(kUpgradeKey) : state_.Put(kUpgradeKey, record);
   if (running && !stored.ok()) return stored;
-  if (!stored.ok()) log::Warning("cannot record the end of the upgrade: {}", MessageOf(stored));
+  if (!stored.ok())
+    state_.PutLater(kUpgradeKey, record.empty() ? std::nullopt : std::optional(record));
   running_ = running;
   failure_ = failure;
   awaits_policy_ = false;

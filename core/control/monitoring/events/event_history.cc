@@ -35,11 +35,7 @@ EventHistory::EventHistory(EventLoop& loop, const Clock& clock, const std::strin
                  MessageOf(loaded));
 }
 
-EventHistory::~EventHistory() {
-  write_.Wait();
-  Flush();
-  write_.Wait();
-}
+EventHistory::~EventHistory() { Flush(); }
 
 Status EventHistory::Load(const std::string& directory) {
   ASSIGN_OR_RETURN(store_, KeyStore::Open(directory, "event history", kMaxHistoryBytes));
@@ -102,18 +98,9 @@ void EventHistory::RememberDiscarded(Event event) {
 }
 
 void EventHistory::Flush() {
-  if (write_.active() && !write_.Poll().value_or(true)) {
-    flush_ = loop_.After(kEventFlushDelayUs, [this] { Flush(); });
-    return;
-  }
   flush_scheduled_ = false;
-  KeyStore::Changes changes = std::exchange(unwritten_, {});
-  if (store_ == nullptr || changes.empty()) return;
-  write_.Start([this, changes = std::move(changes)] {
-    if (const Status written = store_->Write(changes); !written.ok())
-      log::Warning("the latest events will be lost at the next restart: {}", MessageOf(written));
-    return OkStatus();
-  });
+  const KeyStore::Changes changes = std::exchange(unwritten_, {});
+  if (store_ != nullptr && !changes.empty()) store_->WriteLater(changes).IgnoreError();
 }
 
 std::vector<Event> EventHistory::List(const std::optional<std::string>& cluster,

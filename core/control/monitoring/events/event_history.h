@@ -25,7 +25,6 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/base/runtime/blocking_call.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/services/event_categories.h"
 #include "core/cluster/messages/json_struct.h"
@@ -120,7 +119,6 @@ class EventHistory {
   KeyStore::Changes unwritten_;
   bool flush_scheduled_ = false;
   EventLoop::Watch flush_;
-  BlockingCall write_;  // It uses `store_`, so the destructor waits for it.
 };
 
 }  // namespace sixfold::control

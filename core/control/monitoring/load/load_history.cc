@@ -120,13 +120,13 @@ Status LoadHistory::FlushMinute(const std::string& instance, Minute& minute) {
   changes.emplace_back(MinuteKey(instance, minute.number), std::move(rows));
   DropExpired(minute.number, &changes);
   minute.seconds.clear();
-  return store_->Write(changes);
+  return store_->WriteLater(changes);
 }
 
 /// Adds the deletion of expired minutes and strings to `changes`, at most once a day.
 void LoadHistory::DropExpired(uint32_t minute, KeyStore::Changes* changes) {
   const uint32_t day = minute / kHistoryMinutesPerDay;
-  if (day == dropped_day_) return;
+  if (day == dropped_day_ || !store_->CheckResponds().ok()) return;
   dropped_day_ = day;
   const uint32_t first_day = day > kRetentionDays ? day - kRetentionDays : 0;
   (void)store_->Scan("m", [&](std::string_view key, std::string_view value) {
@@ -146,6 +146,7 @@ StatusOr<std::string> LoadHistory::TextOf(uint64_t hash) const {
 }
 
 StatusOr<std::vector<LoadSeries>> LoadHistory::Query(const LoadQuery& query) const {
+  RETURN_IF_ERROR(store_->CheckResponds());
   const auto steps =
       static_cast<size_t>((query.to_s - query.from_s + query.step_s - 1) / query.step_s);
   std::array<std::optional<uint64_t>, kStoredLoadDimensions> filters;

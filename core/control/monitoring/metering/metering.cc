@@ -163,6 +163,7 @@ StatusOr<UsageReport> Metering::GetUsage(const UsageRequest& request) {
   // Until the first tick, the instances of a previous sixfoldd may not have been adopted.
   if (ticked_s_ != 0) MeasureClusters(now_s, /*all=*/true);
   RETURN_IF_ERROR(ledger_.Flush());
+  RETURN_IF_ERROR(store_->Sync());
   for (const auto& [id, cursor] : ledger_.cursors()) {
     if (request.cluster.value_or(id) != id) continue;
     ASSIGN_OR_RETURN(const UsageTotals totals, ledger_.Totals(id, report.from_s, report.to_s));

@@ -112,7 +112,7 @@ Status MetricHistory::WriteMinute(int64_t start_s,
   KeyStore::Changes changes;
   for (const auto& [source, minute] : sources)
     RETURN_IF_ERROR(AddChanges(source, start_s, RowOf(minute), &changes));
-  return store_.Write(changes);
+  return store_.WriteLater(changes);
 }
 
 Status MetricHistory::AddChanges(const MetricSource& source, int64_t start_s, const Row& row,
@@ -153,7 +153,7 @@ Status MetricHistory::Expire(int64_t now_s) {
   for (const auto& [source, summary] : sources)
     if (summary.last_s < now_s - kHourRetentionSeconds)
       changes.emplace_back(kSourceKeyPrefix + SourceName(source), std::nullopt);
-  return store_.Write(changes);
+  return store_.WriteLater(changes);
 }
 
 StatusOr<std::map<MetricSource, SourceSummary>> MetricHistory::Sources() const {

@@ -16,6 +16,7 @@ Status PeriodRows::Scan(
     int64_t from_s, int64_t to_s,
     const std::function<void(int64_t start_s, std::string_view row)>& visit) const {
   if (from_s >= to_s) return OkStatus();
+  RETURN_IF_ERROR(store_.CheckResponds());
   return store_.Scan(Key(from_s), [&](std::string_view key, std::string_view row) {
     if (!key.starts_with(prefix_) || key.size() != prefix_.size() + sizeof(uint32_t)) return false;
     const int64_t start_s = LoadBigEndian32(key.data() + prefix_.size()) * period_s_;

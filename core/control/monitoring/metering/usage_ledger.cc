@@ -132,7 +132,7 @@ Status UsageLedger::Flush() {
       status.Update(Append(SecondRows(cluster).Key(hour_s), row, &changes));
     changes.emplace_back(kCursorKeyPrefix + cluster, EncodeUsageCursor(cursors_[cluster]));
   }
-  if (status.ok()) status = store_.Write(changes);
+  if (status.ok()) status = store_.WriteLater(changes);
   if (status.ok()) pending_.clear();
   for (auto& [cluster, hours] : pending_)
     while (hours.size() > kMaxPendingHours) hours.erase(hours.begin());
@@ -165,7 +165,7 @@ Status UsageLedger::Expire(int64_t now_s) {
     RETURN_IF_ERROR(ExpireCluster(entry.first, now_s, &changes));
     if (expired(entry)) changes.emplace_back(kCursorKeyPrefix + entry.first, std::nullopt);
   }
-  RETURN_IF_ERROR(store_.Write(changes));
+  RETURN_IF_ERROR(store_.WriteLater(changes));
   std::erase_if(cursors_, expired);
   return OkStatus();
 }

@@ -62,11 +62,11 @@ class UsageLedger {
   /// Records the usage between the cluster's cursor and `next`, which becomes its cursor.
   void Record(const std::string& cluster, const std::vector<UsageRate>& rates,
               const UsageCursor& next);
-  /// Makes all recorded usage durable. If that fails, the next call tries again.
+  /// Passes all recorded usage to KeyStore::WriteLater(). If that fails, the next call tries again.
   Status Flush();
   /// Applies invariant 2, and forgets the clusters that have no usage left.
   Status Expire(int64_t now_s);
-  /// Returns the durable usage of a cluster in the period [from_s, to_s).
+  /// Returns the flushed usage of a cluster in the period [from_s, to_s).
   StatusOr<UsageTotals> Totals(const std::string& cluster, int64_t from_s, int64_t to_s) const;
 
   /// Holds the seconds [begin, end) of one hour.
@@ -86,7 +86,7 @@ class UsageLedger {
 
   KeyStore& store_;
   std::map<std::string, UsageCursor> cursors_;
-  /// The usage that is not durable yet, by cluster and by the start of the hour. A cluster is
+  /// The usage that is not flushed yet, by cluster and by the start of the hour. A cluster is
   /// present if its cursor has changed.
   std::map<std::string, std::map<int64_t, Row>> pending_;
 };

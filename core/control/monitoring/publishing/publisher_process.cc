@@ -1,8 +1,8 @@
 #include "core/control/monitoring/publishing/publisher_process.h"
 
 #include <algorithm>
-#include <filesystem>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/log.h"
 #include "core/control/host/peers/topology_store.h"
 #include "core/control/monitoring/events/event_history.h"
@@ -64,10 +64,8 @@ void PublisherProcess::CompleteSpec(const Supervised&, ProcessSpec* spec) {
 /// Makes channels that are enabled again later start from that time.
 void PublisherProcess::RemoveCursors() {
   if (std::exchange(cursors_removed_, true)) return;
-  const std::string directory = PublishingDirectory(with_.config);
-  std::error_code error;
-  std::filesystem::remove_all(directory, error);
-  if (error) log::Warning("cannot remove {}: {}", directory, error.message());
+  if (const auto removed = RemovePath(PublishingDirectory(with_.config)); !removed.ok())
+    log::Warning("{}", MessageOf(removed.status()));
 }
 
 PublishingReport PublisherProcess::Describe() const {

@@ -1,7 +1,6 @@
 #include "core/control/store/operations/backup_jobs.h"
 
-#include <filesystem>
-
+#include "core/base/disk/disk_guard.h"
 #include "core/base/log.h"
 
 namespace sixfold::control {
@@ -84,9 +83,8 @@ void ShortJobs::Run(JobSpec spec, ResultCallback<JsonObject> done) {
 void RemoveScratchDirectory(BlockingCalls& calls, const std::string& directory,
                             StatusCallback done) {
   const auto remove = [directory] {
-    std::error_code error;
-    std::filesystem::remove_all(directory, error);
-    if (error) log::Warning("cannot remove {}: {}", directory, error.message());
+    if (const auto removed = RemovePath(directory); !removed.ok())
+      log::Warning("{}", MessageOf(removed.status()));
     return OkStatus();
   };
   calls.Run("the removal of " + directory, BlockingCalls::kNoTimeout, remove, std::move(done));

@@ -12,6 +12,7 @@
 #include <csignal>
 #include <nlohmann/json.hpp>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/host/supervisor/process.h"
@@ -26,13 +27,13 @@ constexpr int kCannotExecute = 127;
 
 /// Sets up the forked child and executes the program. Only async-signal-safe calls are allowed.
 [[noreturn]] void ExecuteJob(char* const* arguments, const char* lock_file, pid_t parent, int input,
-                             int output, int log) {
+                             int output, const char* log_file) {
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != parent) ::_exit(kCannotExecute);
   ::setsid();  // Ctrl-C in sixfoldd's terminal must not count as a crash of the job.
   ::dup2(input, 0);
   ::dup2(output, 1);
-  ::dup2(log, 2);
   ::close_range(3, ~0u, 0);
+  OpenLogInChild(log_file);
   if (*lock_file != '\0' && ::flock(::open(lock_file, O_RDWR | O_CREAT, 0600), LOCK_EX) != 0)
     ::_exit(kCannotExecute);
   ::execv(arguments[0], arguments);
@@ -89,9 +90,6 @@ void Job::StartAttempt() {
 Status Job::Spawn() {
   if (::access(spec_.arguments[0].c_str(), X_OK) != 0)
     return Internal("{}", MessageOf(ErrnoStatus(errno, "cannot run " + spec_.arguments[0])));
-  const UniqueFd log(
-      ::open(spec_.log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
-  if (!log.valid()) return ErrnoStatus(errno, "open log " + spec_.log_file);
   const UniqueFd input(::memfd_create("job-input", MFD_CLOEXEC));
   if (!input.valid() ||
       ::pwrite(input.get(), spec_.input.data(), spec_.input.size(), 0) != std::ssize(spec_.input))
@@ -109,7 +107,8 @@ Status Job::Spawn() {
   const pid_t parent = ::getpid(), pid = ForkChild();
   if (pid < 0) return ErrnoStatus(errno, "fork for " + spec_.arguments[0]);
   if (pid == 0)
-    ExecuteJob(arguments.data(), spec_.lock_file.c_str(), parent, input.get(), ends[1], log.get());
+    ExecuteJob(arguments.data(), spec_.lock_file.c_str(), parent, input.get(), ends[1],
+               spec_.log_file.c_str());
   pid_ = pid;
   pidfd_.Reset(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
   if (pidfd_.valid()) return OkStatus();
@@ -165,7 +164,7 @@ void Job::OnExit() {
 
 void Job::Finish(StatusOr<JsonObject> outcome) {
   timeout_.Cancel();
-  if (!spec_.lock_file.empty() && attempts_ > 0) ::unlink(spec_.lock_file.c_str());
+  if (!spec_.lock_file.empty() && attempts_ > 0) RemovePath(spec_.lock_file).IgnoreError();
   std::exchange(done_, nullptr)(std::move(outcome));
 }
 

@@ -44,8 +44,10 @@ class Operations::Entry final : public OperationContext {
       log::Error("{} failed: {}", Name(), MessageOf(record_.error));
     else
       log::Info("{} {}", Name(), ToString(record_.state));
-    if (const Status stored = owner_.Store(record_); !stored.ok())
-      log::Error("{} will run again when sixfoldd restarts: {}", Name(), MessageOf(stored));
+    if (const Status stored = owner_.Store(record_); !stored.ok()) {
+      log::Error("{} may run again if sixfoldd restarts: {}", Name(), MessageOf(stored));
+      owner_.state_.PutLater(kOperationPrefix + record_.id, EncodeOperation(record_));
+    }
     if (owner_.observer_) owner_.observer_(record_);
     owner_.ScheduleDispatch();
   }
@@ -197,7 +199,8 @@ void Operations::DeleteExpired() {
   const int64_t oldest_us = clock_.WallMicros() - kOperationRetentionUs;
   for (size_t i = 0; i < finished.size(); ++i) {
     if (i < kMaxFinishedOperations && finished[i].finished_us >= oldest_us) continue;
-    if (state_.Delete(kOperationPrefix + finished[i].id).ok()) entries_.erase(finished[i].id);
+    state_.PutLater(kOperationPrefix + finished[i].id, std::nullopt);
+    entries_.erase(finished[i].id);
   }
 }
 

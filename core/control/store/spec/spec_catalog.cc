@@ -102,8 +102,7 @@ void SpecCatalog::SetAppliedFile(const HostFile& file) {
   file_ = file;
   cache_.clear();
   if (state_.Get(kAppliedFileKey).value_or(std::nullopt) == file.text()) return;
-  if (const Status stored = state_.Put(kAppliedFileKey, file.text()); !stored.ok())
-    log::Warning("cannot record that {} has been applied: {}", file.path(), MessageOf(stored));
+  if (!state_.Put(kAppliedFileKey, file.text()).ok()) state_.PutLater(kAppliedFileKey, file.text());
 }
 
 void PutSpec(StoreTransaction& transaction, const std::string& id, const StoredSpec& spec,

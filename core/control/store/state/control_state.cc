@@ -41,13 +41,15 @@ StatusOr<std::map<std::string, std::string>> ControlState::List(std::string_view
   return values;
 }
 
-Status ControlState::RecordProcess(std::string_view name, const ProcessIdentity& identity) {
-  return Put(std::string(kProcessPrefix) + std::string(name),
-             fmt::format("{} {} {}", BootId(), identity.pid, identity.start_time));
+Status ControlState::RecordProcess(std::string_view name, const ProcessIdentity& identity,
+                                   std::function<void()> on_durable) {
+  const std::string record = fmt::format("{} {} {}", BootId(), identity.pid, identity.start_time);
+  return store_->WriteLater({{std::string(kProcessPrefix).append(name), record}},
+                            std::move(on_durable));
 }
 
-Status ControlState::ForgetProcess(std::string_view name) {
-  return Delete(std::string(kProcessPrefix) + std::string(name));
+void ControlState::ForgetProcess(std::string_view name) {
+  PutLater(std::string(kProcessPrefix).append(name), std::nullopt);
 }
 
 StatusOr<std::map<std::string, ProcessIdentity>> ControlState::Processes() const {

@@ -20,7 +20,8 @@
 //   pause                   present while the cluster is paused (pause_record.h)
 //   operation/<id>          the record of a long operation (operation_record.h)
 //
-// Every write is durable when the call returns.
+// Writes have the guarantees of KeyStore. Those that no administrator has requested do not wait for
+// the disk.
 #pragma once
 
 #include <cstdint>
@@ -52,14 +53,19 @@ class ControlState {
   Status Put(std::string_view key, std::string_view value);
   /// Makes several changes atomically and durably.
   Status Write(const KeyStore::Changes& changes) { return store_->Write(changes); }
+  /// Stores a value, or deletes the key, without waiting for the disk.
+  void PutLater(std::string_view key, std::optional<std::string> value) {
+    store_->WriteLater({{std::string(key), std::move(value)}}).IgnoreError();
+  }
   /// Deletes a key durably. A missing key is not an error.
   Status Delete(std::string_view key);
   /// Returns the values whose keys start with `prefix`, by the rest of their keys.
   StatusOr<std::map<std::string, std::string>> List(std::string_view prefix) const;
 
-  /// Records a child process durably, so that the next sixfoldd can adopt it.
-  Status RecordProcess(std::string_view name, const ProcessIdentity& identity);
-  Status ForgetProcess(std::string_view name);
+  /// Records a child process with KeyStore::WriteLater(), so that the next sixfoldd can adopt it.
+  Status RecordProcess(std::string_view name, const ProcessIdentity& identity,
+                       std::function<void()> on_durable = nullptr);
+  void ForgetProcess(std::string_view name);
   /// Returns the processes recorded since the host last booted, by name. They may have exited.
   StatusOr<std::map<std::string, ProcessIdentity>> Processes() const;
 

@@ -30,6 +30,10 @@ class DataDirReserve {
   uint64_t next_ms_ = 0;
 };
 
+inline std::string DataDirLockFile(const ClusterConfig& config) {
+  return config.RunDir() + "/sixfoldd.lock";
+}
+
 class DataDirectory {
  public:
   /// Checks and locks the directory and opens the control state. Returns AlreadyExists if another
@@ -42,7 +46,6 @@ class DataDirectory {
 
  private:
   explicit DataDirectory(const ClusterConfig& config) : reserve_(config.data_dir) {}
-  Status Lock(const ClusterConfig& config);
 
   UniqueFd lock_;
   DataDirReserve reserve_;

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "core/base/disk/disk_guard.h"
 #include "core/base/disk/replace_file.h"
 #include "core/protocol/password.h"
 
@@ -27,10 +28,8 @@ Status MasterPasswordFile::Write(const std::string& password) const {
 }
 
 Status MasterPasswordFile::Remove() const {
-  std::error_code error;
-  if (std::filesystem::remove(path_, error))
-    return SyncDirectory(std::filesystem::path(path_).parent_path());
-  return error ? ErrnoStatus(error.value(), "remove " + path_) : OkStatus();
+  ASSIGN_OR_RETURN(const bool removed, RemovePath(path_));
+  return removed ? SyncDirectory(std::filesystem::path(path_).parent_path()) : OkStatus();
 }
 
 }  // namespace sixfold::control
