@@ -13,6 +13,7 @@
 #include "core/base/clock.h"
 #include "core/base/json_text.h"
 #include "core/cluster/messages/storage_commands.h"
+#include "core/cluster/messages/storage_status.h"
 #include "core/control/api/api_server.h"
 
 namespace sixfold::control {
@@ -40,13 +41,10 @@ struct RecoveryState {
   std::set<std::string> rebuilding;  // The directories of copies that are not members yet.
 };
 
-/// Returns the daemon's status, or a null value if it does not answer.
-nlohmann::json PollStorage(const ClusterConfig& cluster, const AzConfig& az) {
+StatusOr<messages::StorageStatus> PollStorage(const ClusterConfig& cluster, const AzConfig& az) {
   const auto reply =
       StorageCall(cluster, az, EncodeCommand(messages::StatusCommand{}), kStoragePollTimeoutMs);
-  if (!reply.ok()) return nullptr;
-  auto status = TryParseJsonText(*reply);
-  return status.contains("membership") ? status : nlohmann::json();
+  return ParseReply<messages::StorageStatus>(reply, "the status of a storage daemon");
 }
 
 StatusOr<DeclarationReplies> SendDeclaration(const ClusterConfig& cluster,
@@ -105,21 +103,18 @@ RecoveryState PollRecovery(const ClusterConfig& cluster, const std::vector<AzCon
   RecoveryState state;
   std::pair<uint64_t, uint64_t> newest;  // The membership's epoch and version.
   for (const AzConfig& az : azs) {
-    const nlohmann::json status = PollStorage(cluster, az);
-    if (status.is_null()) continue;
-    for (const auto& copy : status.at("copies")) {
-      const std::string name = copy.value("state", "");
-      if (name == "rebuilding" || name == "empty") state.rebuilding.insert(copy.value("path", ""));
-    }
-    const nlohmann::json& membership = status.at("membership");
-    const std::pair order(membership.at("epoch").get<uint64_t>(),
-                          membership.at("version").get<uint64_t>());
+    const auto status = PollStorage(cluster, az);
+    if (!status.ok()) continue;
+    for (const messages::CopyStatus& copy : status->copies)
+      if (copy.state == "rebuilding" || copy.state == "empty") state.rebuilding.insert(copy.path);
+    const messages::MembershipStatus& membership = status->membership;
+    const std::pair order(membership.epoch, membership.version);
     if (order <= newest) continue;
     newest = order;
-    const auto members = membership.at("members").get<std::vector<uint64_t>>();
+    const std::vector<uint64_t>& members = membership.members;
     state.membership_version = order.second;
     state.members = members.size() - static_cast<size_t>(std::ranges::count(members, 0u));
-    state.changing = !membership.at("next").empty();
+    state.changing = !membership.next.empty();
   }
   const auto health = CallApi(cluster, {"GET", "/v1/health", ""}, kStoragePollTimeoutMs);
   if (!health.ok()) return state;
@@ -191,7 +186,7 @@ DeclareLostCommand::DeclareLostCommand(CLI::App& copy)
 
 int DeclareLostCommand::Run(const Invocation& call) {
   std::vector<AzConfig> azs = call.cluster.azs;
-  std::erase_if(azs, [&](const AzConfig& az) { return PollStorage(call.cluster, az).is_null(); });
+  std::erase_if(azs, [&](const AzConfig& az) { return !PollStorage(call.cluster, az).ok(); });
   if (azs.empty())
     return ReportFailure(
         "no storage daemon is reachable. Start sixfoldd on the hosts of the surviving copies");

@@ -45,6 +45,21 @@ struct LoadCommand {
 };
 JSON_STRUCT(LoadCommand) { JSON_LENIENT(after); }
 
+struct LoadSecond {
+  int64_t at = 0;
+  /// An entry is [wait, statement, user, host, schema, count, text]. `count` is a number of
+  /// sessions, and the other elements are indexes into LoadReply::texts.
+  std::vector<std::vector<size_t>> load = {};
+};
+JSON_STRUCT(LoadSecond) { JSON_REQUIRED(at, load); }
+
+struct LoadReply {
+  int64_t now = 0;
+  std::vector<std::string> texts = {};
+  std::vector<LoadSecond> seconds = {};
+};
+JSON_STRUCT(LoadReply) { JSON_REQUIRED(now, texts, seconds); }
+
 /// Opens the volume for writing, unless its epoch is above `after_epoch`.
 struct PromoteCommand {
   static constexpr char kCommand[] = "promote";

@@ -1,11 +1,10 @@
 #include "core/server/monitor/load_samples.h"
 
-#include <nlohmann/json.hpp>
 #include <unordered_map>
 #include <vector>
 
-#include "core/base/json_text.h"
 #include "core/base/text.h"
+#include "core/cluster/messages/instance_commands.h"
 #include "core/engine/sql/digest_text.h"
 #include "core/server/connection_registry.h"
 #include "core/server/logs/logged_text.h"
@@ -56,25 +55,21 @@ void LoadSamples::TakeSample() {
 }
 
 std::string LoadSamples::Json(int64_t after_s) const {
-  std::vector<std::string_view> strings;
+  messages::LoadReply reply{.now = clock_.WallMicros() / 1'000'000};
   std::unordered_map<std::string_view, size_t> indexes;
   const auto index_of = [&](const std::string& text) {
-    const auto [entry, inserted] = indexes.try_emplace(text, strings.size());
-    if (inserted) strings.push_back(text);
+    const auto [entry, inserted] = indexes.try_emplace(text, reply.texts.size());
+    if (inserted) reply.texts.push_back(text);
     return entry->second;
   };
-  nlohmann::json seconds = nlohmann::json::array();
   for (const Sample& second : samples_) {
     if (second.at_s <= after_s) continue;
-    nlohmann::json load = nlohmann::json::array();
+    auto& load = reply.seconds.emplace_back(messages::LoadSecond{second.at_s}).load;
     for (const auto& [kind, count] : second.load)
       load.push_back({index_of(kind.wait), index_of(kind.statement), index_of(kind.user),
                       index_of(kind.host), index_of(kind.schema), count, index_of(kind.text)});
-    seconds.push_back({{"at", second.at_s}, {"load", std::move(load)}});
   }
-  const int64_t now_s = clock_.WallMicros() / 1'000'000;
-  return FormatJsonLossy(nlohmann::json{
-      {"ok", true}, {"now", now_s}, {"texts", strings}, {"seconds", std::move(seconds)}});
+  return EncodeSuccess(reply);
 }
 
 }  // namespace sixfold::server

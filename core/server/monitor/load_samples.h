@@ -38,13 +38,8 @@ class LoadSamples {
   /// Samples the active sessions, unless sixfold_performance_insights is OFF. A sample without
   /// active sessions is discarded. The last 120 samples are retained.
   void TakeSample();
-  /// Returns the samples taken after `after_s` (seconds since the Unix epoch), as JSON:
-  ///
-  ///   {"ok": true, "now": S, "texts": ["CPU", ...],
-  ///    "seconds": [{"at": S, "load": [[wait, statement, user, host, schema, count, text], ...]},
-  ///    ...]}
-  ///
-  /// `count` is a number of sessions. The other elements of an entry are indexes into "texts".
+  /// Returns the samples taken after `after_s` (seconds since the Unix epoch), as a
+  /// messages::LoadReply.
   std::string Json(int64_t after_s) const;
 
  private:

@@ -8,6 +8,7 @@
 #include "core/base/bytes.h"
 #include "core/base/checksum.h"
 #include "core/base/json_text.h"
+#include "core/cluster/messages/instance_commands.h"
 
 namespace sixfold::control {
 namespace {
@@ -45,23 +46,20 @@ std::string TextKey(uint64_t hash) {
 
 /// Returns the rows of an instance's reply, without those of the current second, which the next
 /// reply contains again. Throws if the reply is malformed.
-std::vector<RecentLoad::Row> RowsOfReply(const nlohmann::json& reply, int64_t now_s) {
+std::vector<RecentLoad::Row> RowsOfReply(const messages::LoadReply& reply) {
   std::vector<std::shared_ptr<const std::string>> texts;
-  for (const auto& text : reply.at("texts"))
-    texts.push_back(std::make_shared<const std::string>(text.get<std::string>()));
+  for (const auto& text : reply.texts) texts.push_back(std::make_shared<const std::string>(text));
   std::vector<RecentLoad::Row> rows;
-  for (const auto& second : reply.at("seconds")) {
-    const auto at_s = second.at("at").get<int64_t>();
-    if (at_s >= now_s) continue;
-    for (const auto& entry : second.at("load")) {
+  for (const auto& second : reply.seconds) {
+    if (second.at >= reply.now) continue;
+    for (const auto& entry : second.load) {
       RecentLoad::Row& row = rows.emplace_back();
-      row.at_s = at_s;
-      for (size_t i = 0; i < kStoredLoadDimensions; ++i)
-        row.dimensions[i] = texts.at(entry.at(i).get<size_t>());
-      row.sessions = entry.at(kStoredLoadDimensions).get<uint32_t>();
+      row.at_s = second.at;
+      for (size_t i = 0; i < kStoredLoadDimensions; ++i) row.dimensions[i] = texts.at(entry.at(i));
+      row.sessions = static_cast<uint32_t>(entry.at(kStoredLoadDimensions));
       // An instance of an older release sends only the digest of a statement.
       row.dimensions.back() = entry.size() > kLoadDimensions
-                                  ? texts.at(entry.at(kLoadDimensions).get<size_t>())
+                                  ? texts.at(entry.at(kLoadDimensions))
                                   : row.dimensions[static_cast<size_t>(LoadDimension::kStatement)];
     }
   }
@@ -76,13 +74,12 @@ StatusOr<std::unique_ptr<LoadHistory>> LoadHistory::Open(const std::string& dire
 }
 
 StatusOr<int64_t> LoadHistory::Add(const std::string& instance, std::string_view answer) {
-  const auto json = TryParseJsonText(answer);
   try {
-    const auto now_s = json.at("now").get<int64_t>();
-    const std::vector<RecentLoad::Row> rows = RowsOfReply(json, now_s);
+    const auto reply = ParseJsonText(answer).get<messages::LoadReply>();
+    const std::vector<RecentLoad::Row> rows = RowsOfReply(reply);
     for (const RecentLoad::Row& row : rows) RETURN_IF_ERROR(AddToMinute(instance, row));
-    recent_.Add(instance, rows, now_s);
-    return now_s - 1;
+    recent_.Add(instance, rows, reply.now);
+    return reply.now - 1;
   } catch (const std::exception& error) {
     return InvalidArgument("instance {} sent malformed load samples: {}", instance, error.what());
   }
