@@ -1,5 +1,6 @@
 """Tests that a restored cluster on several hosts is managed and recovered like the first one."""
 import shutil
+import subprocess
 
 from lib.cluster import eventually, exported
 from lib.many_hosts_cluster import ManyHosts
@@ -162,6 +163,27 @@ class EqualClusters(IntegrationTest):
         self.first.wait()
         self.assertNotIn(self.shop, listed(a))
         b.ctl("cluster", "adopt", self.shop, "--confirm", timeout_s=180)
+        self.query(a, "CREATE TABLE shop.t (i INT)")
+
+    @slow
+    def test_the_mounts_repair_a_rollback_of_all_hosts(self):
+        a, b, _ = self.hosts
+
+        def restart_after(command):
+            for host in self.hosts:
+                host.kill()
+            for host in self.hosts:
+                subprocess.run(command, shell=True, cwd=host.directory, check=True)
+                host.start()
+            self.first.wait()
+        restart_after("mkdir older && cp -a var etcd older")
+        eventually(lambda: self.ctl(b, "tag", "set", "after=snapshot"), 60, "the start")
+        b.ctl("cluster", "stop", self.shop, timeout_s=180)
+        eventually(lambda: states_on_mounts(self.first, self.shop) == ["stopped"] * 6, what="the states")
+        restart_after("rm -r var etcd && mv older/* .")
+        eventually(lambda: listed(a)[self.shop]["state"] == "stopped", 60, "the repair")
+        self.assertEqual(exported(a, self.shop)["tags"], {"after": "snapshot"})
+        a.ctl("cluster", "start", self.shop, timeout_s=180)
         self.query(a, "CREATE TABLE shop.t (i INT)")
 
     @slow

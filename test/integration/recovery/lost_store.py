@@ -131,6 +131,70 @@ class LostStore(IntegrationTest):
             cluster.ctl("--cluster", shop, "wait")
             self.assertEqual(query_at(address_of(cluster, shop), HAS_SHOP), (("shop",),))
 
+    def roll_back_across_a_new_cluster(self, cluster, shop, resume=lambda: None):
+        """Replaces the cluster `shop` with another one of that ID, and puts data_dir back to the present."""
+        data_dir, older = cluster.directory / "var", cluster.directory / "older"
+        cluster.allow_error("belongs to another cluster with this ID")
+        cluster.stop()
+        subprocess.run(["cp", "-a", data_dir, older], check=True)
+        resume()
+        cluster.start()
+        eventually(lambda: listed(cluster)[shop]["state"] == "available", 60, "the first cluster of that ID")
+        cluster.ctl("cluster", "delete", shop, "--skip-final-snapshot")
+        cluster.ctl("cluster", "create", shop, timeout_s=180)
+        query_at(address_of(cluster, shop), "CREATE DATABASE shop")
+        eventually(lambda: states_on_mounts(cluster, shop) == ["available"] * 6, what="the states")
+        cluster.stop()
+        shutil.rmtree(data_dir)
+        older.rename(data_dir)
+        cluster.start()
+
+    def check_new_cluster_has_survived(self, cluster, shop):
+        eventually(lambda: shop not in listed(cluster), 60, "the removal of the old cluster")
+        cluster.ctl("cluster", "adopt", shop)
+        self.assertEqual(query_at(address_of(cluster, shop), HAS_SHOP), (("shop",),))
+
+    def test_an_older_cluster_neither_starts_nor_deletes_the_copies_of_a_newer_one(self):
+        with self.cluster(change=one_instance) as cluster:
+            shop = cluster.id + "-shop"
+            cluster.ctl("cluster", "create", shop, timeout_s=180)
+            self.roll_back_across_a_new_cluster(cluster, shop)
+            eventually(lambda: "belongs to another cluster" in str(listed(cluster)[shop]), what="the refusal to start")
+            self.assertEqual(processes_of(shop), set())
+            cluster.ctl("cluster", "delete", shop, "--skip-final-snapshot")
+            self.check_new_cluster_has_survived(cluster, shop)
+
+    def test_a_repeated_restore_leaves_the_copies_of_a_newer_cluster(self):
+        cluster = self.cluster(change=one_instance)
+        restores, shop = PausedRestores(cluster), cluster.id + "-shop"
+        with cluster:
+            cluster.ctl("snapshot", "create", "first")
+            cluster.ctl("restore", shop, "--snapshot", "first", "--no-wait")
+            restores.wait_for_job()
+            self.roll_back_across_a_new_cluster(cluster, shop, restores.resume)
+            self.check_new_cluster_has_survived(cluster, shop)
+
+    def test_newer_files_on_disks_that_are_mounted_late_are_kept(self):
+        with self.cluster(change=one_instance) as cluster:
+            shop, store = cluster.id + "-shop", cluster.directory / "var/control/data.mdb"
+            cluster.ctl("cluster", "create", shop, timeout_s=180)
+            cluster.ctl("cluster", "stop", shop)
+            cluster.stop()
+            older = store.read_bytes()
+            cluster.start()
+            cluster.ctl("--cluster", shop, "tag", "set", "set=later")
+            eventually(lambda: sum("later" in path.read_text() for path in cluster.directory.glob("az-*/**/*.spec")) == 6, what="the specs")
+            cluster.stop()
+            store.write_bytes(older)
+            hidden = [path.rename(path.with_name("away")) for path in list(cluster.directory.glob(f"az-*/*/clusters/{shop}/sixfold-{shop}"))]
+            cluster.start()
+            for path in hidden:
+                path.rename(path.with_name(f"sixfold-{shop}"))
+            eventually(lambda: (cluster.directory / "sixfoldd-3.log").read_text().count("is newer than the store") >= 6, what="the warnings")
+            cluster.stop()
+            cluster.start()
+            self.assertEqual(exported(cluster, shop)["tags"], {"set": "later"})
+
     def test_a_file_on_a_mount_never_causes_a_deletion(self):
         with self.cluster(change=one_instance) as cluster:
             cluster.query("CREATE DATABASE shop")

@@ -51,15 +51,20 @@ FileImport::FileImport(SpecCatalog& specs, ControlState& state, const Encryption
       id_(file_.first().id),
       previous_(specs.LastAppliedFile()),
       request_(ReadTextFile(ApplyAtStartFile(file_.first()))),
+      is_cold_start_(!AnyProcessAlive(state.Processes().value_or(RecordedProcesses()))),
       applies_edits_(MustApplyEdits(master_key)),
-      recovered_(Recover()) {}
+      recovered_(Recover()) {
+  for (const std::string& id : specs_.Ids())
+    if (const auto cluster = specs_.Find(id); cluster.ok() && !may_be_outdated_)
+      may_be_outdated_ = NewerOnMounts(id, (*cluster)->config).has_value();
+}
 
 bool FileImport::MustApplyEdits(const EncryptionConfig& master_key) const {
   const auto before = previous_.ok() ? previous_->Cluster(id_) : previous_.status();
   if (!before.ok()) return false;
   const ClusterConfig& now = file_.first();
   if (request_.ok() || before->data_dir != now.data_dir) return true;
-  if (AnyProcessAlive(state_.Processes().value_or(RecordedProcesses()))) return false;
+  if (!is_cold_start_) return false;
   return !state_.Get(kStartedKey).value_or("") || ChangesLayout(*before, now) ||
          (before->encryption != now.encryption && master_key == now.encryption);
 }
@@ -74,10 +79,7 @@ std::optional<MountSpec> FileImport::Recover() const {
 std::optional<MountSpec> FileImport::NewerOnMounts(const std::string& id,
                                                    const ClusterConfig& cluster) const {
   const auto stored = specs_.Read(id);
-  const bool may_be_outdated =
-      cluster.is_multi_host() ? is_first_use()
-                              : !AnyProcessAlive(state_.Processes().value_or(RecordedProcesses()));
-  if (!stored.ok() || !may_be_outdated) return std::nullopt;
+  if (!stored.ok() || !is_cold_start_) return std::nullopt;
   // A single disk may come from an earlier cluster with this ID.
   auto found = FindSpecOnMounts(cluster, stored->volume, LocalLogMounts(cluster).size() / 2 + 1);
   const uint64_t generation = GenerationOf(specs_.store().Find(kSpecPrefix + cluster.storage_id()));
@@ -113,7 +115,6 @@ bool FileImport::IsFirstClusterAvailable() const {
 }
 
 void FileImport::RepairRuntimeClusters(StoreTransaction& transaction) const {
-  std::vector<std::string> volumes;
   for (const std::string& id : specs_.Ids()) {
     const auto cluster = specs_.Find(id);
     if (id == specs_.first_id() || !cluster.ok()) continue;
@@ -123,11 +124,7 @@ void FileImport::RepairRuntimeClusters(StoreTransaction& transaction) const {
     PutSpec(transaction, storage_id, newer->stored, newer->generation);
     if (!HasNewerRecord(*newer, storage_id)) continue;
     transaction.Put(kClusterRecordPrefix + storage_id, newer->record, newer->record_generation);
-    volumes.push_back(newer->stored.volume);
   }
-  // One of several hosts may have missed the creation, so it cannot assume complete copies.
-  if (!volumes.empty() && !file_.first().is_multi_host())
-    ClusterCatalog::MarkPrepared(specs_.store(), file_.first().this_host, volumes, transaction);
 }
 
 Status FileImport::MergeEdits(const ClusterSpec& base, StoredSpec& stored) const {
@@ -194,7 +191,7 @@ StatusOr<DefinedCluster> FileImport::Choose() const {
 
 Status FileImport::AddTo(StoreTransaction& transaction, const Clock& clock) {
   if (ReadHostRecords(specs_.store())[file_.first().this_host].departed) return OkStatus();
-  if (!file_.first().is_multi_host() || recovered_) RepairRuntimeClusters(transaction);
+  if (may_be_outdated_) RepairRuntimeClusters(transaction);
   const auto before = specs_.Read(specs_.first_id());
   const auto chosen = Choose();
   if (!chosen.ok() && before.ok()) {  // Other hosts have changed the spec while this one was down.

@@ -59,8 +59,7 @@ class FileImport {
   bool MustApplyEdits(const EncryptionConfig& master_key) const;
   /// Returns the spec of the first cluster if the store has lost it or has an older one.
   std::optional<MountSpec> Recover() const;
-  /// Returns the spec on a cluster's mounts if it shows that the store has been rolled back. On
-  /// several hosts, the host's own copy shows that, unless it was lost too.
+  /// Returns the spec on a cluster's mounts if it shows that the store has been rolled back.
   std::optional<MountSpec> NewerOnMounts(const std::string& id, const ClusterConfig& cluster) const;
   /// Returns true if the mounts have a newer record of a cluster than the store. A record of a
   /// deletion, or of another volume, does not count.
@@ -76,8 +75,10 @@ class FileImport {
   const std::string id_;
   const StatusOr<Config> previous_;      // The file that this host last applied.
   const StatusOr<std::string> request_;  // The contents of ApplyAtStartFile().
+  const bool is_cold_start_;             // Only then are the mounts read, because one may hang.
   bool applies_edits_;
   const std::optional<MountSpec> recovered_;
+  bool may_be_outdated_ = recovered_.has_value();  // The mounts are ahead of the local store.
 };
 
 }  // namespace sixfold::control

@@ -135,15 +135,6 @@ void ClusterCatalog::PutProgress(StoreTransaction& transaction, const std::strin
   transaction.Put(kHostProgressPrefix + host, EncodeStruct(progress));
 }
 
-void ClusterCatalog::MarkPrepared(const StoreReplica& store, const std::string& host,
-                                  const std::vector<std::string>& volumes,
-                                  StoreTransaction& transaction) {
-  auto progress = ParseStruct<ProgressByVolume>(store.List(kHostProgressPrefix)[host], host)
-                      .value_or(ProgressByVolume());
-  for (const std::string& volume : volumes) progress[volume].prepared = true;
-  PutProgress(transaction, host, progress);
-}
-
 void StoreUpdater::Update(StoreReplica::Change change, StatusCallback done) {
   CHECK(!std::exchange(busy_, true));
   store_.Update(std::move(change),

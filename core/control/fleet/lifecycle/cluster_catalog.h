@@ -47,9 +47,6 @@ class ClusterCatalog {
   static void PutRecord(StoreTransaction& transaction, const ClusterRecord& record);
   static void PutProgress(StoreTransaction& transaction, const std::string& host,
                           const ProgressByVolume& progress);
-  /// Records that a host has created its copies of these volumes.
-  static void MarkPrepared(const StoreReplica& store, const std::string& host,
-                           const std::vector<std::string>& volumes, StoreTransaction& transaction);
 
  private:
   void Load();

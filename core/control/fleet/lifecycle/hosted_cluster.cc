@@ -15,6 +15,30 @@
 #include "core/control/store/state/preflight.h"
 
 namespace sixfold::control {
+namespace {
+
+Status RemoveClusterFiles(const ClusterConfig& owner, const ClusterConfig& cluster,
+                          const std::string& volume, const std::shared_ptr<std::string>& remains) {
+  if (const auto hidden = DirectoriesOnEmptyMounts(owner, cluster); !hidden.empty())
+    *remains =
+        fmt::format("data may remain on disks that are not mounted; after mounting them, remove {}",
+                    fmt::join(hidden, " and "));
+  if (cluster.data_dir == owner.data_dir) return EmptyCopyDirectories(cluster);
+  if (CheckMountsHoldVolume(cluster, volume).ok()) {
+    RETURN_IF_ERROR(RemoveCopyDirectories(cluster));
+  } else {
+    *remains = "the copies of another cluster with this ID remain; see `sixfoldctl cluster adopt`";
+    log::Warning("cluster {}: {}", cluster.id, *remains);
+  }
+  return RemoveRuntimeDataDir(owner, cluster.storage_id());
+}
+
+StatusOr<bool> PrepareMountsOf(const ClusterConfig& cluster, const std::string& volume) {
+  if (!HasListeningProcess(cluster)) RETURN_IF_ERROR(CheckMountsHoldVolume(cluster, volume));
+  return PrepareMounts(cluster);
+}
+
+}  // namespace
 
 void HostedCluster::Adopt(std::unique_ptr<ManagedCluster> cluster) {
   cluster_ = std::move(cluster);
@@ -74,11 +98,15 @@ StatusOr<bool> HostedCluster::StartWork(MountWork work, const ClusterRecord& rec
       const bool unlocked,
       context_.keys.PollUnlock(cluster, volume_, shares_files ? source.storage_id() : ""));
   if (!unlocked) return false;
-  work_.Start([cluster, work, protect = context_.keys.DirectoryProtection(cluster)] {
-    if (work == MountWork::kRecreate) RETURN_IF_ERROR(RemoveCopyDirectories(cluster));
-    RETURN_IF_ERROR(CreateCopyDirectories(cluster));
-    return protect();
-  });
+  work_.Start(
+      [cluster, work, volume = volume_, protect = context_.keys.DirectoryProtection(cluster)] {
+        RETURN_IF_ERROR(CheckMountsHoldVolume(cluster, volume));
+        // A spec shows that the copies have been in use, even if the store has forgotten that.
+        if (work == MountWork::kRecreate && !FindSpecOnMounts(cluster, volume, /*count=*/1))
+          RETURN_IF_ERROR(RemoveCopyDirectories(cluster));
+        RETURN_IF_ERROR(CreateCopyDirectories(cluster));
+        return protect();
+      });
   return true;
 }
 
@@ -96,12 +124,7 @@ StatusOr<bool> HostedCluster::StartRemoval(bool has_run) {
     StartPurge(cluster);
     return false;
   }
-  work_.Start([cluster, owner = owner_, hidden = hidden_] {
-    *hidden = DirectoriesOnEmptyMounts(owner, cluster);
-    if (cluster.data_dir == owner.data_dir) return EmptyCopyDirectories(cluster);
-    RETURN_IF_ERROR(RemoveCopyDirectories(cluster));
-    return RemoveRuntimeDataDir(owner, cluster.storage_id());
-  });
+  work_.Start(std::bind_front(RemoveClusterFiles, owner_, cluster, volume_, remains_));
   return true;
 }
 
@@ -125,10 +148,8 @@ void HostedCluster::StartPurge(const ClusterConfig& cluster) {
 }
 
 std::string HostedCluster::RemovalWarning() const {
-  if (work_.active() || hidden_->empty()) return warning_;
-  return fmt::format(
-      "{}{}data may remain on disks that are not mounted; after mounting them, remove {}", warning_,
-      warning_.empty() ? "" : "; ", fmt::join(*hidden_, " and "));
+  if (work_.active() || remains_->empty()) return warning_;
+  return warning_.empty() ? *remains_ : warning_ + "; " + *remains_;
 }
 
 StatusOr<bool> HostedCluster::PollRunning(const DefinedCluster& cluster,
@@ -164,7 +185,8 @@ Status HostedCluster::PrepareStart(const ClusterConfig& cluster, bool accept_cli
   if (!is_first())
     RETURN_IF_ERROR(LoadRuntimeConfig(owner_, storage_id_, MissingPassword::kRefuse).status());
   constexpr uint64_t kTimeoutMs = 30'000;
-  mount_check_.Run("the check of the mounts", kTimeoutMs, std::bind_front(PrepareMounts, cluster),
+  mount_check_.Run("the check of the mounts", kTimeoutMs,
+                   std::bind_front(PrepareMountsOf, cluster, volume_),
                    [this](const StatusOr<bool>& has_copies) { has_copies_ = has_copies; });
   return OkStatus();
 }
@@ -201,7 +223,8 @@ void HostedCluster::KillAll() {
 
 bool HostedCluster::PollAtRest(const DefinedCluster& cluster) {
   if (!mounts_) mounts_.emplace(context_.specs);
-  mounts_->Poll(cluster, context_.clock.MonotonicMillis());
+  if (InspectDataDir().value_or(DataDirState::kNew) == DataDirState::kUsed)
+    mounts_->Poll(cluster, context_.clock.MonotonicMillis());
   return TryUnlock(cluster.config, ClusterState::kStopped);
 }
 

@@ -58,7 +58,6 @@ class HostedCluster final : public LocalCluster {
     kExited,  // The processes have exited, but callbacks may still refer to the cluster.
     kStopped,
   };
-  using Paths = std::vector<std::string>;
 
   /// Takes the next step toward a start, of which the last is to begin `mount_check_`.
   Status PrepareStart(const ClusterConfig& cluster, bool accept_clients);
@@ -90,8 +89,8 @@ class HostedCluster final : public LocalCluster {
   std::unique_ptr<Job> purge_;
   bool purged_ = false;
   std::string warning_;  // The reason why the backup remains.
-  /// The directories on disks that are not mounted. They belong to `work_` while it is active.
-  const std::shared_ptr<Paths> hidden_ = std::make_shared<Paths>();
+  /// Describes the files that a removal has left. It belongs to `work_` while that is active.
+  const std::shared_ptr<std::string> remains_ = std::make_shared<std::string>();
 };
 
 }  // namespace sixfold::control

@@ -63,14 +63,21 @@ Status FollowOntoNewDisk(const std::filesystem::path& mount, const std::string& 
 
 /// `text` is empty for a mount that holds no log.
 Status UpdateMount(const std::string& mount, const std::string& id, const std::string& first_id,
-                   bool encrypts, const std::string& text) {
+                   bool encrypts, const std::string& text, std::pair<uint64_t, uint64_t> version) {
   const std::string copies = mount + "/sixfold-" + id;
   ASSIGN_OR_RETURN(const bool in_use, PathExists(copies));
   if (!in_use) RETURN_IF_ERROR(FollowOntoNewDisk(mount, id, first_id));
   if (text.empty()) return OkStatus();
   // An empty directory may not be encrypted yet, and only an empty one can be.
   RETURN_IF_ERROR(CheckHasCopies(mount, id));
-  return UpdateTextFile(MountSpecFile(encrypts ? copies : mount, id), text);
+  const std::string path = MountSpecFile(encrypts ? copies : mount, id);
+  if (ReadMountSpec(mount, id).value_or(MountSpec()).version() <= version)
+    return UpdateTextFile(path, text);
+  log::Warning(
+      "{} is newer than the store, which may have been rolled back. Restart sixfoldd to use it, or "
+      "remove it if its disk comes from another cluster",
+      path);
+  return OkStatus();
 }
 
 }  // namespace
@@ -96,15 +103,18 @@ StatusOr<MountSpec> ReadMountSpec(const std::string& mount, const std::string& i
 }
 
 Status CheckMountsHoldVolume(const ClusterConfig& cluster, const std::string& volume) {
+  std::vector<std::string> foreign;
+  size_t own = 0;
   for (const std::string& mount : LocalLogMounts(cluster)) {
     const auto spec = ReadMountSpec(mount, cluster.storage_id());
-    if (!spec.ok() || spec->stored.volume.empty() || spec->stored.volume == volume) continue;
-    return AlreadyExists(
-        "{} holds volume {}, but the store names volume {}. Move that directory away, or delete "
-        "the cluster, which keeps the directory, and run `sixfoldctl cluster adopt`",
-        mount, spec->stored.volume, volume);
+    if (spec.ok() && spec->stored.volume != volume) foreign.push_back(mount);
+    own += spec.ok() && spec->stored.volume == volume;
   }
-  return OkStatus();
+  if (foreign.size() <= own) return OkStatus();
+  return AlreadyExists(
+      "{} belongs to another cluster with this ID, so the store may have been rolled back. Delete "
+      "this cluster, which keeps those copies, and run `sixfoldctl cluster adopt`",
+      foreign.front());
 }
 
 std::optional<MountSpec> FindSpecOnMounts(const ClusterConfig& cluster, const std::string& volume,
@@ -141,7 +151,8 @@ void MountKeeper::Poll(const DefinedCluster& cluster, uint64_t now_ms) {
       const std::string text =
           std::ranges::count(with_logs, path) != 0 ? EncodeMountSpec(cluster, record) : "";
       mount.call.Start(std::bind_front(UpdateMount, path, cluster.config.storage_id(),
-                                       first.storage_id(), first.encryption.enabled(), text));
+                                       first.storage_id(), first.encryption.enabled(), text,
+                                       version));
     }
   }
 }

@@ -42,7 +42,7 @@ std::vector<std::string> LocalLogMounts(const ClusterConfig& cluster);
 /// Blocks on the disk.
 StatusOr<MountSpec> ReadMountSpec(const std::string& mount, const std::string& id);
 
-/// Returns AlreadyExists if the file on a mount names another volume. Blocks on the disks.
+/// Returns AlreadyExists if most files on the mounts name another volume. Blocks on the disks.
 Status CheckMountsHoldVolume(const ClusterConfig& cluster, const std::string& volume);
 
 /// Returns the newest spec of `volume` that at least `count` of this host's mounts have reached.
