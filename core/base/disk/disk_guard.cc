@@ -32,10 +32,10 @@ DiskGuard* DiskGuard::Of(const std::string& path) {
 
 void DiskGuard::Probe(const std::string& file) {
   if (!queue_.empty()) return;
-  // O_CREAT waits for a frozen file system, and the sync for the device. Neither writes anything.
+  // The empty write waits for a frozen file system, and the sync for the device.
   queue_.Post([file] {
     const UniqueFd opened(::open(file.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
-    if (opened.valid()) ::fdatasync(opened.get());
+    if (opened.valid() && ::write(opened.get(), "", 0) == 0) ::fdatasync(opened.get());
   });
 }
 

@@ -1,4 +1,5 @@
 """Tests that a cluster commits, fails over and reports its health while the disk of data_dir or log_dir hangs."""
+import concurrent.futures
 import json
 
 from lib.cluster import eventually
@@ -49,12 +50,21 @@ class HungDataDir(IntegrationTest):
             self.assertFalse(self.health()["writable"])
         self.commit("d")
 
+    def test_a_job_is_started_while_a_write_hangs(self):
+        self.start("data_dir")
+        with concurrent.futures.ThreadPoolExecutor(1) as pool, self.disk.frozen():
+            self.assertIn("does not respond", self.server.ctl("tag", "set", "a=1", check=False).stderr)
+            job = pool.submit(self.server.ctl, "backup", "list", check=False)
+            concurrent.futures.wait([job], timeout=2)  # It ends only if the kernel lets it open its log.
+            self.server.kill(self.server.writer())
+            self.commit("d")
+
     def test_changes_are_refused_and_stay_undone(self):
         self.start("data_dir")
         writer = self.server.writer()
         with self.disk.frozen():
             # The first write is under way when the hang is noticed.
-            for command in ("snapshot create refused", "cluster create refused", "parameter set max_connections=77", "usage"):
+            for command in ("snapshot create refused", "cluster create refused", "parameter set max_connections=77", "usage", "reboot db-3"):
                 self.assertIn("does not respond", self.server.ctl(*command.split(), check=False).stderr, command)
             self.assertIn("cannot restart processes", str(self.health()["reasons"]))
             self.assertTrue(self.health()["writable"])

@@ -6,6 +6,7 @@
 #include "core/control/cluster/health/storage_health.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/supervisor/instance_list.h"
+#include "core/control/store/state/data_directory.h"
 
 namespace sixfold::control {
 
@@ -104,7 +105,10 @@ void FailoverCoordinator::Reboot(const std::string& id, uint64_t drain_timeout_m
                                  const StatusCallback& done, const std::string& maintenance_turn) {
   Instance* const instance = instances_.Find(id);
   if (instance == nullptr) return done(NotFound("there is no instance {}", id));
-  if (config_.IsLocal(instance->config())) return reboots_.Add(*instance, drain_timeout_ms, done);
+  if (config_.IsLocal(instance->config())) {
+    const Status possible = CheckProcessesCanStart(config_);
+    return possible.ok() ? reboots_.Add(*instance, drain_timeout_ms, done) : done(possible);
+  }
   const messages::RebootCommand command{id, drain_timeout_ms, maintenance_turn};
   peers_.CallHost(config_.HostOf(instance->config()), EncodeCommand(command),
                   drain_timeout_ms + kRemoteRebootMs,

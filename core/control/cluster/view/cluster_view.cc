@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "core/base/disk/disk_guard.h"
 #include "core/base/uuid.h"
 #include "core/cluster/topology/endpoint_rule.h"
 #include "core/cluster/topology/unix_socket.h"
@@ -23,6 +22,7 @@
 #include "core/control/host/supervisor/instance.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/store/spec/scaled_readers.h"
+#include "core/control/store/state/data_directory.h"
 
 namespace sixfold::control {
 namespace {
@@ -156,11 +156,9 @@ void ReportEndpoints(const ClusterView::Sources& sources, Health* health) {
 }
 
 void ReportHungDisk(const ClusterView::Sources& sources, Health* health) {
-  Status disk = CheckDiskResponds(sources.config.data_dir);
-  disk.Update(CheckDiskResponds(sources.config.LogDir()));
+  const Status disk = CheckProcessesCanStart(sources.config);
   if (disk.ok()) return;
-  health->Add({ReasonKind::kControl, "the disk of sixfoldd",
-               fmt::format("this host cannot restart processes: {}", MessageOf(disk))});
+  health->Add({ReasonKind::kControl, "the disk of sixfoldd", std::string(MessageOf(disk))});
   // A new proxy may be waiting for that disk.
   health->writable &= topology::IsSocketInUse(sources.config.ProxyControlSocket());
 }
@@ -172,6 +170,7 @@ const std::string& ClusterView::writer() const { return sources_.election.topolo
 Health ClusterView::CheckHealth() const {
   if (!DescribePause().explains_missing_processes) return CheckProcesses();
   Health health{.writable = true, .paused = true};
+  ReportHungDisk(sources_, &health);
   for (auto& [kind, text] : DescribeBackup().Warnings()) health.warnings.push_back(std::move(text));
   return health;
 }

@@ -75,4 +75,10 @@ void DataDirReserve::Poll(uint64_t now_ms) {
   AccessDiskLater(data_dir_, std::bind_front(AdjustDataDirReserve, data_dir_)).IgnoreError();
 }
 
+Status CheckProcessesCanStart(const ClusterConfig& config) {
+  Status disks = CheckDiskResponds(config.data_dir);
+  disks.Update(CheckDiskResponds(config.LogDir()));
+  return disks.ok() ? disks : WithContext(disks, "the host cannot restart processes");
+}
+
 }  // namespace sixfold::control

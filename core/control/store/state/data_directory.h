@@ -34,6 +34,9 @@ inline std::string DataDirLockFile(const ClusterConfig& config) {
   return config.RunDir() + "/sixfoldd.lock";
 }
 
+/// Returns Unavailable while the disk of data_dir or log_dir hangs.
+Status CheckProcessesCanStart(const ClusterConfig& config);
+
 class DataDirectory {
  public:
   /// Checks and locks the directory and opens the control state. Returns AlreadyExists if another

@@ -50,7 +50,7 @@ struct KeyStore::Environment {
   Status Open(const std::string& directory, size_t max_bytes) {
     int error = mdb_env_create(&handle);
     if (error == 0) error = mdb_env_set_mapsize(handle, max_bytes);
-    if (error == 0) error = mdb_env_open(handle, directory.c_str(), MDB_NOTLS, 0600);
+    if (error == 0) error = mdb_env_open(handle, directory.c_str(), MDB_NOTLS | MDB_NOLOCK, 0600);
     if (error == 0) error = ExtendToLastPage(handle);
     if (error == 0) error = RenewSnapshot();
     MutexLock lock(mutex);

@@ -1,9 +1,9 @@
 // KeyStore is a small, ordered key-value store: an LMDB environment with one unnamed table. Keys
 // and values are byte strings. LMDB errors are returned as Internal.
 //
-// All writes go through core/base/disk/disk_guard.h. Reads use the transaction that
-// the last commit has left open, because beginning one writes to LMDB's lock file. The class is not
-// thread-safe.
+// All writes go through core/base/disk/disk_guard.h. LMDB's lock file is not used, because a thread
+// that waits for the disk in a writable mapping blocks fork(). Reads use the snapshot of the last
+// commit, which the next one leaves intact. A store must be open only once, and on one thread.
 #pragma once
 
 #include <functional>
