@@ -44,6 +44,7 @@ class HungDataDir(IntegrationTest):
 
     def test_a_proxy_that_cannot_start_is_reported(self):
         self.start("log_dir")
+        (self.disk.path / "var/proxy.log").unlink()  # The next proxy must create it.
         with self.disk.frozen():
             self.server.kill("proxy")
             eventually(lambda: "does not respond" in str(self.health()["reasons"]), 30, "the detection of the hang")
