@@ -193,9 +193,7 @@ class ThreeHostFailover(IntegrationTest):
                 load.wait_for_progress(20)
                 leader = cluster.hosts[cluster.hosts["host-a"].leader()]
                 writer = leader.writer()
-                leader.daemon.kill()
-                leader.killed_at.append(time.time())
-                leader.daemon.wait()
+                leader.kill_daemon()
                 one, other = cluster.others(leader)
                 eventually(lambda: one.leader() in (one.name, other.name), 30, "a new leader")
                 load.wait_for_progress(20)
@@ -319,9 +317,7 @@ class ThreeHostFailover(IntegrationTest):
             self.assertEqual([entry["host"] for entry in leader.status()["instances"]].count(scaled_reader(leader)["host"]), 2)
 
             pid = scaled_reader(leader)["pid"]
-            leader.daemon.kill()
-            leader.killed_at.append(time.time())
-            leader.daemon.wait()
+            leader.kill_daemon()
             one, other = cluster.others(leader)
             eventually(lambda: one.leader() in (one.name, other.name), 30, "a new leader")
             unreachable = scaled_reader(one)["host"] == leader.name  # If so, no sixfoldd reports the reader's state.

@@ -53,8 +53,7 @@ class EqualClusters(IntegrationTest):
     def test_it_replaces_the_first_cluster_while_a_daemon_is_down(self):
         a, b, c = self.hosts
         first, old = self.first.id, self.first.id + "-old"
-        c.daemon.kill()
-        c.daemon.wait()
+        c.kill_daemon()
         a.ctl("cluster", "swap-endpoints", first, self.shop, timeout_s=180)
         b.ctl("cluster", "rename", first, old, timeout_s=180)
         a.ctl("cluster", "rename", self.shop, first, timeout_s=180)
@@ -112,8 +111,7 @@ class EqualClusters(IntegrationTest):
         b.ctl("cluster", "delete", gone, "--skip-final-snapshot")
 
         stop_etcd(self.hosts)
-        c.daemon.kill()
-        c.daemon.wait()
+        c.kill_daemon()
         c.start_daemon()
         eventually(lambda: self.status(c)["tags"] == {"after": "snapshot"}, 30, "a start without the store")
         for host in self.hosts:

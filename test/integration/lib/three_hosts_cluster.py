@@ -140,6 +140,12 @@ class Host:
                     found.append(int(entry.name))
         return found
 
+    def kill_daemon(self):
+        """Kills only sixfoldd, and records the end of its leadership."""
+        self.daemon.kill()
+        self.killed_at.append(time.time())
+        self.daemon.wait()
+
     def kill(self):
         """Kills all processes of the host at once, as a power failure would."""
         self.killed_at.append(time.time())
