@@ -78,7 +78,8 @@ SIM_FIRST_DATA_LOSS_SEED = 1_000_001  # From this seed on, disks also lose writt
 # These seeds have found bugs.
 SIM_REGRESSIONS = [range(seed, seed + 1) for seed in (1_000_147, 1_000_266, 1_000_556, 1_000_979, 21_000_243, 22_000_948,
                                                       33_003_762, 41_730_162, 88_120_102, 734_100_342, 734_100_378,
-                                                      734_100_492, 393_947_115_362, 393_947_115_486, 814_255_043_066)]
+                                                      734_100_492, 231_619_258_716, 231_619_258_910,
+                                                      393_947_115_362, 393_947_115_486, 814_255_043_066)]
 SIM_FIRST_BACKUP_SEED = 500_001  # From this seed on, a history has a backup (test/sim/backup/sim_backup.h).
 SIM_FIRST_LOG_ONLY_SEED = 5_000_001  # A million seeds from here on have log-only copies (test/sim/scenario.cc).
 CONTROL_SIM_LONG_SEEDS = range(101, 1001, 100)  # The first seed of each job. The unit test runs the seeds up to 100.

@@ -90,10 +90,12 @@ bool ContinuousBackup::ExportNeedsMoreSpace(const RetentionResult& result) {
   shortage_.bytes = result.pinned_bytes + exporter_->stored_bytes();
   shortage_.lsn = exporter_->lowest_lsn();
   if (MeasuredExportFits()) return true;
+  const bool may_fit = FitsWithLog(shortage_.bytes, space.limit_bytes());
+  // If damage has left the timeline without a restorable time, an attempt risks nothing.
+  if (may_fit && result.current && !result.current->restorable())
+    uploader_.Abandon(result.current->timeline, Corrupt("its exports are damaged"));
   // A later checkpoint may have grown less than its log, or the operator may have deleted rows.
-  if (FitsWithLog(shortage_.bytes, space.limit_bytes()) ||
-      exporter_->idle_ms() >= options_.retention_interval_ms)
-    exporter_.reset();
+  if (may_fit || exporter_->idle_ms() >= options_.retention_interval_ms) exporter_.reset();
   return false;
 }
 

@@ -22,6 +22,19 @@ bool CanStartTimeline(const CopyReport& copy) {
   return copy.applied != Lsn() || copy.log_start <= kFirstLogLsn;
 }
 
+/// Returns the start of the longest log that goes beyond `position`, or kMaxLsn. With
+/// `skips_stranded`, it ignores the copies whose logs end before the most advanced log begins. Such
+/// a copy is usually being rebuilt, and reports a log that it does not provide.
+Lsn EarliestLogBeyond(const Survey& survey, Lsn position, bool skips_stranded) {
+  const auto newest = std::ranges::max_element(survey.copies, {}, &CopyReport::vdl);
+  Lsn earliest = kMaxLsn;
+  for (const CopyReport& copy : survey.copies) {
+    if (skips_stranded && copy.vdl < std::min(newest->log_start, newest->vdl)) continue;
+    if (copy.vdl > position) earliest = std::min(earliest, copy.log_start);
+  }
+  return earliest;
+}
+
 }  // namespace
 
 /// The newest timeline of the volume, if it has one.
@@ -201,15 +214,16 @@ void LogUploader::ForgetTimeline() {
   buffer_.reset();
   pending_.reset();
   stored_head_.reset();
-  stuck_since_ms_.reset();
 }
 
 StatusOr<Lsn> LogUploader::ChooseFetchPosition() {
   const Lsn position = buffer_->position();
-  Lsn earliest = kMaxLsn;  // The start of the longest log that goes beyond the position.
-  for (const CopyReport& copy : survey_.copies) {
-    if (copy.vdl > position) earliest = std::min(earliest, copy.log_start);
-  }
+  if (stall_.position != position) stall_ = {position};
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  const auto timed_out = [&](std::optional<uint64_t> since_ms) {
+    return since_ms && now_ms - *since_ms >= options_.gap_timeout_ms;
+  };
+  const Lsn earliest = EarliestLogBeyond(survey_, position, timed_out(stall_.refused_since_ms));
   // A volume whose files were put back may have written other commits up to the same LSN.
   const bool ends_differently =
       survey_.barrier == position && std::ranges::none_of(survey_.copies, [&](const auto& copy) {
@@ -217,16 +231,15 @@ StatusOr<Lsn> LogUploader::ChooseFetchPosition() {
       });
   const bool lost_commits = buffer_->has_tail() && (survey_.barrier < position || ends_differently);
   if (!lost_commits && (earliest <= position || earliest == kMaxLsn)) {
-    stuck_since_ms_.reset();
+    stall_.missing_since_ms.reset();
     return position;
   }
   const Status stuck =
       lost_commits
           ? Unavailable("the volume lacks commits that are backed up to LSN {}", position)
           : Unavailable("the storage daemons no longer retain the log at LSN {}", position);
-  const uint64_t now_ms = clock_.MonotonicMillis();
-  if (!stuck_since_ms_) stuck_since_ms_ = now_ms;
-  if (stored_head_ && now_ms - *stuck_since_ms_ < options_.gap_timeout_ms) return stuck;
+  if (!stall_.missing_since_ms) stall_.missing_since_ms = now_ms;
+  if (stored_head_ && !timed_out(stall_.missing_since_ms)) return stuck;
   // If only the unused LSNs before a new epoch are missing, the chain still continues there.
   if (!lost_commits && buffer_->has_tail()) return earliest;
   EndTimeline(stuck);
@@ -241,7 +254,8 @@ void LogUploader::FetchMore(Lsn from) {
     return Upload();
   source_.FetchLog(from, jobs_.Guard([this, from](StatusOr<std::string> bytes) {
     if (!bytes.ok() || bytes->empty()) {
-      ++fruitless_fetches_;
+      if (++fruitless_fetches_ == kMaxFruitlessFetches && !stall_.refused_since_ms)
+        stall_.refused_since_ms = clock_.MonotonicMillis();
       return FetchMore(from);
     }
     const Status appended = AppendFetched(*bytes);

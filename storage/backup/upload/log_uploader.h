@@ -97,6 +97,14 @@ class LogUploader {
     bool saw_write = false;
   };
 
+  /// A position after which no log could be fetched. It outlasts a standby, so that two processes
+  /// that take over from each other still reach the gap timeout.
+  struct Stall {
+    Lsn position;
+    std::optional<uint64_t> missing_since_ms;  // No copy reports the next batch.
+    std::optional<uint64_t> refused_since_ms;  // No daemon provides the log that a copy reports.
+  };
+
   bool has_stored_log() const { return stored_head_ && !stored_head_->last_log.empty(); }
   void StandBy(const Status& reason);
   /// Reads the newest head, and ends the standby if that has stopped changing.
@@ -142,8 +150,8 @@ class LogUploader {
   Survey survey_;
   uint64_t survey_ns_ = 0;  // The monotonic time at which `survey_` was requested.
   Lsn checkpoint_lsn_;
-  int fruitless_fetches_ = 0;                  // In this round.
-  std::optional<uint64_t> stuck_since_ms_;     // Set while no copy has the next batch.
+  int fruitless_fetches_ = 0;  // In this round.
+  Stall stall_;
   Status abandon_reason_;                      // Not OK if the next round must end the timeline.
   std::optional<LogBuffer> buffer_;            // Absent between two timelines.
   std::shared_ptr<const PendingLog> pending_;  // Taken from the buffer, but not stored yet.
