@@ -415,7 +415,7 @@ paths:
     get:
       tags: [monitoring]
       operationId: showCaCertificate
-      summary: Get the certificate with which clients verify the instances on this host
+      summary: Get the certificate with which clients verify the instances
       x-role: viewer
       responses:
         "200":
@@ -428,6 +428,30 @@ paths:
                 properties:
                   ok: {type: boolean}
                   certificate: {type: string, description: The certificate in PEM format.}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [operations]
+      operationId: renewCaCertificate
+      summary: Renew the client CA of all clusters for ten years
+      x-role: admin
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                new_key: {type: boolean, description: "If true, the key is replaced too, and the former certificate stops working."}
+      responses:
+        "200":
+          description: The CA is stored. The hosts issue new server certificates within seconds.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, certificate]
+                properties:
+                  ok: {type: boolean}
+                  certificate: {type: string, description: The new certificate in PEM format.}
         default: {$ref: "#/components/responses/Error"}
 
   /v1/logs:
@@ -3158,6 +3182,8 @@ components:
           additionalProperties: {type: integer, minimum: 0, maximum: 1000}
         max_lag_ms: {type: integer, minimum: 1, nullable: true, description: Readers whose replica lag exceeds this are skipped.}
         allow: {type: array, nullable: true, items: {type: string}, description: "The addresses and CIDR ranges that may connect. Default: all."}
+        aliases: {type: array, nullable: true, items: {type: string}, description: Further DNS names and IP addresses for the server certificate.}
+        readiness_port: {type: integer, minimum: 1, maximum: 65535, nullable: true, description: The port for the HTTP checks of load balancers.}
         handoff: {type: boolean, nullable: true, description: "If false, the proxy relays connections even to instances on its own host."}
         tags: {$ref: "#/components/schemas/StringMap"}
 
@@ -3537,6 +3563,8 @@ components:
               members: {type: array, items: {type: string}, description: "For type custom: the instances to route to."}
               exclude: {type: array, items: {type: string}, description: "For type custom: the instances to leave out."}
               allow: {type: array, items: {type: string}, description: The allow-list. It is absent if all addresses may connect.}
+              aliases: {type: array, items: {type: string}}
+              readiness_port: {type: integer}
               address: {type: string}
               targets:
                 description: The instances that can currently receive new connections.
@@ -3579,6 +3607,17 @@ components:
             groups: {type: integer}
         backup: {$ref: "#/components/schemas/Backup"}
         proxy: {$ref: "#/components/schemas/ProcessStatus"}
+        certificates:
+          description: The certificates that the cluster uses on this host.
+          type: array
+          items:
+            type: object
+            required: [name, file, state, expires]
+            properties:
+              name: {type: string, enum: [server, client_ca, host, host_ca, region, region_ca, rds_api]}
+              file: {type: string}
+              state: {type: string, enum: [valid, expiring, expired, not_yet_valid]}
+              expires: {type: string, format: date-time}
         class_limits:
           type: object
           description: States which limits of the size classes the kernel enforces on this host.

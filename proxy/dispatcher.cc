@@ -33,10 +33,13 @@ Dispatcher::Dispatcher(EventLoop& loop, const Clock& clock, const ClusterConfig&
       open_file_limit_(OpenFileLimit()) {}
 Dispatcher::~Dispatcher() = default;
 
-void Dispatcher::AdmitNew(Client client) {
+bool Dispatcher::HasRoomFor(const Client& client) const {
   // The kernel assigns the lowest free descriptor, so all below this one are in use.
-  if (static_cast<uint64_t>(client.fd.get()) + kReservedFiles < open_file_limit_)
-    return Admit(std::move(client));
+  return static_cast<uint64_t>(client.fd.get()) + kReservedFiles < open_file_limit_;
+}
+
+void Dispatcher::AdmitNew(Client client) {
+  if (HasRoomFor(client)) return Admit(std::move(client));
   if (!std::exchange(warned_of_file_limit_, true))
     log::Warning(
         "refusing new clients with error 1040 while the open-file limit of {} is nearly reached. "

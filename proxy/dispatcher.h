@@ -33,6 +33,8 @@ class Dispatcher {
              HandoffChannel::FindEndpoint find_endpoint);
   ~Dispatcher();
 
+  /// Returns false if accepting this client has brought the proxy close to its open-file limit.
+  bool HasRoomFor(const Client& client) const;
   /// Admits a client that was just accepted, or refuses it with ER_CON_COUNT_ERROR (1040) if the
   /// proxy is close to its open-file limit.
   void AdmitNew(Client client);

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/log.h"
+#include "core/cluster/config/endpoints/endpoint_addresses.h"
 #include "core/cluster/messages/proxy_commands.h"
 
 namespace sixfold::proxy {
@@ -76,7 +77,16 @@ std::unique_ptr<Endpoint> ProxyServer::Serve(const EndpointConfig& config, int l
 
 void ProxyServer::Accept(Endpoint* endpoint) {
   StartAccepting(loop_, clock_, config_.settings, endpoint,
-                 [this](Client client) { dispatcher_.AdmitNew(std::move(client)); });
+                 [this](Client client) { Admit(std::move(client)); });
+}
+
+void ProxyServer::Admit(Client client) {
+  const EndpointConfig* const checked = CheckedEndpoint(config_, client.endpoint->config.name);
+  if (checked == nullptr) return dispatcher_.AdmitNew(std::move(client));
+  const bool has_room = dispatcher_.HasRoomFor(client);
+  readiness_.Answer(std::move(client.fd), [this, has_room, endpoint = *checked] {
+    return has_room && !dispatcher_.view().Targets(endpoint).empty();
+  });
 }
 
 void ProxyServer::AdmitInherited(std::map<std::string, UniqueFd> clients) {
@@ -178,7 +188,7 @@ void ProxyServer::Retire(std::function<void()> done) {
 std::string ProxyServer::StatusJson() {
   std::vector<messages::ProxyEndpointStatus> endpoints;
   for (const auto& endpoint : endpoints_) {
-    if (endpoint->config.name == topology::kInternalEndpoint) continue;
+    if (config_.FindEndpoint(endpoint->config.name) == nullptr) continue;
     std::vector<std::string> targets;
     for (const auto& target : dispatcher_.view().Targets(endpoint->config))
       targets.push_back(target.member->id);

@@ -14,6 +14,7 @@
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/topology/control_socket.h"
 #include "core/cluster/topology/listeners.h"
+#include "core/cluster/topology/readiness_responder.h"
 #include "core/cluster/topology/topology.h"
 #include "proxy/dispatcher.h"
 #include "proxy/endpoint.h"
@@ -54,6 +55,8 @@ class ProxyServer {
   Endpoint* FindEndpoint(std::string_view name);
   std::unique_ptr<Endpoint> Serve(const EndpointConfig& config, int listener);
   void Accept(Endpoint* endpoint);
+  /// Passes on a connection that was just accepted, which is a client or a readiness check.
+  void Admit(Client client);
   /// Stops accepting for a few seconds, during which sixfoldd may end the process without
   /// disconnecting anyone. Returns FailedPrecondition if the proxy has a client.
   Status Hold();
@@ -69,6 +72,7 @@ class ProxyServer {
   LoadCluster load_;
   topology::Listeners listeners_;
   Dispatcher dispatcher_;
+  topology::ReadinessResponder readiness_{loop_};
   std::vector<std::unique_ptr<Endpoint>> endpoints_;
   /// Removed endpoints, which remaining clients may still refer to.
   std::vector<std::unique_ptr<Endpoint>> retired_;

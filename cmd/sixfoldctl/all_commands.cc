@@ -1,6 +1,7 @@
 #include "cmd/sixfoldctl/all_commands.h"
 
 #include "cmd/sixfoldctl/access/access_commands.h"
+#include "cmd/sixfoldctl/access/certificate_commands.h"
 #include "cmd/sixfoldctl/access/console_command.h"
 #include "cmd/sixfoldctl/access/key_commands.h"
 #include "cmd/sixfoldctl/access/secret_commands.h"
@@ -61,6 +62,7 @@ std::vector<std::unique_ptr<Command>> AddAllCommands(CLI::App& app) {
   commands.push_back(std::make_unique<MigrateCommand>(app, MigrateCommand::Kind::kVerifyReplica));
   commands.push_back(std::make_unique<SqlCommand>(app));
   commands.push_back(std::make_unique<ConsoleCommand>(app));
+  commands.push_back(std::make_unique<CertificateCommands>(app));
   commands.push_back(std::make_unique<SessionCommands>(app));
   commands.push_back(std::make_unique<AccessCommands>(app));
   commands.push_back(std::make_unique<KeyCommands>(app));

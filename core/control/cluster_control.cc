@@ -29,6 +29,7 @@
 #include "core/control/fleet/lifecycle/runtime_clusters.h"
 #include "core/control/host/access/private_directories.h"
 #include "core/control/host/access/process_ownership.h"
+#include "core/control/host/certificates/certificate_keeper.h"
 #include "core/control/host/disks/disk_service.h"
 #include "core/control/host/nodes/node_service.h"
 #include "core/control/host/peers/peer_hosts.h"
@@ -84,6 +85,9 @@ Status ClusterControl::OpenParts(const std::string& text) {
     RETURN_IF_ERROR(SecureDataDirectory(config_));
     ASSIGN_OR_RETURN(own_data_dir_, DataDirectory::Open(config_, clock_.MonotonicMillis()));
     data_dir_ = own_data_dir_.get();
+    own_certificates_ = std::make_unique<CertificateKeeper>(
+        CertificateKeeper::Dependencies{loop_, clock_, config_, context_.client_ca});
+    certificates_ = own_certificates_.get();
   }
   // Only the first cluster opens before the event loop runs, and so may wait for its mounts.
   const StatusOr<bool> has_copies = start_ ? start_->has_copies : PrepareMounts(config_);
@@ -327,12 +331,27 @@ void ClusterControl::CreatePauseControl(const std::optional<PauseRecord>& record
 
 /// Creates the parts that answer the requests of users and of other hosts.
 void ClusterControl::CreateServices(const HttpServers& http) {
-  view_ = std::make_unique<ClusterView>(ClusterView::Sources{
-      config_, *supervisor_, context_.groups, *sockets_, *storage_, *volume_, *peers_,
-      topology_->store(), failover_->election(), *backtracks_, reconfigurer_->maintenance(),
-      *scaling_, *backup_monitor_, http.metrics_address(), http.console_address(),
-      context_.rds_api_url, [this] { return pause_->Describe(); },
-      [this] { return encryption_->Describe(); }, &nodes_->monitor()});
+  view_ =
+      std::make_unique<ClusterView>(ClusterView::Sources{config_,
+                                                         *supervisor_,
+                                                         context_.groups,
+                                                         *sockets_,
+                                                         *storage_,
+                                                         *volume_,
+                                                         *peers_,
+                                                         topology_->store(),
+                                                         failover_->election(),
+                                                         *backtracks_,
+                                                         reconfigurer_->maintenance(),
+                                                         *scaling_,
+                                                         *backup_monitor_,
+                                                         *certificates_,
+                                                         http.metrics_address(),
+                                                         http.console_address(),
+                                                         context_.rds_api_url,
+                                                         [this] { return pause_->Describe(); },
+                                                         [this] { return encryption_->Describe(); },
+                                                         &nodes_->monitor()});
   peer_requests_ = std::make_unique<PeerRequestHandler>(
       PeerRequestHandler::Dependencies{clock_, config_, *supervisor_, *topology_, *failover_,
                                        reconfigurer_->maintenance(), *backup_monitor_, *upgrade_});
@@ -350,8 +369,10 @@ void ClusterControl::CreateServices(const HttpServers& http) {
 void ClusterControl::PublishAccess() {
   access_ = std::make_unique<ClusterAccessPublisher>(
       loop_, config_, *sockets_, topology::AccessKeysFile(context_.file_clusters.front()));
+  certificates_->Refresh();
   access_->Publish().IgnoreError();  // It logs a failure and tries again.
   reconfigurer_->AddFileObserver([this](const Config&, ChangeSummary* summary) {
+    certificates_->Refresh();
     if (const Status published = access_->Publish(); !published.ok())
       summary->warnings.emplace_back(MessageOf(published));
   });
@@ -394,6 +415,7 @@ void ClusterControl::SetMasterPassword(const std::string& password,
 uint64_t ClusterControl::Poll() {
   if (supervisor_->stopping()) return kPausedPollUs;
   follower_->Poll(clock_.MonotonicMillis());
+  certificates_->Poll();
   if (supervisor_->suspended()) {
     reconfigurer_->parameters().Poll(clock_.MonotonicMillis());
   } else {

@@ -140,6 +140,8 @@ class ClusterControl final : public ManagedCluster {
   // A part holds references only to the parts above it. Its callbacks may reach later ones.
   std::unique_ptr<DataDirectory> own_data_dir_;  // Null for the first cluster.
   DataDirectory* data_dir_ = &context_.data_dir;
+  std::unique_ptr<CertificateKeeper> own_certificates_;  // Null for the first cluster.
+  CertificateKeeper* certificates_ = &context_.certificates;
   std::unique_ptr<EndpointSockets> sockets_;
   std::unique_ptr<PeerHosts> peers_;
   std::unique_ptr<TopologyPublisher> topology_;

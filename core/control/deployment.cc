@@ -23,6 +23,7 @@
 #include "core/control/fleet/takeover/adoptions.h"
 #include "core/control/host/access/private_directories.h"
 #include "core/control/host/access/process_ownership.h"
+#include "core/control/host/certificates/certificate_keeper.h"
 #include "core/control/host/peers/etcd_client.h"
 #include "core/control/host_membership.h"
 #include "core/control/monitoring/metering/metering.h"
@@ -125,8 +126,14 @@ Status Deployment::OpenStore(const DaemonContext& daemon, const Config& file,
   events_ = std::make_unique<EventHistory>(daemon.loop, daemon.clock, first.data_dir + "/events");
   specs_ = std::make_unique<SpecCatalog>(store_->replica(), state, HostFile(file, first));
   resources_ = std::make_unique<ResourceStore>(store_->replica());
+  ASSIGN_OR_RETURN(client_ca_,
+                   ClientCa::Open(store_->replica(), daemon.clock, TlsDirectory(first)));
+  certificates_ = std::make_unique<CertificateKeeper>(CertificateKeeper::Dependencies{
+      daemon.loop, daemon.clock, config_, *client_ca_, /*of_deployment=*/true,
+      [this] { return rds_api_.certificate_file(); }});
   context_.emplace(DeploymentContext{daemon, keys_, *events_, *specs_, *resources_, config_,
-                                     *data_dir_, nullptr, rds_api_.url()});
+                                     *data_dir_, nullptr, rds_api_.url(), *client_ca_,
+                                     *certificates_});
   const ClusterKeys::Entry* const key = keys_.Find(first);
   file_import_ = std::make_unique<FileImport>(
       *specs_, state, key != nullptr ? key->cluster.encryption : first.encryption);
@@ -147,6 +154,7 @@ Status Deployment::StartStore() {
   };
   const auto add = [this](StoreTransaction& transaction) {
     if (legacy_import_ != nullptr) RETURN_IF_ERROR(legacy_import_->AddTo(transaction));
+    client_ca_->AddTo(transaction);
     return file_import_->AddTo(transaction, context_->clock);
   };
   const auto finish = [this] {
@@ -234,7 +242,7 @@ void Deployment::StartServices(std::unique_ptr<ClusterControl> first) {
       DeploymentServices{http_->tokens(), *events_, *resources_, *operations_, *clusters_,
                          fleet_->lifecycle, fleet_->adoptions, fleet_->table_restores,
                          fleet_->global, fleet_->parameter_groups, *metering_, fleet_->snapshots,
-                         hosts_ ? &hosts_->service() : nullptr,
+                         *client_ca_, hosts_ ? &hosts_->service() : nullptr,
                          credentials_ ? &credentials_->access_keys() : nullptr,
                          credentials_ ? &credentials_->secrets() : nullptr});
   http_->Serve(*api_, *peers_);
@@ -243,6 +251,7 @@ void Deployment::StartServices(std::unique_ptr<ClusterControl> first) {
   const auto follow = [this] {
     ChangeSummary unreported;
     FollowSpec(&unreported);
+    certificates_->Poll();
   };
   follow_ = context_->loop.Every(kFollowSettingsUs, follow);
   store_->replica().Watch(kSpecPrefix, follow);
@@ -280,6 +289,7 @@ void Deployment::FollowSpec(ChangeSummary* summary) {
 void Deployment::ApplySettings(const ClusterConfig& first, const Config& file,
                                ChangeSummary* summary) {
   config_ = first;
+  certificates_->Refresh();
   for (const Status& status :
        {PublishTrustedHosts(config_, store_->replica()), fleet_->global_clusters.ApplyConfig()})
     if (!status.ok()) summary->warnings.emplace_back(MessageOf(status));

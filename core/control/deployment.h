@@ -30,6 +30,8 @@
 
 namespace sixfold::control {
 
+class CertificateKeeper;
+class ClientCa;
 class Credentials;
 class FileImport;
 class HostMembership;
@@ -92,6 +94,8 @@ class Deployment {
   std::unique_ptr<HostStore> store_;
   std::unique_ptr<SpecCatalog> specs_;
   std::unique_ptr<ResourceStore> resources_;
+  std::unique_ptr<ClientCa> client_ca_;
+  std::unique_ptr<CertificateKeeper> certificates_;
   std::unique_ptr<HostLinks> links_;  // Null on a single host.
   std::unique_ptr<PeerHosts> peers_;
   std::optional<DeploymentContext> context_;

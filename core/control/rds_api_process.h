@@ -29,6 +29,8 @@ class RdsApiProcess {
 
   /// Returns the URL of the API, or an empty string if it is disabled.
   const std::string& url() const { return url_; }
+  /// Returns the path of the API's certificate, or an empty string if it has none.
+  std::string certificate_file() const { return settings_ ? settings_->tls_cert : ""; }
 
  private:
   Status Listen(const std::optional<RdsApiConfig>& wanted);

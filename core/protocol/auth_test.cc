@@ -175,6 +175,8 @@ TEST_F(Auth, ReplacedCertificateIsServedImmediately) {
   const TemporaryDirectory here("tls"), other("tls");
   const auto keys = KeyPair::LoadOrCreate(here.path());
   ASSERT_TRUE(keys.ok() && KeyPair::LoadOrCreate(other.path()).ok());
+  for (const auto* directory : {&here, &other})  // The certificates are self-signed.
+    std::filesystem::copy_file(*directory / "server-cert.pem", *directory / "ca.pem");
   EXPECT_TRUE(IsTrustedByCa(here / "ca.pem", **keys));
   EXPECT_FALSE(IsTrustedByCa(other / "ca.pem", **keys));
   const auto take = [&](const char* name) {

@@ -19,6 +19,22 @@ groups:
           summary: "cluster {{ $labels.cluster }} is degraded ({{ $labels.reason }})"
           description: "Run `sixfoldctl status` to see the reasons."
 
+      - alert: SixfoldCertificateExpiring
+        expr: sixfold_certificate_expiry_timestamp_seconds - time() < 30 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: the {{ $labels.certificate }} certificate has less than 30 days left"
+          description: "Run `sixfoldctl status` on that host to see the remedy."
+
+      - alert: SixfoldCertificateExpiryImminent
+        expr: sixfold_certificate_expiry_timestamp_seconds - time() < 7 * 86400
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: the {{ $labels.certificate }} certificate has less than 7 days left"
+          description: "Run `sixfoldctl status` on that host to see the remedy."
+
       - alert: SixfoldApplyLag
         expr: sixfold_apply_lag_seconds > 10
         for: 1m

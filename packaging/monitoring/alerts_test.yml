@@ -2,6 +2,35 @@
 rule_files: [alerts.yml]
 evaluation_interval: 10s
 tests:
+  # The certificates have 31, 29 and 6 days left.
+  - interval: 1m
+    input_series:
+      - series: sixfold_certificate_expiry_timestamp_seconds{cluster="demo", certificate="client_ca"}
+        values: 2678400+0x10
+      - series: sixfold_certificate_expiry_timestamp_seconds{cluster="demo", certificate="host"}
+        values: 2505600+0x10
+      - series: sixfold_certificate_expiry_timestamp_seconds{cluster="demo", certificate="server"}
+        values: 518400+0x10
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: SixfoldCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: demo, certificate: host}
+            exp_annotations:
+              summary: "cluster demo: the host certificate has less than 30 days left"
+              description: "Run `sixfoldctl status` on that host to see the remedy."
+          - exp_labels: {severity: warning, cluster: demo, certificate: server}
+            exp_annotations:
+              summary: "cluster demo: the server certificate has less than 30 days left"
+              description: "Run `sixfoldctl status` on that host to see the remedy."
+      - eval_time: 10m
+        alertname: SixfoldCertificateExpiryImminent
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: demo, certificate: server}
+            exp_annotations:
+              summary: "cluster demo: the server certificate has less than 7 days left"
+              description: "Run `sixfoldctl status` on that host to see the remedy."
+
   - name: a healthy cluster
     interval: 10s
     input_series:

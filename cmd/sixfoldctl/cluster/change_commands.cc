@@ -45,12 +45,22 @@ constexpr Option kOptions[] = {
     {"endpoints", "--allow", "allow",
      "Accept clients only from these CIDR ranges, from `any` address or from `none`",
      Option::kNames},
+    {"endpoints", "--aliases", "aliases",
+     "Add these DNS names and IP addresses to the server certificate, or `none`", Option::kNames},
+    {"endpoints", "--readiness-port", "readiness_port",
+     "Answer the HTTP checks of load balancers on this port, or on `none`"},
     {"endpoints", "--max-lag-ms", "max_lag_ms",
      "Skip readers whose replica lag exceeds this many milliseconds"},
 };
 
+/// Returns the value of a scalar option. Null removes the key.
+Json ScalarValue(const std::string& key, const std::string& text) {
+  return (key == "class" || key == "readiness_port") && text == "none" ? Json() : Json(text);
+}
+
 /// Returns the value of a list option. Null removes the key.
 Json ListValue(const std::string& key, const std::vector<std::string>& names) {
+  if (key == "aliases" && names.size() == 1 && names[0] == "none") return nullptr;
   const bool keyword = key == "allow" && names.size() == 1;
   if (keyword && names[0] == "any") return nullptr;
   return keyword && names[0] == "none" ? Json::array() : Json(names);
@@ -134,7 +144,7 @@ int ChangeCommands::Run(const Invocation& call) {
 Json ChangeCommands::EntryValues() const {
   Json values = Json::object();
   for (const auto& [key, text] : scalar_values_)
-    if (!text.empty()) values[key] = key == "class" && text == "none" ? Json() : Json(text);
+    if (!text.empty()) values[key] = ScalarValue(key, text);
   for (const auto& [key, names] : list_values_)
     if (!names.empty()) values[key] = ListValue(key, names);
   // A custom endpoint has either `members` or `exclude`, so setting one removes the other.

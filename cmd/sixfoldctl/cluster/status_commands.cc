@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cmd/sixfoldctl/access/certificate_commands.h"
 #include "cmd/sixfoldctl/capacity/serverless_commands.h"
 #include "cmd/sixfoldctl/cluster/change_commands.h"
 #include "cmd/sixfoldctl/cluster/health_report.h"
@@ -101,6 +102,7 @@ int ShowStatus(const ClusterConfig& cluster, bool verbose, bool as_json) {
   if (json.contains("hosts"))
     PrintList(json.at("hosts"),
               {{"HOST", "name"}, {"ADDRESS", "address"}, {"STATE", "state"}, {"LEADER", "leader"}});
+  if (verbose) PrintCertificates(json);
   if (json.contains("nodes")) PrintNodes(json.at("nodes"));
   PrintCopies(json.at("copies"), verbose);
   return 0;
@@ -113,7 +115,8 @@ StatusCommands::StatusCommands(CLI::App& app)
                                "Wait until all processes are up and the cluster is writable")),
       status_(app.add_subcommand("status",
                                  "Show the health, volume, endpoints, instances and copies")) {
-  status_->add_flag("--verbose", verbose_, "Also show process IDs, sockets and log positions");
+  status_->add_flag("--verbose", verbose_,
+                    "Also show process IDs, sockets, certificates and log positions");
   wait_->add_flag("--healthy", healthy_, "Also wait until the cluster is not degraded");
   wait_->add_option("--timeout", timeout_s_, "Fail after this many seconds (default: 60)")
       ->check(CLI::NonNegativeNumber);

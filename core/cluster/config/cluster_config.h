@@ -165,6 +165,9 @@ struct EndpointConfig {
   bool handoff = true;
   /// The client addresses that may connect. Without a list, all may; with an empty list, none.
   std::optional<std::vector<NetworkRange>> allow;
+  /// Further DNS names and IP addresses under which clients reach it, for the server certificate.
+  std::vector<std::string> aliases;
+  uint16_t readiness_port = 0;  // The port of its readiness check; 0 if it has none.
   TextMap tags;
 
   bool operator==(const EndpointConfig&) const = default;

@@ -12,6 +12,7 @@
 #include "core/base/random.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/config/cluster_settings_parse.h"
+#include "core/cluster/config/endpoints/endpoint_addresses.h"
 #include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/config/layout_parser.h"
 #include "core/cluster/config/password_file.h"
@@ -63,6 +64,7 @@ class ConfigParser : private YamlReader {
   StatusOr<std::string> OptionalText(const Location& parent, const char* key,
                                      std::string_view what);
   StatusOr<UpgradePolicy> Upgrade(const Location& location, const ClusterConfig& cluster);
+  Status LoadBalancerKeys(const Location& location, EndpointConfig* endpoint);
   StatusOr<std::vector<NetworkRange>> AllowList(const Location& parent);
   Status MasterPassword(const Location& location, ClusterConfig* cluster);
   Status MasterAuthPlugin(const Location& location, ClusterConfig* cluster);
@@ -74,6 +76,7 @@ class ConfigParser : private YamlReader {
   StatusOr<TextMap> Parameters(const Location& parent);
   Status Instances(const Location& location, ClusterConfig* cluster);
   StatusOr<InstanceConfig> Instance(const Location& location, const ClusterConfig& cluster);
+  Status CheckLastEndpoint(const Location& entry, const ClusterConfig& cluster);
   Status Endpoints(const Location& location, ClusterConfig* cluster);
   StatusOr<EndpointConfig> Endpoint(const Location& location, const ClusterConfig& cluster);
   StatusOr<EndpointType> Type(const Location& parent);
@@ -468,25 +471,38 @@ Status ConfigParser::Endpoints(const Location& location, ClusterConfig* cluster)
                  kMaxEndpoints, entries.size());
   for (const Location& entry : entries) {
     ASSIGN_OR_RETURN(EndpointConfig endpoint, Endpoint(entry, *cluster));
-    for (const EndpointConfig& other : cluster->endpoints) {
-      if (other.name == endpoint.name)
-        return Expected(Key(entry, "name"), "a unique endpoint name");
-      const bool picked = other.listen.unix_path.empty() && other.listen.port == 0;
-      if (other.listen == endpoint.listen && !picked)
-        return Error(Key(entry, "listen"),
-                     "address {} is already used by endpoint {}; choose another address",
-                     other.listen.ToString(), other.name);
-    }
+    if (cluster->FindEndpoint(endpoint.name) != nullptr)
+      return Expected(Key(entry, "name"), "a unique endpoint name");
     cluster->endpoints.push_back(std::move(endpoint));
+    RETURN_IF_ERROR(CheckLastEndpoint(entry, *cluster));
+  }
+  return OkStatus();
+}
+
+/// Checks that the listeners of the endpoint that was parsed last fit in with the others.
+Status ConfigParser::CheckLastEndpoint(const Location& entry, const ClusterConfig& cluster) {
+  const std::vector<EndpointConfig> listeners = EndpointListeners(cluster);
+  if (listeners.size() > kMaxEndpoints)
+    return Error(entry, "expected at most {} endpoints and readiness checks together",
+                 kMaxEndpoints);
+  std::map<std::string, std::string> names;  // By address.
+  for (const EndpointConfig& listener : listeners) {
+    if (listener.listen.unix_path.empty() && listener.listen.port == 0) continue;
+    if (const auto [other, is_new] = names.emplace(listener.listen.ToString(), listener.name);
+        !is_new)
+      return Error(
+          Key(entry, CheckedEndpoint(cluster, listener.name) ? "readiness_port" : "listen"),
+          "address {} is already used by endpoint {}; choose another address", other->first,
+          other->second);
   }
   return OkStatus();
 }
 
 StatusOr<EndpointConfig> ConfigParser::Endpoint(const Location& location,
                                                 const ClusterConfig& cluster) {
-  RETURN_IF_ERROR(
-      CheckMap(location, {"name", "type", "listen", "members", "exclude", "role", "instance",
-                          "balancing", "weights", "max_lag_ms", "handoff", "allow", "tags"}));
+  RETURN_IF_ERROR(CheckMap(location, {"name", "type", "listen", "members", "exclude", "role",
+                                      "instance", "balancing", "weights", "max_lag_ms", "handoff",
+                                      "allow", "aliases", "readiness_port", "tags"}));
   EndpointConfig endpoint;
   ASSIGN_OR_RETURN(endpoint.name, Id(location, "name", "the endpoint's name"));
   ASSIGN_OR_RETURN(endpoint.type, Type(location));
@@ -505,7 +521,27 @@ StatusOr<EndpointConfig> ConfigParser::Endpoint(const Location& location,
       return Error(allow, "not allowed for a Unix socket, which file permissions protect");
     ASSIGN_OR_RETURN(endpoint.allow, AllowList(location));
   }
+  RETURN_IF_ERROR(LoadBalancerKeys(location, &endpoint));
   return endpoint;
+}
+
+Status ConfigParser::LoadBalancerKeys(const Location& location, EndpointConfig* endpoint) {
+  if (const Location port = Key(location, "readiness_port"); port.node.IsDefined()) {
+    if (!endpoint->listen.unix_path.empty())
+      return Error(port,
+                   "not allowed for a Unix socket; set it for an endpoint with a TCP address");
+    ASSIGN_OR_RETURN(const uint64_t number, Number(port, 1, UINT16_MAX));
+    endpoint->readiness_port = static_cast<uint16_t>(number);
+  }
+  if (!Key(location, "aliases").node.IsDefined()) return OkStatus();
+  ASSIGN_OR_RETURN(const auto entries,
+                   List(location, "aliases", "a list of DNS names and IP addresses"));
+  for (const Location& entry : entries) {
+    if (!entry.node.IsScalar() || !IsServerName(entry.node.Scalar()))
+      return Expected(entry, "a DNS name or an IP address, without a port");
+    endpoint->aliases.push_back(entry.node.Scalar());
+  }
+  return OkStatus();
 }
 
 StatusOr<std::vector<NetworkRange>> ConfigParser::AllowList(const Location& parent) {

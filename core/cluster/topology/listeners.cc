@@ -15,6 +15,7 @@
 
 #include "core/base/check.h"
 #include "core/base/disk/disk_guard.h"
+#include "core/cluster/config/endpoints/endpoint_addresses.h"
 #include "core/cluster/topology/unix_socket.h"
 
 namespace sixfold::topology {
@@ -154,7 +155,7 @@ EndpointConfig InternalEndpoint(const ClusterConfig& config) {
 }
 
 std::vector<EndpointConfig> ServedEndpoints(const ClusterConfig& config) {
-  std::vector<EndpointConfig> endpoints = config.endpoints;
+  std::vector<EndpointConfig> endpoints = EndpointListeners(config);
   endpoints.push_back(InternalEndpoint(config));
   return endpoints;
 }

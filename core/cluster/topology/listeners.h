@@ -28,7 +28,7 @@ inline constexpr std::string_view kInternalEndpoint = "(internal)";
 /// Returns the cluster endpoint through which Sixfold's own programs reach the writer. It is the
 /// Unix socket <data_dir>/run/writer.sock, which no allow-list restricts.
 EndpointConfig InternalEndpoint(const ClusterConfig& config);
-/// Returns the configured endpoints, followed by the internal one.
+/// Returns EndpointListeners(), followed by the internal endpoint.
 std::vector<EndpointConfig> ServedEndpoints(const ClusterConfig& config);
 
 /// Returns a non-blocking, close-on-exec socket that listens on the endpoint's address. Returns

@@ -18,6 +18,7 @@ namespace sixfold::control {
 class AccessKeys;
 class Adoptions;
 class Backtracks;
+class ClientCa;
 class ClusterLifecycle;
 class BackupService;
 class ClusterUpgrade;
@@ -60,6 +61,7 @@ struct DeploymentServices {
   ParameterGroups& parameter_groups;
   Metering& metering;
   BackupService& snapshots;
+  ClientCa& client_ca;
   HostService* hosts;       // Null on a single host.
   AccessKeys* access_keys;  // These two are null except in the first deployment of the file.
   Secrets* secrets;

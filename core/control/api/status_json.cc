@@ -14,6 +14,8 @@ OrderedJson EndpointJson(const EndpointDescription& endpoint) {
                    {"address", endpoint.address},
                    {"targets", endpoint.targets},
                    {"tags", config.tags}};
+  if (!config.aliases.empty()) json["aliases"] = config.aliases;
+  if (config.readiness_port != 0) json["readiness_port"] = config.readiness_port;
   if (config.allow) {
     json["allow"] = OrderedJson::array();
     for (const NetworkRange& range : *config.allow) json["allow"].push_back(range.ToString());
@@ -84,7 +86,7 @@ OrderedJson StatusJson(const ClusterDescription& cluster) {
                    {"endpoints", JsonArray(cluster.endpoints, EndpointJson)},
                    {"instances", JsonArray(cluster.instances, InstanceJson)}};
   json.update(JSON_MEMBERS(cluster, health, pid, tags, pause, encryption, storage, volume, backup,
-                           proxy, class_limits));
+                           proxy, class_limits, certificates));
   for (const StorageDescription& storage : cluster.storage)
     for (const CopyStatus& copy : storage.copies) json["copies"].push_back(CopyJson(copy));
   if (!cluster.metrics_address.empty()) json["metrics"] = cluster.metrics_address;

@@ -6,6 +6,7 @@
 import { refreshAccess } from "./pages/access.js";
 import { refreshBackups } from "./pages/backups.js";
 import { refreshClusters, showClusterHeader } from "./pages/clusters.js";
+import { showCertificates } from "./pages/certificates.js";
 import { showConnection } from "./pages/connection.js";
 import { showEndpoints } from "./pages/endpoints.js";
 import { refreshEvents } from "./pages/events.js";
@@ -37,7 +38,7 @@ const kGlobalPages = {
   access: { title: "Access", parts: [refreshAccess] },
 };
 const kClusterPages = {
-  overview: { title: "Overview", parts: [showConnection, showEndpoints, refreshZones, refreshClusterHosts] },
+  overview: { title: "Overview", parts: [showConnection, showEndpoints, refreshZones, refreshClusterHosts, showCertificates] },
   monitoring: { title: "Monitoring", parts: [refreshHistory, refreshLoad, refreshHost] },
   scaling: { title: "Scaling", parts: [refreshScaling] },
   parameters: { title: "Parameters", parts: [refreshParameters] },

@@ -10,6 +10,7 @@
 #include "core/control/cluster/view/cluster_view.h"
 #include "core/control/fleet/credentials/access_keys.h"
 #include "core/control/fleet/credentials/secrets.h"
+#include "core/control/host/certificates/certificate_keeper.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/monitoring/events/event_history.h"
 
@@ -236,12 +237,31 @@ void ResetMasterPassword(Exchange& call) {
                      answered);
 }
 
+// The client CA.
+
+void ShowCaCertificate(Exchange& call) {
+  const std::string& pem = call.cluster->view.sources().certificates.findings().ca_pem;
+  if (!pem.empty()) return SendOk(call.reply, {{"certificate", pem}});
+  SendError(call.reply, NotFound("cluster {} has no CA certificate yet; see `sixfoldctl status`",
+                                 call.cluster_id));
+}
+
+void RenewCaCertificate(Exchange& call) {
+  ClientCa& ca = call.deployment.client_ca;
+  ca.Renew(HasFlag(call, "new_key"), [&ca, reply = call.reply](const Status& stored) {
+    if (!stored.ok()) return SendError(reply, stored);
+    SendOk(reply, {{"certificate", ca.signer()->certificate.ToPem()}});
+  });
+}
+
 }  // namespace
 
 std::vector<RouteHandler> CredentialRoutes() {
   using enum ApiRole;
   using enum RouteNeed;
   return {
+      {{"GET", "/v1/ca_certificate", kViewer}, ShowCaCertificate},
+      {{"POST", "/v1/ca_certificate", kAdmin}, RenewCaCertificate, kDeployment},
       {{"POST", "/v1/tokens", kAdmin}, IssueToken, kDeployment},
       {{"GET", "/v1/tokens", kAdmin}, ListTokens, kDeployment},
       {{"DELETE", "/v1/tokens", kAdmin}, RevokeTokens, kDeployment},

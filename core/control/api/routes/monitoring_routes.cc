@@ -5,7 +5,6 @@
 #include <cmath>
 
 #include "core/base/disk/disk_guard.h"
-#include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/cluster/config/size_class.h"
 #include "core/control/api/api_exchange.h"
@@ -217,14 +216,6 @@ void ListInstanceClasses(Exchange& call) {
   SendOk(call.reply, {{"classes", std::move(classes)}});
 }
 
-void ShowCaCertificate(Exchange& call) {
-  const auto pem = ReadTextFile(call.cluster->config.ControlDir() + "-tls/ca.pem");
-  if (pem.ok() && !pem->empty()) return SendOk(call.reply, {{"certificate", *pem}});
-  SendError(call.reply,
-            NotFound("cluster {} has no CA certificate yet; its first instance creates one",
-                     call.cluster_id));
-}
-
 // Usage and the history of metrics.
 
 OrderedJson ClusterUsageJson(const ClusterUsage& usage, int64_t period_s) {
@@ -329,7 +320,6 @@ std::vector<RouteHandler> MonitoringRoutes() {
       {{"GET", "/v1/event_history", kViewer}, ShowEventHistory, kDeployment},
       {{"GET", "/v1/publishing", kViewer}, ShowPublishing},
       {{"GET", "/v1/instance_classes", kViewer}, ListInstanceClasses},
-      {{"GET", "/v1/ca_certificate", kViewer}, ShowCaCertificate},
       {{"GET", "/v1/usage", kViewer}, SendMetered<UsageJson>, kDeployment},
       {{"GET", "/v1/history", kViewer}, SendMetered<HistoryJson>, kDeployment},
       {{"GET", "/v1/history/metrics", kViewer}, SendMetered<HistorySourcesJson>, kDeployment},

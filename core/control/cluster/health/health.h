@@ -21,11 +21,12 @@ enum class ReasonKind {
   kInstance,
   kEndpoint,
   kControl,
-  kReplication
+  kReplication,
+  kCertificate
 };
-inline constexpr std::string_view kReasonKindNames[] = {"writer",   "quorum",  "apply",
-                                                        "storage",  "copy",    "instance",
-                                                        "endpoint", "control", "replication"};
+inline constexpr std::string_view kReasonKindNames[] = {
+    "writer",   "quorum",   "apply",   "storage",     "copy",
+    "instance", "endpoint", "control", "replication", "certificate"};
 
 /// Describes one problem that makes the cluster degraded.
 struct HealthReason {

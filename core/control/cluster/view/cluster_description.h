@@ -14,6 +14,7 @@
 #include "core/control/cluster/encryption/encryption_service.h"
 #include "core/control/cluster/health/health.h"
 #include "core/control/cluster/pause/pause_record.h"
+#include "core/control/host/certificates/certificate_status.h"
 #include "core/control/host/nodes/node_monitor.h"
 #include "core/control/host/supervisor/storage_status.h"
 
@@ -115,7 +116,8 @@ struct ClusterDescription {
   Health health;
   PauseStatus pause;
   EncryptionStatus encryption;
-  uint64_t pid = 0;  // The process id of sixfoldd.
+  std::vector<CertificateStatus> certificates;  // Those of this host.
+  uint64_t pid = 0;                             // The process id of sixfoldd.
   TextMap tags;
   std::vector<EndpointDescription> endpoints;
   std::string metrics_address;  // Empty if not configured.

@@ -13,6 +13,7 @@
 #include "core/control/cluster/health/storage_health.h"
 #include "core/control/cluster/reconfigure/maintenance.h"
 #include "core/control/cluster/scaling/reader_scaling.h"
+#include "core/control/host/certificates/certificate_keeper.h"
 #include "core/control/host/nodes/node_monitor.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/peers/storage_daemons.h"
@@ -171,6 +172,7 @@ Health ClusterView::CheckHealth() const {
   if (!DescribePause().explains_missing_processes) return CheckProcesses();
   Health health{.writable = true, .paused = true};
   ReportHungDisk(sources_, &health);
+  sources_.certificates.Report(&health);
   for (auto& [kind, text] : DescribeBackup().Warnings()) health.warnings.push_back(std::move(text));
   return health;
 }
@@ -189,6 +191,7 @@ Health ClusterView::CheckProcesses() const {
   ReportHungDisk(sources_, &health);
   if (sources_.nodes != nullptr) sources_.nodes->Report(&health);
   ReportReplication(sources_.supervisor.replicator().health(), &health);
+  sources_.certificates.Report(&health);
   sources_.supervisor.AddWarnings(&health.warnings);
   if (!sources_.config.side_effects)
     health.warnings.push_back(PausedSideEffectsText(sources_.config.id));
@@ -237,6 +240,7 @@ ClusterDescription ClusterView::Describe() const {
   if (config.is_multi_host())
     for (const HostConfig& host : config.hosts) cluster.hosts.push_back(DescribeHost(host));
   cluster.encryption = sources_.describe_encryption();
+  cluster.certificates = sources_.certificates.findings().certificates;
   cluster.pause = DescribePause();
   if (cluster.pause.explains_missing_processes) MarkPaused(&cluster);
   return cluster;

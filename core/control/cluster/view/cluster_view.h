@@ -16,6 +16,7 @@ namespace sixfold::control {
 
 class Backtracks;
 class BackupMonitor;
+class CertificateKeeper;
 class TopologyStore;
 class ControlGroups;
 class Election;
@@ -45,6 +46,7 @@ class ClusterView {
     const Maintenance& maintenance;
     const ReaderScaling& scaling;
     const BackupMonitor& backup;
+    const CertificateKeeper& certificates;
     std::string metrics_address;
     std::string console_address;
     const std::string& rds_api_url;

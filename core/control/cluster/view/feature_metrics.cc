@@ -62,6 +62,13 @@ void AddMetrics(const BackupStatus& status, MetricsText* text) {
             !verification.error.empty(), verified);
 }
 
+void AddMetrics(const std::vector<CertificateStatus>& certificates, MetricsText* text) {
+  text->Begin("sixfold_certificate_expiry_timestamp_seconds",
+              "Time at which a certificate of this host expires, as Unix time.");
+  for (const CertificateStatus& certificate : certificates)
+    text->Add({{"certificate", certificate.name}}, certificate.expires_s);
+}
+
 void AddMetrics(const PauseStatus& status, MetricsText* text) {
   text->Set("sixfold_paused", "1 if the cluster is paused, otherwise 0.",
             status.state == PauseState::kPaused);

@@ -10,6 +10,7 @@
 #include "core/control/cluster/pause/pause_record.h"
 #include "core/control/fleet/credentials/access_keys.h"
 #include "core/control/fleet/credentials/secrets.h"
+#include "core/control/host/certificates/certificate_status.h"
 #include "core/control/host/nodes/node_monitor.h"
 #include "core/control/host/upgrade/cluster_upgrade.h"
 #include "core/control/monitoring/load/metrics_text.h"
@@ -18,6 +19,7 @@
 namespace sixfold::control {
 
 void AddMetrics(const BackupStatus& status, MetricsText* text);
+void AddMetrics(const std::vector<CertificateStatus>& certificates, MetricsText* text);
 void AddMetrics(const PauseStatus& status, MetricsText* text);
 void AddMetrics(const EncryptionStatus& status, MetricsText* text);
 void AddMetrics(const BacktrackStatus& status, MetricsText* text);

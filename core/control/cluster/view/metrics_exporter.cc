@@ -6,6 +6,7 @@
 #include "core/cluster/messages/instance_commands.h"
 #include "core/control/cluster/failover/election.h"
 #include "core/control/cluster/view/feature_metrics.h"
+#include "core/control/host/certificates/certificate_keeper.h"
 #include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/supervisor/process_usage.h"
 #include "core/control/host/supervisor/supervisor.h"
@@ -372,6 +373,19 @@ void AddOsMetrics(const Sources& cluster, const OsMetrics& os_metrics, MetricsTe
             "Free space on the fullest disk that holds a copy, in bytes.", *lowest);
 }
 
+void AddEndpointMetrics(const json& proxy, MetricsText* text) {
+  if (!proxy.is_object() || !proxy.contains("endpoints")) return;
+  const auto add = text->ForEach(proxy["endpoints"], [](const json& endpoint) {
+    return MetricsText::Labels{{"endpoint", endpoint.value("name", "")}};
+  });
+  for (const CounterMetric& metric : kEndpointMetrics)
+    add(metric.name, metric.help,
+        [&](const json& endpoint) { return endpoint.value(metric.counter, 0.0); });
+  add("sixfold_endpoint_ready",
+      "1 if this host's proxy has a target for the endpoint, otherwise 0.",
+      [](const json& endpoint) { return !endpoint.value("targets", json()).empty(); });
+}
+
 std::string FormatMetrics(const ClusterView& view, const OsMetrics& os_metrics,
                           const MetricReplies& replies) {
   const Sources& cluster = view.sources();
@@ -379,6 +393,7 @@ std::string FormatMetrics(const ClusterView& view, const OsMetrics& os_metrics,
   AddHealthMetrics(cluster, view.CheckHealth(), &text);
   AddMetrics(cluster.describe_pause(), &text);
   AddMetrics(cluster.describe_encryption(), &text);
+  AddMetrics(cluster.certificates.findings().certificates, &text);
   AddInstanceMetrics(cluster, replies, &text);
   AddCapacityMetrics(cluster, &text);
   AddRemoteReadMetrics(cluster, &text);
@@ -387,12 +402,7 @@ std::string FormatMetrics(const ClusterView& view, const OsMetrics& os_metrics,
   AddMetrics(view.DescribeBackup(), &text);
   AddDiskMetrics(cluster, &text);
   if (cluster.config.HasAdditionalNodes()) AddMetrics(view.DescribeNodes(), &text);
-  for (const CounterMetric& metric : kEndpointMetrics) {
-    if (!replies.proxy.is_object() || !replies.proxy.contains("endpoints")) break;
-    text.Begin(metric.name, metric.help);
-    for (const json& endpoint : replies.proxy["endpoints"])
-      text.Add({{"endpoint", endpoint.value("name", "")}}, endpoint.value(metric.counter, 0.0));
-  }
+  AddEndpointMetrics(replies.proxy, &text);
   AddProcessMetrics(cluster, &text);
   AddOsMetrics(cluster, os_metrics, &text);
   return text.text();

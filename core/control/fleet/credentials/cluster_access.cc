@@ -1,47 +1,18 @@
 #include "core/control/fleet/credentials/cluster_access.h"
 
 #include <absl/strings/ascii.h>
-#include <ifaddrs.h>
-#include <netdb.h>
-#include <netinet/in.h>
-#include <unistd.h>
 
 #include <set>
 
 #include "core/base/disk/disk_guard.h"
 #include "core/base/log.h"
+#include "core/control/host/certificates/server_names.h"
 #include "core/control/host/supervisor/endpoint_sockets.h"
 
 namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kPublishAccessRetryUs = 1'000'000;
-
-void AddInterfaceAddresses(std::set<std::string>* names) {
-  ifaddrs* interfaces = nullptr;
-  if (::getifaddrs(&interfaces) != 0) return;
-  for (const ifaddrs* entry = interfaces; entry != nullptr; entry = entry->ifa_next) {
-    const sockaddr* const address = entry->ifa_addr;
-    if (address == nullptr || (address->sa_family != AF_INET && address->sa_family != AF_INET6))
-      continue;
-    char text[NI_MAXHOST];
-    const size_t size = address->sa_family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6);
-    if (::getnameinfo(address, size, text, sizeof(text), nullptr, 0, NI_NUMERICHOST) == 0)
-      names->insert(text);
-  }
-  ::freeifaddrs(interfaces);
-}
-
-/// Returns the names under which clients reach an endpoint that listens on `host`.
-std::set<std::string> NamesOfListenHost(const ClusterConfig& config, const std::string& host) {
-  if (host == "localhost" || host == "127.0.0.1") return {"localhost", "127.0.0.1"};
-  if (host != "0.0.0.0" && host != "::" && host != "*") return {host};
-  std::set<std::string> names{host, "localhost"};
-  if (char own[NI_MAXHOST] = {}; ::gethostname(own, sizeof(own) - 1) == 0) names.insert(own);
-  AddInterfaceAddresses(&names);
-  for (const HostConfig& other : config.hosts) names.insert({other.name, other.address});
-  return names;
-}
 
 std::vector<std::string> TokenAddresses(const ClusterConfig& config,
                                         const EndpointSockets& sockets) {

@@ -7,6 +7,7 @@
 
 #include "core/base/random.h"
 #include "core/cluster/config/address_pool.h"
+#include "core/cluster/config/endpoints/endpoint_addresses.h"
 #include "core/cluster/topology/listeners.h"
 #include "core/control/store/spec/member_edits.h"
 #include "core/control/store/spec/port_assignment.h"
@@ -157,7 +158,8 @@ std::set<uint16_t> UsedPorts(const SpecCatalog& specs) {
     for (const HostConfig& host : config.hosts) ports.insert(host.port);
     for (const StorageNodeConfig& node : config.StorageNodes())
       ports.insert({node.port, node.read_port});
-    for (const EndpointConfig& endpoint : config.endpoints) ports.insert(endpoint.listen.port);
+    for (const EndpointConfig& endpoint : EndpointListeners(config))
+      ports.insert(endpoint.listen.port);
   }
   return ports;
 }

@@ -41,6 +41,8 @@ SpecValue InheritedEndpoints(const std::string& id, const DefinedCluster& source
     if (!same_instances && (endpoint.type == EndpointType::kCustom || !endpoint.instance.empty()))
       continue;
     if (!same_instances) entry.erase("weights");
+    // These belong to the address, which the new cluster does not inherit.
+    for (const char* key : {"aliases", "readiness_port"}) entry.erase(key);
     entry["name"] = InheritedEndpointName(endpoint.name, source.config, id);
     endpoints.push_back(std::move(entry));
     hosts.push_back(endpoint.listen.host);

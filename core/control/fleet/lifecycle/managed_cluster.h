@@ -23,6 +23,8 @@ class ControlGroups;
 class EndpointSockets;
 class HostUpgrade;
 class BackupService;
+class CertificateKeeper;
+class ClientCa;
 class ClusterCatalog;
 class ClusterKeys;
 class ClusterView;
@@ -59,6 +61,8 @@ struct DeploymentContext : DaemonContext {
   DataDirectory& data_dir;  // The first cluster keeps its state there too.
   HostLinks* links;         // Null on a single host.
   const std::string& rds_api_url;
+  const ClientCa& client_ca;
+  CertificateKeeper& certificates;          // Those of the console and of the first cluster.
   const ClusterCatalog* catalog = nullptr;  // Null while the first cluster is being opened.
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/log.h"
+#include "core/cluster/config/endpoints/endpoint_addresses.h"
 #include "core/control/cluster/view/cluster_view.h"
 #include "core/control/fleet/lifecycle/cluster_directories.h"
 #include "core/control/fleet/lifecycle/cluster_summary.h"
@@ -58,7 +59,7 @@ AddressClaims& RuntimeClusters::RefreshAddressClaims() {
   for (const std::string& id : specs().Ids()) {
     const auto cluster = specs().Find(id);
     if (!cluster.ok()) continue;
-    for (const EndpointConfig& endpoint : (*cluster)->config.endpoints)
+    for (const EndpointConfig& endpoint : EndpointListeners((*cluster)->config))
       if (endpoint.listen.port != 0) addresses.insert(endpoint.listen.ToString());
   }
   claims_.Retain(addresses);

@@ -10,7 +10,7 @@ namespace {
 struct SwappedEndpoint {
   std::string name;
   std::string address;
-  SpecValue allow;
+  SpecValue entry;  // Its entry in the spec.
 };
 
 /// Maps a label that an endpoint shares with its counterpart to the endpoint.
@@ -38,7 +38,7 @@ StatusOr<SwappedEndpoints> EndpointsToSwap(RuntimeClusters& clusters, const std:
     endpoints[label] = {
         endpoint.name,
         is_picked ? running->sockets().Address(endpoint) : endpoint.listen.ToString(),
-        MemberOf(MemberOf(cluster->stored.spec["endpoints"], endpoint.name), "allow")};
+        MemberOf(cluster->stored.spec["endpoints"], endpoint.name)};
   }
   if (positions[EndpointType::kCluster] == 0)
     return FailedPrecondition(
@@ -53,8 +53,10 @@ Status TakeAddresses(RuntimeClusters& clusters, const std::string& id, const std
   const auto edit = [&](ClusterSpec& spec, const ClusterConfig&) {
     for (const auto& [label, endpoint] : own) {
       if (const auto other = others.find(label); other != others.end()) {
-        spec.PatchEntry("endpoints", endpoint.name,
-                        {{"listen", other->second.address}, {"allow", other->second.allow}});
+        SpecValue moved{{"listen", other->second.address}};
+        for (const char* key : {"allow", "aliases", "readiness_port"})
+          moved[key] = MemberOf(other->second.entry, key);
+        spec.PatchEntry("endpoints", endpoint.name, moved);
         summary.applied.push_back(fmt::format("{} now leads to endpoint {} of cluster {}",
                                               other->second.address, endpoint.name, id));
       } else {

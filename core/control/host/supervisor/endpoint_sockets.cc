@@ -3,11 +3,13 @@
 #include <fcntl.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 
 #include "core/base/checksum.h"
 #include "core/base/clock.h"
+#include "core/cluster/config/endpoints/endpoint_addresses.h"
 #include "core/control/host/supervisor/process.h"
 #include "core/control/store/state/control_state.h"
 
@@ -30,6 +32,12 @@ topology::Listeners TakeExported(const ClusterConfig& config, topology::Listener
   std::erase_if(*exported,
                 [&](const auto& entry) { return entry.first.starts_with(config.id + "/"); });
   return taken;
+}
+
+/// Returns true if one of `listeners` has the name and the address of `wanted`.
+bool HasListener(const std::vector<EndpointConfig>& listeners, const EndpointConfig& wanted) {
+  const auto found = std::ranges::find(listeners, wanted.name, &EndpointConfig::name);
+  return found != listeners.end() && found->listen == wanted.listen;
 }
 
 /// Makes a process inherit the sockets, and lists them in its environment variable `variable`.
@@ -92,23 +100,21 @@ StatusOr<UniqueFd> EndpointSockets::OpenWithPreviousPort(const EndpointConfig& e
 }
 
 StatusOr<topology::Listeners> EndpointSockets::OpenNew(const ClusterConfig& wanted) const {
+  const std::vector<EndpointConfig> now = EndpointListeners(config_),
+                                    next = EndpointListeners(wanted);
   std::vector<int> leaving;
-  for (const EndpointConfig& endpoint : config_.endpoints) {
-    const EndpointConfig* const next = wanted.FindEndpoint(endpoint.name);
-    if (next == nullptr || next->listen != endpoint.listen)
-      leaving.push_back(listeners_.at(endpoint.name).get());
-  }
-  const auto socket_at = [this](const ListenAddress& address) {
-    for (const EndpointConfig& endpoint : config_.endpoints)
+  for (const EndpointConfig& endpoint : now)
+    if (!HasListener(next, endpoint)) leaving.push_back(listeners_.at(endpoint.name).get());
+  const auto socket_at = [&](const ListenAddress& address) {
+    for (const EndpointConfig& endpoint : now)
       if (endpoint.listen == address && (address.port != 0 || !address.unix_path.empty()))
         return listeners_.at(endpoint.name).get();
     const auto borrowed = borrowed_.find(address.ToString());
     return borrowed != borrowed_.end() ? borrowed->second.get() : -1;
   };
   topology::Listeners opened;
-  for (const EndpointConfig& endpoint : wanted.endpoints) {
-    const EndpointConfig* const now = config_.FindEndpoint(endpoint.name);
-    if (now != nullptr && now->listen == endpoint.listen) continue;
+  for (const EndpointConfig& endpoint : next) {
+    if (HasListener(now, endpoint)) continue;
     if (const int held = socket_at(endpoint.listen); held >= 0) {
       opened[endpoint.name].Reset(::fcntl(held, F_DUPFD_CLOEXEC, 3));
     } else {
@@ -119,9 +125,9 @@ StatusOr<topology::Listeners> EndpointSockets::OpenNew(const ClusterConfig& want
 }
 
 void EndpointSockets::Borrow(const EndpointSockets& other, const ClusterConfig& wanted) {
-  for (const EndpointConfig& held : other.config_.endpoints) {
+  for (const EndpointConfig& held : EndpointListeners(other.config_)) {
     const std::string address = other.Address(held);
-    for (const EndpointConfig& endpoint : wanted.endpoints)
+    for (const EndpointConfig& endpoint : EndpointListeners(wanted))
       if (endpoint.listen.ToString() == address)
         borrowed_[address].Reset(::fcntl(other.listeners_.at(held.name).get(), F_DUPFD_CLOEXEC, 3));
   }
@@ -131,9 +137,9 @@ void EndpointSockets::Commit(const ClusterConfig& wanted, topology::Listeners& o
   borrowed_.clear();
   watches_.clear();
   for (auto& [name, socket] : opened) listeners_[name] = std::move(socket);
+  const std::vector<EndpointConfig> served = topology::ServedEndpoints(wanted);
   std::erase_if(listeners_, [&](const auto& entry) {
-    return entry.first != topology::kInternalEndpoint &&
-           wanted.FindEndpoint(entry.first) == nullptr;
+    return std::ranges::count(served, entry.first, &EndpointConfig::name) == 0;
   });
   WatchListeners();
 }
@@ -153,24 +159,31 @@ void EndpointSockets::WatchListeners() {
 
 void EndpointSockets::OnConnection(const std::string& name) {
   const EndpointConfig* const endpoint = config_.FindEndpoint(name);
-  if (endpoint != nullptr && endpoint->allow && !AcceptIfAllowed(*endpoint)) return;
+  if (endpoint != nullptr && endpoint->allow && !AcceptIfAllowed(name, *endpoint)) return;
+  const EndpointConfig* const checked = CheckedEndpoint(config_, name);
+  if (checked != nullptr && !AcceptIfAllowed(name, *checked)) return;
   watches_.clear();
   std::exchange(arrived_, nullptr)(name);
 }
 
 /// Accepts one connection, because only that reveals its address. Returns true if the proxy is
 /// needed.
-bool EndpointSockets::AcceptIfAllowed(const EndpointConfig& endpoint) {
-  if (clients_.contains(endpoint.name)) return true;
+bool EndpointSockets::AcceptIfAllowed(const std::string& listener, const EndpointConfig& endpoint) {
+  if (clients_.contains(listener)) return true;
   sockaddr_storage peer{};
   socklen_t length = sizeof(peer);
-  UniqueFd client(::accept4(listeners_.at(endpoint.name).get(), reinterpret_cast<sockaddr*>(&peer),
+  UniqueFd client(::accept4(listeners_.at(listener).get(), reinterpret_cast<sockaddr*>(&peer),
                             &length, SOCK_NONBLOCK | SOCK_CLOEXEC));
   // If sixfoldd has no descriptor left, the connection stays in the queue for the proxy.
   if (!client.valid()) return errno != EAGAIN && errno != ECONNABORTED && errno != EINTR;
   if (!filters_[endpoint.name].Admit(endpoint, client.get(), peer, SystemClock().MonotonicMillis()))
     return false;
-  clients_[endpoint.name] = std::move(client);
+  if (CheckedEndpoint(config_, listener) != nullptr) {
+    readiness_.Answer(std::move(client),
+                      [] { return true; });  // A client would resume the cluster.
+    return false;
+  }
+  clients_[listener] = std::move(client);
   return true;
 }
 

@@ -14,6 +14,7 @@
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/topology/client_refusal.h"
 #include "core/cluster/topology/listeners.h"
+#include "core/cluster/topology/readiness_responder.h"
 
 namespace sixfold::control {
 
@@ -46,8 +47,8 @@ class EndpointSockets {
   void PassTo(ProcessSpec* proxy) const;
 
   /// Calls `arrived` once, when a client connects that the endpoint's allow-list admits. That
-  /// client waits for the next proxy; the others are refused. A null function ends the wait. Use it
-  /// only while no proxy accepts connections.
+  /// client waits for the next proxy; the others are refused. Readiness checks succeed meanwhile. A
+  /// null function ends the wait. Use it only while no proxy accepts connections.
   void AwaitClient(std::function<void(const std::string& endpoint)> arrived);
   /// Closes this process's descriptors of the waiting clients, once a proxy has inherited them.
   void ReleaseClients() { clients_.clear(); }
@@ -57,7 +58,7 @@ class EndpointSockets {
  private:
   void WatchListeners();
   void OnConnection(const std::string& name);
-  bool AcceptIfAllowed(const EndpointConfig& endpoint);
+  bool AcceptIfAllowed(const std::string& listener, const EndpointConfig& endpoint);
   /// Opens the endpoint's socket. For port 0, prefers the port that was assigned at the previous
   /// start. `leaving` lists sockets that are about to be closed, whose port the new one may share.
   StatusOr<UniqueFd> OpenWithPreviousPort(const EndpointConfig& endpoint,
@@ -73,6 +74,7 @@ class EndpointSockets {
 
   std::function<void(const std::string& endpoint)> arrived_;
   std::vector<EventLoop::Watch> watches_;
+  topology::ReadinessResponder readiness_{loop_};
   std::map<std::string, topology::AllowListFilter> filters_;  // By endpoint.
   std::map<std::string, UniqueFd> clients_;  // The clients accepted for the proxy, by endpoint.
 };

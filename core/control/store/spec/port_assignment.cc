@@ -2,6 +2,8 @@
 
 #include <set>
 
+#include "core/cluster/config/endpoints/endpoint_addresses.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -52,7 +54,7 @@ void AssignNodePorts(ClusterSpec& spec, const ClusterConfig& before) {
     if (!az.contains("nodes")) continue;
     for (SpecValue& entry : az["nodes"]) {
       const std::string host = entry.value("host", "");
-      for (const EndpointConfig& endpoint : before.endpoints)
+      for (const EndpointConfig& endpoint : EndpointListeners(before))
         taken[host].insert(endpoint.listen.port);
       const StorageNodeConfig running =
           before.FindStorageNode(NameOfEntry(entry)).value_or(StorageNodeConfig());

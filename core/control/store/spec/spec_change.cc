@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/cluster/config/endpoints/endpoint_addresses.h"
 #include "core/control/store/spec/host_edits.h"
 #include "core/control/store/spec/host_record.h"
 #include "core/control/store/spec/port_assignment.h"
@@ -89,9 +90,9 @@ Status CheckAddressesAreFree(const SpecCatalog& specs, const ClusterConfig& befo
                              const ClusterConfig& after) {
   const auto listens_on = [](const ClusterConfig& cluster, const ListenAddress& address) {
     return cluster.id != kDefaultsId &&
-           std::ranges::count(cluster.endpoints, address, &EndpointConfig::listen) != 0;
+           std::ranges::count(EndpointListeners(cluster), address, &EndpointConfig::listen) != 0;
   };
-  for (const EndpointConfig& endpoint : after.endpoints) {
+  for (const EndpointConfig& endpoint : EndpointListeners(after)) {
     if (endpoint.listen.port == 0 || after.id == kDefaultsId || listens_on(before, endpoint.listen))
       continue;
     for (const std::string& id : specs.Ids())

@@ -27,6 +27,7 @@ async function testConnectionDetails() {
   assert.strictEqual(await ui.page.evaluate(() => navigator.clipboard.readText()), `mysql -h ${host} -P ${port} -u admin -p`);
   const [download] = await Promise.all([ui.page.waitForEvent("download"), ui.button("Download").click()]);
   assert.match(require("fs").readFileSync(await download.path(), "utf8"), /^-----BEGIN CERTIFICATE-----/);
+  assert.match(await ui.page.locator("#certificates").innerText(), /server\s+valid[^]*client_ca\s+valid/);
 }
 
 async function testZones() {

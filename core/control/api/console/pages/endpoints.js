@@ -35,14 +35,17 @@ function changeEndpoint(name) {
     title: `Change endpoint ${name}`, ok: "Change", text: kConfigNote,
     fields: [
       { name: "listen", label: "Address", value: endpoint.address, required: true },
+      { name: "aliases", label: "Aliases", value: endpoint.aliases?.join(", "), hint: "Further names for the server certificate." },
+      { name: "readiness", label: "Readiness port", value: endpoint.readiness_port, hint: "The port for the checks of a load balancer." },
       ...(custom ? [
         { name: "instances", label: "Instances", value: (endpoint.exclude ?? endpoint.members).join(", "), required: true },
         { name: "mode", label: "List mode", choices: ["include", "exclude"], value: endpoint.exclude ? "exclude" : "include" },
         { name: "role", label: "Required role", choices: ["any", "reader"], value: endpoint.role },
       ] : []),
     ],
-    act: ({ listen, instances, mode, role }) => {
-      const changes = listen === endpoint.address ? {} : { listen };
+    act: ({ listen, aliases, readiness, instances, mode, role }) => {
+      const changes = { aliases: aliases ? splitList(aliases) : null, readiness_port: readiness || null };
+      if (listen !== endpoint.address) changes.listen = listen;
       const names = custom && splitList(instances);
       if (custom) Object.assign(changes, { role }, mode === "include" ? { members: names, exclude: null } : { members: null, exclude: names });
       return call("PUT", url`/v1/endpoints/${name}`, changes);
