@@ -1,6 +1,7 @@
 """Runs a cluster on three simulated hosts: network namespaces of one machine that are joined by a bridge.
 
-Each host has its own etcd, sixfoldd and directory. The configuration is conf/three-hosts.yaml with a unique cluster ID,
+Each host has its own etcd, sixfoldd, disk, /dev/shm and clocks (host_machine.py).
+The configuration is conf/three-hosts.yaml with a unique cluster ID,
 smaller files and test timeouts. Tests can kill a host, partition it in one or both directions, and slow its network
 down. The namespaces disappear when their processes exit.
 
@@ -23,6 +24,7 @@ import time
 import yaml
 
 from lib.cluster import ROOT, Failure, alive, eventually, remove_cluster_files
+from lib.hosts.host_machine import HostMachine
 
 CLONE_NEWNET = 0x40000000
 HOSTS = ("host-a", "host-b", "host-c")
@@ -64,13 +66,15 @@ class Switch:
 
 
 class Host:
-    """A simulated host: a network namespace and the processes that run in it."""
+    """A simulated host: a HostMachine and the processes that run on it."""
 
     def __init__(self, cluster, number, name, address):
         self.cluster, self.name, self.address = cluster, name, address
         self.port = f"port{number}"  # The bridge's end of the veth pair.
         self.link = f"02:00:00:00:00:{number:02x}"
         self.directory = cluster.directory / name
+        self.machine = HostMachine(self.directory)
+        self.holder = self.machine.holder
         self.programs = cluster.build / "bin"
         self.config_path = cluster.config_path
         self.daemon = self.etcd = None
@@ -81,9 +85,6 @@ class Host:
         if (cluster.directory / f"certificates/{name}.pem").exists():  # A host that joins gets its own.
             for source, target in (("ca.pem", "ca.pem"), (f"{name}.pem", "host.pem"), (f"{name}.key", "host.key")):
                 shutil.copy2(cluster.directory / "certificates" / source, self.directory / "tls" / target)
-        self.holder = subprocess.Popen(["unshare", "--net", "sleep", "infinity"])
-        own = os.readlink("/proc/self/ns/net")
-        eventually(lambda: os.readlink(self.namespace()) != own, 5, "a namespace")
         run("ip", "link", "add", self.port, "type", "veth", "peer", "name", "eth0", "netns", str(self.holder.pid))
         run("ip", "link", "set", self.port, "master", "br0", "up")
         for command in ("link set lo up", f"link set eth0 address {self.link}", f"address add {address}/24 dev eth0",
@@ -94,8 +95,8 @@ class Host:
         return f"/proc/{self.holder.pid}/ns/net"
 
     def inside(self, *command):
-        """Returns a command line that runs `command` in this host's namespace."""
-        return ["nsenter", f"--net={self.namespace()}", *map(str, command)]
+        """Returns a command line that runs `command` on this host, in its directory."""
+        return self.machine.inside(*command)
 
     def ip(self, *arguments, check=True):
         return run(*self.inside("ip", *arguments), check=check)
@@ -161,6 +162,7 @@ class Host:
             if child is not None:
                 child.wait()
         self.daemon = self.etcd = None
+        self.machine.lose_memory()
 
     def wait_for_exit(self):
         status = self.daemon.wait(60 * self.cluster.slow)
@@ -199,7 +201,7 @@ class Host:
     # Inspecting state.
 
     def ctl(self, *arguments, check=True, timeout_s=90):
-        done = subprocess.run([self.cluster.build / "bin/sixfoldctl", "--config", self.config_path, *arguments],
+        done = subprocess.run(self.machine.inside(self.cluster.build / "bin/sixfoldctl", "--config", self.config_path, *arguments, network=False),
                               capture_output=True, text=True, timeout=timeout_s, cwd=self.directory)
         if check and done.returncode != 0:
             raise Failure(f"{self.name}: sixfoldctl {' '.join(arguments)}: {done.stderr.strip()}")
@@ -295,8 +297,7 @@ class ThreeHosts:
         for host in self.hosts.values():
             with contextlib.suppress(Exception):
                 host.kill()
-            host.holder.kill()
-            host.holder.wait()
+            host.machine.close()
             run("ip", "link", "del", host.port, check=False)  # The kernel destroys the namespace asynchronously.
         for host in self.hosts.values():
             with contextlib.suppress(Failure):  # The link will soon disappear with the namespace.
@@ -364,7 +365,7 @@ class ThreeHosts:
     def leaderships(self):
         """Returns the sorted (start, end, host name) tuples of all leadership terms in the sixfoldd logs.
 
-        The times are comparable because all hosts share one clock.
+        The times are comparable because all hosts share the system clock.
         """
         found = []
         for host in self.hosts.values():
