@@ -27,7 +27,7 @@ struct CertificateInspection {
     // Run-time clusters used to have a CA each. On a single host, their clients still rely on it.
     if (!of_deployment && !config.is_multi_host()) {
       const StatusOr<Signer> own = directory.ReadCa(now_s);
-      RETURN_IF_ERROR(IgnoreNotFound(own.status()));
+      if (!absl::IsNotFound(own.status())) RETURN_IF_ERROR(own.status());
       if (own.ok()) ca = std::make_shared<Signer>(*own);
     }
     RETURN_IF_ERROR(directory.WriteCa(*ca, /*with_key=*/of_deployment));

@@ -71,7 +71,7 @@ StatusOr<Signer> TlsDirectory::ReadCa(int64_t now_s) const {
 Status TlsDirectory::WriteCa(const Signer& ca, bool with_key) const {
   ::mkdir(path_.c_str(), 0700);
   const StatusOr<std::string> text = ReadTextFile(ca_file());
-  RETURN_IF_ERROR(IgnoreNotFound(text.status()));
+  if (!absl::IsNotFound(text.status())) RETURN_IF_ERROR(text.status());
   const std::vector<Certificate> present = Certificate::ParseAll(text.value_or(""));
   if (text.ok() && (present.size() != 1 || present[0].subject() != kGeneratedCaName))
     return OkStatus();
@@ -83,7 +83,7 @@ Status TlsDirectory::Renew(const Signer& ca, const std::set<std::string>& names,
                            int64_t now_s) const {
   const std::string file = certificate_file();
   const StatusOr<std::string> text = ReadTextFile(file);
-  RETURN_IF_ERROR(IgnoreNotFound(text.status()));
+  if (!absl::IsNotFound(text.status())) RETURN_IF_ERROR(text.status());
   const std::vector<Certificate> chain = Certificate::ParseAll(text.value_or(""));
   if (text.ok() && (chain.empty() || !IsGenerated(chain[0])))
     return protocol::LoadServerTlsContext(file, path_ + protocol::kServerKeyFile, ca_file())
