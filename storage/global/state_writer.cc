@@ -44,7 +44,7 @@ StateWriter::StateWriter(const ReplicatorParts& parts, Epoch min_epoch)
     error_.Update(WithContext(status, "cannot open the volume for writing"));
   };
   writer_ = QuorumWriter::OpenOn({*loop_, parts.clock, parts.random, parts.storage_network},
-                                 parts.options.volume, opened, min_epoch);
+                                 parts.options.volume, opened, {.min_epoch = min_epoch});
 }
 
 StateWriter::StateWriter(const ReplicatorParts& parts, std::unique_ptr<VolumeWriter> writer)

@@ -103,6 +103,8 @@ Status RequestHandler::Dispatch(NodeSession& session, uint16_t type, std::string
       return OnAppend(session, body);
     case MessageType::kVdl:
       return OnVdl(session, body);
+    case MessageType::kProbe:
+      return OnProbe(session, body);
     case MessageType::kFetch:
       return OnFetch(session, body);
     case MessageType::kPinLog:
@@ -170,6 +172,7 @@ Status RequestHandler::OnPromise(NodeSession& session, std::string_view body) {
       if (!report.accepted) continue;
       raw->epoch = gathered->reply.epoch;
       serving_.RecordWriterProgress(raw->epoch, serving_.writer_vdl(), 0);
+      probes_.OnPromise(raw->epoch);
       sessions_.OfferWriter(*raw);
       for (const auto& slot : copies_.slots()) {
         if (slot->id() == report.copy) slot->answer = AckState::kFollowing;
@@ -226,6 +229,7 @@ Status RequestHandler::OnAppend(NodeSession& session, std::string_view body) {
   if (writing) placement_->relay().OnBatch(batch);
   serving_.RecordWriterProgress(append.epoch, view.header().vdl,
                                 SendTimeNs(session, view.header().sent_ns));
+  probes_.OnVdl(view.header().vdl);
   if (!writing) sessions_.SendAcks();
   return OkStatus();
 }
@@ -251,6 +255,12 @@ Status RequestHandler::OnVdl(NodeSession& session, std::string_view body) {
   }
   serving_.RecordWriterProgress(notice.epoch, notice.vdl, SendTimeNs(session, notice.sent_ns));
   log_changed_ = true;
+  return OkStatus();
+}
+
+Status RequestHandler::OnProbe(NodeSession& session, std::string_view body) {
+  ASSIGN_OR_RETURN(const Probe probe, Probe::Decode(body));
+  session.connection->Send(Code(MessageType::kProbeReply), probes_.Answer(probe).Encode());
   return OkStatus();
 }
 

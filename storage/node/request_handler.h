@@ -14,6 +14,7 @@
 #include <string_view>
 
 #include "storage/node/disk/fault_disk.h"
+#include "storage/node/probe_service.h"
 #include "storage/node/state/copy_set.h"
 #include "storage/node/state/node_options.h"
 #include "storage/node/state/node_seams.h"
@@ -54,6 +55,7 @@ class RequestHandler {
   Status OnPromise(NodeSession& session, std::string_view body);
   Status OnAppend(NodeSession& session, std::string_view body);
   Status OnVdl(NodeSession& session, std::string_view body);
+  Status OnProbe(NodeSession& session, std::string_view body);
   Status OnFetch(NodeSession& session, std::string_view body);
   Status OnPinLog(NodeSession& session, std::string_view body);
   Status OnPinSecondaries(NodeSession& session, std::string_view body);
@@ -73,6 +75,7 @@ class RequestHandler {
   ServingState& serving_;
   SessionSet& sessions_;
   const PinHandlers pins_;
+  ProbeService probes_{seams_.clock, copies_, serving_};
   PlacementService* placement_ = nullptr;
   bool log_changed_ = false;  // True if a batch or a VDL has arrived since SubmitAndApply().
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

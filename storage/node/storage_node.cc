@@ -206,7 +206,7 @@ NodeStatus StorageNode::CollectStatus() const {
   status.epoch = serving_.writer_epoch();
   status.vdl = serving_.writer_vdl();
   status.apply = serving_.apply_status();
-  status.readable = serving_.served() != nullptr && !serving_.feeder().recent().corrupt();
+  status.readable = serving_.readable();
   if (serving_.started()) {
     status.recent_applied = serving_.feeder().recent().applied();
     status.recent_bytes = serving_.feeder().recent().bytes();

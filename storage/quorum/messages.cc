@@ -32,6 +32,21 @@ StatusOr<T> Finished(const ByteReader& in, T&& message) {
   return std::forward<T>(message);
 }
 
+void PutCopyIds(std::string* out, const std::vector<CopyId>& copies) {
+  PutFixed(out, static_cast<uint8_t>(copies.size()));
+  for (const CopyId copy : copies) Put(out, copy);
+}
+
+std::vector<CopyId> TakeCopyIds(ByteReader& in) {
+  std::vector<CopyId> copies(in.Fixed<uint8_t>());
+  for (CopyId& copy : copies) copy = Take<CopyId>(in);
+  return copies;
+}
+
+void PutProbePadding(std::string* out, bool padded) {
+  PutLengthPrefixed(out, std::string(padded ? Probe::kPaddingBytes : 0, '\0'));
+}
+
 void PutReport(std::string* out, const CopyReport& r) {
   Put(out, r.copy);
   PutFixed(out, r.place);
@@ -276,6 +291,48 @@ StatusOr<VdlNotice> VdlNotice::Decode(std::string_view body) {
   m.epoch = Take<Epoch>(in);
   m.vdl = Take<Lsn>(in);
   m.sent_ns = in.Fixed<uint64_t>();
+  return Finished(in, std::move(m));
+}
+
+std::string Probe::Encode() const {
+  std::string out;
+  Put(&out, epoch);
+  PutFixed(&out, lease_ms);
+  PutFixed(&out, stalled_ms);
+  PutProbePadding(&out, padded);
+  return out;
+}
+StatusOr<Probe> Probe::Decode(std::string_view body) {
+  ByteReader in(body);
+  Probe m;
+  m.epoch = Take<Epoch>(in);
+  m.lease_ms = in.Fixed<uint32_t>();
+  m.stalled_ms = in.Fixed<uint64_t>();
+  m.padded = !in.LengthPrefixed().empty();
+  return Finished(in, std::move(m));
+}
+
+std::string ProbeReply::Encode() const {
+  std::string out;
+  Put(&out, epoch);
+  PutFixed(&out, silent_ms);
+  PutFixed(&out, stalled_ms);
+  PutFixed(&out, read_stall_ms);
+  PutCopyIds(&out, granting);
+  PutCopyIds(&out, writable);
+  PutProbePadding(&out, padded);
+  return out;
+}
+StatusOr<ProbeReply> ProbeReply::Decode(std::string_view body) {
+  ByteReader in(body);
+  ProbeReply m;
+  m.epoch = Take<Epoch>(in);
+  m.silent_ms = in.Fixed<uint64_t>();
+  m.stalled_ms = in.Fixed<uint64_t>();
+  m.read_stall_ms = in.Fixed<uint64_t>();
+  m.granting = TakeCopyIds(in);
+  m.writable = TakeCopyIds(in);
+  m.padded = !in.LengthPrefixed().empty();
   return Finished(in, std::move(m));
 }
 

@@ -48,6 +48,8 @@ enum class MessageType : uint16_t {
   kSpace = 17,
   kPinLog = 18,
   kPinSecondaries = 19,
+  kProbe = 20,
+  kProbeReply = 21,
   // The bodies of these messages are in storage/placement.
   kFollowLog = 32,
   kFollowLogReply = 33,
@@ -189,6 +191,33 @@ struct VdlNotice {
   uint64_t sent_ns = 0;
   std::string Encode() const;
   static StatusOr<VdlNotice> Decode(std::string_view body);
+};
+
+/// Renews the lease of a writer and reports its progress. A candidate sends it with epoch 0, in
+/// order to learn about the current writer.
+struct Probe {
+  /// The padding exceeds the usual MTU, and thereby reveals a path that loses large packets.
+  static constexpr size_t kPaddingBytes = 2048;
+
+  Epoch epoch;
+  uint32_t lease_ms = 0;    // The requested duration. 0 gives up the lease.
+  uint64_t stalled_ms = 0;  // The time since the writer was last known to be able to commit.
+  bool padded = false;      // True if this message and its reply carry the padding.
+  std::string Encode() const;
+  static StatusOr<Probe> Decode(std::string_view body);
+};
+
+struct ProbeReply {
+  Epoch epoch;              // The epoch of the newest writer that has contacted the daemon.
+  uint64_t silent_ms = 0;   // The time since that writer's last message.
+  uint64_t stalled_ms = 0;  // The time since it was last known to be able to commit.
+  /// The time for which the AZ has been unable to make commits readable, or UINT64_MAX if unknown.
+  uint64_t read_stall_ms = 0;
+  std::vector<CopyId> granting;  // The copies that grant the requested lease.
+  std::vector<CopyId> writable;  // The copies that would acknowledge the next batch.
+  bool padded = false;
+  std::string Encode() const;
+  static StatusOr<ProbeReply> Decode(std::string_view body);
 };
 
 /// Asks a storage daemon to simulate a fault (ALTER SYSTEM SIMULATE). There is no reply.

@@ -49,6 +49,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       break;
     case 7:
       Try<VdlNotice>(body);
+      Try<Probe>(body);
+      Try<ProbeReply>(body);
       break;
     case 8:
       Try<Fetch>(body);

@@ -94,7 +94,7 @@ class SimInstance {
   size_t host() const { return host_; }
   /// Starts to open the volume for writing, and runs the workload once it is open. Call it at most
   /// once.
-  void Promote();
+  void Promote(const storage::Candidacy& candidacy = {});
   bool promoted() const { return writer_ != nullptr; }
   /// Returns true if the instance has opened the volume for writing and has not been fenced.
   bool is_writer() const { return opened_ && !writer_->fenced(); }

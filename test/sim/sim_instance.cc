@@ -33,13 +33,14 @@ SimInstance::~SimInstance() {
   held_.clear();
 }
 
-void SimInstance::Promote() {
+void SimInstance::Promote(const storage::Candidacy& candidacy) {
   CHECK(writer_ == nullptr);
   cluster_.world().Trace(
       fmt::format("{} in {} is promoted", process_.name(), cluster_.host(host_).machine.name));
   writer_ = storage::QuorumWriter::OpenOn(
       {process_.loop(), process_.clock(), process_.random(), network_},
-      cluster_.VolumeOptionsOf(host_), [this](const Status& status) {
+      cluster_.VolumeOptionsOf(host_),
+      [this](const Status& status) {
         opened_ = status.ok();
         open_failed_ = !status.ok();
         cluster_.world().Trace(fmt::format(
@@ -48,7 +49,8 @@ void SimInstance::Promote() {
                         : "cannot open the volume: " + ToString(status)));
         if (opened_)
           cluster_.oracle().OnOpened(writer_->epoch(), process_.name(), writer_->durable());
-      });
+      },
+      candidacy);
 }
 
 bool SimInstance::EnsureReader() {

@@ -46,10 +46,10 @@ void DaemonLink::OnConnected(std::unique_ptr<Connection> connection) {
   });
 }
 
-void DaemonLink::Probe(uint64_t now_ms) {
-  if (state_ != State::kReady || probe_sent_ms_.has_value()) return;
+void DaemonLink::SendProbe(const Probe& probe, uint64_t now_ms) {
+  if (state_ < State::kGreeted || probe_sent_ms_.has_value()) return;
   probe_sent_ms_ = now_ms;
-  Send(MessageType::kHello, Hello{cluster_id_, sender_}.Encode());
+  Send(MessageType::kProbe, probe.Encode());
 }
 
 void DaemonLink::Disconnect(const Status& why) {
@@ -98,10 +98,6 @@ Status DaemonLink::Handle(MessageType type, std::string_view body) {
     case MessageType::kHelloReply: {
       ASSIGN_OR_RETURN(HelloReply reply, HelloReply::Decode(body));
       if (!reply.error.empty()) return FailedPrecondition("{}", reply.error);
-      if (const auto sent_ms = std::exchange(probe_sent_ms_, std::nullopt)) {
-        owner_.OnProbeReply(*sent_ms, reply);
-        return OkStatus();
-      }
       hello_ = std::move(reply);
       state_ = State::kGreeted;
       tried_ = true;
@@ -120,6 +116,12 @@ Status DaemonLink::Handle(MessageType type, std::string_view body) {
     case MessageType::kAck: {
       ASSIGN_OR_RETURN(const Ack ack, Ack::Decode(body));
       if (ack.epoch == promise_.epoch) owner_.OnAck(*this, ack);
+      return OkStatus();
+    }
+    case MessageType::kProbeReply: {
+      ASSIGN_OR_RETURN(const ProbeReply reply, ProbeReply::Decode(body));
+      if (const auto sent_ms = std::exchange(probe_sent_ms_, std::nullopt))
+        owner_.OnProbeReply(*this, *sent_ms, reply);
       return OkStatus();
     }
     case MessageType::kFetchReply: {

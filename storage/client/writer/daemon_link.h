@@ -39,8 +39,8 @@ class DaemonLink {
     virtual void OnGroupChangeRequest(const GroupChangeRequest& request) = 0;
     virtual void OnChangePlacement(const ChangePlacement& request) = 0;
     virtual void OnSpaceReport(const SpaceReport& report) = 0;
-    /// Called with the reply to Probe(), and the time that was passed to it.
-    virtual void OnProbeReply(uint64_t sent_ms, const HelloReply& reply) = 0;
+    /// Called with the reply to SendProbe(), and the time that was passed to it.
+    virtual void OnProbeReply(DaemonLink& link, uint64_t sent_ms, const ProbeReply& reply) = 0;
   };
 
   /// The writer's view of one of the daemon's copies.
@@ -68,9 +68,8 @@ class DaemonLink {
   }
   /// Requests `promise` as soon as the daemon has been greeted, and again after each reconnection.
   void RequestPromise(const Promise& promise);
-  /// Asks the daemon for the current state of its copies. Does nothing unless the link is ready and
-  /// the previous probe has been answered.
-  void Probe(uint64_t now_ms);
+  /// Does nothing unless the daemon has been greeted and has answered the previous probe.
+  void SendProbe(const Probe& probe, uint64_t now_ms);
   /// Sends a message whose body is `head` followed by `rest`. Drops it if there is no connection.
   void Send(MessageType type, std::string_view head, std::string_view rest = {});
   /// Sends a message like Send(), but may hold it back until the next Flush().

@@ -1,24 +1,14 @@
 #include "storage/client/writer/epoch_lease.h"
 
-#include <set>
-
 namespace sixfold::storage {
 
-void EpochLease::OnReply(Epoch epoch, const Membership& membership, uint64_t sent_ms,
-                         const std::vector<CopyReport>& copies) {
+void EpochLease::OnGranted(const Membership& membership, uint64_t sent_ms,
+                           const std::vector<CopyId>& copies) {
   if (!enabled()) return;
-  for (const CopyReport& report : copies) {
-    if (report.promised <= epoch) confirmed_ms_[report.copy] = sent_ms;
-  }
-  for (const auto& [candidate, since_ms] : confirmed_ms_) {
-    if (since_ms + duration_ms_ <= end_ms()) continue;
-    std::set<CopyId> confirming;
-    for (const auto& [copy, confirmed_ms] : confirmed_ms_) {
-      if (confirmed_ms >= since_ms) confirming.insert(copy);
-    }
-    if (membership.IsReadQuorum(confirming))
-      end_ms_.store(since_ms + duration_ms_, std::memory_order_release);
-  }
+  grants_.Add(copies, sent_ms);
+  if (const auto since_ms = grants_.QuorumTime(membership, &Membership::IsReadQuorum))
+    end_ms_.store(std::max(end_ms(), *since_ms + duration_ms_), std::memory_order_release);
+  exclusive_ = exclusive_ || grants_.QuorumTime(membership, &Membership::IsWriteQuorum);
 }
 
 }  // namespace sixfold::storage

@@ -3,19 +3,19 @@
 // Commits need no lease, because the copies refuse those of an older epoch. Reads involve no copy,
 // so a writer that a partition has cut off would otherwise return stale rows until it is fenced.
 //
-// The writer keeps asking each storage daemon which epoch its copies have promised. A new writer
-// needs the promises of a write quorum, which overlaps every read quorum. If a read quorum reports
-// no newer epoch in reply to requests that were sent at time T or later, there was thus no newer
-// writer at T. The lease lasts from T for a time in which no automatic failover begins.
+// The writer keeps asking each storage daemon for a lease. If a read quorum grants the requests
+// that were sent at time T or later, the lease runs from T. A daemon grants nothing to a new epoch
+// while an earlier grant is still valid. A new writer therefore waits for the grants of a write
+// quorum, which overlaps every read quorum, before it commits (Gray and Cheriton, "Leases", SOSP
+// 1989).
 //
 // All times are in milliseconds of the writer's monotonic clock.
 #pragma once
 
 #include <atomic>
-#include <map>
 #include <vector>
 
-#include "storage/quorum/messages.h"
+#include "storage/client/writer/confirmations.h"
 
 namespace sixfold::storage {
 
@@ -29,13 +29,16 @@ class EpochLease {
   /// Returns the end of the lease, which never decreases. Any thread.
   uint64_t end_ms() const { return end_ms_.load(std::memory_order_acquire); }
 
-  /// Records a daemon's reply to a request that the writer of `epoch` sent at `sent_ms`.
-  void OnReply(Epoch epoch, const Membership& membership, uint64_t sent_ms,
-               const std::vector<CopyReport>& copies);
+  /// Returns true once the leases of all former writers have ended.
+  bool exclusive() const { return exclusive_; }
+
+  /// Records that `copies` have granted the request that was sent at `sent_ms`.
+  void OnGranted(const Membership& membership, uint64_t sent_ms, const std::vector<CopyId>& copies);
 
  private:
   const uint64_t duration_ms_;
-  std::map<CopyId, uint64_t> confirmed_ms_;  // For each copy, the time of its last confirmation.
+  Confirmations grants_;
+  bool exclusive_ = !enabled();
   std::atomic<uint64_t> end_ms_;
 };
 

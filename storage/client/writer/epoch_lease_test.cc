@@ -7,11 +7,9 @@ namespace {
 
 class EpochLeaseTest : public testing::Test {
  protected:
-  /// Delivers the reply of both copies of an AZ (0 to 2) to the writer of epoch 5.
-  void Reply(uint64_t az, uint64_t sent_ms, Epoch promised = Epoch(5)) {
-    lease_.OnReply(Epoch(5), Membership::Founding(), sent_ms,
-                   {{.copy = CopyId(2 * az + 1), .promised = promised},
-                    {.copy = CopyId(2 * az + 2), .promised = promised}});
+  /// Delivers the grants of both copies of an AZ (0 to 2).
+  void Reply(uint64_t az, uint64_t sent_ms) {
+    lease_.OnGranted(Membership::Founding(), sent_ms, {CopyId(2 * az + 1), CopyId(2 * az + 2)});
   }
 
   EpochLease lease_{300};
@@ -33,10 +31,12 @@ TEST_F(EpochLeaseTest, IsNotRenewedByOneAz) {
   EXPECT_EQ(lease_.end_ms(), 1'300u);
 }
 
-TEST_F(EpochLeaseTest, IsNotRenewedByCopiesOfANewerEpoch) {
+TEST_F(EpochLeaseTest, IsExclusiveOnlyWithAWriteQuorum) {
   Reply(0, 1'000);
-  Reply(1, 1'000, Epoch(6));
-  EXPECT_EQ(lease_.end_ms(), 0u);
+  lease_.OnGranted(Membership::Founding(), 1'000, {CopyId(3)});
+  EXPECT_FALSE(lease_.exclusive());
+  Reply(2, 1'000);
+  EXPECT_TRUE(lease_.exclusive());
 }
 
 TEST_F(EpochLeaseTest, NeverEndsIfItIsDisabled) { EXPECT_EQ(EpochLease(0).end_ms(), UINT64_MAX); }

@@ -16,7 +16,6 @@
 #include "storage/client/batch_trailer.h"
 #include "storage/client/commit_time_index.h"
 #include "storage/client/volume_fault.h"
-#include "storage/client/writer/epoch_lease.h"
 #include "storage/lmdb/version_key.h"
 #include "storage/placement/placement.h"
 #include "storage/placement/placement_messages.h"
@@ -59,7 +58,6 @@ QuorumWriter::QuorumWriter(const VolumeOptions& options, const Seams& seams)
       random_(seams.random),
       network_(seams.network),
       inbox_(options.batch_bytes),
-      lease_(std::make_unique<EpochLease>(options.lease_ms)),
       group_commit_timer_(loop_.MakeOneShot([this] { TakeQueued(); })),
       commit_delay_timer_(loop_.MakeOneShot([this] { TakeQueued(); })) {
   for (const std::string& address : options.storage_sockets) {
@@ -68,16 +66,17 @@ QuorumWriter::QuorumWriter(const VolumeOptions& options, const Seams& seams)
   }
 }
 
-StatusOr<std::unique_ptr<QuorumWriter>> QuorumWriter::Open(const VolumeOptions& options) {
+StatusOr<std::unique_ptr<QuorumWriter>> QuorumWriter::Open(const VolumeOptions& options,
+                                                           const Candidacy& candidacy) {
   if (options.storage_sockets.size() != 3)
     return InvalidArgument("cannot open the volume: exactly three storage daemons are required");
   std::unique_ptr<QuorumWriter> writer(
       new QuorumWriter(options, std::make_unique<Home>(options.tls)));
   std::promise<Status> opened;
   auto result = opened.get_future();
-  writer->home_->thread = BackgroundThread([&opened, raw = writer.get()] {
+  writer->home_->thread = BackgroundThread([&opened, &candidacy, raw = writer.get()] {
     pthread_setname_np(pthread_self(), "volume-writer");
-    raw->Start([&opened](Status status) { opened.set_value(std::move(status)); });
+    raw->Start([&opened](Status status) { opened.set_value(std::move(status)); }, candidacy);
     raw->home_->loop.Run();
   });
   const Status status = result.get();
@@ -86,25 +85,41 @@ StatusOr<std::unique_ptr<QuorumWriter>> QuorumWriter::Open(const VolumeOptions& 
 }
 
 std::unique_ptr<QuorumWriter> QuorumWriter::OpenOn(const Seams& seams, const VolumeOptions& options,
-                                                   const OpenedCallback& opened, Epoch min_epoch) {
+                                                   const OpenedCallback& opened,
+                                                   const Candidacy& candidacy) {
   CHECK_EQ(options.storage_sockets.size(), 3u);
   std::unique_ptr<QuorumWriter> writer(new QuorumWriter(options, seams));
-  writer->Start(opened, min_epoch);
+  writer->Start(opened, candidacy);
   return writer;
 }
 
-void QuorumWriter::Start(const OpenedCallback& opened, Epoch min_epoch) {
-  opener_ = std::make_unique<VolumeOpener>(loop_, clock_, random_, sequence_, links_, min_epoch,
-                                           [this, opened](StatusOr<VolumeOpener::Opened> result) {
-                                             OnOpened(std::move(result), opened);
-                                           });
-  // This timeout is replaced by the periodic tick once the volume is open.
+void QuorumWriter::Start(const OpenedCallback& opened, const Candidacy& candidacy) {
+  opener_ =
+      std::make_unique<VolumeOpener>(loop_, clock_, random_, sequence_, links_, candidacy.min_epoch,
+                                     [this, opened](StatusOr<VolumeOpener::Opened> result) {
+                                       OnOpened(std::move(result), opened);
+                                     });
+  prober_.emplace(loop_, clock_, options_, links_, candidacy);
+  if (candidacy.condition) {
+    opener_->Hold();
+    prober_->StartVote(*candidacy.condition, [this, opened](const Status& verdict) {
+      if (!verdict.ok()) return OnOpened(verdict, opened);
+      LimitRecovery(opened);
+      opener_->Proceed();
+    });
+  } else {
+    LimitRecovery(opened);
+  }
+  for (const auto& link : links_) link->Connect();
+}
+
+/// Starts the timeout of recovery, which the periodic tick replaces once the volume is open.
+void QuorumWriter::LimitRecovery(const OpenedCallback& opened) {
   tick_ = loop_.After(options_.quorum_loss_timeout_ms * 1000, [this, opened] {
     log::Warning("cannot open the volume for writing: {}", ToString(opener_->TimeoutStatus()));
     opened(opener_->TimeoutStatus());
     StopLoop();
   });
-  for (const auto& link : links_) link->Connect();
 }
 
 /// Stops the writer's own loop, if it has one, after opening the volume has failed.
@@ -116,7 +131,9 @@ QuorumWriter::~QuorumWriter() {
   inbox_.Close();
   // On a clean shutdown, send the final VDL to every AZ.
   const auto announce = [this] {
-    if (tracker_.has_value() && !fenced()) shipper_.SendHeartbeat();
+    if (!tracker_.has_value()) return;
+    if (!fenced()) shipper_.SendHeartbeat();
+    prober_->ReleaseLease();
   };
   if (home_ == nullptr) {
     announce();
@@ -154,7 +171,6 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
   }
   UpdateWritable();
   OnDurable();
-  RenewLease();
   contested_since_ms_ = clock_.MonotonicMillis();
   tick_ = loop_.Every(kTickUs, [this] { Tick(); });
   log::Info("volume {} is open for writing in epoch {}, which starts at LSN {}", volume_.ToString(),
@@ -165,7 +181,7 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
   if (!membership.next.empty() || membership.vacancies() > 0)
     SendMembership(membership.WithNextVersion());
   SendClockSegment();
-  result(OkStatus());
+  prober_->AcquireLease(epoch_, result);
 }
 
 // ---- Commits ----
@@ -457,6 +473,7 @@ void QuorumWriter::OnAck(DaemonLink& link, const Ack& ack) {
     const AckState state = closed ? AckState::kFollowing : copy_ack.state;
     states_changed |= copy.state != state;
     copy.state = state;
+    if (copy_ack.end > copy.end) prober_->OnAck(link);
     copy.end = std::max(copy.end, copy_ack.end);
     moved |= tracker_->OnAck(copy_ack.copy, copy_ack.end);
     if (state != AckState::kGap) continue;
@@ -489,6 +506,7 @@ void QuorumWriter::OnDurable() {
   inbox_.TakeInto(&waiting_);
   pace_.OnDurable(decided, waiting_.size(), NowUs());
   progress_ms_ = clock_.MonotonicMillis();
+  prober_->OnDurable(progress_ms_);
   if (!writable()) UpdateWritable();
   SendReadyBatches();  // The next batch carries the VDL and is sent before the callbacks run.
   shipper_.AnnounceVdl();
@@ -524,8 +542,8 @@ void QuorumWriter::Tick() {
   inbox_.TakeInto(&waiting_);
   pace_.commit_delay().Update(NowUs(), options_.cpus_are_busy);
   shipper_.SendHeartbeat();
-  RenewLease();
   UpdateWritable();
+  prober_->Tick(writable());
   AdvanceMembership();
   SendClockSegment();
   ExpireCommits(clock_.MonotonicMillis());
@@ -533,16 +551,10 @@ void QuorumWriter::Tick() {
   SendReadyBatches();
 }
 
-uint64_t QuorumWriter::lease_end_ms() const { return lease_->end_ms(); }
-
-/// The probes follow the heartbeat, so a daemon that replies cannot consider the writer silent.
-void QuorumWriter::RenewLease() {
-  if (!lease_->enabled()) return;
-  for (const auto& link : links_) link->Probe(clock_.MonotonicMillis());
-}
-
-void QuorumWriter::OnProbeReply(uint64_t sent_ms, const HelloReply& reply) {
-  if (!fenced()) lease_->OnReply(epoch_, tracker_->membership(), sent_ms, reply.copies);
+void QuorumWriter::OnProbeReply(DaemonLink& link, uint64_t sent_ms, const ProbeReply& reply) {
+  if (!tracker_.has_value()) return prober_->OnVote(link, reply);
+  const bool is_idle = writable() && open_batches_.empty();
+  prober_->OnReply(link, sent_ms, reply, tracker_->membership(), is_idle);
 }
 
 /// Refuses the waiting commits that have timed out, and reports timed-out commits that have an LSN

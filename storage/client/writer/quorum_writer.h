@@ -27,11 +27,11 @@
 #include "storage/client/writer/batch_pace.h"
 #include "storage/client/writer/commit_inbox.h"
 #include "storage/client/writer/commit_sequence.h"
-#include "storage/client/writer/daemon_link.h"
 #include "storage/client/writer/log_shipper.h"
 #include "storage/client/writer/membership_changer.h"
 #include "storage/client/writer/pending_commit.h"
 #include "storage/client/writer/volume_opener.h"
+#include "storage/client/writer/writer_prober.h"
 #include "storage/quorum/append_tracker.h"
 
 namespace sixfold {
@@ -39,13 +39,10 @@ class Random;
 }  // namespace sixfold
 
 namespace sixfold {
-class Clock;
 class Network;
 }  // namespace sixfold
 
 namespace sixfold::storage {
-
-class EpochLease;
 
 /// The VolumeWriter of a real volume. It serves a single epoch, and must be replaced once fenced.
 class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
@@ -62,14 +59,17 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
 
   /// Creates a writer with its own thread, event loop and network, and blocks until the volume is
   /// open for writing. Fails with Unavailable if that takes longer than
-  /// `options.quorum_loss_timeout_ms`, and with the error of recovery if recovery fails.
-  static StatusOr<std::unique_ptr<QuorumWriter>> Open(const VolumeOptions& options);
+  /// `options.quorum_loss_timeout_ms`, and with the error of recovery if recovery fails. Fails with
+  /// Aborted if the pre-vote fails.
+  static StatusOr<std::unique_ptr<QuorumWriter>> Open(const VolumeOptions& options,
+                                                      const Candidacy& candidacy = {});
   /// Creates a writer that runs on the caller's loop, which must outlive it. Must be called on that
   /// loop's thread. `opened` is called on the same thread, but never from within this call. If it
   /// reports an error, the writer is unusable and must be destroyed, though not from within the
-  /// callback. The writer's epoch is at least `min_epoch`.
+  /// callback.
   static std::unique_ptr<QuorumWriter> OpenOn(const Seams& seams, const VolumeOptions& options,
-                                              const OpenedCallback& opened, Epoch min_epoch = {});
+                                              const OpenedCallback& opened,
+                                              const Candidacy& candidacy = {});
   ~QuorumWriter() override;
 
   void Commit(const CommitRequest& request, CommitCallback done) override;
@@ -79,10 +79,12 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   Epoch epoch() const override { return epoch_; }
   bool fenced() const override { return fenced_.load(std::memory_order_acquire); }
   bool writable() const override { return writable_.load(std::memory_order_acquire); }
-  uint64_t lease_end_ms() const override;
+  uint64_t lease_end_ms() const override { return prober_->lease_end_ms(); }
   std::string RefusingFullDisk() override;
   void Simulate(const VolumeFault& fault) override;
   void BreakConnections() override;
+  /// Returns the last time (monotonic, in milliseconds) at which a commit was known to be possible.
+  uint64_t confirmed_ms() const { return prober_->confirmed_ms(); }
   /// Returns the ID of the volume, which must have been opened.
   const Uuid& volume() const { return volume_; }
   /// Returns the bytes of further log for which a write quorum has room, or UINT64_MAX if ample.
@@ -107,7 +109,8 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
 
   QuorumWriter(const VolumeOptions& options, std::unique_ptr<Home> home);
   QuorumWriter(const VolumeOptions& options, const Seams& seams);
-  void Start(const OpenedCallback& opened, Epoch min_epoch = {});
+  void Start(const OpenedCallback& opened, const Candidacy& candidacy);
+  void LimitRecovery(const OpenedCallback& opened);
   void StopLoop();
   void OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedCallback& result);
 
@@ -118,7 +121,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   void OnGroupChangeRequest(const GroupChangeRequest& wanted) override;
   void OnChangePlacement(const ChangePlacement& request) override;
   void OnSpaceReport(const SpaceReport& report) override;
-  void OnProbeReply(uint64_t sent_ms, const HelloReply& reply) override;
+  void OnProbeReply(DaemonLink& link, uint64_t sent_ms, const ProbeReply& reply) override;
 
   void TakeQueued();
   /// Builds and sends as many batches as may be sent now.
@@ -145,7 +148,6 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   /// Reports the commits at or below the VDL as durable.
   void DecideInFlight();
   void Tick();
-  void RenewLease();
   void ExpireCommits(uint64_t now_ms);
   void Fence(Epoch by);
   void EndEpoch();
@@ -183,7 +185,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   BatchPace pace_;
   SpaceBudget space_;
   CommitSequence sequence_{clock_};
-  const std::unique_ptr<EpochLease> lease_;
+  std::optional<WriterProber> prober_;
   MembershipChanger membership_changer_{links_};
   std::unique_ptr<TaskLoop::OneShot> group_commit_timer_;
   std::unique_ptr<TaskLoop::OneShot> commit_delay_timer_;

@@ -32,6 +32,11 @@ VolumeOpener::VolumeOpener(TaskLoop& loop, const Clock& clock, Random& random,
   });
 }
 
+void VolumeOpener::Proceed() {
+  held_ = false;
+  StartWhenGreeted();
+}
+
 void VolumeOpener::OnLinkChanged(DaemonLink& link) {
   if (finished_) return;
   if (link.state() >= DaemonLink::State::kGreeted && compared_.insert(&link).second)
@@ -58,6 +63,7 @@ bool VolumeOpener::AllAnswered() const {
 /// Starts recovery with an epoch above all reported ones, once every daemon has replied or failed.
 /// A daemon may hang, so after a short grace period a write quorum of replies is enough.
 void VolumeOpener::StartWhenGreeted() {
+  if (held_) return;
   Epoch highest;
   size_t copies = 0;
   for (const auto& link : links_) {

@@ -44,6 +44,10 @@ class VolumeOpener {
   VolumeOpener(TaskLoop& loop, const Clock& clock, Random& random, CommitSequence& sequence,
                std::vector<std::unique_ptr<DaemonLink>>& links, Epoch min_epoch, Done done);
 
+  /// Keeps the opener from requesting promises until Proceed(). Call it before the links connect.
+  void Hold() { held_ = true; }
+  void Proceed();
+
   void OnLinkChanged(DaemonLink& link);
   void OnAck(DaemonLink& link, const Ack& ack);
   void OnFetchReply(DaemonLink& link, const FetchReply& reply);
@@ -89,6 +93,7 @@ class VolumeOpener {
   /// The LSN from which the chosen log is fetched and sent next.
   Lsn ship_position_;
   std::optional<SentBatch> opening_;
+  bool held_ = false;
   bool finished_ = false;
   bool restarting_ = false;
   bool in_grace_period_ = true;  // True at first, while the opener waits for slow daemons to reply.

@@ -199,6 +199,7 @@ void CopyHost::Write(const SharedBatch& batch, CopyState::AppendVerdict verdict)
   log_->Append(batch.padded, batch.header, [this, alive = alive_, first, epoch](Status status) {
     if (!*alive) return;
     if (!status.ok()) return Fail(status);
+    ++completed_writes_;
     OnBatchWritten(first, epoch);
   });
   CHECK(log_->tail() == state_->tail());
@@ -256,9 +257,15 @@ bool CopyHost::RepairSuperblock(std::function<void()> repaired) {
   return true;
 }
 
+void CopyHost::WriteProbe() {
+  if (!idle() || !health_.ok()) return;
+  WriteSuperblock(superblock_->newest(),
+                  [this](const Status& status) { completed_writes_ += status.ok(); });
+}
+
 /// Only a durable LSN is recorded, because no later epoch truncates the log below it.
 void CopyHost::RecordLogExtent() {
-  if (log_->index().empty()) return;
+  if (log_->index().empty() || writing_superblock()) return;
   const auto has_passed = [this](Lsn position) {
     return superblock().log_extent <= position && position < state_->applicable();
   };
@@ -269,8 +276,7 @@ void CopyHost::RecordLogExtent() {
 }
 
 void CopyHost::RecordDurableLsn(std::function<void()> done) {
-  if (writing_superblock() || !health_.ok() || state_->applicable() <= superblock().log_extent)
-    return done();
+  if (!health_.ok() || state_->applicable() <= superblock().log_extent) return done();
   Superblock next = superblock_->newest();
   next.log_extent = state_->applicable();
   WriteSuperblock(std::move(next), [done = std::move(done)](const Status&) { done(); });

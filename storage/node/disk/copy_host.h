@@ -82,6 +82,10 @@ class CopyHost {
   /// Rewrites the superblock if the one on disk is corrupt, and calls `repaired` if the write
   /// succeeds. Returns false if the superblock on disk is intact.
   bool RepairSuperblock(std::function<void()> repaired);
+  /// Shows that the disk works by writing the superblock again. Does nothing unless idle().
+  void WriteProbe();
+  /// Returns the number of log batches and probes that have become durable since Open().
+  uint64_t completed_writes() const { return completed_writes_; }
   /// Adopts a membership record that does not come from the log, and calls `done` once it is in the
   /// superblock. The record must be newer than the copy's, and no superblock write may be under
   /// way.
@@ -142,6 +146,7 @@ class CopyHost {
   std::unique_ptr<CopyState> state_;
   std::vector<PendingPromise> pending_promises_;  // Promises that wait for log writes to finish.
   size_t membership_writes_ = 0;  // Superblock writes in progress that change the membership.
+  uint64_t completed_writes_ = 0;
   size_t superblock_writes_ = 0;  // Superblock writes in progress of any kind.
   /// Batches that are written, but are not acknowledged until the membership writes have finished.
   std::vector<std::pair<Lsn, Epoch>> held_back_;

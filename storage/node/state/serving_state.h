@@ -109,6 +109,8 @@ class ServingState {
 
   /// Returns the served copy, or null if no copy can serve.
   const CopySlot* served() const { return served_; }
+  /// Returns true if instances can read from this AZ.
+  bool readable() const { return served_ != nullptr && !feeder().recent().corrupt(); }
   /// Returns the newest epoch of any writer that has contacted this daemon.
   Epoch writer_epoch() const { return writer_epoch_; }
   /// Returns the highest VDL that a writer has announced.

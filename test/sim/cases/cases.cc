@@ -69,6 +69,8 @@ constexpr std::array kCases = {
     Case{"two-candidates", UseLongTimeouts, PromoteTwoAtOnce, Canary::kEpochPromisedTwice},
     Case{"new-copy-promised-to-loser", UseLongTimeouts, PromiseANewCopyToALoser},
     Case{"writer-lease", UseWriterLease, IsolateWriterWithLease},
+    Case{"pre-vote", UseWriterLease, VoteOnStalledWriter},
+    Case{"pre-vote-without-quorum", UseWriterLease, VoteWithoutWriteQuorum},
     Case{"three-survivors", UseLongTimeouts, RecoverFromThreeSurvivors, Canary::kVacanciesCount},
     Case{"log-only-survivor", UseLogOnlyCopies, LoseTheOnlyCurrentFullCopy,
          Canary::kLogOnlyRecyclesEarly},

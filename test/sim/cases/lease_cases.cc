@@ -5,6 +5,7 @@ namespace sixfold::sim {
 namespace {
 
 constexpr uint64_t kLeaseMs = 300;
+constexpr uint64_t kStallMs = 3'000;
 constexpr uint64_t kLeaseWaitNs = 30 * kSecond;
 
 uint64_t ClockMsOf(SimInstance& instance) { return instance.process().clock().MonotonicMillis(); }
@@ -21,7 +22,69 @@ void Disconnect(SimCluster& cluster, size_t one, size_t other) {
   cluster.wires().Cut(cluster.host(other).machine, cluster.host(one).machine);
 }
 
+/// Returns true if a new instance on `host` passes the pre-vote and becomes the writer.
+bool WinsVote(Harness& harness, size_t host) {
+  SimInstance& candidate = harness.cluster().StartInstance(host);
+  candidate.Promote({.condition = {{.stall_ms = kStallMs, .silence_ms = kStallMs}}});
+  harness.WaitUntil(kLeaseWaitNs, "the vote did not end",
+                    [&] { return candidate.is_writer() || candidate.finished(); });
+  return candidate.is_writer();
+}
+
+void WaitForStall(Harness& harness) {
+  harness.world().RunUntil(harness.world().now_ns() + 2 * kStallMs * kMs, [] { return false; });
+}
+
+void FailDisks(SimCluster& cluster, size_t host) {
+  for (SimDrives::Mount& mount : cluster.host(host).drives->mounts()) mount.fails_writes = true;
+}
+
+/// Returns the first writer once its clients have stopped, so that only probes reach the disks.
+SimInstance* AwaitIdleWriter(Harness& harness) {
+  SimCluster& cluster = harness.cluster();
+  if (!harness.WaitUntil(kLeaseWaitNs, "no writer", [&] {
+        return cluster.Writer() != nullptr && cluster.Writer()->workload() != nullptr;
+      }))
+    return nullptr;
+  harness.DisableAutoPromotion();
+  cluster.Writer()->workload()->Stop();
+  WaitForStall(harness);
+  return cluster.Writer();
+}
+
 }  // namespace
+
+void VoteOnStalledWriter(Harness& harness) {
+  SimCluster& cluster = harness.cluster();
+  SimInstance* const writer = AwaitIdleWriter(harness);
+  if (writer == nullptr) return;
+  const size_t home = writer->host(), other = (home + 1) % kHosts;
+  const Lsn end = writer->writer().durable();
+  Disconnect(cluster, home, other);
+  WaitForStall(harness);
+  if (WinsVote(harness, other)) return cluster.oracle().Fail("a working writer was replaced");
+  if (writer->writer().durable() != end) return cluster.oracle().Fail("probes extended the log");
+
+  cluster.wires().HealAll();
+  FailDisks(cluster, home);
+  WaitForStall(harness);
+  if (WinsVote(harness, home))
+    return cluster.oracle().Fail("a candidate without a readable AZ won");
+  if (!WinsVote(harness, other)) cluster.oracle().Fail("a stalled writer was not replaced");
+}
+
+void VoteWithoutWriteQuorum(Harness& harness) {
+  SimCluster& cluster = harness.cluster();
+  SimInstance* const writer = AwaitIdleWriter(harness);
+  if (writer == nullptr) return;
+  for (const size_t offset : {1u, 2u}) FailDisks(cluster, (writer->host() + offset) % kHosts);
+  WaitForStall(harness);
+  if (writer->writer().confirmed_ms() + kStallMs > ClockMsOf(*writer))
+    return cluster.oracle().Fail("an idle writer confirmed commits without a write quorum");
+  if (WinsVote(harness, writer->host()) || !writer->is_writer())
+    return cluster.oracle().Fail("a candidate that could not commit disturbed the writer");
+  cluster.KillInstance(*writer);
+}
 
 void UseWriterLease(ClusterOptions& options) {
   options.one_machine = false;
@@ -41,9 +104,10 @@ void IsolateWriterWithLease(Harness& harness) {
   Disconnect(cluster, old.host(), last_host);
   const uint64_t latest_end_ms = ClockMsOf(old) + kLeaseMs;
   SimInstance& next = harness.Promote(next_host);
-  if (!harness.WaitUntil(kLeaseWaitNs, "no new writer", [&] { return next.is_writer(); }) ||
-      !AwaitRenewal(harness, next))
-    return;
+  if (!harness.WaitUntil(kLeaseWaitNs, "no new writer", [&] { return next.is_writer(); })) return;
+  if (old.writer().lease_end_ms() >= ClockMsOf(old))
+    return cluster.oracle().Fail("a new writer began during the lease of the former one");
+  if (!AwaitRenewal(harness, next)) return;
   const auto has_stale_lease = [&] { return old.writer().lease_end_ms() > latest_end_ms; };
   harness.world().RunUntil(harness.world().now_ns() + 2 * kSecond, has_stale_lease);
   cluster.wires().HealAll();

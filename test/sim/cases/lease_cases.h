@@ -1,4 +1,4 @@
-// A scripted case for the writer's lease (storage/client/writer/epoch_lease.h).
+// Scripted cases for the writer's lease and the pre-vote (storage/client/writer/writer_prober.h).
 #pragma once
 
 #include "test/sim/harness.h"
@@ -10,5 +10,11 @@ void UseWriterLease(ClusterOptions& options);
 /// Cuts the writer off from one AZ, which leaves it a lease, and then from a second one, which ends
 /// the lease. Promotes another writer after that, and heals the network.
 void IsolateWriterWithLease(Harness& harness);
+
+/// Holds pre-votes against an idle writer: behind a broken link, and after its disks have failed.
+void VoteOnStalledWriter(Harness& harness);
+
+/// Holds a pre-vote after the disks of two AZs have failed.
+void VoteWithoutWriteQuorum(Harness& harness);
 
 }  // namespace sixfold::sim
