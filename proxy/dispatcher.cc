@@ -216,7 +216,7 @@ void Dispatcher::CloseRelay(uint64_t id) {
   reaping_ = loop_.After(0, [this] { ended_relays_.clear(); });
 }
 
-void Dispatcher::SetTopology(const topology::Topology& topology) {
+void Dispatcher::Reroute(const topology::Topology& topology) {
   view_.SetTopology(topology);
   std::vector<uint64_t> cut;
   for (auto& [id, relay] : relays_)
@@ -244,7 +244,14 @@ void Dispatcher::Refuse(const Client& client, std::string_view text) {
   topology::RefuseClient(client.fd.get(), kTooManyConnections, text);
 }
 
+bool Dispatcher::NeedsOtherHost(const Client& client) const {
+  return finder_.is_cut_off() && client.endpoint->config.type == EndpointType::kCluster &&
+         !client.session.valid();
+}
+
 void Dispatcher::Enqueue(Client client) {
+  if (NeedsOtherHost(client))
+    return Refuse(client, "This host cannot reach the writer; connect through another host");
   // Waiting does not help in these cases. A full instance is healthy, so report the error that it
   // would report itself.
   if (client.met_full_instance || client.stranded) return Refuse(client, "Too many connections");
@@ -281,7 +288,8 @@ void Dispatcher::RetryWaiting() {
   const uint64_t now_ms = clock_.MonotonicMillis();
   while (!again.empty()) {
     const Endpoint* endpoint = again.front().client.endpoint;
-    const bool expired = now_ms >= again.front().client.deadline_ms;
+    const bool expired =
+        now_ms >= again.front().client.deadline_ms || NeedsOtherHost(again.front().client);
     if (!no_target.contains(endpoint))
       no_target[endpoint] = view_.Targets(endpoint->config).empty();
     if (no_target[endpoint] && !expired) {

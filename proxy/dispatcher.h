@@ -23,6 +23,7 @@
 #include "proxy/handoff_channel.h"
 #include "proxy/instance_view.h"
 #include "proxy/relay.h"
+#include "proxy/writer_finder.h"
 
 namespace sixfold::proxy {
 
@@ -50,7 +51,7 @@ class Dispatcher {
   size_t relay_count() const { return relays_.size(); }
   /// Applies a new topology record: closes the relays to a former writer and retries the waiting
   /// clients.
-  void SetTopology(const topology::Topology& topology);
+  void SetTopology(const topology::Topology& record) { finder_.SetRecord(record); }
 
   InstanceView& view() { return view_; }
   /// Returns the number of the endpoint's clients that are waiting for an instance.
@@ -72,6 +73,9 @@ class Dispatcher {
     bool counted = false;
   };
 
+  void Reroute(const topology::Topology& topology);
+  /// Returns true if the client should try another host, because this one cannot reach the writer.
+  bool NeedsOtherHost(const Client& client) const;
   /// Offers the client to the eligible instances. Returns true if a handoff or relay has started,
   /// and false if the client stays with the caller.
   bool Deliver(Client* client);
@@ -95,6 +99,7 @@ class Dispatcher {
   const ClusterConfig& config_;
   HandoffChannel::FindEndpoint find_endpoint_;
   InstanceView view_;
+  WriterFinder finder_{loop_, clock_, config_, [this](const auto& routes) { Reroute(routes); }};
   std::map<std::string, std::unique_ptr<Endpoint>> direct_endpoints_;  // By instance.
   std::map<std::string, std::unique_ptr<HandoffChannel>> channels_;
   bool retired_ = false;

@@ -112,22 +112,29 @@ Status Instance::OpenReader(uint64_t timeout_ms) {
   return OkStatus();
 }
 
-Status Instance::Promote() {
+Status Instance::Promote(const storage::FailoverCondition* condition) {
   MutexLock lock(promoting_);
   if (is_writer()) return OkStatus();
-  auto writer = OpenWriter();
+  auto writer = OpenWriter(condition);
+  if (absl::IsAborted(writer.status())) return writer.status();
   if (!writer.ok()) return WithContext(writer.status(), "cannot open the volume for writing");
   writer_ = std::move(*writer);
   transaction_writer_ = std::make_unique<storage::DeferringWriter>(*writer_);
   reader_->BecomeWriter();
-  RETURN_IF_ERROR(
-      WithContext(EnableTransactions(), "cannot read the volume after opening it for writing"));
+  if (const Status enabled = EnableTransactions(); !enabled.ok()) {
+    // An open volume would report progress, and so prevent the next promotion.
+    transactions_->SetWriter(nullptr);
+    transaction_writer_.reset();
+    writer_.reset();
+    return WithContext(enabled, "cannot read the volume after opening it for writing");
+  }
   writing_.store(true, std::memory_order_release);
   log::Info("promoted to the writer of epoch {}", writer_->epoch());
   return OkStatus();
 }
 
-StatusOr<std::unique_ptr<storage::QuorumWriter>> Instance::OpenWriter() {
+StatusOr<std::unique_ptr<storage::QuorumWriter>> Instance::OpenWriter(
+    const storage::FailoverCondition* condition) {
   // A replicator that is at work should not be fenced. One that has just promoted the volume stops
   // its heartbeats, even if this AZ has missed the commit.
   for (uint64_t waited_us = 0;; waited_us += kRolePollUs) {
@@ -137,7 +144,15 @@ StatusOr<std::unique_ptr<storage::QuorumWriter>> Instance::OpenWriter() {
     if (waited_us > 2 * kHeartbeatSlackUs) return role;
     ::usleep(kRolePollUs);
   }
-  ASSIGN_OR_RETURN(auto writer, storage::QuorumWriter::Open(Options()));
+  storage::Candidacy candidacy;
+  if (condition != nullptr) candidacy.condition = *condition;
+  if (remote_storage_ != nullptr) {
+    candidacy.remote_read_stall_ms = [this] {
+      const uint64_t heartbeat_ms = Progress().heartbeat_ns / 1'000'000;
+      return std::max(clock_.MonotonicMillis(), heartbeat_ms) - heartbeat_ms;
+    };
+  }
+  ASSIGN_OR_RETURN(auto writer, storage::QuorumWriter::Open(Options(), candidacy));
   try {
     transactions_->WaitApplied(writer->durable(), nullptr);
   } catch (const SqlError& error) {
@@ -227,6 +242,14 @@ uint64_t Instance::LagMicros() const {
 }
 
 Epoch Instance::WriterEpoch() const { return writer_ == nullptr ? Epoch{} : writer_->epoch(); }
+
+uint64_t Instance::ConfirmedMs() const { return is_writer() ? writer_->confirmed_ms() : 0; }
+
+bool Instance::IsIsolated() const {
+  constexpr uint64_t kIsolatedAfterMs = 1'000;
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  return is_writer() && now_ms - std::min(now_ms, writer_->lease_end_ms()) >= kIsolatedAfterMs;
+}
 
 Uuid Instance::WriterVolume() const { return writer_->volume(); }
 

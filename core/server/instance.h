@@ -36,6 +36,7 @@ class Clock;
 namespace sixfold::storage {
 class BacktrackGuard;
 class DeferringWriter;
+struct FailoverCondition;
 class QuorumWriter;
 }  // namespace sixfold::storage
 namespace sixfold::txn {
@@ -70,7 +71,8 @@ class Instance {
   /// Makes this instance the writer, and blocks until the volume is open for writing. Does nothing
   /// if it is the writer already. Concurrent calls are serialized. Returns an error if the volume
   /// cannot be opened, for example because there is no write quorum or it is a secondary.
-  Status Promote();
+  /// If there is a `condition` and it does not hold, returns Aborted and disturbs no writer.
+  Status Promote(const storage::FailoverCondition* condition = nullptr);
   /// Starts the writer's thread for the backtrack window and for backtracks, unless it is running.
   /// Call it after Promote(), once the catalog exists.
   void StartBacktrackThread();
@@ -118,6 +120,11 @@ class Instance {
   uint64_t LagMicros() const;
   /// Returns the epoch under which this instance was promoted, or epoch 0 if it never was.
   Epoch WriterEpoch() const;
+  /// Returns the last time (monotonic, in milliseconds) at which this writer was known to be able
+  /// to commit, or 0 on a reader.
+  uint64_t ConfirmedMs() const;
+  /// Returns true for a writer that has been without its lease for a second.
+  bool IsIsolated() const;
   /// Returns the ID of the volume, once Promote() has opened it for writing.
   Uuid WriterVolume() const;
   std::unique_ptr<txn::Transaction> BeginTransaction(const txn::TransactionOptions& options);
@@ -134,7 +141,8 @@ class Instance {
  private:
   storage::VolumeOptions Options() const;
   /// Opens the volume for writing, unless its role forbids that.
-  StatusOr<std::unique_ptr<storage::QuorumWriter>> OpenWriter();
+  StatusOr<std::unique_ptr<storage::QuorumWriter>> OpenWriter(
+      const storage::FailoverCondition* condition);
   /// Returns FailedPrecondition if the newest state that this instance sees is not a primary's.
   Status CheckPrimaryRole() const;
   /// Lets transactions commit through the new writer, unless a backtrack is in progress.

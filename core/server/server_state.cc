@@ -23,9 +23,13 @@ Status ServerState::Open(const ClusterConfig& cluster, const std::string& instan
 void ServerState::Publish(const Instance& instance) {
   const storage::VolumeProgress progress = instance.Progress();
   auto& page = status_->page();
-  status_->SetRole(instance.is_writer() ? topology::InstanceRole::kWriter
-                                        : topology::InstanceRole::kReader);
-  page.epoch.store(progress.epoch.value());
+  const bool is_writer = instance.is_writer();
+  // The role is stored last and read first, so that a writer never appears with another's epoch.
+  page.epoch.store((is_writer ? instance.WriterEpoch() : progress.epoch).value());
+  page.confirmed_ms.store(instance.ConfirmedMs());
+  page.isolated.store(instance.IsIsolated());
+  if (!promoting_)
+    status_->SetRole(is_writer ? topology::InstanceRole::kWriter : topology::InstanceRole::kReader);
   page.replica_lag_us.store(instance.is_writer() ? 0 : instance.LagMicros());
   page.durable_lsn.store(progress.durable.value());
   page.applied_lsn.store(progress.applied.value());

@@ -54,6 +54,10 @@ class ServerState {
 
   bool accepts_clients() const { return !fenced_ && !draining_; }
   bool fenced() const { return fenced_; }
+  /// While this is set, the status page keeps its role. A new writer thus gets no clients before it
+  /// has created the catalog and loaded the persisted variables.
+  void set_promoting(bool promoting) { promoting_ = promoting; }
+  bool promoting() const { return promoting_; }
   /// Returns true once BeginShutdown() has been called. Thread-safe.
   bool shutting_down() const { return shutting_down_.load(std::memory_order_relaxed); }
 
@@ -68,6 +72,7 @@ class ServerState {
   std::unique_ptr<topology::InstanceStatusWriter> status_;
   bool draining_ = false;
   bool fenced_ = false;
+  bool promoting_ = false;
   std::atomic<bool> shutting_down_{false};
 };
 

@@ -51,9 +51,6 @@ void ControlHandler::Answer(const std::string& request, topology::ControlReply r
     return done(disks_.IsDataMount(command->mount) ? disks_.Run("replace", command->mount)
                                                    : copy_switch_.AcceptNewDisk(command->mount));
   if (!serving_.started()) return refuse("this AZ has no usable copy yet");
-  if (received.Is<messages::WriterSilenceCommand>())
-    return reply(EncodeStruct(messages::WriterSilenceResult{serving_.writer_epoch().value(),
-                                                            serving_.writer_silence_ms()}));
   if (const auto command = received.As<messages::CheckpointCommand>()) {
     serving_.checkpointer().ForceCheckpoint();
     if (command->action == messages::CheckpointCommand::kReleaseLog)

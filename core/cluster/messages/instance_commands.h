@@ -17,7 +17,6 @@ struct InstanceStatusResult {
   std::string az;
   std::string role;
   std::string state;
-  bool without_quorum = false;
   bool super_read_only = false;
   bool backtracking = false;
   bool seeding = false;
@@ -29,8 +28,8 @@ struct InstanceStatusResult {
   uint64_t sessions = 0;
 };
 JSON_STRUCT(InstanceStatusResult) {
-  JSON_LENIENT(id, az, role, state, without_quorum, super_read_only, backtracking, seeding, pid,
-               epoch, durable_lsn, applied_lsn, replica_lag_us, sessions);
+  JSON_LENIENT(id, az, role, state, super_read_only, backtracking, seeding, pid, epoch, durable_lsn,
+               applied_lsn, replica_lag_us, sessions);
 }
 
 /// Asks for the statement, connection and lock counters. The reply maps their names to values.
@@ -64,8 +63,15 @@ JSON_STRUCT(LoadReply) { JSON_REQUIRED(now, texts, seconds); }
 struct PromoteCommand {
   static constexpr char kCommand[] = "promote";
   uint64_t after_epoch = UINT64_MAX;  // The highest epoch that the sender knows.
+  // Unless `stall_ms` is 0, a pre-vote must pass with these values of storage::FailoverCondition.
+  uint64_t stall_ms = 0;
+  uint64_t suspect_epoch = 0;
+  uint64_t silence_ms = 0;
+  bool is_writer_gone = false;
 };
-JSON_STRUCT(PromoteCommand) { JSON_LENIENT(after_epoch); }
+JSON_STRUCT(PromoteCommand) {
+  JSON_LENIENT(after_epoch, stall_ms, suspect_epoch, silence_ms, is_writer_gone);
+}
 
 struct PromoteResult {
   uint64_t epoch = 0;

@@ -13,10 +13,13 @@ struct ReportCommand {
   static constexpr char kCommand[] = "report";
 };
 
-/// Makes the host read the topology record now.
-struct ReadTopologyCommand {
-  static constexpr char kCommand[] = "look";
+/// Announces that an instance has opened the volume for writing.
+struct NewWriterCommand {
+  static constexpr char kCommand[] = "new_writer";
+  std::string instance;
+  uint64_t epoch = 0;
 };
+JSON_STRUCT(NewWriterCommand) { JSON_REQUIRED(instance, epoch); }
 
 /// Makes the host read the store now.
 struct ReadResourcesCommand {
@@ -41,7 +44,7 @@ struct FailoverCommand {
 };
 JSON_STRUCT(FailoverCommand) { JSON_OPTIONAL(to, drain_timeout_ms); }
 
-/// Asks the leader to let an instance remain the writer while its process is replaced.
+/// Asks the host to let an instance remain the writer while its process is replaced.
 struct KeepWriterCommand {
   static constexpr char kCommand[] = "keep_writer";
   std::string instance;

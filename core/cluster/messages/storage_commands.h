@@ -125,17 +125,6 @@ JSON_STRUCT(DeclareLostResult) {
   JSON_REQUIRED(stored, survivors, uncertain, membership_version, replacements);
 }
 
-/// Asks for how long the daemon has not heard from the writer.
-struct WriterSilenceCommand {
-  static constexpr char kCommand[] = "writer_silence";
-};
-
-struct WriterSilenceResult {
-  uint64_t epoch = 0;
-  uint64_t silent_ms = 0;
-};
-JSON_STRUCT(WriterSilenceResult) { JSON_REQUIRED(epoch, silent_ms); }
-
 /// The daemon runs only these commands. Each must also have a row in
 /// core/control/api/permissions.cc, which says whether the HTTP API forwards it, and for which
 /// role.
@@ -148,8 +137,7 @@ inline constexpr std::string_view kStorageCommands[] = {StatusCommand::kCommand,
                                                         "fork",
                                                         DiskCommand::kCommand,
                                                         NodesCommand::kCommand,
-                                                        DeclareLostCommand::kCommand,
-                                                        WriterSilenceCommand::kCommand};
+                                                        DeclareLostCommand::kCommand};
 
 /// Returns the reply to a command without a result. An error starts with the name of its code.
 inline std::string EncodeStorageOutcome(const Status& status) {

@@ -9,6 +9,7 @@
 #include <cstring>
 
 #include "core/base/check.h"
+#include "core/base/clock.h"
 #include "core/base/unique_fd.h"
 #include "core/cluster/config/serverless_config.h"
 
@@ -161,31 +162,37 @@ StatusOr<InstanceStatus> InstanceStatusReader::Read() {
     return NotFound("no status page {}", path_);
   }
   if (page_ == nullptr || info.st_ino != inode_) RETURN_IF_ERROR(Remap());
+  return InstanceStatus::Of(*page_);
+}
+
+InstanceStatus InstanceStatus::Of(const InstanceStatusPage& page) {
   InstanceStatus status;
-  status.instance = NameIn(page_->instance, sizeof(page_->instance));
-  status.address = NameIn(page_->address, sizeof(page_->address));
-  status.pid = page_->pid.load();
-  status.start_time = page_->start_time.load();
-  status.role = page_->role.load() == 1 ? InstanceRole::kWriter : InstanceRole::kReader;
-  status.state = static_cast<InstanceState>(std::min<uint32_t>(page_->state.load(), 3));
-  status.epoch = page_->epoch.load();
-  status.sessions = page_->sessions.load();
-  status.busy = page_->busy.load();
-  status.worker_progress = page_->worker_progress.load();
-  status.confirmed_handoffs = page_->confirmed_handoffs.load();
-  status.replica_lag_us = page_->replica_lag_us.load();
-  status.durable_lsn = page_->durable_lsn.load();
-  status.applied_lsn = page_->applied_lsn.load();
-  status.updated_ns = page_->updated_ns.load();
-  status.capacity_acu = page_->capacity_steps.load() * kAcuStep;
-  status.workers = page_->workers.load();
-  status.memory_bytes = page_->memory_bytes.load();
-  status.remote_reads = {page_->remote.load() != 0, page_->read_server.load(),
-                         page_->cache_hits.load(), page_->cache_misses.load(),
-                         page_->cache_bytes.load()};
-  status.multimaster = page_->multimaster.load() != 0;
-  status.attached = page_->attached.load() != 0;
-  for (const EndpointSessions& entry : page_->endpoints) {
+  status.instance = NameIn(page.instance, sizeof(page.instance));
+  status.address = NameIn(page.address, sizeof(page.address));
+  status.pid = page.pid.load();
+  status.start_time = page.start_time.load();
+  status.role = page.role.load() == 1 ? InstanceRole::kWriter : InstanceRole::kReader;
+  status.state = static_cast<InstanceState>(std::min<uint32_t>(page.state.load(), 3));
+  status.epoch = page.epoch.load();
+  status.sessions = page.sessions.load();
+  status.busy = page.busy.load();
+  status.worker_progress = page.worker_progress.load();
+  status.confirmed_handoffs = page.confirmed_handoffs.load();
+  status.replica_lag_us = page.replica_lag_us.load();
+  status.durable_lsn = page.durable_lsn.load();
+  status.applied_lsn = page.applied_lsn.load();
+  status.updated_ns = page.updated_ns.load();
+  status.capacity_acu = page.capacity_steps.load() * kAcuStep;
+  status.workers = page.workers.load();
+  status.memory_bytes = page.memory_bytes.load();
+  status.remote_reads = {page.remote.load() != 0, page.read_server.load(), page.cache_hits.load(),
+                         page.cache_misses.load(), page.cache_bytes.load()};
+  status.multimaster = page.multimaster.load() != 0;
+  status.attached = page.attached.load() != 0;
+  status.isolated = page.isolated.load() != 0;
+  if (const uint64_t confirmed_ms = page.confirmed_ms.load(); confirmed_ms != 0)
+    status.stalled_ms = std::max(SystemClock().MonotonicMillis(), confirmed_ms) - confirmed_ms;
+  for (const EndpointSessions& entry : page.endpoints) {
     if (entry.used.load(std::memory_order_acquire) == 0) break;
     status.endpoints.emplace_back(NameIn(entry.name, sizeof(entry.name)), entry.sessions.load());
   }

@@ -82,7 +82,10 @@ struct InstanceStatusPage {
   std::atomic<uint64_t> cache_bytes;
   std::atomic<uint32_t> multimaster;  // 1 if the process started with `engine_mode: multimaster`.
   std::atomic<uint32_t> attached;     // 1 for a writer that is connected to the coordinator.
-  uint64_t reserved[9];
+  /// CLOCK_MONOTONIC, in milliseconds, at which a writer was last known to be able to commit.
+  std::atomic<uint64_t> confirmed_ms;
+  std::atomic<uint64_t> isolated;  // 1 for a writer that has been without its lease for a second.
+  uint64_t reserved[7];
   EndpointSessions endpoints[kMaxStatusEndpoints];
 };
 static_assert(sizeof(InstanceStatusPage) == 16 + 64 + 128 + 88 + 128 + kMaxStatusEndpoints * 72);
@@ -160,9 +163,16 @@ struct InstanceStatus {
   uint64_t memory_bytes = 0;
   bool multimaster = false;
   bool attached = false;
+  uint64_t stalled_ms = 0;  // For a writer, the age of InstanceStatusPage::confirmed_ms.
+  bool isolated = false;
   RemoteReads remote_reads;
   std::vector<std::pair<std::string, uint32_t>> endpoints;
 
+  static InstanceStatus Of(const InstanceStatusPage& page);
+  /// Returns true if the instance accepts clients as the writer of `epoch`.
+  bool serves_as_writer() const {
+    return role == InstanceRole::kWriter && state == InstanceState::kReady && !isolated;
+  }
   /// Returns the number of open sessions that came through `endpoint`.
   uint32_t SessionsOf(std::string_view endpoint) const;
   /// Returns true if the page describes an instance on another host and was updated within

@@ -34,7 +34,6 @@ constexpr Permission kPermissions[] = {
     StoragePermission(kNoRole, "disk"),          // POST /v1/disks
     StoragePermission(kNoRole, "fork"),          // POST /v1/clones
     StoragePermission(kNoRole, "nodes"),         // POST /v1/nodes
-    StoragePermission(kNoRole, "writer_silence"),
 };
 
 template <typename... Args>

@@ -43,6 +43,7 @@
 #include "core/server/variables/variable_effects.h"
 #include "core/server/worker_pool.h"
 #include "storage/backtrack/backtrack_guard.h"
+#include "storage/client/writer/pre_vote.h"
 
 namespace sixfold::server {
 namespace {
@@ -120,9 +121,11 @@ void ReplaceProcess(Server& server, uint64_t timeout_ms, const ControlRequests::
 }
 
 /// Makes the instance the writer. During a backtrack, it only continues the rewinding.
-Status TakeWriterRole(Server& server) {
+Status TakeWriterRole(Server& server, const messages::PromoteCommand& command) {
   Instance& instance = server.instance();
-  RETURN_IF_ERROR(instance.Promote());
+  const storage::FailoverCondition condition{command.stall_ms, Epoch(command.suspect_epoch),
+                                             command.silence_ms, command.is_writer_gone};
+  RETURN_IF_ERROR(instance.Promote(command.stall_ms != 0 ? &condition : nullptr));
   if (!instance.backtracking()) {
     RETURN_IF_ERROR(BootstrapCatalog(instance, server.accounts()));
     server.variables().persisted().Load();
@@ -187,8 +190,7 @@ void ControlRequests::Execute(const ReceivedCommand& request, const Reply& reply
     server_.capacity().Follow(command->acu);
     return reply(EncodeSuccess());
   }
-  if (const auto command = request.As<messages::PromoteCommand>())
-    return Promote(command->after_epoch, reply);
+  if (const auto command = request.As<messages::PromoteCommand>()) return Promote(*command, reply);
   if (request.Is<messages::DemoteCommand>() || request.Is<messages::ShutdownCommand>())
     return EndProcess(reply);
   if (const auto command = request.As<messages::LoadCommand>())
@@ -233,13 +235,11 @@ std::string ControlRequests::Status() const {
   Instance& instance = server_.instance();
   const storage::VolumeProgress progress = instance.Progress();
   const bool fenced = instance.fenced();
-  const storage::VolumeWriter* const writer = instance.transactions()->writer();
   return EncodeSuccess(messages::InstanceStatusResult{
       .id = instance.id(),
       .az = instance.az(),
       .role = instance.is_writer() ? "writer" : "reader",
       .state = fenced ? "fenced" : "ready",
-      .without_quorum = writer != nullptr && !writer->writable(),
       .super_read_only = server_.globals().IsOn("super_read_only"),
       .backtracking = instance.backtracking(),
       .seeding = instance.backtrack_guard().observation().seeding,
@@ -332,27 +332,30 @@ std::string ControlRequests::ShowParameters() const {
   return FormatJsonLossy(json{{"ok", true}, {"parameters", std::move(rows)}});
 }
 
-void ControlRequests::Promote(uint64_t after_epoch, Reply reply) {
-  if (promoting_) return reply(EncodeRefusal(topology::kPromotionInProgress));
+void ControlRequests::Promote(const messages::PromoteCommand& command, Reply reply) {
+  if (server_.state().promoting()) return reply(EncodeRefusal(topology::kPromotionInProgress));
   // A request may have waited in a stalled host while another instance became the writer.
   if (const Instance& instance = server_.instance();
-      !instance.is_writer() && instance.Progress().epoch.value() > after_epoch) {
-    log::Info("ignoring an outdated promotion, which was meant to follow epoch {}", after_epoch);
+      !instance.is_writer() && instance.Progress().epoch.value() > command.after_epoch) {
+    log::Info("ignoring an outdated promotion, which was meant to follow epoch {}",
+              command.after_epoch);
     return reply(EncodeRefusal(topology::kPromotionOutdated));
   }
   promotion_.Join();
-  promoting_ = true;
-  promotion_ = BackgroundThread([this, reply = std::move(reply)] {
-    const sixfold::Status status = TakeWriterRole(server_);
+  server_.state().set_promoting(true);
+  promotion_ = BackgroundThread([this, command, reply = std::move(reply)] {
+    const sixfold::Status status = TakeWriterRole(server_, command);
     std::string answer;
     if (status.ok()) {
       answer = EncodeSuccess(messages::PromoteResult{server_.instance().WriterEpoch().value()});
+    } else if (absl::IsAborted(status)) {
+      answer = EncodeRefusal(MessageOf(status));
     } else {
       log::Error("promotion failed: {}", ToString(status));
       answer = EncodeRefusal(ToString(status));
     }
     loop_.Post([this, reply, answer] {
-      promoting_ = false;
+      server_.state().set_promoting(false);
       // The caller reads the status page next, so the page must show the new role before the reply.
       server_.state().Publish(server_.instance());
       reply(answer);

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "core/base/runtime/background_thread.h"
+#include "core/cluster/messages/instance_commands.h"
 
 namespace sixfold {
 class EventLoop;
@@ -39,13 +40,12 @@ class ControlRequests {
   std::string Counters() const;
   void RunInBackground(std::function<void()> job);
   std::string ShowParameters() const;
-  void Promote(uint64_t after_epoch, Reply reply);
+  void Promote(const messages::PromoteCommand& command, Reply reply);
   void EndProcess(Reply reply);
 
   Server& server_;
   EventLoop& loop_;
   BackgroundThread promotion_;
-  bool promoting_ = false;
   BackgroundThread background_;
 };
 

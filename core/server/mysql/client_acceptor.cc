@@ -7,7 +7,6 @@
 #include <memory>
 #include <utility>
 
-#include "core/base/net/tcp_options.h"
 #include "core/cluster/topology/handoff.h"
 #include "core/cluster/topology/instance_status.h"
 #include "core/cluster/topology/listeners.h"
@@ -89,7 +88,9 @@ Status ClientAcceptor::ListenForRelays(uint16_t port) {
   address.listen.host = cluster.FindHost(cluster.this_host)->address;
   address.listen.port = port;
   ASSIGN_OR_RETURN(relays_, topology::OpenListener(address));
-  relay_peers_.emplace(cluster);
+  relay_port_.emplace(loop_, server_.instance(), server_.state(), [this](UniqueFd socket) {
+    Adopt(std::move(socket), {.accepts_proxy = true});
+  });
   relays_watch_ =
       loop_.WatchFd(relays_.get(), EventLoop::kRead, [this](unsigned) { AcceptRelays(); });
   return OkStatus();
@@ -102,14 +103,8 @@ void ClientAcceptor::AcceptRelays() {
     UniqueFd socket(::accept4(relays_.get(), reinterpret_cast<sockaddr*>(&peer), &length,
                               SOCK_NONBLOCK | SOCK_CLOEXEC));
     if (!socket.valid()) return CountAcceptError(counters_);
-    if (!relay_peers_->Contains(peer)) {
+    if (!relay_port_->Admit(std::move(socket), peer))
       StatusCounters::Add(counters_.peer_address_errors);
-      continue;  // This closes the socket.
-    }
-    SetTcpPeerOptions(socket.get());
-    ClientOrigin origin;
-    origin.accepts_proxy = true;
-    Adopt(std::move(socket), std::move(origin));
   }
 }
 

@@ -13,7 +13,7 @@
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
 #include "core/base/unique_fd.h"
-#include "core/server/mysql/relay_peers.h"
+#include "core/server/mysql/relay_port.h"
 
 namespace sixfold::topology {
 enum class HandoffVerdict : uint16_t;
@@ -67,7 +67,7 @@ class ClientAcceptor {
   UniqueFd local_;
   UniqueFd forwarding_;
   UniqueFd relays_;
-  std::optional<RelayPeers> relay_peers_;
+  std::optional<RelayPort> relay_port_;
   EventLoop::Watch local_watch_;
   EventLoop::Watch forwarding_watch_;
   EventLoop::Watch relays_watch_;

@@ -22,6 +22,7 @@
 #include "core/server/auth/accounts.h"
 #include "core/server/auth/iam_authentication.h"
 #include "core/server/connection_registry.h"
+#include "core/server/dispatch/writer_lease.h"
 #include "core/server/handoff/graceful_shutdown.h"
 #include "core/server/handoff/handoff_port.h"
 #include "core/server/handoff/session_move.h"
@@ -62,13 +63,6 @@ std::string_view DefaultAuthenticationPlugin(Server& server) {
   return kPlugins[server.variables().globals().Get(index).integer];
 }
 
-/// Limits the wait for a PROXY header, because other instances connect without one.
-constexpr uint64_t kProxyHeaderWaitUs = 200'000;
-
-bool AcceptsClientsAsWriter(Server& server) {
-  return server.instance().is_writer() && !server.state().shutting_down();
-}
-
 }  // namespace
 
 Connection::Connection(Server& server, LoopSlot& slot, ConnectionId id, UniqueFd socket,
@@ -98,16 +92,6 @@ void Connection::Start() {
     phase_ = Phase::kForwarded;
     return ResumeReading();
   }
-  const bool is_from_other_host = origin_.accepts_proxy && !origin_.local_socket;
-  if (!is_from_other_host || AcceptsClientsAsWriter(server_)) return Greet();
-  // That host may have an outdated topology. Its proxy can take a client elsewhere only until the
-  // greeting, so the PROXY header is read first.
-  greeting_timer_ = slot_.events().After(kProxyHeaderWaitUs, [this] { Greet(); });
-  ResumeReading();
-}
-
-void Connection::Greet() {
-  greeting_timer_.Cancel();
   challenge_ = protocol::NewChallenge(&server_.random());
   protocol::Greeting greeting;
   greeting.server_version = kServerVersion;
@@ -193,9 +177,7 @@ bool Connection::TakeProxyHeader() {
   }
   proxy_header_possible_ = false;
   // A writer that has begun to shut down keeps the clients that it has greeted.
-  if (header->expects_writer &&
-      !(greeted() ? server_.instance().is_writer() : AcceptsClientsAsWriter(server_)))
-    closing_ = true;
+  if (header->expects_writer && !server_.instance().is_writer()) closing_ = true;
   if (!header->address.empty()) {
     origin_.address = fmt::format("{}:{}", header->address, header->port);
     session_->security().set_client(
@@ -208,7 +190,6 @@ bool Connection::TakeProxyHeader() {
 void Connection::ScheduleIfPacketReady() {
   if (!TakeProxyHeader()) return;
   if (closing_) return Close();
-  if (!greeted()) Greet();
   if (!channel_.in().HasPacket()) return;
   responded_.store(true, std::memory_order_relaxed);
   queued_ = true;
@@ -405,7 +386,6 @@ void Connection::End() {
     server_.monitoring().audit_log().RecordConnection(*session_, "DISCONNECT", 0);
   readable_.Cancel();
   writable_.Cancel();
-  greeting_timer_.Cancel();
   dump_timer_.Cancel();
   reading_ = false;
   if (std::exchange(admitted_, false)) server_.connections().limit().Release();
@@ -617,6 +597,7 @@ void Connection::BeginAuthentication(std::string_view plugin, std::string_view r
   protocol::AuthAccount account;
   try {
     session_->settings().SetClientCollation(collation);
+    AwaitWriterLease(*session_);  // A newer writer may have dropped the account.
     account = server_.accounts().Login(*session_);
   } catch (const SqlError& error) {
     // Any error refuses the login and is sent to the client.

@@ -148,8 +148,6 @@ class Connection final : public Task, public CommitListener {
   void ContinueDump();
   void PauseReading();
   void ResumeReading();
-  void Greet();
-  bool greeted() const { return !greeting_timer_.active(); }
   /// Consumes the PROXY header that may precede the first packet. Returns false if it is
   /// incomplete.
   bool TakeProxyHeader();
@@ -224,7 +222,6 @@ class Connection final : public Task, public CommitListener {
 
   EventLoop::Watch readable_;
   EventLoop::Watch writable_;
-  EventLoop::Watch greeting_timer_;  // Active while the greeting waits for a PROXY header.
   EventLoop::Watch dump_timer_;
   uint64_t dump_delay_us_ = 0;  // The time until the next portion of the binary log.
   bool reading_ = false;

@@ -53,6 +53,12 @@ class IsolatedWriter(IntegrationTest):
                 for sql in READS + OTHER_READS:
                     self.assertEqual(self.error_of(connection, sql), ER_READ_ONLY_MODE, sql)
                 self.assertGreater(connection.cursor().execute("SHOW PROCESSLIST"), 0)
+                with self.assertRaisesRegex(pymysql.MySQLError, "connect through another host"):
+                    cluster.connect(isolated, timeout_s=60)
+                # Its own socket bypasses the proxy. The new writer could have dropped the account.
+                (socket,) = isolated.directory.glob("var/run/*.mysql.sock")
+                with self.assertRaisesRegex(pymysql.MySQLError, str(ER_READ_ONLY_MODE)):
+                    pymysql.connect(unix_socket=str(socket), user=cluster.user, password=cluster.password, autocommit=None)
             for host in cluster.hosts.values():
                 host.heal()
             cluster.wait()

@@ -1,5 +1,6 @@
-// Runs the election of one cluster through random faults, and then through one fault that lasts.
-// Checks that commits resume, that health is truthful, and that the hosts agree on the topology.
+// Runs the election of one cluster through random faults, and then through up to three that last.
+// Checks that commits resume, that the writer then keeps its role, that health is truthful, and
+// that the hosts agree on the topology.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -11,11 +12,16 @@ namespace {
 
 constexpr char kCommitsResume[] = "commits resume within a bounded time";
 constexpr char kWritableIsTrue[] = "a host reports writable only if it can commit";
+constexpr char kRoleIsStable[] = "the writer role does not flap";
 
-/// This allows for a promotion that times out, and a second failover after a stall.
+/// The limit for a single fault in a cluster that was healthy.
+constexpr uint64_t kFailoverLimitNs = 10 * kSecond;
+/// This allows for a promotion that times out, and a second failover after the longest backoff.
 constexpr uint64_t kResumptionLimitNs = 45 * kSecond;
-/// This is `quorum_loss_timeout_ms` and the time for which a report remains valid.
-constexpr uint64_t kHealthAgeNs = 15 * kSecond;
+/// These are `host_timeout_ms` and, on a single host, `quorum_loss_timeout_ms`, with time for a
+/// poll.
+constexpr uint64_t kHealthAgeNs = 4 * kSecond;
+constexpr uint64_t kSingleHostHealthAgeNs = 11 * kSecond;
 
 class FailoverHistory final : public SimDeployment {
  public:
@@ -25,7 +31,7 @@ class FailoverHistory final : public SimDeployment {
     EndFaults();
     for (int round = 0; round < 2 && violations_.empty(); ++round) {
       RunWithFaults();
-      if (world_.Chance(2)) RunWithLastingFault();
+      RunWithLastingFaults();
       Expect(WaitFor(kResumptionLimitNs, [this] { return HasConverged(); }),
              "every host converges on the topology");
     }
@@ -34,7 +40,7 @@ class FailoverHistory final : public SimDeployment {
 
  private:
   void StartDaemon(size_t host, sim::SimProcess& process) override {
-    daemons_[host].emplace(*this, data_, host, process, routes_[host]);
+    daemons_[host].emplace(*this, data_, host, process, records_[host]);
   }
   void DestroyDaemon(size_t host) override { daemons_[host].reset(); }
   void KillChildren(size_t host) override {
@@ -57,84 +63,124 @@ class FailoverHistory final : public SimDeployment {
     EndFaults();
   }
 
-  void RunWithLastingFault() {
-    Wait(world_.Between(100, 3'000) * kMs);
-    const size_t az = world_.Chance(3) ? world_.Between(0, kAzs - 1) : WriterAz(0).value_or(0);
-    const bool must_resume = BeginLastingFault(az);
-    const size_t witness = HostOfAz(az + world_.Between(1, 2));
-    uint64_t committed_ns = world_.now_ns(), failed_ns = committed_ns;
-    const bool resumed = WaitFor(must_resume ? kResumptionLimitNs : 2 * kHealthAgeNs, [&] {
-      (CommitsThrough(witness) ? committed_ns : failed_ns) = world_.now_ns();
-      if (world_.now_ns() - committed_ns > kHealthAgeNs)
-        Expect(!daemons_[witness]->ReportsWritable(), kWritableIsTrue);
-      return committed_ns > failed_ns + 5 * kSecond;
+  void RunWithLastingFaults() {
+    const bool is_single = world_.Chance(2);
+    if (is_single) WaitFor(kResumptionLimitNs, [this] { return HasConverged(); });
+    Wait(is_single ? 8 * kSecond : world_.Between(100, 3'000) * kMs);
+    const size_t first = world_.Chance(3) ? world_.Between(0, kAzs - 1) : WriterAz(0).value_or(0);
+    BeginLastingFault(first);
+    for (uint64_t more = is_single ? 0 : world_.Between(0, 2); more > 0; --more)
+      BeginLastingFault(world_.Between(0, kAzs - 1));
+    committed_ns_.fill(world_.now_ns());
+
+    const auto has_resumed = [&] {
+      CheckHealth();
+      if (is_single)
+        return CommitsThrough(HostOfAz(first + 1)) && CommitsThrough(HostOfAz(first + 2));
+      return CommitsThrough(0) || CommitsThrough(HostOfAz(1)) || CommitsThrough(HostOfAz(2));
+    };
+    const bool resumed = WaitFor(is_single ? kFailoverLimitNs : kResumptionLimitNs, has_resumed);
+    Expect(resumed || (!is_single && !HasCandidate()), kCommitsResume);
+    // The role may still move to an instance that more hosts reach, or to a slower candidate.
+    const uint64_t highest_epoch = data_.epoch() + (is_single ? 1 : 2);
+    WaitFor(15 * kSecond, [&] {
+      CheckHealth();
+      return false;
     });
-    Expect(resumed || !must_resume, kCommitsResume);
+    Expect(data_.epoch() <= highest_epoch, kRoleIsStable);
     EndFaults();
   }
 
-  /// Returns true if commits must resume although the fault lasts.
-  bool BeginLastingFault(size_t az) {
-    log::Info("a lasting fault begins");
-    switch (world_.Between(0, hosts() == 1 ? 2 : 8)) {
+  void CheckHealth() {
+    const uint64_t age_ns = hosts() == 1 ? kSingleHostHealthAgeNs : kHealthAgeNs;
+    for (size_t host = 0; host < hosts(); ++host) {
+      if (CommitsThrough(host)) committed_ns_[host] = world_.now_ns();
+      if (daemons_[host] && world_.now_ns() - committed_ns_[host] > age_ns)
+        Expect(!daemons_[host]->ReportsWritable(), kWritableIsTrue);
+    }
+  }
+
+  /// Returns true if an instance reaches four copies and has a daemon that can promote it.
+  bool HasCandidate() const {
+    for (size_t az = 0; az < kAzs; ++az)
+      if (daemons_[HostOfAz(az)] && data_.CouldCommit(az)) return true;
+    return false;
+  }
+
+  void BeginLastingFault(size_t az) {
+    log::Info("a lasting fault begins at az-{}", az);
+    const size_t other = (az + world_.Between(1, 2)) % kAzs;
+    const Port port = kAllPorts[world_.Between(0, 2)];
+    switch (world_.Between(0, hosts() == 1 ? 1 : 12)) {
       case 0:
-        data_.HangInstance(az);
-        return true;
+        return data_.HangInstance(az);
       case 1:
-        HangDisk(az);
-        return true;
+        return HangDisk(az);
       case 2:
-        HangDisk(az);
-        HangDisk((az + 1) % kAzs);
-        return false;
-      case 3:
         KillChildren(az);
-        CrashDaemon(az);
-        return true;
+        return CrashDaemon(az);
+      case 3:
+        if (world_.Chance(2)) data_.KillInstance(world_.Chance(2) ? az : other);
+        return CrashDaemon(az);
       case 4:
-        CrashDaemon(az);
-        return true;
+        for (const Port each : kAllPorts) Isolate(az, each);
+        return;
       case 5:
-        for (const Port port : kAllPorts) Isolate(az, port);
-        return true;
+        for (size_t host = 0; host < hosts(); ++host)
+          if (world_.Chance(2)) Isolate(host, Port::kEtcdRequests);
+        return data_.KillInstance(az);
       case 6:
-        Isolate(az, Port::kEtcdRequests);
-        data_.KillInstance(az);
-        return true;
-      case 7:
         SetStoreFull(true);
-        data_.KillInstance(az);
-        return false;
+        return data_.KillInstance(az);
+      case 7:
+        return Block(other, az, port);
+      case 8:
+        for (const Port each : {Port::kControl, Port::kStorage, Port::kRelay}) {
+          Block(az, other, each);
+          Block(other, az, each);
+        }
+        return;
+      case 9:
+        Isolate(az, Port::kRelay);
+        return world_.Chance(2) ? Isolate(az, Port::kControl) : CrashDaemon(az);
       default:
-        // The election does not replace a writer that responds but has lost its write quorum.
-        Isolate(az, Port::kStorage);
-        return false;
+        return Isolate(az, port);
     }
   }
 
   /// Returns the AZ of the instance to which a host's proxy sends the cluster endpoint.
-  std::optional<size_t> WriterAz(size_t host) const {
-    const topology::Member* const writer = routes_[host].Find(routes_[host].writer);
+  std::optional<size_t> WriterAz(size_t host) {
+    std::vector<std::optional<topology::InstanceStatus>> statuses;
+    for (size_t az = 0; az < kAzs; ++az) statuses.push_back(data_.Probe(host, az));
+    topology::Topology& routes = routes_[host];
+    routes =
+        hosts() == 1 ? records_[host] : topology::FollowEpoch(records_[host], routes, statuses);
+    const topology::Member* const writer = routes.Find(routes.writer);
     if (writer == nullptr || writer->state != topology::MemberState::kUp) return std::nullopt;
-    return writer - routes_[host].members.data();
+    return writer - routes.members.data();
   }
 
-  bool CommitsThrough(size_t host) const {
+  bool CommitsThrough(size_t host) {
     const std::optional<size_t> az = WriterAz(host);
     return az && Connects(host, HostOfAz(*az), Port::kRelay) && data_.CanCommit(*az);
   }
 
-  bool HasConverged() const {
-    for (size_t host = 0; host < hosts(); ++host)
-      if (routes_[host].members != routes_[0].members || !CommitsThrough(host) ||
-          !daemons_[host]->ReportsWritable())
+  bool HasConverged() {
+    for (size_t host = 0; host < hosts(); ++host) {
+      const topology::Topology& record = records_[host];
+      if (record.epoch != Epoch(data_.epoch()) || !CommitsThrough(host) ||
+          !daemons_[host]->ReportsWritable() ||
+          std::ranges::count(record.members, topology::MemberState::kUp,
+                             &topology::Member::state) != kAzs)
         return false;
-    return std::ranges::count(routes_[0].members, topology::MemberState::kUp,
-                              &topology::Member::state) == kAzs;
+    }
+    return true;
   }
 
   SimDataPlane data_{*this};
-  topology::Topology routes_[kAzs];
+  topology::Topology records_[kAzs];           // Those of the daemons.
+  topology::Topology routes_[kAzs];            // Those of the proxies.
+  std::array<uint64_t, kAzs> committed_ns_{};  // When a commit through each host was last possible.
   std::optional<SimFailoverDaemon> daemons_[kAzs];
 };
 
@@ -144,7 +190,8 @@ TEST(SimulatedFailover, KeepsItsPropertiesUnderFaults) {
 }
 
 TEST(SimulatedFailover, DetectsItsCanaries) {
-  EXPECT_TRUE(Detects<FailoverHistory>(ControlCanary::kLeaseNeverExpires, kCommitsResume));
+  EXPECT_TRUE(Detects<FailoverHistory>(ControlCanary::kStallNotReported, kCommitsResume));
+  EXPECT_TRUE(Detects<FailoverHistory>(ControlCanary::kVoteSkipped, kRoleIsStable));
   EXPECT_TRUE(Detects<FailoverHistory>(ControlCanary::kStallNotReported, kWritableIsTrue));
 }
 

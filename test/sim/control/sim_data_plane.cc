@@ -14,10 +14,21 @@ constexpr uint64_t kDataPlaneStepMs = 50;
 
 }  // namespace
 
-bool SimDataPlane::Reaches(size_t from_az, size_t to_az) const {
-  return azs_[to_az].storage_runs && !deployment_.DiskHangs(to_az) &&
+bool SimDataPlane::Connects(size_t from_az, size_t to_az) const {
+  return azs_[to_az].storage_runs &&
          deployment_.Connects(deployment_.HostOfAz(from_az), deployment_.HostOfAz(to_az),
                               Port::kStorage);
+}
+
+bool SimDataPlane::Reaches(size_t from_az, size_t to_az) const {
+  return Connects(from_az, to_az) && !deployment_.DiskHangs(to_az);
+}
+
+std::optional<topology::InstanceStatus> SimDataPlane::Probe(size_t host, size_t az) const {
+  const SimInstanceState& process = instance(az);
+  const bool answers = process.pid != 0 && !process.hung &&
+                       deployment_.Connects(host, deployment_.HostOfAz(az), Port::kRelay);
+  return answers ? std::optional(process.page) : std::nullopt;
 }
 
 bool SimDataPlane::HasQuorum(size_t az) const {
@@ -37,35 +48,73 @@ void SimDataPlane::Advance() {
 }
 
 void SimDataPlane::AdvanceInstance(size_t az) {
-  auto& [pid, page, hung, without_quorum_ms] = azs_[az].instance;
+  auto& [pid, page, hung] = azs_[az].instance;
   if (pid == 0 || hung) return;
   if (page.state == InstanceState::kStarting && HasCopies(az) && deployment_.world().Chance(6))
     page.state = InstanceState::kReady;
   if (page.role == InstanceRole::kWriter) {
-    const bool stalls = !HasQuorum(az) && !deployment_.Has(ControlCanary::kStallNotReported);
-    without_quorum_ms = stalls ? without_quorum_ms + kDataPlaneStepMs : 0;
-    if (HasQuorum(az) && page.epoch < epoch_) page.state = InstanceState::kFenced;
+    const bool stalls = !CanCommit(az) && !deployment_.Has(ControlCanary::kStallNotReported);
+    page.stalled_ms = stalls ? page.stalled_ms + kDataPlaneStepMs : 0;
+    page.isolated = deployment_.hosts() > 1 && page.stalled_ms >= 1'000 &&
+                    Connects(az, 0) + Connects(az, 1) + Connects(az, 2) < 2;
+    for (size_t other = 0; other < kAzs; ++other)
+      if (Connects(az, other) && page.epoch < azs_[other].epoch)
+        page.state = InstanceState::kFenced;
     return;
   }
   page.epoch = azs_[az].epoch;
   page.replica_lag_us = (now_ms() - azs_[az].applied_ms) * 1000;
-  if (!azs_[az].promotion || !HasQuorum(az) || !deployment_.world().Chance(3)) return;
-  page.role = InstanceRole::kWriter;
-  page.epoch = ++epoch_;
+  if (azs_[az].promotion) AdvancePromotion(az);
+}
+
+std::optional<Status> SimDataPlane::Vote(size_t az) {
+  storage::PreVote& vote = *azs_[az].vote;
+  for (size_t other = 0; other < kAzs; ++other) {
+    if (!Connects(az, other)) continue;
+    const Az& daemon = azs_[other];
+    const storage::CopyReport copy{.membership = storage::Membership::Founding()};
+    storage::ProbeReply reply{Epoch(daemon.epoch), now_ms() - daemon.heard_ms,
+                              now_ms() - daemon.progress_ms};
+    if (Reaches(az, other)) reply.writable = {CopyId(2 * other + 1), CopyId(2 * other + 2)};
+    vote.OnReply({.az = std::to_string(other), .copies = {copy, copy}}, reply, now_ms());
+    if (other == az) vote.OnReadStall(daemon.stalled_ms, now_ms());
+  }
+  return vote.Decide(now_ms());
+}
+
+void SimDataPlane::AdvancePromotion(size_t az) {
+  Az& own = azs_[az];
+  if (own.vote) {
+    const std::optional<Status> verdict = Vote(az);
+    if (!verdict) return;
+    own.vote.reset();
+    if (!verdict->ok())
+      return std::exchange(own.promotion, nullptr)(EncodeRefusal(MessageOf(*verdict)));
+  }
+  if (now_ms() >= own.recovery_end_ms)
+    return std::exchange(own.promotion, nullptr)(EncodeRefusal("recovery has timed out"));
+  if (!HasQuorum(az) || !deployment_.world().Chance(3)) return;
+  own.instance.page.role = InstanceRole::kWriter;
+  own.instance.page.epoch = ++epoch_;
   log::Info("db-{} opens epoch {}", az, epoch_);
-  std::exchange(azs_[az].promotion, nullptr)(EncodeSuccess(messages::PromoteResult{epoch_}));
+  std::exchange(own.promotion, nullptr)(EncodeSuccess(messages::PromoteResult{epoch_}));
 }
 
 void SimDataPlane::AdvanceStorage(size_t az) {
   Az& own = azs_[az];
   own.stalled_ms = deployment_.DiskHangs(az) ? own.stalled_ms + kDataPlaneStepMs : 0;
   for (size_t other = 0; other < kAzs; ++other) {
+    const auto& [pid, page, hung] = instance(other);
+    if (page.role == InstanceRole::kWriter && page.state != InstanceState::kFenced && !hung &&
+        page.epoch >= own.epoch && Connects(other, az)) {
+      own.heard_ms = now_ms();
+      own.progress_ms = std::max(own.progress_ms, now_ms() - page.stalled_ms);
+      own.epoch = page.epoch;
+    }
     if (WritesLog(other) && Reaches(other, az)) {
-      own.heard_ms = own.applied_ms = now_ms();
-      own.epoch = epoch_;
+      own.applied_ms = now_ms();
     } else if (Reaches(az, az) && Reaches(az, other)) {  // It catches up from its peers.
       own.applied_ms = std::max(own.applied_ms, azs_[other].applied_ms);
-      own.epoch = std::max(own.epoch, azs_[other].epoch);
     }
   }
 }
@@ -78,10 +127,6 @@ StatusOr<StorageStatus> SimDataPlane::StatusOfStorage(size_t az) const {
       .vdl = own.applied_ms,
       .apply_stalled_ms = deployment_.Has(ControlCanary::kStallNotReported) ? 0 : own.stalled_ms,
       .copies = {copy, copy}};
-}
-
-std::string SimDataPlane::WriterSilence(size_t az) const {
-  return EncodeStruct(messages::WriterSilenceResult{azs_[az].epoch, now_ms() - azs_[az].heard_ms});
 }
 
 void SimDataPlane::HandleRequest(size_t az, const std::string& request, const Call::Done& reply) {
@@ -101,6 +146,12 @@ void SimDataPlane::HandleRequest(size_t az, const std::string& request, const Ca
     reply(EncodeRefusal(topology::kPromotionOutdated));
   } else {
     azs_[az].promotion = reply;
+    azs_[az].recovery_end_ms = now_ms() + ClusterSettings().quorum_loss_timeout_ms;
+    azs_[az].vote.reset();
+    const storage::FailoverCondition condition{promote->stall_ms, Epoch(promote->suspect_epoch),
+                                               promote->silence_ms, promote->is_writer_gone};
+    if (promote->stall_ms != 0 && !deployment_.Has(ControlCanary::kVoteSkipped))
+      azs_[az].vote.emplace(condition, now_ms());
   }
 }
 

@@ -69,7 +69,6 @@ SimDeployment::SimDeployment(const HistoryOptions& options)
   for (size_t host = 0; host < hosts(); ++host)
     machines_[host] = {hosts() == 1 ? "" : fmt::format("host-{}", host),
                        world_.Between(100, 9'000) * kSecond};
-  etcd_.expires_leases = !Has(ControlCanary::kLeaseNeverExpires);
   world_.set_print(NumberInEnvironment("PRINT", 0) != 0);
   traced_world = &world_;
   log::Redirect([](log::Level, std::string_view text) {

@@ -20,7 +20,7 @@ using sim::kSecond;
 /// Names a deliberate defect in a stand-in, which the checks must detect.
 enum class ControlCanary {
   kNone,
-  kLeaseNeverExpires,     // A dead leader keeps its role.
+  kVoteSkipped,           // A candidate opens an epoch without a pre-vote.
   kStallNotReported,      // The processes report no problem while their disks hang.
   kOperationsNotDurable,  // A crash loses the records of the operations.
   kLeftoversIgnored,      // A daemon does not stop the processes of its predecessor.
@@ -88,6 +88,8 @@ class SimDeployment {
   void Recover(size_t host);
   void CrashDaemon(size_t host);
   void HangDisk(size_t az);
+  /// Keeps one host from connecting to a port of another.
+  void Block(size_t from, size_t to, Port port);
   /// Blocks a port between a host and all others, in both directions.
   void Isolate(size_t host, Port port);
   size_t AnyHost() { return world_.Between(0, hosts() - 1); }
@@ -103,8 +105,6 @@ class SimDeployment {
  private:
   class EtcdConnection;
   static constexpr size_t kEtcdHost = kAzs;
-
-  void Block(size_t from, size_t to, Port port);
 
   const HistoryOptions options_;
   std::array<sim::SimHost, kAzs> machines_;

@@ -8,7 +8,7 @@ namespace sixfold::control {
 using nlohmann::json;
 
 StatusOr<std::string> SimEtcd::Handle(const std::string& path, const std::string& body) {
-  if (expires_leases) ExpireLeases();
+  ExpireLeases();
   json request = ParseJsonText(body);
   if (path == "/v3/kv/range") return FormatJson(Read(request));
   if (path == "/v3/lease/keepalive") {

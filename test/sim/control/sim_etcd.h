@@ -34,7 +34,6 @@ class SimEtcd {
   void Restore(Contents contents);
 
   bool full = false;  // If true, requests that need space are refused.
-  bool expires_leases = true;
 
  private:
   void ExpireLeases();

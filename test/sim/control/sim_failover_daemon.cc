@@ -21,7 +21,13 @@ class SimFailoverDaemon::ObservedInstance final : public Instance {
     if (timed_out_) report_.reset();
     page_ = pid() != 0 ? std::optional(report_->page) : std::nullopt;
     hung_ = report_ && report_->hung;
-    without_quorum_ms_ = report_ ? report_->without_quorum_ms : 0;
+    if (is_local_) return;
+    if (!probe_result_) probe_result_.emplace();
+    if (const auto status = daemon_.data_.Probe(daemon_.host_, az_)) {
+      probe_result_ = {status, now_ms};
+    } else if (now_ms - probe_result_->answered_ms > 2'000) {  // The probe times out.
+      probe_result_->status.reset();
+    }
   }
   bool running() const override { return unknown() ? !timed_out_ : pid() != 0; }
   bool unknown() const override { return !report_; }
@@ -63,12 +69,12 @@ SimFailoverDaemon::SimFailoverDaemon(SimDeployment& deployment, SimDataPlane& da
 
 std::unique_ptr<TopologyStore> SimFailoverDaemon::OpenStore(topology::Topology& routes) {
   const auto publish = [&routes](const topology::Topology& record) {
-    if (!FollowRecord(routes, record)) return;
+    routes = record;
     log::Info("topology {}.{}: writer [{}]", record.epoch.value(), record.revision, record.writer);
   };
   if (!config_.is_multi_host()) return std::make_unique<LocalTopologyStore>(routes, publish);
   return std::make_unique<EtcdTopologyStore>(process_.loop(), process_.clock(), config_,
-                                             deployment_.ConnectToEtcd(host_), publish);
+                                             deployment_.ConnectToEtcd(host_), routes, publish);
 }
 
 std::vector<Instance*> SimFailoverDaemon::OpenInstances() {
@@ -90,8 +96,8 @@ void SimFailoverDaemon::Poll() {
       storage_.Observe(az, ReachesAz(az) ? data_.StatusOfStorage(az) : DeadlineExceeded("timeout"),
                        now_ms);
   }
-  fast_failover_.Poll(instances_, election_.may_promote() && !election_.changing_writer());
   election_.Tick();
+  watchdog_.Poll(instances_, election_.confirmed_ms(), election_.may_promote());
 }
 
 bool SimFailoverDaemon::ReportsWritable() const {
@@ -121,12 +127,13 @@ Call SimFailoverDaemon::Send(size_t az, uint64_t timeout_ms,
   return Call(state);
 }
 
-Call SimFailoverDaemon::AskStorage(const AzConfig& az, const std::string&, uint64_t timeout_ms,
-                                   Call::Done done) {
-  const auto index = static_cast<size_t>(&az - config_.azs.data());
-  return Send(
-      index, timeout_ms, [&](const Call::Done& reply) { reply(data_.WriterSilence(index)); },
-      std::move(done));
+std::optional<bool> SimFailoverDaemon::PeerReaches(const std::string& host,
+                                                   const Instance& instance) const {
+  const auto peer = static_cast<size_t>(config_.FindHost(host) - config_.hosts.data());
+  if (!deployment_.DaemonAnswers(host_, peer)) return std::nullopt;
+  const auto az =
+      static_cast<size_t>(std::ranges::find(instances_, &instance) - instances_.begin());
+  return data_.Probe(peer, az).has_value();
 }
 
 }  // namespace sixfold::control

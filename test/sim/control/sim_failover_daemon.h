@@ -1,10 +1,10 @@
-// SimFailoverDaemon runs the real TopologyStore, Election, FastFailover and health check of one
+// SimFailoverDaemon runs the real TopologyStore, Election, WriterWatchdog and health check of one
 // host against a SimDataPlane.
 #pragma once
 
 #include "core/cluster/topology/topology.h"
 #include "core/control/cluster/failover/election.h"
-#include "core/control/cluster/failover/fast_failover.h"
+#include "core/control/cluster/failover/writer_watchdog.h"
 #include "core/control/cluster/health/storage_health.h"
 #include "core/control/host/peers/topology_store.h"
 #include "core/control/host/supervisor/instance.h"
@@ -34,8 +34,7 @@ class SimFailoverDaemon {
   /// Runs `serve` on the host of an AZ, if its daemon can be reached, and delivers the reply.
   Call Send(size_t az, uint64_t timeout_ms, const std::function<void(const Call::Done&)>& serve,
             Call::Done done);
-  Call AskStorage(const AzConfig& az, const std::string& request, uint64_t timeout_ms,
-                  Call::Done done);
+  std::optional<bool> PeerReaches(const std::string& host, const Instance& instance) const;
 
   SimDeployment& deployment_;
   SimDataPlane& data_;
@@ -48,8 +47,8 @@ class SimFailoverDaemon {
   std::vector<std::unique_ptr<Instance>> owned_instances_;
   const std::vector<Instance*> instances_ = OpenInstances();
   Election election_{process_.loop(), process_.clock(), config_, *store_, storage_, instances_};
-  FastFailover fast_failover_{process_.clock(), config_, *store_,
-                              std::bind_front(&SimFailoverDaemon::AskStorage, this)};
+  WriterWatchdog watchdog_{process_.clock(), config_, *store_, storage_,
+                           std::bind_front(&SimFailoverDaemon::PeerReaches, this)};
   TaskLoop::Timer poll_;
 };
 

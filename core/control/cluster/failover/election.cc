@@ -21,12 +21,9 @@ constexpr uint64_t kStartupWaitMs = 2'000;
 /// After this time, a reader is promoted instead of the next process of a replaced writer.
 constexpr uint64_t kWriterSuccessorWaitMs = 10'000;
 constexpr uint64_t kRetryPromotionMs = 100;
+constexpr uint64_t kMaxRetryPromotionMs = 1'000;
 constexpr uint64_t kDemoteTimeoutMs = 5'000;
 constexpr uint64_t kResendPromoteMs = 500;
-constexpr uint64_t kPublishRetryMs = 500;
-/// The storage of a host is unreachable while its sixfoldd is. That sixfoldd must therefore report
-/// on the writer for this long before the writer counts as cut off from the log.
-constexpr uint64_t kConfirmCutOffMs = 1'000;
 
 /// Returns true if the applied configuration makes `instance` a writer of a multi-master cluster.
 bool AcceptsWrites(const ClusterConfig& config, const Instance& instance) {
@@ -37,6 +34,11 @@ bool AcceptsWrites(const ClusterConfig& config, const Instance& instance) {
 /// Returns true if `instance`, which may be null, runs a process that started in provisioned mode.
 bool NeedsRestartForWriters(const Instance* instance) {
   return instance != nullptr && instance->ready() && !instance->page()->multimaster;
+}
+
+/// Returns the last time at which a writer with a status is known to have been able to commit.
+uint64_t ConfirmedMsOf(const Instance& writer) {
+  return writer.latest_ms() - std::min(writer.latest_ms(), writer.latest()->stalled_ms);
 }
 
 }  // namespace
@@ -59,7 +61,7 @@ Instance* Election::Find(const std::string& id) {
 
 void Election::SetInstances(std::vector<Instance*> instances) {
   instances_ = std::move(instances);
-  if (!is_leader_ || stopped_) return;
+  if (!has_begun_ || stopped_) return;
   const bool names_writer = phase_ == Phase::kSteady || phase_ == Phase::kReplacing;
   if (names_writer && Find(topology_.writer) == nullptr) {
     log::Info("writer {} has been removed", topology_.writer);
@@ -72,9 +74,27 @@ void Election::SetInstances(std::vector<Instance*> instances) {
 }
 
 void Election::Begin() {
+  has_begun_ = true;
+  topology_.cluster = config_.id;
   const uint64_t now_ms = clock_.MonotonicMillis();
   for (const auto& instance : instances_) instance->Poll(now_ms);
-  if (store_.is_leader()) BecomeLeader();
+  // Processes adopted from a previous sixfoldd keep their roles, so that clients notice nothing. A
+  // writer on another host has not been reported yet.
+  const Instance* const writer = Find(topology_.writer);
+  if (writer != nullptr && (writer->unknown() || (writer->ready() && writer->writer()))) {
+    phase_ = Phase::kSteady;
+  } else {
+    ClearWriter(/*is_starting=*/true);
+  }
+  RefreshMembers();
+}
+
+void Election::ClearWriter(bool is_starting) {
+  topology_.writer.clear();
+  phase_ = Phase::kNone;
+  replaced_writer_.reset();
+  if (!is_starting || std::ranges::any_of(instances_, &Instance::ready))
+    lost_ms_ = clock_.MonotonicMillis();
 }
 
 void Election::Resume() {
@@ -83,46 +103,11 @@ void Election::Resume() {
   Begin();
 }
 
-/// Starts acting as the leader, from the stored record, which another host may have written.
-void Election::BecomeLeader() {
-  is_leader_ = true;
-  writer_could_read_ms_ = clock_.MonotonicMillis();
-  published_ = topology_ = store_.record();
-  topology_.cluster = config_.id;
-  if (topology_.epoch != Epoch())
-    topology_.revision = std::max(topology_.revision, FirstRevision());
-  if (Find(topology_.writer) == nullptr) topology_.writer.clear();
-  // Processes adopted from a previous sixfoldd keep their roles, so that clients notice nothing.
-  const uint64_t now_ms = clock_.MonotonicMillis();
-  for (const auto& instance : instances_) {
-    if (instance->ready())
-      lost_ms_ = now_ms;  // If the writer is missing, promote without the startup wait.
-  }
-  Instance* const writer = Find(topology_.writer);
-  // A writer on another host may not have been reported yet. Keep it until that host times out.
-  const bool unreported = config_.is_multi_host() && writer != nullptr && !writer->page() &&
-                          (writer->running() || (writer->unknown() && ReadersSeeWriter()));
-  if (unreported || (writer != nullptr && writer->ready() && writer->writer())) {
-    phase_ = Phase::kSteady;
-    lost_ms_ = 0;
-  } else {
-    phase_ = Phase::kNone;
-    topology_.writer.clear();
-  }
-  RefreshMembers();
-  Publish();
-}
-
-/// Stops acting as the leader. Any failover in progress is left to the next leader.
 void Election::StepDown() {
-  is_leader_ = false;
   call_ = {};
   retry_timer_.Cancel();
   candidate_.clear();
-  promotion_retried_ = false;
-  phase_ = Phase::kNone;
-  topology_ = {};
-  replaced_writer_.reset();
+  if (phase_ != Phase::kSteady) ClearWriter(/*is_starting=*/false);
   FinishPlannedFailover(Aborted("this host is no longer the leader; try again"));
 }
 
@@ -134,11 +119,8 @@ void Election::Stop() {
 
 void Election::Tick() {
   if (stopped_) return;
-  if (!store_.is_leader()) {
-    if (is_leader_) StepDown();
-    return RestartBroken();
-  }
-  if (!is_leader_) BecomeLeader();
+  if (!has_begun_) Begin();
+  if (changing_writer() && !store_.is_leader() && !replaced_writer_) StepDown();
   if (read_only()) StopWriters();
   switch (phase_) {
     case Phase::kSteady:
@@ -165,10 +147,11 @@ void Election::SetWriterPolicy(WriterPolicy policy) {
   // Readers that are ready now are promoted without the startup wait.
   if (!steady() && std::ranges::all_of(instances_, &Instance::ready))
     lost_ms_ = clock_.MonotonicMillis();
-  if (is_leader_) Tick();
+  if (has_begun_) Tick();
 }
 
 void Election::StopWriters() {
+  follows_replicator_ = true;
   if (phase_ != Phase::kNone) {
     log::Info("cluster {} becomes a secondary, which has no writer", config_.id);
     topology_.writer.clear();
@@ -180,7 +163,8 @@ void Election::StopWriters() {
     FinishPlannedFailover(Aborted("the cluster has become a secondary of its global cluster"));
   }
   const auto writer = std::ranges::find_if(instances_, &Instance::writer);
-  if (writer == instances_.end() || call_.active() || clock_.MonotonicMillis() < not_before_ms_)
+  if (!store_.is_leader() || writer == instances_.end() || call_.active() ||
+      clock_.MonotonicMillis() < not_before_ms_)
     return;
   not_before_ms_ = clock_.MonotonicMillis() + kRetryPromotionMs;
   call_ = (*writer)->SendRequest(EncodeCommand(messages::DemoteCommand{}), kDemoteTimeoutMs,
@@ -192,73 +176,56 @@ void Election::StopWriters() {
 }
 
 void Election::CheckWriter() {
+  if (AdoptNewerWriter()) return;
   Instance* const writer = Find(topology_.writer);
-  if (writer->unknown() || !storage_.IsCutOff(writer->config()))
-    writer_could_read_ms_ = clock_.MonotonicMillis();
-  if (replaced_writer_ && !writer->unknown() && writer->pid() != replaced_writer_->pid) {
+  const auto& status = writer->latest();
+  const bool is_reader = status && status->role != topology::InstanceRole::kWriter;
+  if (replaced_writer_ &&
+      (is_reader || (!writer->unknown() && writer->pid() != replaced_writer_->pid))) {
     phase_ = Phase::kReplacing;
     lost_ms_ = clock_.MonotonicMillis();
     // The writer keeps its role, so a planned failover that was draining it has not taken place.
     FinishPlannedFailover(Unavailable("the writer is being upgraded; try again afterwards"));
     return AwaitWriterSuccessor();
   }
-  // Another host may have promoted a reader (FastFailover), or the reply to a promotion was lost.
-  if (config_.settings.supervise && AdoptNewerWriter()) return;
-  if (!writer->running() && writer->unknown() && ReadersSeeWriter()) return;
-  if (!writer->running())
-    return LoseWriter(config_.IsLocal(writer->config())
-                          ? "its process exited"
-                          : "its process exited or its host is unreachable");
-  if (!config_.settings.supervise) return;
-  if (writer->hung()) {
+  const bool is_reported = config_.IsLocal(writer->config()) ||
+                           (!writer->unknown() && writer->seen_ms() > writer_since_ms_);
+  if (is_reported && !writer->running()) return LoseWriter("its process exited");
+  if (is_reported && writer->hung() && config_.settings.supervise) {
     if (config_.settings.kill_old_writer) writer->Kill();
     return LoseWriter("it is hung");
   }
-  if (!writer->page() || writer->seen_ms() <= writer_since_ms_) return;
-  if (writer->fenced()) return LoseWriter("it was fenced");
-  if (!writer->writer()) return LoseWriter("it no longer has the writer role");
-  FailOverIfCutOff(*writer);
+  if (!status || writer->latest_ms() <= writer_since_ms_) return;
+  if (is_reader) return LoseWriter("it no longer has the writer role");
+  if (status->state == topology::InstanceState::kFenced && config_.settings.supervise)
+    return LoseWriter("it was fenced");
+  confirmed_ms_ = std::max(confirmed_ms_, ConfirmedMsOf(*writer));
+}
+
+void Election::FollowWriter(const std::string& id, Epoch epoch) {
+  if (has_begun_ && !stopped_ && !read_only() && epoch > topology_.epoch && Find(id) != nullptr)
+    SetWriter(id, epoch, clock_.MonotonicMillis());
 }
 
 Status Election::KeepWriter(const std::string& id) {
-  if (!is_leader_ || phase_ != Phase::kSteady || planned_reply_ || topology_.writer != id)
-    return Unavailable("this host is not the leader, or {} is not the settled writer", id);
+  if (phase_ != Phase::kSteady || planned_reply_ || topology_.writer != id)
+    return Unavailable("{} is not the settled writer", id);
   replaced_writer_ = ReplacedWriter{Find(id)->pid(), Find(id)->restarts()};
   return OkStatus();
 }
 
 void Election::AwaitWriterSuccessor() {
   const Instance* const writer = Find(topology_.writer);
-  if (writer->ready()) return Promote(writer->id());
+  if (AdoptNewerWriter()) return;
+  if (writer->ready() && config_.IsLocal(writer->config())) return Promote(writer->id());
   if (writer->restarts() > replaced_writer_->restarts) return LoseWriter("its process exited");
   if (clock_.MonotonicMillis() - lost_ms_ >= kWriterSuccessorWaitMs)
     LoseWriter("its new process is not ready");
 }
 
-/// Fails over if no AZ on the writer's host applies the log, because the writer's statements then
-/// wait indefinitely to see its own commits. The writer is kept unless a reader can read the log
-/// and there is a write quorum, which that reader needs to open the volume.
-void Election::FailOverIfCutOff(const Instance& writer) {
-  if (writer.seen_ms() < writer_could_read_ms_ + kConfirmCutOffMs) return;
-  if (planned_reply_ || !storage_.HasWriteQuorum()) return;
-  const auto target_id = Choose(writer.id());
-  if (!target_id || !storage_.CanRead(Find(*target_id)->config())) return;
-  log::Warning("failing over from {} to {}: no AZ on the writer's host is applying the log",
-               writer.id(), *target_id);
-  Failover(*target_id, /*drain_timeout_ms=*/0, [](const Status& status) {
-    if (!status.ok())
-      log::Warning("failover to a host that applies the log failed: {}", MessageOf(status));
-  });
-}
-
 std::string Election::NoWriterReason() const {
   if (read_only()) return "the cluster is a secondary of a global cluster";
   if (policy_ == WriterPolicy::kHold) return "its role in the global cluster is being established";
-  if (!is_leader_) {
-    return store_.leader().empty()
-               ? "no host holds the leader lease in etcd, so no reader can be promoted"
-               : fmt::format("the leader (host {}) has not promoted a reader yet", store_.leader());
-  }
   if (!allowed_) return "the volume is being created";
   if (phase_ == Phase::kReplacing) return "the writer is being upgraded";
   if (phase_ == Phase::kDemoting) return "a planned failover is in progress";
@@ -269,46 +236,34 @@ std::string Election::NoWriterReason() const {
   if (candidate != instances_.end() && !storage_.CanRead((*candidate)->config()))
     return fmt::format("the promotion of {} is waiting for an AZ on its host to apply the log",
                        candidate_);
+  if (!store_.is_leader()) return "no reader that this host can reach has been promoted yet";
   if (!last_failure_.empty()) return last_failure_;
   return candidate_.empty() ? "instances are still starting"
                             : fmt::format("{} is being promoted", candidate_);
 }
 
 std::string Election::WriterProblem() const {
-  const auto found = std::ranges::find(instances_, topology().writer, &Instance::id);
+  const auto found = std::ranges::find(instances_, topology_.writer, &Instance::id);
   if (found == instances_.end()) return "is not in the configuration of this host";
   const Instance& writer = **found;
-  // Only the writer's sixfoldd is unreachable. The election replaces the writer if the readers lose
-  // contact with it too.
-  if (writer.unknown()) return "";
   if (writer.backtracking()) return "serves no clients because a backtrack is in progress";
-  if (!writer.page()) return "is not running";
+  if (!writer.unknown() && !writer.page()) return "is not running";
   if (writer.hung()) return "is not responding";
   if (writer.fenced()) return "was fenced by a newer epoch";
-  if (!writer.writer()) return "reports that it is a reader";
-  // The proxies follow the stored record, which a full etcd keeps from changing.
-  const Member* const stored = store_.record().Find(store_.record().writer);
-  if (stored == nullptr || stored->state == MemberState::kDown ||
-      store_.record().epoch < Epoch(writer.page()->epoch))
-    return "gets no clients until the topology record has been stored";
-  if (!storage_.CanRead(writer.config()))
+  if (!writer.reachable())
+    return "cannot be reached from this host at " + config_.RelayAddress(writer.config());
+  if (!writer.unknown() && !storage_.CanRead(writer.config()))
     return "cannot run statements: no AZ on its host applies the log";
-  if (writer.without_quorum_ms() >= config_.settings.quorum_loss_timeout_ms)
+  if (writer.latest() && writer.latest()->isolated)
+    return "reaches too few copies to renew its lease";
+  const uint64_t age_ms = clock_.MonotonicMillis() - confirmed_ms_;
+  if (config_.is_multi_host() && age_ms >= config_.settings.host_timeout_ms)
+    return fmt::format("has completed no commit or probe within the last {} ms",
+                       config_.settings.host_timeout_ms);
+  if (writer.page() && writer.page()->stalled_ms >= config_.settings.quorum_loss_timeout_ms)
     return "gets acknowledgements from fewer than 4 copies";
   if (writer.super_read_only()) return "refuses all changes because super_read_only is ON";
   return "";
-}
-
-/// Returns true if a reader's replica lag shows that the writer is still writing to the volume. In
-/// that case only the writer's sixfoldd is unreachable, not the writer itself.
-bool Election::ReadersSeeWriter() const {
-  for (const Instance* const instance : instances_) {
-    if (instance->id() == topology_.writer || !instance->ready()) continue;
-    if (instance->page()->epoch == topology_.epoch.value() &&
-        instance->page()->replica_lag_us < config_.settings.hang_after_ms * 1000)
-      return true;
-  }
-  return false;
 }
 
 void Election::LoseWriter(std::string_view why) {
@@ -317,30 +272,30 @@ void Election::LoseWriter(std::string_view why) {
     restarting_writer_ = writer->id();
     why = "it restarts because of a backtrack";
   }
-  log::Warning("lost writer {} (epoch {}): {}", topology_.writer, topology_.epoch.value(), why);
-  topology_.writer.clear();
-  lost_ms_ = clock_.MonotonicMillis();
-  phase_ = Phase::kNone;
+  // Another host cannot tell a planned failover from a crash.
+  if (store_.is_leader() || !store_.has_leader())
+    log::Warning("lost writer {} (epoch {}): {}", topology_.writer, topology_.epoch.value(), why);
+  ClearWriter(/*is_starting=*/confirmed_ms_ == 0);
   RefreshMembers();
-  Publish();
   AdoptOrPromote();
 }
 
 bool Election::AdoptNewerWriter() {
-  for (const auto& instance : instances_) {
-    if (!instance->ready() || !instance->writer()) continue;
-    const Epoch epoch(instance->page()->epoch);
-    if (epoch <= topology_.epoch) continue;
-    log::Info("{} has already opened the volume as the writer (epoch {})", instance->id(),
-              epoch.value());
-    SetWriter(instance->id(), epoch);
+  for (const Instance* const instance : instances_) {
+    const auto& status = instance->latest();
+    if (!status || !status->serves_as_writer() || instance->hung()) continue;
+    const Epoch epoch(status->epoch);
+    const bool has_returned =
+        epoch == topology_.epoch && phase_ == Phase::kNone && instance->latest_ms() > lost_ms_;
+    if (epoch <= topology_.epoch && !has_returned) continue;
+    SetWriter(instance->id(), epoch, ConfirmedMsOf(*instance));
     return true;
   }
   return false;
 }
 
 void Election::CheckCandidate() {
-  if (promotion_retried_ && AdoptNewerWriter()) return;
+  if (AdoptNewerWriter()) return;
   // Killing a hung candidate closes its connection, which ends the promote request.
   Instance* const candidate = Find(candidate_);
   if (candidate->hung() && config_.settings.supervise && config_.settings.kill_old_writer)
@@ -349,7 +304,7 @@ void Election::CheckCandidate() {
 
 void Election::AdoptOrPromote() {
   if (read_only() || AdoptNewerWriter()) return;
-  if (!allowed_ || policy_ != WriterPolicy::kElect || !MayChooseNow()) return;
+  if (!store_.is_leader() || !may_promote() || !MayChooseNow()) return;
   if (const Instance* const previous = Find(restarting_writer_)) {
     const bool back = previous->ready() && !previous->writer();
     if (back) return Promote(std::exchange(restarting_writer_, ""));
@@ -388,23 +343,23 @@ std::optional<std::string> Election::Choose(const std::string& except) {
 }
 
 void Election::Promote(const std::string& id) {
-  log::Info("promoting {}", id);
-  promotion_retried_ = promotion_retried_ && candidate_ == id;
+  log::Info("{} {}", replaced_writer_ ? "returning the writer role to" : "promoting", id);
   candidate_ = id;
   phase_ = Phase::kPromoting;
-  Epoch newest = topology_.epoch;
-  for (const Instance* const instance : instances_) {
-    if (instance->page()) newest = std::max(newest, Epoch(instance->page()->epoch));
+  messages::PromoteCommand command{NewestEpoch(topology_, instances_).value()};
+  if (config_.is_multi_host()) {  // A later writer may be working where this host cannot see it.
+    command.stall_ms = config_.settings.host_timeout_ms;
+    command.suspect_epoch = follows_replicator_ ? command.after_epoch : topology_.epoch.value();
+    command.is_writer_gone = true;
   }
-  call_ = Find(id)->SendRequest(EncodeCommand(messages::PromoteCommand{newest.value()}),
-                                config_.settings.promote_timeout_ms,
+  call_ = Find(id)->SendRequest(EncodeCommand(command), config_.settings.promote_timeout_ms,
                                 [this, id](StatusOr<std::string> reply) { OnPromoted(id, reply); });
 }
 
 void Election::OnPromoted(const std::string& id, const StatusOr<std::string>& reply) {
   const auto result = ResultOfReply<messages::PromoteResult>(reply);
   if (result.ok() && Epoch(result->epoch) > topology_.epoch)
-    return SetWriter(id, Epoch(result->epoch));
+    return SetWriter(id, Epoch(result->epoch), clock_.MonotonicMillis());
   const Status why =
       result.ok() ? Internal("it reported epoch {}, which is not higher than the current epoch {}",
                              result->epoch, topology_.epoch.value())
@@ -423,7 +378,6 @@ void Election::RetryPromotionLater(const std::string& id, const Status& why) {
   if (planned_reply_)
     FinishPlannedFailover(
         Unavailable("the promotion of {} has not finished yet: {}", id, MessageOf(why)));
-  promotion_retried_ = true;
   retry_timer_ = loop_.After(kResendPromoteMs * 1000, [this, id] {
     if (phase_ == Phase::kPromoting && candidate_ == id) Promote(id);
   });
@@ -432,13 +386,14 @@ void Election::RetryPromotionLater(const std::string& id, const Status& why) {
 void Election::PromotionFailed(const std::string& id, const Status& why) {
   last_failure_ = fmt::format("{} could not be promoted: {}", id, MessageOf(why));
   log::Warning("{}", last_failure_);
+  replaced_writer_.reset();
   ++failures_[id];
   topology_.writer.clear();  // It is still set if the writer's process was being replaced.
   candidate_.clear();
   phase_ = Phase::kNone;
   const uint64_t now_ms = clock_.MonotonicMillis();
   if (lost_ms_ == 0) lost_ms_ = now_ms;
-  not_before_ms_ = now_ms + kRetryPromotionMs;
+  not_before_ms_ = now_ms + std::min(failures_[id] * kRetryPromotionMs, kMaxRetryPromotionMs);
   if (planned_reply_ && id == planned_target_)
     FinishPlannedFailover(MakeStatus(
         why.code(),
@@ -447,25 +402,25 @@ void Election::PromotionFailed(const std::string& id, const Status& why) {
         id, MessageOf(why)));
 }
 
-void Election::SetWriter(const std::string& id, Epoch epoch) {
+void Election::SetWriter(const std::string& id, Epoch epoch, uint64_t confirmed_ms) {
+  const bool had_writer = steady();
   topology_.writer = id;
   topology_.epoch = epoch;
-  topology_.revision = FirstRevision();
+  confirmed_ms_ = confirmed_ms;
   restarting_writer_.clear();
   replaced_writer_.reset();
   candidate_.clear();
   call_ = {};
-  promotion_retried_ = false;
+  follows_replicator_ = false;
   failures_.clear();
   last_failure_.clear();
   phase_ = Phase::kSteady;
   // The cached status page may predate the reply. Read it now, so that the endpoints do not have to
   // wait for the next poll.
-  writer_could_read_ms_ = writer_since_ms_ = clock_.MonotonicMillis();
+  writer_since_ms_ = clock_.MonotonicMillis();
   Find(id)->Poll(writer_since_ms_);
   RefreshMembers();
-  Publish();
-  if (lost_ms_ != 0)
+  if (lost_ms_ != 0 && !had_writer && store_.is_leader())
     log::Info("{} is now the writer (epoch {}), {} ms after the previous writer {}", id,
               epoch.value(), clock_.MonotonicMillis() - lost_ms_,
               planned_reply_ ? "stepped down" : "was lost");
@@ -479,8 +434,7 @@ void Election::Failover(const std::string& to, uint64_t drain_timeout_ms, Reply 
     return reply(FailedPrecondition(
         "cluster {} is a secondary and has no writer; use `sixfoldctl global switchover`",
         config_.id));
-  if (!is_leader_ || !store_.is_leader())
-    return reply(Unavailable("this host is not the leader; try again"));
+  if (!store_.is_leader()) return reply(Unavailable("this host is not the leader; try again"));
   if (phase_ != Phase::kSteady || planned_reply_)
     return reply(Unavailable("another failover is in progress; try again when it has finished"));
   if (!to.empty() && Find(to) == nullptr) return reply(NotFound("there is no instance {}", to));
@@ -520,7 +474,6 @@ void Election::Demote(const std::string& old_writer) {
   lost_ms_ = clock_.MonotonicMillis();
   phase_ = Phase::kDemoting;
   RefreshMembers();
-  Publish();
   call_ = Find(old_writer)
               ->SendRequest(EncodeCommand(messages::DemoteCommand{}), kDemoteTimeoutMs,
                             [this, old_writer, target](StatusOr<std::string> answer) {
@@ -565,8 +518,8 @@ void Election::RefreshMembers() {
       member.state = MemberState::kDown;
     // An instance that acts as the writer without being the chosen one must not receive clients.
     if (instance->writer() && instance->id() != topology_.writer) member.state = MemberState::kDown;
-    if (config_.is_multi_host()) {
-      member.local = false;  // Each host marks its own instances as local.
+    member.local = config_.IsLocal(instance->config());
+    if (!member.local) {
       member.mysql_address = config_.RelayAddress(instance->config());
     } else {
       member.mysql_address = "unix:" + config_.MysqlSocket(instance->id());
@@ -576,21 +529,10 @@ void Election::RefreshMembers() {
     members.push_back(std::move(member));
   }
   topology_.members = std::move(members);
-  Publish();
-}
-
-void Election::Publish() {
-  const uint64_t now_ms = clock_.MonotonicMillis();
-  if (topology_ != published_) {
-    topology_.revision = topology_.epoch == published_.epoch
-                             ? std::max(topology_.revision, published_.revision + 1)
-                             : topology_.revision;
-    published_ = topology_;
-  } else if (store_.record() == published_ || now_ms - put_ms_ < kPublishRetryMs) {
-    return;  // Otherwise the record has not been stored, and is sent again.
-  }
-  put_ms_ = now_ms;
-  store_.Put(published_);
+  const topology::Topology& published = store_.record();
+  if (topology_ == published) return;
+  topology_.revision = topology_.epoch == published.epoch ? published.revision + 1 : 0;
+  store_.Put(topology_);
 }
 
 void Election::FinishPlannedFailover(const Status& status) {

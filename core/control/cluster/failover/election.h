@@ -1,16 +1,15 @@
 // Election chooses the writer instance, fails over when the writer is lost, and maintains the
 // topology record (core/cluster/topology/topology.h), which names the writer and its epoch. Each
-// new writer has a higher epoch than the previous one. Of a cluster's sixfoldd processes, only the
-// leader (host/peers/topology_store.h) makes these decisions, except after the loss of a host
-// (fast_failover.h).
+// new writer has a higher epoch than the previous one. Every host runs an election, and follows the
+// instance that reports the highest epoch. The leader (host/peers/topology_store.h) performs
+// planned failovers, and replaces a writer that is known to have ended. All other failovers begin
+// in writer_watchdog.h.
 //
 //   none -> promoting -> steady -> none         (the writer exits, hangs or loses its role)
 //   steady -> demoting -> promoting -> steady   (planned failover)
 //   steady -> replacing -> promoting -> steady  (an upgrade replaces the writer's process)
 //
-// A planned failover first drains the writer's connections; the phase remains steady meanwhile. The
-// election starts a planned failover itself if the writer is "cut off": no AZ on its host applies
-// the log, that is, makes new commits readable.
+// A planned failover first drains the writer's connections; the phase remains steady meanwhile.
 //
 // A secondary of a global cluster has no writer. Its WriterPolicy suspends the election.
 //
@@ -58,7 +57,7 @@ class Election {
   Election(TaskLoop& loop, const Clock& clock, const ClusterConfig& config, TopologyStore& store,
            const StorageHealth& storage, std::vector<Instance*> instances);
 
-  /// Polls the instances and, if this host is the leader, resumes from the last published record.
+  /// Polls the instances and resumes from the last published record.
   void Begin();
   /// Starts over after a pause, during which all instances were stopped and Tick() was not called.
   /// The previous writer keeps its role unless it is slow to start.
@@ -77,10 +76,12 @@ class Election {
   /// another failover is in progress, NotFound if there is no such instance, and FailedPrecondition
   /// if the target cannot take over.
   void Failover(const std::string& to, uint64_t drain_timeout_ms, Reply reply);
-  /// Announces that the process of the writer `id` is about to be replaced. When it has exited, the
-  /// election promotes its successor, unless that fails to start within a few seconds. Returns
-  /// Unavailable if this host is not the leader, `id` is not the writer or a failover is under way.
+  /// Announces that the process of the writer `id` is about to be replaced. When it has exited, its
+  /// host promotes its successor, unless that fails to start within a few seconds. Returns
+  /// Unavailable if `id` is not the writer or a failover is under way.
   Status KeepWriter(const std::string& id);
+  /// Records that `id` has opened the volume in `epoch`, unless that epoch is not new.
+  void FollowWriter(const std::string& id, Epoch epoch);
   /// Returns true if a reader is ready to be promoted.
   bool HasFailoverTarget() { return Choose(topology().writer).has_value(); }
   /// Replaces the list of instances. No instance may be left out while changing_writer() is true.
@@ -95,15 +96,15 @@ class Election {
   /// Stops the election for good. A pending planned failover receives Aborted.
   void Stop();
 
-  /// Returns this election's record on the leader, and the stored record on any other host.
-  const topology::Topology& topology() const { return is_leader_ ? topology_ : store_.record(); }
+  const topology::Topology& topology() const { return topology_; }
   /// Returns true if the cluster has a writer.
-  bool steady() const {
-    return is_leader_ ? phase_ == Phase::kSteady : !store_.record().writer.empty();
-  }
-  /// Returns true if a reader may be promoted to replace a lost writer.
+  bool steady() const { return has_begun_ ? phase_ == Phase::kSteady : !topology_.writer.empty(); }
+  /// Returns the last time (monotonic, in milliseconds) at which this host knew that a writer could
+  /// commit, or 0 if it never has.
+  uint64_t confirmed_ms() const { return confirmed_ms_; }
+  /// Returns true if a reader may be promoted to replace the writer.
   bool may_promote() const {
-    return allowed_ && !stopped_ && policy_ == WriterPolicy::kElect && config_.settings.supervise;
+    return allowed_ && !stopped_ && policy_ == WriterPolicy::kElect && phase_ != Phase::kReplacing;
   }
   /// Returns true if the cluster is not meant to have a writer.
   bool read_only() const { return policy_ == WriterPolicy::kNoWriter; }
@@ -118,23 +119,21 @@ class Election {
   enum class Phase { kNone, kReplacing, kDemoting, kPromoting, kSteady };
 
   Instance* Find(const std::string& id);
-  /// Returns the revision of an epoch's first record, which must supersede a provisional one.
-  uint64_t FirstRevision() const { return config_.is_multi_host() ? 1 : 0; }
-  void BecomeLeader();
+  /// Leaves a planned failover or a promotion to the next leader.
   void StepDown();
   void CheckWriter();
   /// Removes the writer from the record, and ends the process of any instance that has that role.
   void StopWriters();
   void AwaitWriterSuccessor();
-  void FailOverIfCutOff(const Instance& writer);
-  /// Returns true if a ready reader is in the writer's epoch and lags by less than `hang_after_ms`,
-  /// which shows that the writer is still working.
-  bool ReadersSeeWriter() const;
   /// Checks on the instance that is being promoted, and kills it if it is hung.
   void CheckCandidate();
+  /// If the cluster `is_starting` and no instance is ready, the next choice includes the startup
+  /// wait.
+  void ClearWriter(bool is_starting);
   void LoseWriter(std::string_view why);
-  /// Looks for a ready instance that has opened the volume for writing with a higher epoch than the
-  /// record's, and makes it the writer. Returns true if there was one.
+  /// Looks for an instance that serves as the writer of a higher epoch than the record's, or again
+  /// as
+  /// that of the same epoch, and makes it the writer. Returns true if there was one.
   bool AdoptNewerWriter();
   void AdoptOrPromote();
   /// Returns the best ready reader other than `except`, or nullopt if there is none.
@@ -146,7 +145,7 @@ class Election {
   void OnPromoted(const std::string& id, const StatusOr<std::string>& reply);
   void RetryPromotionLater(const std::string& id, const Status& why);
   void PromotionFailed(const std::string& id, const Status& why);
-  void SetWriter(const std::string& id, Epoch epoch);
+  void SetWriter(const std::string& id, Epoch epoch, uint64_t confirmed_ms);
   void Demote(const std::string& old_writer);
   void OnDemoted(const std::string& old_writer, const std::string& target,
                  const StatusOr<std::string>& reply);
@@ -154,7 +153,6 @@ class Election {
   void RestartBroken();
   /// Rebuilds the record's list of instances from their current states, and publishes the record.
   void RefreshMembers();
-  void Publish();
   void FinishPlannedFailover(const Status& status);
 
   TaskLoop& loop_;
@@ -163,15 +161,13 @@ class Election {
   TopologyStore& store_;
   const StorageHealth& storage_;
   std::vector<Instance*> instances_;
-  bool is_leader_ = false;
-  topology::Topology topology_;
-  topology::Topology published_;
-  /// When the record was last passed to the store.
-  uint64_t put_ms_ = 0;
+  topology::Topology topology_ = store_.record();
   Phase phase_ = Phase::kNone;
   /// True once AllowPromotion() has been called.
   bool allowed_ = false;
+  bool has_begun_ = false;
   bool stopped_ = false;
+  bool follows_replicator_ = false;  // True if the cluster was a secondary after its last writer.
   WriterPolicy policy_ = WriterPolicy::kElect;
   std::string candidate_;  // The instance that is being promoted.
   /// The writer that a backtrack has restarted. It keeps its role if it is ready again soon.
@@ -181,13 +177,11 @@ class Election {
     uint64_t restarts = 0;
   };
   std::optional<ReplacedWriter> replaced_writer_;  // Set by KeepWriter().
-  bool promotion_retried_ = false;                 // The `promote` request had to be sent again.
   std::map<std::string, uint32_t> failures_;       // Failed promotions since the last success.
   std::string last_failure_;                       // A description of the most recent failure.
-  uint64_t lost_ms_ = 0;          // When the writer was lost or a promotion last failed.
+  uint64_t lost_ms_ = 0;  // When the writer was lost or a promotion last failed.
+  uint64_t confirmed_ms_ = 0;
   uint64_t writer_since_ms_ = 0;  // When the writer was chosen. Older status pages are ignored.
-  /// The last time that the writer was not known to be cut off from the log.
-  uint64_t writer_could_read_ms_ = 0;
   /// When the first instance became ready at startup.
   uint64_t first_ready_ms_ = 0;
   uint64_t not_before_ms_ = 0;  // The earliest time for the next promotion after a failed one.

@@ -15,6 +15,13 @@ namespace {
 constexpr uint64_t kForwardTimeoutMs = 60'000;
 constexpr uint64_t kRemoteRebootMs = 180'000;  // Longer than the other host's own timeout.
 
+std::optional<bool> HostReaches(const PeerHosts& peers, const std::string& host,
+                                const Instance& instance) {
+  const HostReport* const report = peers.report(host);
+  if (report == nullptr) return std::nullopt;
+  return std::ranges::count(report->reachable, instance.id()) != 0;
+}
+
 StatusOr<FailoverResult> ParseFailoverReply(const StatusOr<std::string>& reply) {
   if (IsAnswerOfHost(reply.status())) return reply.status();
   if (!reply.ok()) {
@@ -38,12 +45,7 @@ FailoverCoordinator::FailoverCoordinator(EventLoop& loop, const Clock& clock,
       instances_(instances),
       peers_(peers),
       election_(loop, clock, config, store, storage, instances.Pointers()),
-      fast_failover_(clock, config, store,
-                     [&peers](const AzConfig& az, const std::string& request, uint64_t timeout_ms,
-                              Call::Done done) {
-                       return peers.CallStorage(az.FirstNode(), request, timeout_ms,
-                                                std::move(done));
-                     }),
+      watchdog_(clock, config, store, storage, std::bind_front(HostReaches, std::cref(peers))),
       reboots_(election_, [this](uint64_t drain_timeout_ms, const Call::Done& done) {
         Failover("", drain_timeout_ms, [done](const StatusOr<FailoverResult>& result) {
           ReplyOnSuccess(done)(result.status());
@@ -51,9 +53,9 @@ FailoverCoordinator::FailoverCoordinator(EventLoop& loop, const Clock& clock,
       }) {}
 
 void FailoverCoordinator::Poll() {
-  fast_failover_.Poll(instances_.Pointers(),
-                      election_.may_promote() && !election_.changing_writer());
   election_.Tick();
+  peers_.ProbeInstances(election_.topology());
+  watchdog_.Poll(instances_.Pointers(), election_.confirmed_ms(), election_.may_promote());
   for (PlannedFailover& failover : std::exchange(deferred_, {})) StartOrDefer(std::move(failover));
 }
 
@@ -66,7 +68,11 @@ void FailoverCoordinator::Failover(const std::string& target, uint64_t drain_tim
         Unavailable("cannot fail over: the cluster has no leader at the moment; try again"));
   const messages::FailoverCommand command{target, drain_timeout_ms};
   peers_.CallHost(leader, EncodeCommand(command), drain_timeout_ms + kForwardTimeoutMs,
-                  [done](const StatusOr<std::string>& reply) { done(ParseFailoverReply(reply)); });
+                  [this, done](const StatusOr<std::string>& reply) {
+                    const StatusOr<FailoverResult> result = ParseFailoverReply(reply);
+                    if (result.ok()) election_.FollowWriter(result->writer, Epoch(result->epoch));
+                    done(result);
+                  });
 }
 
 void FailoverCoordinator::FailoverLocally(const std::string& target, uint64_t drain_timeout_ms,
@@ -93,12 +99,13 @@ void FailoverCoordinator::StartOrDefer(PlannedFailover failover) {
 }
 
 void FailoverCoordinator::KeepWriter(const std::string& id, const StatusCallback& done) {
-  const std::string leader = store_.leader();
-  if (store_.is_leader() || leader == config_.this_host || config_.FindHost(leader) == nullptr)
-    return done(election_.KeepWriter(id));
-  peers_.CallHost(leader, EncodeCommand(messages::KeepWriterCommand{id}),
-                  config_.settings.host_timeout_ms,
-                  [done](const StatusOr<std::string>& reply) { done(reply.status()); });
+  peers_.CallHosts(peers_.Names(), EncodeCommand(messages::KeepWriterCommand{id}),
+                   config_.settings.host_timeout_ms, /*retries=*/0,
+                   [this, id, done](const HostReplies& replies) {
+                     const auto leader = replies.find(store_.leader());
+                     const bool refused = leader != replies.end() && !leader->second.ok();
+                     done(refused ? leader->second.status() : election_.KeepWriter(id));
+                   });
 }
 
 void FailoverCoordinator::Reboot(const std::string& id, uint64_t drain_timeout_ms,

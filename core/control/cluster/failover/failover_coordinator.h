@@ -10,8 +10,8 @@
 
 #include "core/cluster/messages/json_struct.h"
 #include "core/control/cluster/failover/election.h"
-#include "core/control/cluster/failover/fast_failover.h"
 #include "core/control/cluster/failover/reboots.h"
+#include "core/control/cluster/failover/writer_watchdog.h"
 #include "core/control/host/supervisor/callbacks.h"
 
 namespace sixfold::control {
@@ -54,7 +54,7 @@ class FailoverCoordinator {
   void Reboot(const std::string& id, uint64_t drain_timeout_ms, const StatusCallback& done,
               const std::string& maintenance_turn = "");
 
-  /// Calls Election::KeepWriter() on whichever host is the leader.
+  /// Calls Election::KeepWriter() on all hosts. Only the leader and this host can refuse.
   void KeepWriter(const std::string& id, const StatusCallback& done);
 
   bool is_leader() const { return store_.is_leader(); }
@@ -80,7 +80,7 @@ class FailoverCoordinator {
   const InstanceList& instances_;
   PeerHosts& peers_;
   Election election_;
-  FastFailover fast_failover_;
+  WriterWatchdog watchdog_;
   Reboots reboots_;
   std::vector<PlannedFailover> deferred_;  // Bounded by the number of API clients.
 };

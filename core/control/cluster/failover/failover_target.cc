@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "core/control/host/supervisor/instance.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -21,6 +23,13 @@ std::optional<std::string> ChooseFailoverTarget(const std::vector<Candidate>& ca
                        [&](const Candidate& a, const Candidate& b) { return rank(a) < rank(b); });
   if (best == candidates.end()) return std::nullopt;
   return best->id;
+}
+
+Epoch NewestEpoch(const topology::Topology& record, const std::vector<Instance*>& instances) {
+  Epoch newest = record.epoch;
+  for (const Instance* const instance : instances)
+    if (instance->page()) newest = std::max(newest, Epoch(instance->page()->epoch));
+  return newest;
 }
 
 }  // namespace sixfold::control

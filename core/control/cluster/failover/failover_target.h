@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "core/cluster/topology/topology.h"
+
 namespace sixfold::control {
 
 /// Describes a reader that could be promoted.
@@ -29,5 +31,10 @@ struct Candidate {
 /// 4. It is within 8 MiB of the durable LSN.
 /// 5. It has the lowest tier, then the lowest replica lag, then the lowest id.
 std::optional<std::string> ChooseFailoverTarget(const std::vector<Candidate>& candidates);
+
+class Instance;
+
+/// Returns the highest epoch that the record or any of the instances knows.
+Epoch NewestEpoch(const topology::Topology& record, const std::vector<Instance*>& instances);
 
 }  // namespace sixfold::control

@@ -49,6 +49,7 @@ class FakeInstance final : public Instance {
 class RebootsTest : public testing::Test {
  protected:
   RebootsTest() {
+    config_.azs.push_back({.name = "az-a"});
     topology::Topology record;
     record.writer = "db-1";
     record.epoch = Epoch(1);

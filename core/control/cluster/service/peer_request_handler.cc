@@ -4,7 +4,6 @@
 #include "core/control/cluster/backup/backup_monitor.h"
 #include "core/control/cluster/failover/failover_coordinator.h"
 #include "core/control/cluster/reconfigure/maintenance.h"
-#include "core/control/host/peers/etcd_topology_store.h"
 #include "core/control/host/peers/topology_publisher.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/host/upgrade/cluster_upgrade.h"
@@ -38,8 +37,8 @@ void PeerRequestHandler::AddCommandsTo(PeerHosts& peers) {
   peers.AddCommand<messages::KeepWriterCommand>([this](const auto& command, const auto& answer) {
     ReplyOnSuccess(answer, "{}")(parts_.failover.election().KeepWriter(command.instance));
   });
-  peers.AddCommand<messages::ReadTopologyCommand>([this](const auto&, const Call::Done& answer) {
-    parts_.topology.etcd()->ReadSoon();
+  peers.AddCommand<messages::NewWriterCommand>([this](const auto& command, const auto& answer) {
+    parts_.failover.election().FollowWriter(command.instance, Epoch(command.epoch));
     answer("{}");
   });
 }
@@ -56,12 +55,13 @@ HostReport PeerRequestHandler::MakeReport() const {
                                         instance->page(),
                                         parts_.maintenance.PendingChanges(*instance),
                                         scales_by_cpu ? instance->cpu_time() : std::nullopt,
-                                        instance->without_quorum_ms(),
                                         instance->super_read_only(),
                                         instance->backtracking()};
   for (size_t i = 0; i < parts_.config.azs.size(); ++i)
     if (const Supervised* const daemon = parts_.supervisor.storage_daemon(i))
       report.storage[parts_.config.azs[i].name] = ReportOf(*daemon);
+  for (const auto& instance : parts_.supervisor.instances())
+    if (instance->reachable()) report.reachable.push_back(instance->id());
   report.proxy = ReportOf(parts_.supervisor.proxy());
   report.backup = parts_.backup.EncodeReport();
   report.upgrade = parts_.upgrade.Report();

@@ -78,7 +78,7 @@ std::vector<std::string> TargetsOf(const ClusterView::Sources& sources,
   for (size_t i = 0; i < health.size(); ++i) {
     const Instance* const instance = sources.supervisor.instances().Find(topology.members[i].id);
     if (instance == nullptr) continue;
-    health[i].ready = instance->ready();
+    health[i].ready = instance->reachable();
     health[i].lag_ms = instance->page() ? instance->page()->replica_lag_us / 1000 : 0;
   }
   std::vector<std::string> targets;
@@ -105,8 +105,11 @@ bool ReportWriter(const ClusterView::Sources& sources, Health* health) {
   }
   const std::string problem = sources.election.WriterProblem();
   if (problem.empty()) return true;
-  health->Add({ReasonKind::kWriter, "the writer",
-               fmt::format("writer {} {}", sources.election.topology().writer, problem)});
+  const std::string& id = sources.election.topology().writer;
+  const HealthReason reason{ReasonKind::kWriter, "the writer",
+                            fmt::format("writer {} {}", id, problem)};
+  const Instance* const writer = sources.supervisor.instances().Find(id);
+  writer != nullptr && !writer->reachable() ? health->AddMissing(reason) : health->Add(reason);
   return false;
 }
 
@@ -159,7 +162,8 @@ void ReportEndpoints(const ClusterView::Sources& sources, Health* health) {
 void ReportHungDisk(const ClusterView::Sources& sources, Health* health) {
   const Status disk = CheckProcessesCanStart(sources.config);
   if (disk.ok()) return;
-  health->Add({ReasonKind::kControl, "the disk of sixfoldd", std::string(MessageOf(disk))});
+  health->Add(
+      {ReasonKind::kControl, "the disk of data_dir or log_dir", std::string(MessageOf(disk))});
   // A new proxy may be waiting for that disk.
   health->writable &= topology::IsSocketInUse(sources.config.ProxyControlSocket());
 }

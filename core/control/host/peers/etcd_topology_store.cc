@@ -26,11 +26,11 @@ bool IsEligibleAsLeader(const ClusterConfig& config) {
 
 EtcdTopologyStore::EtcdTopologyStore(TaskLoop& loop, const Clock& clock,
                                      const ClusterConfig& config, std::unique_ptr<EtcdApi> client,
-                                     RecordCallback on_record)
-    : loop_(loop),
+                                     topology::Topology last, RecordCallback on_record)
+    : TopologyStore(std::move(last), std::move(on_record)),
+      loop_(loop),
       clock_(clock),
       config_(config),
-      on_record_(std::move(on_record)),
       client_(std::move(client)) {
   tick_ = loop_.Every(kTickUs, [this] {
     if (holds_leader_key_ && !is_leader()) SetLeader(false, "its etcd lease expired");
@@ -57,9 +57,6 @@ bool EtcdTopologyStore::has_leader() const {
 void EtcdTopologyStore::SetLeader(bool is_leader, std::string_view why) {
   if (holds_leader_key_ == is_leader) return;
   holds_leader_key_ = is_leader;
-  if (!is_leader) {
-    pending_record_.reset();
-  }
   log::Info("cluster {}: this host {}{}{}", config_.id,
             is_leader ? "is now the leader" : "is no longer the leader",
             is_leader || why.empty() ? "" : ": ", is_leader ? "" : why);
@@ -71,26 +68,6 @@ void EtcdTopologyStore::RecordError(const std::string& last_error) {
   if (!last_error_.empty() && last_error.empty())
     log::Info("cluster {}: etcd is reachable again", config_.id);
   last_error_ = last_error;
-}
-
-void EtcdTopologyStore::Put(const topology::Topology& record) {
-  if (!is_leader()) return;
-  pending_record_ = record;
-  SendNextRequest();
-}
-
-void EtcdTopologyStore::UseProvisionally(const topology::Topology& record) {
-  CHECK(record.epoch > record_.epoch && record.revision == 0);
-  provisional_ = true;
-  record_ = record;
-  on_record_(record_);
-}
-
-void EtcdTopologyStore::UseStoredRecord(topology::Topology record) {
-  if (provisional_ && record.epoch < record_.epoch) return;
-  provisional_ = false;
-  record_ = std::move(record);
-  on_record_(record_);
 }
 
 void EtcdTopologyStore::Resign() {
@@ -119,7 +96,6 @@ void EtcdTopologyStore::SendNextRequest() {
                 &EtcdTopologyStore::OnGranted);
   if (eligible && now_ms - renewed_ms_ >= third_ms)
     return Post("/v3/lease/keepalive", {{"ID", lease_}}, &EtcdTopologyStore::OnLeaseRenewed);
-  if (pending_record_ && is_leader()) return StoreRecord();
   if (read_due_) return ReadKeys();
   if (!known_) return;
   if (eligible && leader_.empty()) return CreateKey("leader", LeaderValue(), lease_);
@@ -146,7 +122,6 @@ void EtcdTopologyStore::Post(const std::string& path, const Json& json, Handle h
 /// Handles a failed request. It may or may not have taken effect, so the keys are read again.
 void EtcdTopologyStore::OnRequestFailed(const std::string& last_error) {
   keys_are_current_ = false;
-  storing_.reset();
   read_due_ = true;
   RecordError(last_error);
 }
@@ -174,7 +149,7 @@ void EtcdTopologyStore::ReadKeys() {
 }
 
 void EtcdTopologyStore::OnRead(const Json& json, uint64_t) {
-  std::string leader, record, revision = "0", volume;
+  std::string leader, volume;
   bool created = false;
   for (const Json& entry : json.value("kvs", Json::array())) {
     const std::string key = DecodeBase64(entry.at("key").get<std::string>()).value_or("");
@@ -182,30 +157,13 @@ void EtcdTopologyStore::OnRead(const Json& json, uint64_t) {
     if (key == Key("leader")) leader = value;
     if (key == Key("volume")) volume = value;
     if (key == Key("created")) created = true;
-    if (key != Key("topology")) continue;
-    record = value;
-    revision = entry.value("mod_revision", "0");
   }
   volume_id_ = volume;
   created_ = created;
   leader_ = leader.substr(0, leader.find(' '));
-  record_revision_ = revision;
-  // The revision does not identify the record, because etcd uses it again after a rollback.
-  if (std::exchange(record_text_, record) != record) {
-    auto parsed = topology::ParseTopology(record);
-    if (parsed.ok()) {
-      UseStoredRecord(std::move(*parsed));
-    } else if (revision != "0") {
-      log::Error("cluster {}: ignoring an invalid topology record in etcd: {}", config_.id,
-                 MessageOf(parsed.status()));
-    }
-  }
   known_ = keys_are_current_ = true;
-  // Leadership is updated last, because a leader must know the current record.
   SetLeader(!lease_.empty() && leader == LeaderValue(),
             leader.empty() ? "" : "the leader key in etcd belongs to " + leader_);
-  const bool is_lost = record.empty() && !record_.cluster.empty();
-  if (is_lost && is_leader() && !pending_record_) pending_record_ = record_;
 }
 
 void EtcdTopologyStore::CreateKey(const std::string& name, const std::string& value,
@@ -217,24 +175,5 @@ void EtcdTopologyStore::CreateKey(const std::string& name, const std::string& va
 
 /// Schedules a read of the keys, which shows whether this host's write succeeded.
 void EtcdTopologyStore::OnWritten(const Json&, uint64_t) { read_due_ = true; }
-
-void EtcdTopologyStore::StoreRecord() {
-  storing_ = std::exchange(pending_record_, std::nullopt);
-  const EtcdTransaction store{.expected = {{Key("leader"), LeaderValue()}},
-                              .puts = {{Key("topology"), topology::EncodeTopology(*storing_)}},
-                              .revisions = {{Key("topology"), record_revision_}}};
-  Post("/v3/kv/txn", EtcdRequest(store), &EtcdTopologyStore::OnRecordStored);
-}
-
-void EtcdTopologyStore::OnRecordStored(const Json& json, uint64_t) {
-  if (!json.value("succeeded", false)) {
-    storing_.reset();
-    read_due_ = true;
-    return SetLeader(false, "the leader key or the topology record in etcd changed concurrently");
-  }
-  record_revision_ = json.at("header").at("revision").get<std::string>();
-  record_text_ = topology::EncodeTopology(*storing_);
-  UseStoredRecord(*std::exchange(storing_, std::nullopt));
-}
 
 }  // namespace sixfold::control

@@ -2,28 +2,23 @@
 // (docs/internals/formats/host-links.md):
 //
 //   /sixfold/<cluster>/leader    "<host> <lease>" of the leader, attached to that lease
-//   /sixfold/<cluster>/topology  the current topology record
 //   /sixfold/<cluster>/volume    the volume's id, chosen before any copy is formatted
 //   /sixfold/<cluster>/created   "1" once all three AZs have created their initial copies
 //
 // Every sixfoldd reads the keys at least once a second. Only the hosts of the three AZs can lead,
 // and each of them renews a lease. Such a host that finds no
 // leader creates the leader key with its lease, provided that the key is still absent. It becomes
-// the leader only after reading the keys again, so it knows the record that it takes over.
+// the leader only after reading the keys again.
 //
 // Leadership ends after 90% of the lease time, measured on the host's monotonic clock from before
 // it sent the last successful keep-alive. etcd starts counting later, so the key still exists when
 // the host stops acting as the leader.
-//
-// A record is stored by a transaction with two conditions: the leader key still names this lease,
-// and the record has not changed since it was read.
 //
 // The store sends one request at a time and runs on the event loop's thread. While etcd is
 // unreachable, the last values remain in effect, and there is no leader once the lease expires.
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 
 #include "core/base/clock.h"
@@ -36,14 +31,12 @@ namespace sixfold::control {
 class EtcdTopologyStore final : public TopologyStore {
  public:
   EtcdTopologyStore(TaskLoop& loop, const Clock& clock, const ClusterConfig& config,
-                    std::unique_ptr<EtcdApi> client, RecordCallback on_record);
+                    std::unique_ptr<EtcdApi> client, topology::Topology last,
+                    RecordCallback on_record);
 
   bool is_leader() const override;
   bool has_leader() const override;
   std::string leader() const override { return leader_; }
-  const topology::Topology& record() const override { return record_; }
-  void Put(const topology::Topology& record) override;
-  void UseProvisionally(const topology::Topology& record) override;
   void Resign() override;
 
   /// Returns true once the keys have been read at least once.
@@ -56,11 +49,6 @@ class EtcdTopologyStore final : public TopologyStore {
   void ProposeVolume(const std::string& id) { proposed_volume_ = id; }
   /// Records in etcd, asynchronously, that the volume has been created.
   void RecordCreated() { record_created_ = true; }
-  /// Reads the keys as soon as possible. Call it when another host announces a new record.
-  void ReadSoon() {
-    read_due_ = true;
-    SendNextRequest();
-  }
   /// Returns the error of the last request to etcd, or an empty string if it succeeded.
   const std::string& last_error() const { return last_error_; }
 
@@ -75,12 +63,7 @@ class EtcdTopologyStore final : public TopologyStore {
   void OnRead(const nlohmann::json& json, uint64_t sent_ms);
   /// Handles the reply to a write whose result is learned by reading the keys again.
   void OnWritten(const nlohmann::json& json, uint64_t sent_ms);
-  /// Handles the reply to StoreRecord(), and gives up leadership if its conditions failed.
-  void OnRecordStored(const nlohmann::json& json, uint64_t sent_ms);
-  /// Puts a stored record into effect, unless a provisional one has a newer epoch.
-  void UseStoredRecord(topology::Topology record);
   void ReadKeys();
-  void StoreRecord();
   void CreateKey(const std::string& name, const std::string& value, const std::string& lease);
   void Revoke();
   void SetLeader(bool is_leader, std::string_view why);
@@ -91,7 +74,6 @@ class EtcdTopologyStore final : public TopologyStore {
   TaskLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
-  const RecordCallback on_record_;
   const std::unique_ptr<EtcdApi> client_;
   TaskLoop::Timer tick_;
   std::string last_error_;
@@ -107,13 +89,6 @@ class EtcdTopologyStore final : public TopologyStore {
   bool known_ = false;
   bool read_due_ = true;
   uint64_t read_ms_ = 0;
-  topology::Topology record_;
-  bool provisional_ = false;           // True while record_ is newer than the record in etcd.
-  std::string record_revision_ = "0";  // The record key's etcd revision; "0" if it is absent.
-  std::string record_text_;            // The value of that key.
-  std::optional<topology::Topology> pending_record_;
-  /// The record whose write is in flight.
-  std::optional<topology::Topology> storing_;
   std::string volume_id_;
   bool created_ = false;
   std::string proposed_volume_;

@@ -125,6 +125,7 @@ class EtcdTopologyStoreTest : public testing::Test {
   EtcdTopologyStore& Start(Host& host) {
     host.store = std::make_unique<EtcdTopologyStore>(
         loop_, clock_, host.config, std::make_unique<EtcdClient>(loop_, host.config),
+        topology::Topology(),
         [&host](const topology::Topology& record) { host.in_force = record; });
     return *host.store;
   }
@@ -142,7 +143,6 @@ class EtcdTopologyStoreTest : public testing::Test {
     return record;
   }
   static constexpr const char* kLeaderKey = "/sixfold/demo/leader";
-  static constexpr const char* kRecordKey = "/sixfold/demo/topology";
 
   EventLoop loop_;
   SystemClock clock_;
@@ -157,25 +157,6 @@ TEST_F(EtcdTopologyStoreTest, ElectsOneOfTwoHosts) {
   ASSERT_TRUE(Until([&] { return b.known(); }));
   EXPECT_EQ(b.leader(), "host-a");
   EXPECT_FALSE(b.is_leader());
-}
-
-TEST_F(EtcdTopologyStoreTest, RecordTakesEffectOnBothHosts) {
-  EtcdTopologyStore& a = Start(a_);
-  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
-  Start(b_);
-  a.Put(Record(7));
-  EXPECT_TRUE(Until([&] { return a_.in_force.revision == 7 && b_.in_force.revision == 7; }));
-}
-
-TEST_F(EtcdTopologyStoreTest, OnlyTheLeaderStoresRecords) {
-  EtcdTopologyStore& a = Start(a_);
-  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
-  EtcdTopologyStore& b = Start(b_);
-  ASSERT_TRUE(Until([&] { return b.known(); }));
-  b.Put(Record(9));
-  a.Put(Record(7));
-  ASSERT_TRUE(Until([&] { return b_.in_force.revision != 0; }));
-  EXPECT_EQ(b_.in_force.revision, 7u);
 }
 
 TEST_F(EtcdTopologyStoreTest, LeadershipExpiresWithoutEtcd) {
@@ -197,28 +178,20 @@ TEST_F(EtcdTopologyStoreTest, LosingTheLeaderKeyEndsLeadership) {
   EXPECT_TRUE(Until([&] { return a.is_leader(); }));
 }
 
-TEST_F(EtcdTopologyStoreTest, DoesNotOverwriteAnUnreadRecord) {
-  EtcdTopologyStore& a = Start(a_);
-  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
-  etcd_.Set(kRecordKey, topology::EncodeTopology(Record(20)));
-  a.Put(Record(7));
-  ASSERT_TRUE(Until([&] { return a_.in_force.revision != 0; }));
-  EXPECT_EQ(a_.in_force.revision, 20u);
-}
-
-/// etcd stores the record, but its response cannot be parsed.
 TEST_F(EtcdTopologyStoreTest, RereadsTheKeysAfterAMalformedResponse) {
   EtcdTopologyStore& a = Start(a_);
   ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   etcd_.behavior = FakeEtcd::Behavior::kSendsMalformedJson;
-  a.Put(Record(7));
   ASSERT_TRUE(Until([&] { return a.last_error().find("malformed") != std::string::npos; }));
-  EXPECT_EQ(a_.in_force.revision, 0u);
+  etcd_.Set(kLeaderKey, "host-b 99");
   etcd_.behavior = FakeEtcd::Behavior::kAnswers;
-  EXPECT_TRUE(Until([&] { return a_.in_force.revision == 7; }));
-  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
-  a.Put(Record(8));
-  EXPECT_TRUE(Until([&] { return a_.in_force.revision == 8; }));
+  EXPECT_TRUE(Until([&] { return a.leader() == "host-b"; }));
+}
+
+TEST_F(EtcdTopologyStoreTest, RecordTakesEffectWithoutEtcd) {
+  etcd_.behavior = FakeEtcd::Behavior::kFails;
+  Start(a_).Put(Record(7));
+  EXPECT_EQ(a_.in_force, Record(7));
 }
 
 TEST_F(EtcdTopologyStoreTest, ResigningRevokesTheLease) {

@@ -5,25 +5,7 @@
 #include <thread>
 
 #include "core/cluster/messages/json_struct.h"
-
-namespace sixfold::topology {
-
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RemoteReads, remote, read_server, cache_hits, cache_misses,
-                                   cache_bytes)
-
-JSON_STRUCT(InstanceStatus) {
-  JSON_REQUIRED(role, state, epoch, sessions, busy, replica_lag_us, durable_lsn, applied_lsn);
-  JSON_OPTIONAL(capacity_acu, workers, memory_bytes, multimaster, attached, remote_reads);
-  std::map<std::string, uint32_t> endpoints(value.endpoints.begin(), value.endpoints.end());
-  json.Required("endpoints", endpoints);
-  if constexpr (Mapper::kReads) {
-    value.endpoints.assign(endpoints.begin(), endpoints.end());
-    if (value.role != InstanceRole::kWriter) value.role = InstanceRole::kReader;
-    value.state = std::min(value.state, InstanceState::kFenced);
-  }
-}
-
-}  // namespace sixfold::topology
+#include "core/cluster/topology/instance_status_json.h"
 
 namespace sixfold::control {
 
@@ -36,13 +18,13 @@ JSON_STRUCT(CpuTime) {
 
 JSON_STRUCT(InstanceReport) {
   JSON_REQUIRED(process, hung);
-  JSON_OPTIONAL(page, pending_reboot, without_quorum_ms, super_read_only, backtracking);
+  JSON_OPTIONAL(page, pending_reboot, super_read_only, backtracking);
   json.Optional("processor_time", value.cpu_time);
 }
 
 JSON_STRUCT(HostReport) {
   JSON_REQUIRED(host, instances, storage, proxy);
-  JSON_OPTIONAL(backup, has_ca_key);
+  JSON_OPTIONAL(reachable, backup, has_ca_key);
   json.Required("leads", value.is_leader);
   json.Optional("claims_upgrade_turn", value.upgrade.claims_turn);
   json.Optional("feature_level", value.upgrade.feature_level);

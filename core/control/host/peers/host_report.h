@@ -45,7 +45,6 @@ struct InstanceReport {
   std::optional<topology::InstanceStatus> page;
   std::vector<std::string> pending_reboot;
   std::optional<CpuTime> cpu_time;  // Set only if auto scaling uses the CPU metric.
-  uint64_t without_quorum_ms = 0;
   bool super_read_only = false;
   bool backtracking = false;
 };
@@ -71,7 +70,8 @@ struct HostReport {
   std::map<std::string, InstanceReport> instances;
   std::map<std::string, ProcessReport> storage;  // By AZ name.
   ProcessReport proxy;
-  JsonObject backup;  // The result of BackupMonitor::EncodeReport().
+  std::vector<std::string> reachable;  // The instances that clients can reach through this host.
+  JsonObject backup;                   // The result of BackupMonitor::EncodeReport().
   UpgradeReport upgrade;
   HostResources resources;
   RevisionReport revision;

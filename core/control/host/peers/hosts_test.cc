@@ -138,7 +138,9 @@ TEST_F(HostsTest, DeliversReportsAndDetectsAnUnreachableHost) {
         answer(EncodeHostReport(report));
       });
   HostWatch watch(clock_, configs_["host-a"], *a);
-  RemoteInstance remote(clock_, configs_["host-a"], configs_["host-a"].instances[1], watch, *a);
+  const topology::InstanceProber prober(loop_, clock_, "demo");
+  RemoteInstance remote(clock_, configs_["host-a"], configs_["host-a"].instances[1], watch, prober,
+                        *a);
   remote.Poll(0);
   EXPECT_TRUE(remote.running());  // It counts as running until a report says otherwise.
   EXPECT_FALSE(remote.ready());

@@ -113,12 +113,8 @@ void PeerHosts::Announce(const std::string& request, const std::function<void()>
   CallHosts(Names(), request, kAnnounceTimeoutMs, /*retries=*/0, [done](const auto&) { done(); });
 }
 
-void PeerHosts::AnnounceTopologyChange() {
-  Announce(EncodeCommand(messages::ReadTopologyCommand{}), [] {});
-}
-
 std::unique_ptr<Instance> PeerHosts::MakeRemoteInstance(const InstanceConfig& instance) {
-  return std::make_unique<RemoteInstance>(clock_, config_, instance, *watch_, *links_);
+  return std::make_unique<RemoteInstance>(clock_, config_, instance, *watch_, prober_, *links_);
 }
 
 }  // namespace sixfold::control

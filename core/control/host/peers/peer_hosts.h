@@ -13,6 +13,7 @@
 
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/messages/command.h"
+#include "core/cluster/topology/instance_prober.h"
 #include "core/control/host/peers/host_links.h"
 #include "core/control/host/peers/host_watch.h"
 #include "core/control/host/supervisor/call.h"
@@ -46,6 +47,8 @@ class PeerHosts {
 
   /// Requests new reports from the other hosts when they are due.
   void Poll(bool is_leader);
+  /// Probes the instances of the other hosts when that is due.
+  void ProbeInstances(const topology::Topology& record) { prober_.Poll(record); }
   /// Follows a change of the configured hosts.
   void SyncHosts();
   /// Returns the names of the other hosts.
@@ -73,8 +76,6 @@ class PeerHosts {
   /// Sends a request to the sixfoldd of every other host, and ignores the replies. `done` runs when
   /// each has replied, has failed or has taken a second; on a single host it runs at once.
   void Announce(const std::string& request, const std::function<void()>& done);
-  /// Tells the other hosts to read the topology record now instead of at their next poll of etcd.
-  void AnnounceTopologyChange();
   /// Returns an object that represents an instance of another host. It must not outlive this one.
   std::unique_ptr<Instance> MakeRemoteInstance(const InstanceConfig& instance);
 
@@ -91,6 +92,7 @@ class PeerHosts {
   const ClusterConfig& config_;
   std::unique_ptr<HostLinks::Channel> links_;  // Null on a single host.
   std::unique_ptr<HostWatch> watch_;           // Null on a single host.
+  topology::InstanceProber prober_{loop_, clock_, config_.storage_id()};
   OpenCalls calls_;
   std::list<EventLoop::Watch> retries_;
   std::map<std::string, std::function<void(const ReceivedCommand&, const Call::Done&)>> commands_;

@@ -5,6 +5,7 @@
 namespace sixfold::control {
 
 void RemoteInstance::Poll(uint64_t) {
+  probe_result_ = prober_.result(id());
   page_.reset();
   hung_ = backtracking_ = false;
   process_ = {};
@@ -19,7 +20,6 @@ void RemoteInstance::Poll(uint64_t) {
   process_ = found->second.process;
   page_ = found->second.page;
   hung_ = found->second.hung;
-  without_quorum_ms_ = found->second.without_quorum_ms;
   super_read_only_ = found->second.super_read_only;
   cpu_time_ = found->second.cpu_time;
   pending_reboot_ = found->second.pending_reboot;

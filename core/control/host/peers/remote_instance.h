@@ -1,10 +1,8 @@
 // RemoteInstance represents an instance on another host, based on the reports of that host's
 // sixfoldd. It copies each report to a status page (core/cluster/topology/instance_status.h) on
 // this host, with pid 0, where the local proxy and instances read it.
-//
-// While the other host is unreachable, the instance counts as not running. If it is the writer,
-// Election nevertheless keeps it as long as the readers see it writing. If a replaced writer keeps
-// running, storage rejects its writes, because the new writer has a higher epoch.
+// While that sixfoldd is unreachable, the instance counts as not running, and only the probes of
+// its own port still show its role.
 #pragma once
 
 #include <string>
@@ -17,12 +15,14 @@ namespace sixfold::control {
 class RemoteInstance final : public Instance {
  public:
   RemoteInstance(const Clock& clock, const ClusterConfig& config, const InstanceConfig& instance,
-                 HostWatch& watch, HostLinks::Channel& links)
+                 HostWatch& watch, const topology::InstanceProber& prober,
+                 HostLinks::Channel& links)
       : Instance(instance),
         clock_(clock),
         host_(config.HostOf(instance)),
         page_path_(config.StatusPage(instance.id)),
         watch_(watch),
+        prober_(prober),
         links_(links) {}
 
   void Poll(uint64_t now_ms) override;
@@ -45,6 +45,7 @@ class RemoteInstance final : public Instance {
   const std::string host_;
   const std::string page_path_;
   HostWatch& watch_;
+  const topology::InstanceProber& prober_;
   HostLinks::Channel& links_;
   /// The status page for this host's proxy and instances.
   std::unique_ptr<topology::InstanceStatusWriter> mirror_;

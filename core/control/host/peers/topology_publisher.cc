@@ -4,6 +4,7 @@
 
 #include "core/base/disk/disk_guard.h"
 #include "core/base/log.h"
+#include "core/cluster/messages/peer_commands.h"
 #include "core/control/host/peers/etcd_topology_store.h"
 #include "core/control/host/peers/peer_hosts.h"
 
@@ -21,7 +22,7 @@ TopologyPublisher::TopologyPublisher(EventLoop& loop, const Clock& clock,
     return;
   }
   auto etcd = std::make_unique<EtcdTopologyStore>(
-      loop, clock, config_, std::make_unique<EtcdClient>(loop, config_),
+      loop, clock, config_, std::make_unique<EtcdClient>(loop, config_), record_,
       [this](const topology::Topology& record) { OnRecord(record); });
   etcd_ = etcd.get();
   store_ = std::move(etcd);
@@ -38,7 +39,7 @@ void TopologyPublisher::DiscardRecord() {
   RemovePath(config_.TopologyFile()).IgnoreError();
   record_ = {};
   UpdateLiveRecord().IgnoreError();
-  if (!config_.is_multi_host()) MakeLocalStore();
+  store_->Put(record_);
 }
 
 void TopologyPublisher::MakeLocalStore() {
@@ -47,15 +48,12 @@ void TopologyPublisher::MakeLocalStore() {
 }
 
 void TopologyPublisher::OnRecord(topology::Topology record) {
-  if (config_.is_multi_host()) {
-    for (topology::Member& member : record.members) {
-      const InstanceConfig* const instance = config_.FindInstance(member.id);
-      member.local = instance != nullptr && config_.IsLocal(*instance);
-      if (member.local) member.mysql_address = "unix:" + config_.MysqlSocket(member.id);
-    }
-  }
-  if (!FollowRecord(record_, std::move(record))) return;
-  if (etcd_ != nullptr && etcd_->is_leader()) peers_.AnnounceTopologyChange();
+  if (!record.Supersedes(record_)) return;
+  const topology::Member* const writer = record.Find(record.writer);
+  if (record.epoch > record_.epoch && writer != nullptr && (writer->local || store_->is_leader()))
+    peers_.Announce(EncodeCommand(messages::NewWriterCommand{writer->id, record.epoch.value()}),
+                    [] {});
+  record_ = std::move(record);
   WriteRecord();
 }
 

@@ -1,6 +1,6 @@
 // TopologyPublisher owns the cluster store (local on a single host, etcd on several) and writes
-// each new topology record to the file from which this host's proxy and instances read it. In that
-// file, the instances of this host are marked as local and have Unix socket addresses.
+// each new topology record to the file from which this host's proxy and instances read it. It also
+// tells the other hosts of a new writer.
 //
 // All methods run on the event loop's thread.
 #pragma once
@@ -30,7 +30,7 @@ class TopologyPublisher {
   /// Publishes the record again if the last attempt has failed.
   void Poll(uint64_t now_ms);
   /// Deletes the record of an earlier volume in this data directory, which would supersede every
-  /// record of a new one. Invalidates the references that store() has returned.
+  /// record of a new one.
   void DiscardRecord();
 
   TopologyStore& store() { return *store_; }

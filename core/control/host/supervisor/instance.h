@@ -12,6 +12,8 @@
 
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/messages/instance_commands.h"
+#include "core/cluster/topology/epoch_routing.h"
+#include "core/cluster/topology/instance_prober.h"
 #include "core/cluster/topology/instance_status.h"
 #include "core/cluster/topology/topology.h"
 #include "core/control/host/supervisor/call.h"
@@ -62,13 +64,21 @@ class Instance {
   const std::string& id() const { return instance_.id; }
   /// Returns the status page of the running process, or nullopt if it has not published one.
   const std::optional<topology::InstanceStatus>& page() const { return page_; }
+  /// Returns page() or the answer to the last probe of a remote instance, whichever is newer.
+  const std::optional<topology::InstanceStatus>& latest() const {
+    return latest_ms() > seen_ms() ? probe_result_->status : page_;
+  }
+  /// Returns a monotonic time at or after which latest() was observed.
+  uint64_t latest_ms() const {
+    return std::max(seen_ms(), probe_result_ ? probe_result_->answered_ms : 0);
+  }
+  /// Returns true if a client of this host's proxy would reach the process.
+  bool reachable() const { return (probe_result_ ? probe_result_->status : page_).has_value(); }
   bool ready() const { return page_ && page_->state == topology::InstanceState::kReady && !hung_; }
   bool writer() const { return page_ && page_->role == topology::InstanceRole::kWriter; }
   /// Returns true if the instance was the writer and storage now rejects its writes.
   bool fenced() const { return page_ && page_->state == topology::InstanceState::kFenced; }
   bool hung() const { return hung_; }
-  /// Returns for how long this writer has reported that it lacks a write quorum; 0 if it has one.
-  uint64_t without_quorum_ms() const { return without_quorum_ms_; }
   /// Returns true if the global variable `super_read_only` is on, so that no account can write.
   bool super_read_only() const { return super_read_only_; }
   /// Returns true if a backtrack keeps the instance from serving clients, or has ended its process.
@@ -80,17 +90,15 @@ class Instance {
   const std::vector<std::string>& pending_reboot() const { return pending_reboot_; }
   /// Returns the state with which the instance appears in the topology record.
   topology::MemberState member_state() const {
-    if (ready()) return topology::MemberState::kUp;
-    if (page_ && page_->state == topology::InstanceState::kDraining && !hung_)
-      return topology::MemberState::kDraining;
-    return topology::MemberState::kDown;
+    return hung_ ? topology::MemberState::kDown
+                 : topology::MemberStateOf(unknown() ? latest() : page_);
   }
 
  protected:
   InstanceConfig instance_;
   std::optional<topology::InstanceStatus> page_;
+  std::optional<topology::ProbeResult> probe_result_;  // It is empty for a local instance.
   bool hung_ = false;
-  uint64_t without_quorum_ms_ = 0;
   bool super_read_only_ = false;
   bool backtracking_ = false;
   std::vector<std::string> pending_reboot_;

@@ -39,7 +39,6 @@ void LocalInstance::ForgetProcess(const ProcessEnd& end) {
   page_.reset();
   hung_ = probe_failed_ = super_read_only_ = false;
   backtracking_ = end.exit_status == topology::kRestartExitStatus;
-  RecordQuorum(/*without_quorum=*/false);
   configuration_.clear();
   pending_reboot_.clear();
   if (const auto* now = config_.FindInstance(id())) SetAz(now->az);
@@ -156,18 +155,9 @@ void LocalInstance::Probe(uint64_t now_ms) {
                         !UsedCpu(sent_cpu_ms, config_.settings.hang_after_ms) && !Runnable();
         if (!reply.ok()) return;
         const auto status = TryParseJsonText(*reply).get<messages::InstanceStatusResult>();
-        RecordQuorum(status.without_quorum);
         super_read_only_ = status.super_read_only;
         backtracking_ = status.backtracking;
       });
-}
-
-void LocalInstance::RecordQuorum(bool without_quorum) {
-  // A writer whose commits become durable is slow, but it has a quorum.
-  const uint64_t durable_lsn = page_ ? page_->durable_lsn : 0;
-  if (!without_quorum || durable_lsn != quorum_lsn_) quorum_seen_ms_ = polled_ms_;
-  quorum_lsn_ = durable_lsn;
-  without_quorum_ms_ = polled_ms_ - quorum_seen_ms_;
 }
 
 }  // namespace sixfold::control

@@ -58,7 +58,6 @@ class LocalInstance final : public Instance {
   void CheckProgress(uint64_t now_ms, uint64_t asleep_ms);
   void CheckStuckInExit(uint64_t now_ms);
   void Probe(uint64_t now_ms);
-  void RecordQuorum(bool without_quorum);
   /// Returns true if a thread of the process is running or waiting for a CPU, for example on an
   /// overloaded host.
   bool Runnable() const;
@@ -80,8 +79,6 @@ class LocalInstance final : public Instance {
   uint64_t progressed_ms_ = 0;                 // When it last made progress or was idle.
   bool probe_failed_ = false;
   uint64_t probed_ms_ = 0;
-  uint64_t quorum_seen_ms_ = 0;  // When it last had a write quorum, or was a reader.
-  uint64_t quorum_lsn_ = 0;      // Its durable LSN at the last probe.
   topology::PendingCall probe_;
 };
 

@@ -9,6 +9,7 @@
 #include "core/base/blocking.h"
 #include "core/base/net/tcp_options.h"
 #include "core/cluster/topology/unix_socket.h"
+#include "core/protocol/proxy_header.h"
 #include "core/protocol/tls_session.h"
 
 namespace sixfold::server::forwarding {
@@ -50,6 +51,10 @@ StatusOr<UniqueFd> ConnectToWriterHost(const std::string& address, WriterLink::W
     socklen_t length = sizeof(error);
     ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &length);
   }
+  // The writer sends its greeting when it has seen a header, which fits into the empty buffer.
+  const std::string header = protocol::EncodeProxyHeader("", 0);
+  if (error == 0 && ::send(socket.get(), header.data(), header.size(), MSG_NOSIGNAL) < 0)
+    error = errno;
   if (error != 0) return ErrnoStatus(error, fmt::format("connect to {}", address));
   return socket;
 }
