@@ -1,0 +1,138 @@
+"""Faults that leave a host of a ThreeHosts cluster partly working.
+
+Each fault is a context manager that takes the cluster and the faulty host, and repairs the fault at its end.
+"""
+import contextlib
+import os
+import shutil
+import signal
+import threading
+
+from lib.cluster import eventually
+from lib.skips import MachineLimit
+from lib.three_hosts_cluster import run, three_hosts_skip_reason
+
+CONTROL_PORT, STORAGE_PORTS, RELAY_PORTS = "7400", "7401-7403", "7411-7413"
+EMPTY_FIREWALL = "add table ip test; add chain ip test input { type filter hook input priority 0; }"
+
+
+def partial_faults_skip_reason():
+    if reason := three_hosts_skip_reason():
+        return reason
+    if shutil.which("nft") is None or run("unshare", "--net", "nft", EMPTY_FIREWALL, check=False).returncode != 0:
+        return "nftables is not available"
+    return None
+
+
+@contextlib.contextmanager
+def dropping(links, match=""):
+    """Drops the packets that match an nftables expression on each (sender, receiver) link."""
+    for sender, receiver in links:
+        run(*receiver.inside("nft", f"{EMPTY_FIREWALL}; add rule ip test input ip saddr {sender.address} {match} drop"))
+    try:
+        yield
+    finally:
+        for receiver in {receiver for _, receiver in links}:
+            run(*receiver.inside("nft", "flush ruleset"))
+
+
+def links_of(host, others):
+    return [link for other in others for link in ((host, other), (other, host))]
+
+
+def blocked_ports(cluster, host, ports):
+    return dropping(links_of(host, cluster.others(host)), f"tcp dport {ports}")
+
+
+def blocked_storage_ports(cluster, host):
+    return blocked_ports(cluster, host, STORAGE_PORTS)
+
+
+def blocked_relay_ports(cluster, host):
+    return blocked_ports(cluster, host, RELAY_PORTS)
+
+
+def lost_large_packets(cluster, host):
+    return dropping(links_of(host, cluster.others(host)), "meta length gt 1400")
+
+
+def one_way_link(cluster, host):
+    return dropping([(cluster.others(host)[0], host)])
+
+
+def signal_program(host, program, number):
+    for pid in host.processes():
+        with contextlib.suppress(OSError):
+            if os.path.basename(os.readlink(f"/proc/{pid}/exe")) == program:
+                os.kill(pid, number)
+
+
+@contextlib.contextmanager
+def stopped(hosts, program):
+    for host in hosts:
+        signal_program(host, program, signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        for host in hosts:
+            signal_program(host, program, signal.SIGCONT)
+
+
+def hung_storage_daemon(_cluster, host):
+    return stopped([host], "sixfold-storage")
+
+
+@contextlib.contextmanager
+def crash_without_sixfoldd(_cluster, host):
+    host.kill_daemon()
+    signal_program(host, "sixfold-compute", signal.SIGKILL)
+    yield
+    host.start_daemon()
+
+
+@contextlib.contextmanager
+def crash_without_etcd(cluster, host):
+    with stopped(cluster.hosts.values(), "etcd"):
+        eventually(lambda: all(each.leader() != each.name for each in cluster.hosts.values()), 60, "the leader to step down")
+        signal_program(host, "sixfold-compute", signal.SIGKILL)
+        yield
+
+
+def own_disk_of(host):
+    if not host.machine.has_disk:
+        raise MachineLimit("the simulated hosts have no disks of their own")
+    return str(host.directory)
+
+
+@contextlib.contextmanager
+def hung_disk(_cluster, host):
+    run("fsfreeze", "--freeze", own_disk_of(host))
+    try:
+        yield
+    finally:
+        run("fsfreeze", "--unfreeze", own_disk_of(host))
+
+
+@contextlib.contextmanager
+def slow_disk(cluster, host):
+    """Lets the disk complete its pending writes only every five seconds."""
+    repaired = threading.Event()
+
+    def stall_repeatedly():
+        while not repaired.is_set():
+            with hung_disk(cluster, host):
+                repaired.wait(5)
+
+    own_disk_of(host)
+    thread = threading.Thread(target=stall_repeatedly)
+    thread.start()
+    try:
+        yield
+    finally:
+        repaired.set()
+        thread.join()
+
+
+NETWORK_FAULTS = (blocked_storage_ports, blocked_relay_ports, lost_large_packets, one_way_link)
+PROCESS_FAULTS = (hung_storage_daemon, crash_without_sixfoldd, crash_without_etcd)
+DISK_FAULTS = (hung_disk, slow_disk)
