@@ -302,7 +302,7 @@ sixfold_program(sixfold-proxy proxy)
 sixfold_program(sixfold-publisher core_publisher)
 sixfold_program(sixfold-rds-api core_rds)
 sixfold_program(sixfold-migrate core_migrate)
-sixfold_program(sixfoldctl core_control)
+sixfold_program(sixfoldctl core_control PkgConfig::MARIADB)
 
 if(NOT SIXFOLD_TESTS AND with_fuzzers)
   include(test/fuzz/targets.cmake)

@@ -1,4 +1,5 @@
 # A cluster on three hosts, with one availability zone (AZ) on each. Use the same file on all hosts.
+# It uses an external etcd. `sixfoldctl init` needs neither that nor this file.
 # docs/how-to/three-hosts.md explains the setup, and docs/reference/configuration.md describes every key.
 # Relative paths are resolved against the directory in which sixfoldd is started.
 #

@@ -1995,7 +1995,7 @@ paths:
                 required: [ok, token, until]
                 properties:
                   ok: {type: boolean}
-                  token: {type: string, description: The argument of `sixfoldctl host join`. It works once.}
+                  token: {type: string, description: The argument of `sixfoldctl join`. It works once.}
                   until: {type: integer, description: The Unix time at which the token expires.}
         default: {$ref: "#/components/responses/Error"}
 
@@ -3638,6 +3638,24 @@ components:
               state: {type: string, enum: [up, unreachable]}
               self: {type: boolean, description: True for the host that served the request.}
               leader: {type: boolean, description: True for the host that coordinates failovers.}
+        etcd:
+          description: Present in a multi-host cluster. The host that served the request has measured it within the last seconds.
+          type: object
+          required: [managed, quorum, alarms, members]
+          properties:
+            managed: {type: boolean, description: True if sixfoldd runs the members.}
+            quorum: {type: boolean}
+            alarms: {type: array, items: {type: string, enum: [NOSPACE, CORRUPT]}}
+            members:
+              type: array
+              items:
+                type: object
+                required: [endpoint, up, problem]
+                properties:
+                  endpoint: {type: string}
+                  up: {type: boolean, description: True if the member has served a read with a quorum.}
+                  problem: {type: string, description: Empty if the member is up.}
+                  bytes: {type: integer, description: The size of its database. Absent if it does not answer.}
 
     ProcessStatus:
       type: object

@@ -5,7 +5,7 @@
 # To accept connections from other hosts, replace 127.0.0.1 with 0.0.0.0.
 #
 # To survive the loss of a disk, mount a separate disk for each availability zone (AZ), and list its
-# directories under `mounts` before the first start.
+# directories under `mounts` before the first start. To survive the loss of a host, see `sixfoldctl init`.
 clusters:
   - id: main
     master_user: admin

@@ -191,6 +191,19 @@ def an_upgrade_replaces_the_processes():
     assert execute("SELECT id FROM kept.t") == ((42,),)
 
 
+def init_sets_up_a_host_that_starts_again():
+    """The other two hosts do not exist, so the service waits for them with a single member of etcd."""
+    execute("DROP DATABASE kept")
+    run("systemctl", "disable", "sixfold")
+    output = run("sixfoldctl", "init", "--hosts", "a=127.0.0.1,b=127.0.0.2,c=127.0.0.3", "--mounts", "/mnt/disk1,/mnt/disk2", "--backup", "/mnt/disk2/backup")
+    assert output.count("sixfoldctl join ") == 2, output
+    assert unit("UnitFileState") == "enabled"
+    run("systemctl", "stop", "sixfold")
+    assert not GROUP.exists()
+    run("systemctl", "start", "--no-block", "multi-user.target")  # This starts the enabled services, as a boot does.
+    eventually(lambda: status()["etcd"]["quorum"], "the restart of etcd")
+
+
 def the_journal_has_no_errors_or_passwords():
     assert not any(password() in entry["MESSAGE"] for entry in journal("--unit=sixfold"))
     errors = [entry["MESSAGE"] for entry in journal("_SYSTEMD_UNIT=sixfold.service", "--priority=err")]
@@ -212,6 +225,7 @@ CHECKS = (
     data_survives_a_restart,
     an_upgrade_replaces_the_processes,
     the_journal_has_no_errors_or_passwords,
+    init_sets_up_a_host_that_starts_again,
 )
 
 

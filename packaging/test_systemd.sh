@@ -11,7 +11,7 @@ here="$(dirname "$(realpath "$0")")"
 timeout_s=1200
 new_debian
 cp "$packages"/sixfold-server_*.deb "$packages"/sixfold-client_*.deb "$here/systemd_checks.py" "$root/packages"
-apt_install $(cd "$root" && printf '/%s ' packages/*.deb) systemd-sysv python3-pymysql
+apt_install $(cd "$root" && printf '/%s ' packages/*.deb) systemd-sysv python3-pymysql etcd-server
 
 cat >"$root/etc/systemd/system/checks.service" <<end
 [Unit]

@@ -33,6 +33,8 @@
 #include "cmd/sixfoldctl/recovery/backup_commands.h"
 #include "cmd/sixfoldctl/recovery/operation_commands.h"
 #include "cmd/sixfoldctl/recovery/restore_table_command.h"
+#include "cmd/sixfoldctl/setup/init_command.h"
+#include "cmd/sixfoldctl/setup/join_command.h"
 #include "cmd/sixfoldctl/storage/copy_commands.h"
 #include "cmd/sixfoldctl/storage/disk_commands.h"
 #include "cmd/sixfoldctl/storage/encryption_commands.h"
@@ -46,6 +48,8 @@ std::vector<std::unique_ptr<Command>> AddAllCommands(CLI::App& app) {
   commands.push_back(std::make_unique<ClusterCommands>(app));
   commands.push_back(std::make_unique<ConfigCommands>(app));
   commands.push_back(std::make_unique<ChangeCommands>(app));
+  commands.push_back(std::make_unique<InitCommand>(app));
+  commands.push_back(std::make_unique<JoinCommand>(app));
   commands.push_back(std::make_unique<HostCommands>(app));
   commands.push_back(std::make_unique<FailoverCommand>(app));
   commands.push_back(std::make_unique<GlobalCommands>(app));

@@ -25,6 +25,7 @@
 #include "core/control/cluster/view/endpoint_table.h"
 #include "core/control/daemon_restart.h"
 #include "core/control/deployment.h"
+#include "core/control/host/enrollment/host_certificates.h"
 #include "core/control/host/supervisor/control_groups.h"
 #include "core/control/host/supervisor/endpoint_sockets.h"
 #include "core/control/host/upgrade/cluster_upgrade.h"
@@ -209,7 +210,8 @@ class Daemon {
 StatusOr<Config> LoadHostConfig(const std::string& path, const std::string& host,
                                 MissingPassword missing_password) {
   ASSIGN_OR_RETURN(Config config, LoadConfig(path, missing_password));
-  for (ClusterConfig& cluster : config.clusters) RETURN_IF_ERROR(cluster.SelectHost(host));
+  for (ClusterConfig& cluster : config.clusters)
+    RETURN_IF_ERROR(cluster.SelectHost(host.empty() ? HostOfCertificate(cluster) : host));
   return config;
 }
 
@@ -286,7 +288,7 @@ int main(int argc, char** argv) {
   app.add_option("--config", config_path,
                  fmt::format("Use this configuration file (default: {})", config_path));
   app.add_option("--host", host,
-                 "Run as this host of a multi-host cluster (default: the system's host name)");
+                 "Run as this host of a multi-host cluster (default: the one in its certificate)");
   bool lift_limits = false;
   app.add_flag("--lift-limits", lift_limits,
                "Reset the control group so that systemd can start sixfoldd again, then exit");

@@ -166,7 +166,7 @@ Status ClusterControl::OpenSockets() {
 Status ClusterControl::JoinCluster() {
   peers_ =
       std::make_unique<PeerHosts>(loop_, clock_, config_, context_.links, config_.storage_id());
-  topology_ = std::make_unique<TopologyPublisher>(loop_, clock_, config_, *peers_);
+  topology_ = std::make_unique<TopologyPublisher>(loop_, clock_, config_, *peers_, context_.config);
   volume_ = std::make_unique<VolumeCreation>(config_, data_dir_->state(), *topology_);
   if (!start_) return volume_->Decide(loop_, clock_);
   if (!start_->volume.empty()) return volume_->Assign(start_->volume, start_->format_copies);
@@ -351,7 +351,8 @@ void ClusterControl::CreateServices(const HttpServers& http) {
                                                          context_.rds_api_url,
                                                          [this] { return pause_->Describe(); },
                                                          [this] { return encryption_->Describe(); },
-                                                         &nodes_->monitor()});
+                                                         &nodes_->monitor(),
+                                                         context_.etcd});
   peer_requests_ = std::make_unique<PeerRequestHandler>(
       PeerRequestHandler::Dependencies{clock_, config_, *supervisor_, *topology_, *failover_,
                                        reconfigurer_->maintenance(), *backup_monitor_, *upgrade_});

@@ -2,6 +2,7 @@
 
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
+#include "core/cluster/config/managed_etcd.h"
 #include "core/cluster/config/runtime_mounts.h"
 #include "core/cluster/messages/peer_commands.h"
 #include "core/cluster/release/feature_level.h"
@@ -24,6 +25,8 @@
 #include "core/control/host/access/private_directories.h"
 #include "core/control/host/access/process_ownership.h"
 #include "core/control/host/certificates/certificate_keeper.h"
+#include "core/control/host/etcd/etcd_member.h"
+#include "core/control/host/etcd/etcd_monitor.h"
 #include "core/control/host/peers/etcd_client.h"
 #include "core/control/host_membership.h"
 #include "core/control/monitoring/metering/metering.h"
@@ -83,6 +86,7 @@ struct Deployment::FleetServices {
 Deployment::Deployment(EventLoop& loop) : keys_(loop) {}
 
 Deployment::~Deployment() {
+  if (etcd_member_ != nullptr && clusters_ == nullptr) etcd_member_->UndoStart();
   if (operations_ != nullptr) operations_->Suspend();  // Its tasks refer to the services.
 }
 
@@ -90,14 +94,18 @@ StatusOr<std::unique_ptr<Deployment>> Deployment::Start(const DaemonContext& dae
                                                         const Config& file,
                                                         const ClusterConfig& first) {
   RETURN_IF_ERROR(CheckIsNoRuntimeCluster(file, first));
+  // The certificate may have expired while the host was down. CertificateRenewal reports errors.
+  if (first.is_multi_host())
+    RenewWithOwnCaKey(first.tls, daemon.clock.WallMicros() / 1'000'000).IgnoreError();
   std::unique_ptr<Deployment> deployment(new Deployment(daemon.loop));
   RETURN_IF_ERROR(deployment->OpenStore(daemon, file, first));
   ASSIGN_OR_RETURN(const DefinedCluster cluster, deployment->file_import_->Choose());
   deployment->config_ = cluster.config;
   RETURN_IF_ERROR(deployment->StartStore());
   RETURN_IF_ERROR(deployment->ConnectHosts());
-  ASSIGN_OR_RETURN(auto control, deployment->OpenFirstCluster(cluster));
   RETURN_IF_ERROR(deployment->OpenOwnState());
+  deployment->StartEtcd();
+  ASSIGN_OR_RETURN(auto control, deployment->OpenFirstCluster(cluster));
   RETURN_IF_ERROR(deployment->OpenListeners());
   deployment->StartServices(std::move(control));
   deployment->GuardDisks();
@@ -213,6 +221,15 @@ Status Deployment::OpenOwnState() {
   return OkStatus();
 }
 
+void Deployment::StartEtcd() {
+  if (!config_.is_multi_host()) return;
+  etcd_monitor_ = std::make_unique<EtcdMonitor>(context_->loop, context_->clock, config_);
+  context_->etcd = etcd_monitor_.get();
+  if (RunsEtcdMember(config_, config_.this_host))
+    etcd_member_ =
+        std::make_unique<EtcdMember>(context_->loop, config_, *processes_, *etcd_monitor_);
+}
+
 Status Deployment::OpenListeners() {
   const DeploymentContext& context = *context_;
   ASSIGN_OR_RETURN(http_,
@@ -324,7 +341,9 @@ void Deployment::Stop(std::function<void()> done) {
   operations_->Suspend();
   fleet_->global_clusters.Stop();
   processes_->Stop({ProcessKind::kRdsApi}, one_stopped);
-  clusters_->Stop(one_stopped);
+  // The clusters give up their leases in etcd while they stop.
+  clusters_->Stop(
+      [=, this] { etcd_member_ != nullptr ? etcd_member_->Stop(one_stopped) : one_stopped(); });
 }
 
 void Deployment::KillAll() {

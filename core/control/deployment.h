@@ -4,8 +4,8 @@
 // a data directory and a spec, but the deployment needs none of the cluster's parts, so that
 // cluster can be stopped, renamed and deleted like any other.
 //
-//   start: keys -> data directory -> store -> import of the file -> links -> first cluster ->
-//          listeners -> services -> other clusters
+//   start: keys -> data directory -> store -> import of the file -> links -> etcd ->
+//          first cluster -> listeners -> services -> other clusters
 //
 // All methods run on the event loop's thread.
 #pragma once
@@ -33,6 +33,7 @@ namespace sixfold::control {
 class CertificateKeeper;
 class ClientCa;
 class Credentials;
+class EtcdMember;
 class FileImport;
 class HostMembership;
 class HostStore;
@@ -72,6 +73,7 @@ class Deployment {
   /// Returns null if the cluster is not meant to run. An error prevents the start of sixfoldd.
   StatusOr<std::unique_ptr<ClusterControl>> OpenFirstCluster(const DefinedCluster& cluster);
   Status OpenOwnState();
+  void StartEtcd();
   Status OpenListeners();
   /// Ends the part of the start that may wait for the disks without a limit.
   void GuardDisks();
@@ -103,6 +105,8 @@ class Deployment {
   std::unique_ptr<LegacyImport> legacy_import_;  // Null if this host has used the store before.
   std::unique_ptr<ControlState> own_state_;      // The deployment's processes and operations.
   std::unique_ptr<ProcessTable> processes_;
+  std::unique_ptr<EtcdMonitor> etcd_monitor_;  // Null on a single host.
+  std::unique_ptr<EtcdMember> etcd_member_;    // Null unless this host runs one.
   std::unique_ptr<HttpServers> http_;
   std::unique_ptr<Operations> operations_;
   RdsApiProcess rds_api_;

@@ -43,6 +43,7 @@ HostMembership::HostMembership(RuntimeClusters& clusters, HostStore& store, Peer
       peers_(peers),
       keys_(config_, store, peers),
       issuer_(clusters.loop(), clusters.clock(), config_, clusters.specs(), clusters.events()),
+      renewal_(clusters.loop(), clusters.clock(), config_.tls, peers),
       service_({clusters.clock(), config_, peers, clusters.specs(), [this] { return MakeReport(); },
                 std::bind_front(&HostMembership::ChangeHosts, this),
                 [this](const std::string& host, const StatusCallback& done) {

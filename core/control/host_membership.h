@@ -10,6 +10,7 @@
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/fleet/lifecycle/runtime_clusters.h"
 #include "core/control/host/enrollment/certificate_issuer.h"
+#include "core/control/host/enrollment/certificate_renewal.h"
 #include "core/control/host/enrollment/host_service.h"
 #include "core/control/host/enrollment/key_exchange.h"
 #include "core/control/host/peers/host_report.h"
@@ -41,6 +42,7 @@ class HostMembership {
   PeerHosts& peers_;
   KeyExchange keys_;
   CertificateIssuer issuer_;
+  CertificateRenewal renewal_;
   HostService service_;
   EventLoop::Watch timer_;
 };

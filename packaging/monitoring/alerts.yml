@@ -189,6 +189,38 @@ groups:
           summary: "cluster {{ $labels.cluster }}: reader {{ $labels.instance }} is {{ $value | humanize }} ms behind the writer"
           description: "Reader endpoints skip a reader whose lag exceeds max_replica_lag_ms."
 
+      - alert: SixfoldEtcdNoQuorum
+        expr: sixfold_etcd_quorum == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: etcd has no quorum"
+          description: "The configuration cannot be changed. See `sixfoldctl status`."
+
+      - alert: SixfoldEtcdMemberDown
+        expr: sixfold_etcd_member_up == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: etcd at {{ $labels.member }} is unavailable"
+          description: "Check its host and its log."
+
+      - alert: SixfoldEtcdAlarm
+        expr: sixfold_etcd_alarm == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: etcd has raised the alarm {{ $labels.alarm }}"
+          description: "The configuration cannot be changed. See docs/how-to/three-hosts.md."
+
+      - alert: SixfoldEtcdLarge
+        expr: sixfold_etcd_database_bytes > 2^30
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: etcd at {{ $labels.member }} is larger than 1 GiB"
+          description: "Its default quota is 2 GiB. Compact and defragment it."
+
       - alert: SixfoldGlobalLag
         expr: sixfold_global_lag_seconds > 10
         for: 1m

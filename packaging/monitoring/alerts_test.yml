@@ -30,6 +30,42 @@ tests:
             exp_annotations:
               summary: "cluster demo: the server certificate has less than 7 days left"
               description: "Run `sixfoldctl status` on that host to see the remedy."
+  - name: problems of etcd
+    interval: 10s
+    input_series:
+      - {series: 'sixfold_etcd_quorum{cluster="demo"}', values: '0x60'}
+      - {series: 'sixfold_etcd_member_up{cluster="demo", member="https://a:7408"}', values: '0x60'}
+      - {series: 'sixfold_etcd_alarm{cluster="demo", alarm="NOSPACE"}', values: '1x60'}
+      - {series: 'sixfold_etcd_database_bytes{cluster="demo", member="https://a:7408"}', values: '1500000000x60'}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: SixfoldEtcdNoQuorum
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: demo}
+            exp_annotations:
+              summary: "cluster demo: etcd has no quorum"
+              description: "The configuration cannot be changed. See `sixfoldctl status`."
+      - eval_time: 6m
+        alertname: SixfoldEtcdMemberDown
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: demo, member: "https://a:7408"}
+            exp_annotations:
+              summary: "cluster demo: etcd at https://a:7408 is unavailable"
+              description: "Check its host and its log."
+      - eval_time: 6m
+        alertname: SixfoldEtcdAlarm
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: demo, alarm: "NOSPACE"}
+            exp_annotations:
+              summary: "cluster demo: etcd has raised the alarm NOSPACE"
+              description: "The configuration cannot be changed. See docs/how-to/three-hosts.md."
+      - eval_time: 6m
+        alertname: SixfoldEtcdLarge
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: demo, member: "https://a:7408"}
+            exp_annotations:
+              summary: "cluster demo: etcd at https://a:7408 is larger than 1 GiB"
+              description: "Its default quota is 2 GiB. Compact and defragment it."
 
   - name: a healthy cluster
     interval: 10s

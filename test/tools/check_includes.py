@@ -50,7 +50,7 @@ LAYERS = {
     "core/engine/exec": "functions operators parallel pushdown dml ddl maintenance",
     "core/server": "limits capacity variables monitor logs backtrack remote admin services session auth dispatch replication/source programs "
                    "mysql handoff replication/forwarding replication/multi_writer system_tables replication/replica statements export",
-    "core/control": "store/state monitoring/events host/supervisor store/operations host/access cluster/health host/peers store store/resources "
+    "core/control": "store/state monitoring/events host/supervisor store/operations host/access cluster/health host/peers host/etcd store store/resources "
                     "store/spec cluster/failover cluster/reconfigure host/disks cluster/scaling cluster/capacity monitoring/load host/enrollment "
                     "host/certificates host/nodes monitoring/publishing fleet/credentials cluster/encryption cluster/backtrack cluster/backup cluster/pause "
                     "host/upgrade cluster/view fleet/lifecycle fleet/takeover fleet/import fleet/table_restore fleet/gateway fleet/global monitoring/metering "

@@ -70,6 +70,14 @@ void PrintInstances(Json instances, bool is_multimaster, bool verbose) {
   if (!pending.empty()) fmt::print("{}\n", pending);
 }
 
+void PrintEtcdMembers(Json members) {
+  for (Json& member : members) {
+    member["state"] = member.at("up") == true ? "up" : "unavailable";
+    if (member.contains("bytes")) member["size"] = SizeText(member["bytes"]);
+  }
+  PrintList(members, {{"ETCD MEMBER", "endpoint"}, {"STATE", "state"}, {"SIZE", "size"}});
+}
+
 void PrintCopies(const Json& copies, bool verbose) {
   Columns columns = {{"COPY", "id"}, {"AZ", "az"}, {"STATE", "state"}};
   const auto is_log_only = [](const Json& copy) { return copy.value("role", "") == "log-only"; };
@@ -103,6 +111,7 @@ int ShowStatus(const ClusterConfig& cluster, bool verbose, bool as_json) {
     PrintList(json.at("hosts"),
               {{"HOST", "name"}, {"ADDRESS", "address"}, {"STATE", "state"}, {"LEADER", "leader"}});
   if (verbose) PrintCertificates(json);
+  if (json.contains("etcd")) PrintEtcdMembers(json["etcd"].at("members"));
   if (json.contains("nodes")) PrintNodes(json.at("nodes"));
   PrintCopies(json.at("copies"), verbose);
   return 0;

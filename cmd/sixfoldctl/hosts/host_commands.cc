@@ -49,12 +49,10 @@ int RemoveHostFromCluster(const Invocation& call, const std::string& name) {
 }  // namespace
 
 HostCommands::HostCommands(CLI::App& app)
-    : host_(app.add_subcommand("host", "List, show, add, join or remove hosts")),
+    : host_(app.add_subcommand("host", "List, show, add or remove hosts")),
       list_(host_->add_subcommand("list", "List the hosts, their roles and their resources")),
       show_(*host_, {"host", "/v1/hosts", "/hosts", "name"}),
       add_(host_->add_subcommand("add", "Add a host and print the token with which it joins")),
-      join_(host_->add_subcommand("join",
-                                  "Get this host's certificate and configuration with a token")),
       remove_(host_->add_subcommand("remove", "Remove a host and its instances")) {
   host_->require_subcommand(1);
   for (CLI::App* const command : {add_, remove_})
@@ -65,15 +63,6 @@ HostCommands::HostCommands(CLI::App& app)
   add_->add_option("--port", entry_.port, "Reach its sixfoldd at this port (default: 7400)");
   add_->add_option("--valid-for", valid_s_,
                    "Accept the token for this many seconds (default: 3600)");
-  join_
-      ->add_option("token", join_options_.token,
-                   "Token from `host add`, or - to read it from standard input")
-      ->required();
-  join_
-      ->add_option("--etcd", join_options_.etcd_endpoints,
-                   "Reach etcd at these URLs instead of the cluster's")
-      ->delimiter(',');
-  join_->add_flag("--force", join_options_.force, "Replace an existing configuration file");
 }
 
 int HostCommands::Add(const Invocation& call) const {
@@ -88,7 +77,7 @@ int HostCommands::Add(const Invocation& call) const {
   if (!call.as_json)
     fmt::print(
         "\nRun this on {} within {} seconds. The token works once; keep it secret.\n\n"
-        "  sixfoldctl host join {}\n",
+        "  sixfoldctl join {}\n",
         entry_.name, valid_s_, Cell(*response, "token"));
   return status;
 }
@@ -97,7 +86,6 @@ int HostCommands::Run(const Invocation& call) {
   if (show_.parsed()) return show_.RunIn(call.owner, call.as_json);
   if (list_->parsed()) return PrintHosts(call);
   if (add_->parsed()) return Add(call);
-  if (join_->parsed()) return JoinCluster(call.config_path, join_options_, call.as_json);
   return RemoveHostFromCluster(call, entry_.name);
 }
 

@@ -1,11 +1,10 @@
-// `sixfoldctl host`, which lists hosts and lets them join and leave.
+// `sixfoldctl host`, which lists, adds and removes hosts.
 #pragma once
 
 #include <CLI/CLI.hpp>
 #include <string>
 
 #include "cmd/sixfoldctl/command/resource_commands.h"
-#include "cmd/sixfoldctl/hosts/join_cluster.h"
 
 namespace sixfold::control {
 
@@ -13,7 +12,6 @@ class HostCommands final : public Command {
  public:
   explicit HostCommands(CLI::App& app);
   bool parsed() const override { return host_->parsed(); }
-  bool needs_config() const override { return !join_->parsed(); }
   int Run(const Invocation& call) override;
 
  private:
@@ -23,11 +21,9 @@ class HostCommands final : public Command {
   CLI::App* const list_;
   ResourceCommands show_;
   CLI::App* const add_;
-  CLI::App* const join_;
   CLI::App* const remove_;
   HostConfig entry_{.port = 0};
   uint64_t valid_s_ = 3'600;
-  JoinOptions join_options_;
 };
 
 }  // namespace sixfold::control

@@ -14,6 +14,7 @@
 #include "core/aws/encryption/key_file.h"
 #include "core/control/cluster/backup/backup_status.h"
 #include "core/control/fleet/lifecycle/cluster_directories.h"
+#include "core/control/host/enrollment/host_certificates.h"
 
 namespace sixfold::control {
 namespace {
@@ -108,7 +109,7 @@ Status UnlockStoppedCluster(ClusterConfig cluster, const std::string& host) {
       ::stat(cluster.data_dir.c_str(), &info) == 0 && info.st_uid != ::geteuid())
     return FailedPrecondition("run this command as the owner of {} (uid {})", cluster.data_dir,
                               info.st_uid);
-  RETURN_IF_ERROR(cluster.SelectHost(host));
+  RETURN_IF_ERROR(cluster.SelectHost(host.empty() ? HostOfCertificate(cluster) : host));
   ASSIGN_OR_RETURN(const encryption::DataKey key, encryption::LoadDataKey(cluster));
   Status first_error;
   for (const std::string& directory : encryption::ConfiguredDirectories(cluster))

@@ -364,10 +364,12 @@ Status ConfigParser::Tls(const Location& location, ClusterConfig* cluster) {
 
 Status ConfigParser::Etcd(const Location& location, ClusterConfig* cluster) {
   const Location etcd = Key(location, "etcd");
-  if (!etcd.node.IsDefined())
-    return Missing(location, "etcd",
-                   "a mapping with endpoints, because hosts elect their leader through etcd");
+  if (!etcd.node.IsDefined()) return OkStatus();
   RETURN_IF_ERROR(CheckMap(etcd, {"endpoints", "lease_s"}));
+  if (const Location lease = Key(etcd, "lease_s"); lease.node.IsDefined()) {
+    ASSIGN_OR_RETURN(cluster->etcd.lease_s, Number(lease, 2, 60));
+  }
+  if (!Key(etcd, "endpoints").node.IsDefined()) return OkStatus();  // sixfoldd runs etcd.
   ASSIGN_OR_RETURN(const auto entries, List(etcd, "endpoints", "a list of http://host:port URLs"));
   if (entries.empty()) return Expected(Key(etcd, "endpoints"), "at least one http://host:port URL");
   for (const Location& entry : entries) {
@@ -379,9 +381,6 @@ Status ConfigParser::Etcd(const Location& location, ClusterConfig* cluster) {
       std::from_chars(text.data() + colon + 1, text.data() + text.size(), port);
     if (port == 0) return Expected(entry, "http://host:port or https://host:port");
     cluster->etcd.endpoints.push_back(https ? text : text.substr(7));
-  }
-  if (const Location lease = Key(etcd, "lease_s"); lease.node.IsDefined()) {
-    ASSIGN_OR_RETURN(cluster->etcd.lease_s, Number(lease, 2, 60));
   }
   return OkStatus();
 }

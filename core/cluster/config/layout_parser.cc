@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "core/cluster/config/managed_etcd.h"
+
 namespace sixfold {
 namespace {
 
@@ -209,8 +211,13 @@ Status LayoutParser::CheckPorts(const Location& location) const {
     RETURN_IF_ERROR(take(entry, node.host, node.port, node.name));
     return take(entry, node.host, node.read_port, "the read server of " + node.name);
   };
-  for (size_t i = 0; const HostConfig& host : cluster_.hosts)
-    RETURN_IF_ERROR(take(ListEntry(location, "hosts", i++), host.name, host.port, "sixfoldd"));
+  for (size_t i = 0; const HostConfig& host : cluster_.hosts) {
+    const Location entry = ListEntry(location, "hosts", i++);
+    RETURN_IF_ERROR(take(entry, host.name, host.port, "sixfoldd"));
+    if (!RunsEtcdMember(cluster_, host.name)) continue;
+    for (const uint16_t offset : {kEtcdClientPortOffset, kEtcdPeerPortOffset})
+      RETURN_IF_ERROR(take(entry, host.name, host.port + offset, "etcd"));
+  }
   for (size_t i = 0; const AzConfig& az : cluster_.azs) {
     const Location entry = ListEntry(location, "azs", i++);
     RETURN_IF_ERROR(take_node(entry, az.FirstNode()));

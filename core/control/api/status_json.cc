@@ -102,6 +102,7 @@ OrderedJson StatusJson(const ClusterDescription& cluster) {
   if (cluster.backtrack)
     json["backtrack"] =
         BacktrackStatusJson(*cluster.backtrack, cluster.backtrack_window_s, /*with_history=*/false);
+  if (cluster.etcd) json["etcd"] = *cluster.etcd;
   if (!cluster.nodes.empty()) json["nodes"] = cluster.nodes;
   if (!cluster.hosts.empty()) json["hosts"] = cluster.hosts;
   return json;

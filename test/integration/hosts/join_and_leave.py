@@ -77,16 +77,16 @@ class JoinAndLeave(IntegrationTest):
         b = cluster.hosts["host-b"]
         expired = cluster.invite(new, b, "--valid-for", "1")
         time.sleep(2)
-        self.assertIn("expired", self.refusal(new, "host", "join", expired))
+        self.assertIn("expired", self.refusal(new, "join", "--no-start", expired))
         token = cluster.invite(new, b)
         self.assertEqual(b.hosts()[new.name]["state"], "joining")
-        self.assertIn("malformed", self.refusal(new, "host", "join", token[:40]))
-        self.assertIn("the token was not sent", self.refusal(new, "host", "join", altered(token, 3)))
-        self.assertIn("has expired, was used or was replaced", self.refusal(new, "host", "join", altered(token, 4)))
+        self.assertIn("malformed", self.refusal(new, "join", "--no-start", token[:40]))
+        self.assertIn("the token was not sent", self.refusal(new, "join", "--no-start", altered(token, 3)))
+        self.assertIn("has expired, was used or was replaced", self.refusal(new, "join", "--no-start", altered(token, 4)))
         self.assertFalse(new.config_path.exists())
-        new.ctl("host", "join", token)
-        self.assertIn("use --force", self.refusal(new, "host", "join", token))
-        self.assertIn("was used", self.refusal(new, "host", "join", token, "--force"))
+        new.ctl("join", "--no-start", token)
+        self.assertIn("use --force", self.refusal(new, "join", "--no-start", token))
+        self.assertIn("was used", self.refusal(new, "join", "--no-start", token, "--force"))
 
     def test_instances_on_a_new_host(self):
         with ManyHosts(self.build, compute_hosts=0) as cluster:

@@ -57,7 +57,7 @@ class ManyHosts(ThreeHosts):
 
     def join(self, host, through, *options):
         """Adds `host` to the cluster, lets it join with `options`, and starts it. Returns `host`."""
-        host.ctl("host", "join", self.invite(host, through), *options)
+        host.ctl("join", "--no-start", self.invite(host, through), *options)
         host.start()
         self.wait()
         return host

@@ -201,7 +201,7 @@ class Host:
     # Inspecting state.
 
     def ctl(self, *arguments, check=True, timeout_s=90):
-        done = subprocess.run(self.machine.inside(self.cluster.build / "bin/sixfoldctl", "--config", self.config_path, *arguments, network=False),
+        done = subprocess.run(self.machine.inside(self.cluster.build / "bin/sixfoldctl", "--config", self.config_path, *arguments, network="join" in arguments),
                               capture_output=True, text=True, timeout=timeout_s, cwd=self.directory)
         if check and done.returncode != 0:
             raise Failure(f"{self.name}: sixfoldctl {' '.join(arguments)}: {done.stderr.strip()}")

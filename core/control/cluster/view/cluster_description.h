@@ -15,6 +15,7 @@
 #include "core/control/cluster/health/health.h"
 #include "core/control/cluster/pause/pause_record.h"
 #include "core/control/host/certificates/certificate_status.h"
+#include "core/control/host/etcd/etcd_status.h"
 #include "core/control/host/nodes/node_monitor.h"
 #include "core/control/host/supervisor/storage_status.h"
 
@@ -134,6 +135,7 @@ struct ClusterDescription {
   uint64_t backtrack_window_s = 0;
   std::optional<BacktrackStatus> backtrack;  // Set if the writer has reported it recently.
   BackupStatus backup;
+  std::optional<EtcdStatus> etcd;  // Set if the cluster has several hosts.
   ProcessDescription proxy;
   ClassLimits class_limits;
   std::vector<HostDescription> hosts;  // Empty for a single-host cluster.

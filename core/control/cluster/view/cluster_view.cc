@@ -14,6 +14,7 @@
 #include "core/control/cluster/reconfigure/maintenance.h"
 #include "core/control/cluster/scaling/reader_scaling.h"
 #include "core/control/host/certificates/certificate_keeper.h"
+#include "core/control/host/etcd/etcd_monitor.h"
 #include "core/control/host/nodes/node_monitor.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/peers/storage_daemons.h"
@@ -194,6 +195,7 @@ Health ClusterView::CheckProcesses() const {
                     sources_.supervisor.proxy().running();
   ReportHungDisk(sources_, &health);
   if (sources_.nodes != nullptr) sources_.nodes->Report(&health);
+  if (sources_.etcd != nullptr) sources_.etcd->Describe().Report(&health);
   ReportReplication(sources_.supervisor.replicator().health(), &health);
   sources_.certificates.Report(&health);
   sources_.supervisor.AddWarnings(&health.warnings);
@@ -233,6 +235,7 @@ ClusterDescription ClusterView::Describe() const {
   cluster.maintenance_window = config.maintenance_window;
   for (size_t i = 0; i < config.azs.size(); ++i) cluster.storage.push_back(DescribeStorage(i));
   cluster.nodes = DescribeNodes();
+  if (sources_.etcd != nullptr) cluster.etcd = sources_.etcd->Describe();
   cluster.volume = DescribeVolume();
   cluster.backtrack_window_s = config.settings.backtrack_window_s;
   cluster.backtrack = sources_.backtracks.latest();

@@ -21,6 +21,7 @@ class TopologyStore;
 class ControlGroups;
 class Election;
 class EndpointSockets;
+class EtcdMonitor;
 class Instance;
 class Maintenance;
 class NodeMonitor;
@@ -53,6 +54,7 @@ class ClusterView {
     std::function<PauseStatus()> describe_pause = [] { return PauseStatus(); };
     std::function<EncryptionStatus()> describe_encryption = [] { return EncryptionStatus(); };
     const NodeMonitor* nodes = nullptr;
+    const EtcdMonitor* etcd = nullptr;  // Null on a single host.
   };
 
   /// The sources must outlive the view.

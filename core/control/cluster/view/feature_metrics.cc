@@ -126,6 +126,20 @@ void AddMetrics(const std::vector<NodeDescription>& nodes, MetricsText* text) {
       &NodeDescription::moved_bytes);
 }
 
+void AddMetrics(const EtcdStatus& status, MetricsText* text) {
+  text->Set("sixfold_etcd_quorum", "1 if this host reaches a quorum of etcd, otherwise 0.",
+            status.has_quorum());
+  text->Begin("sixfold_etcd_member_up",
+              "1 if the member serves this host and is part of a quorum, otherwise 0.");
+  for (const EtcdMemberStatus& member : status.members)
+    text->Add({{"member", member.endpoint}}, member.up());
+  text->Begin("sixfold_etcd_database_bytes", "Size of the database of a member that answers.");
+  for (const EtcdMemberStatus& member : status.members)
+    if (member.bytes) text->Add({{"member", member.endpoint}}, static_cast<double>(*member.bytes));
+  text->Begin("sixfold_etcd_alarm", "1 for each alarm that etcd has raised.");
+  for (const std::string& alarm : status.alarms) text->Add({{"alarm", alarm}}, 1);
+}
+
 void AddMetrics(const UpgradeStatus& status, MetricsText* text) {
   text->Set("sixfold_feature_level", "The feature level of the cluster.", status.feature_level);
   text->Begin("sixfold_upgrade_state", "1 for the state of the upgrade on this host.");

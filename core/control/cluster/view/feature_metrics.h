@@ -11,6 +11,7 @@
 #include "core/control/fleet/credentials/access_keys.h"
 #include "core/control/fleet/credentials/secrets.h"
 #include "core/control/host/certificates/certificate_status.h"
+#include "core/control/host/etcd/etcd_status.h"
 #include "core/control/host/nodes/node_monitor.h"
 #include "core/control/host/upgrade/cluster_upgrade.h"
 #include "core/control/monitoring/load/metrics_text.h"
@@ -24,6 +25,7 @@ void AddMetrics(const PauseStatus& status, MetricsText* text);
 void AddMetrics(const EncryptionStatus& status, MetricsText* text);
 void AddMetrics(const BacktrackStatus& status, MetricsText* text);
 void AddMetrics(const std::vector<NodeDescription>& nodes, MetricsText* text);
+void AddMetrics(const EtcdStatus& status, MetricsText* text);
 void AddMetrics(const UpgradeStatus& status, MetricsText* text);
 void AddMetrics(const PublishingReport& report, MetricsText* text);
 void AddMetrics(const AccessKeys& keys, const Secrets& secrets, MetricsText* text);

@@ -7,6 +7,7 @@
 #include "core/control/cluster/failover/election.h"
 #include "core/control/cluster/view/feature_metrics.h"
 #include "core/control/host/certificates/certificate_keeper.h"
+#include "core/control/host/etcd/etcd_monitor.h"
 #include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/supervisor/process_usage.h"
 #include "core/control/host/supervisor/supervisor.h"
@@ -401,6 +402,7 @@ std::string FormatMetrics(const ClusterView& view, const OsMetrics& os_metrics,
   AddVolumeMetrics(cluster, &text);
   AddMetrics(view.DescribeBackup(), &text);
   AddDiskMetrics(cluster, &text);
+  if (cluster.etcd != nullptr) AddMetrics(cluster.etcd->Describe(), &text);
   if (cluster.config.HasAdditionalNodes()) AddMetrics(view.DescribeNodes(), &text);
   AddEndpointMetrics(replies.proxy, &text);
   AddProcessMetrics(cluster, &text);

@@ -29,6 +29,7 @@ class ClusterCatalog;
 class ClusterKeys;
 class ClusterView;
 class Election;
+class EtcdMonitor;
 class FailoverCoordinator;
 class Operations;
 class PauseController;
@@ -64,6 +65,7 @@ struct DeploymentContext : DaemonContext {
   const ClientCa& client_ca;
   CertificateKeeper& certificates;          // Those of the console and of the first cluster.
   const ClusterCatalog* catalog = nullptr;  // Null while the first cluster is being opened.
+  const EtcdMonitor* etcd = nullptr;        // Null on a single host.
 };
 
 class ManagedCluster {

@@ -1,19 +1,49 @@
 #include "core/control/host/enrollment/certificate_issuer.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 
 #include "core/aws/signature/signature_v4.h"
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/control/host/enrollment/host_certificates.h"
+#include "core/control/host/enrollment/host_ports.h"
 #include "core/control/monitoring/events/event_history.h"
 #include "core/control/store/spec/spec_change.h"
 
 namespace sixfold::control {
 namespace {
 
-/// A certificate is backdated by this much, for hosts whose clocks are behind.
-constexpr int64_t kCertificateBackdatingS = 3'600;
+constexpr uint64_t kJoinStepTimeoutMs = 15'000;
+
+Status CheckReachesPorts(const ClusterConfig& config, const HostConfig& host) {
+  ASSIGN_OR_RETURN(const PortProbe probe, ProbePorts(host, InternalPortsOf(config, host)));
+  if (probe.not_open.empty()) return OkStatus();
+  return FailedPrecondition(
+      "host {} cannot connect to these TCP ports of host {}: {}. Open them in the firewall",
+      config.this_host, host.name, fmt::join(probe.not_open, ", "));
+}
+
+/// Blocks on the disk and on the network.
+StatusOr<JoinReply> MakeJoinReply(const ClusterConfig& config, const JoinRequest& request,
+                                  int64_t valid_from_s, JoinReply reply) {
+  const HostConfig* const host = config.FindHost(request.host);
+  if (host == nullptr)
+    return Unavailable("host {} has not applied the addition of {} yet; try again",
+                       config.this_host, request.host);
+  if (request.step == JoinStep::kProbe) RETURN_IF_ERROR(CheckReachesPorts(config, *host));
+  if (request.step != JoinStep::kRedeem) return reply;
+
+  ASSIGN_OR_RETURN(reply.certificate,
+                   IssueHostCertificate(config.tls, *host, request.public_key, valid_from_s));
+  ASSIGN_OR_RETURN(reply.ca, ReadTextFile(config.tls.ca));
+  ASSIGN_OR_RETURN(const Config file, ParseConfigText(reply.configuration, "the configuration"));
+  for (const auto& [purpose, path] : SharedSecretFiles(file, host->name)) {
+    ASSIGN_OR_RETURN(reply.secrets[purpose], ReadTextFile(path));
+  }
+  return reply;
+}
 
 }  // namespace
 
@@ -25,7 +55,7 @@ void CertificateIssuer::Poll() {
                       HasCaKey(config_.tls);
   if (!wanted && server_ != nullptr && !server_->has_clients()) server_.reset();
   if (!wanted || server_ != nullptr) return;
-  auto server = JoinServer::Open(loop_, config_, std::bind_front(&CertificateIssuer::Redeem, this));
+  auto server = JoinServer::Open(loop_, config_, std::bind_front(&CertificateIssuer::Answer, this));
   if (std::exchange(problem_, server.status()) != problem_ && !server.ok())
     log::Warning("hosts cannot join through this host: {}", MessageOf(problem_));
   if (server.ok()) server_ = *std::move(server);
@@ -41,46 +71,47 @@ Status CertificateIssuer::CheckInvitation(const HostRecord& record,
       "the token has expired, was used or was replaced; get another with `sixfoldctl host add`");
 }
 
-StatusOr<JoinReply> CertificateIssuer::MakeReply(const HostRecord& record,
-                                                 const JoinRequest& request) const {
-  const HostConfig* const host = config_.FindHost(request.host);
-  if (host == nullptr)
-    return Unavailable("host {} has not applied the addition of {} yet; try again",
-                       config_.this_host, request.host);
-  const int64_t valid_from_s = std::max(NowSeconds() - kCertificateBackdatingS, record.removed_s);
-  ASSIGN_OR_RETURN(std::string certificate,
-                   IssueHostCertificate(config_.tls, *host, request.public_key, valid_from_s));
-  ASSIGN_OR_RETURN(std::string ca, ReadTextFile(config_.tls.ca));
+StatusOr<std::string> CertificateIssuer::ExportConfiguration() const {
   ASSIGN_OR_RETURN(const SpecCatalog::Cluster cluster, specs_.Find(config_.id));
   StoredSpec stored{.spec = WithoutScaledReaders(cluster->stored.spec)};
   const std::string& id = specs_.file().first().id;
   stored.SetIds(id, config_.storage_id());
   SpecValue file = specs_.file().Export(id, stored);
   file.erase("rds_api");  // Its address, certificate and keys belong to this host.
-  return JoinReply{std::move(ca), std::move(certificate), FormatYaml(file)};
+  return FormatYaml(file);
 }
 
-void CertificateIssuer::Redeem(const JoinRequest& request, const ResultCallback<JoinReply>& reply) {
-  const auto result = std::make_shared<JoinReply>();
-  const auto use_invitation = [this, request, result](StoreTransaction& transaction) {
+void CertificateIssuer::Answer(const JoinRequest& request, const ResultCallback<JoinReply>& reply) {
+  const HostRecord record = ReadHostRecords(specs_.store())[request.host];
+  const Status invited = CheckInvitation(record, request);
+  const auto configuration = invited.ok() ? ExportConfiguration() : invited;
+  if (!configuration.ok()) return reply(configuration.status());
+  const int64_t valid_from_s = std::max(NowSeconds() - kCertificateBackdatingS, record.removed_s);
+  calls_.Run("the reply to host " + request.host, kJoinStepTimeoutMs,
+             std::bind_front(MakeJoinReply, config_, request, valid_from_s,
+                             JoinReply{*configuration, clock_.WallMicros()}),
+             [=, this](const StatusOr<JoinReply>& result) {
+               result.ok() && request.step == JoinStep::kRedeem ? Redeem(request, *result, reply)
+                                                                : reply(result);
+             });
+}
+
+void CertificateIssuer::Redeem(const JoinRequest& request, const JoinReply& result,
+                               const ResultCallback<JoinReply>& reply) {
+  const auto use_invitation = [this, request](StoreTransaction& transaction) {
     HostRecord record = ReadHostRecords(specs_.store())[request.host];
     RETURN_IF_ERROR(CheckInvitation(record, request));
-    ASSIGN_OR_RETURN(*result, MakeReply(record, request));
     record.token_expires_s = 0;
     PutHostRecord(transaction, request.host, record);
     return OkStatus();
   };
-  // A stranger must not be able to fill the queue of requests to etcd.
-  if (const Status valid = CheckInvitation(ReadHostRecords(specs_.store())[request.host], request);
-      !valid.ok())
-    return reply(valid);
   specs_.store().Update(use_invitation, [this, request, result, reply](const Status& used) {
     if (!used.ok()) return reply(used);
     log::Info("issued a certificate to host {}", request.host);
     events_.RecordCluster(config_.id, EventCategory::kConfigurationChange,
                           fmt::format("Host {} has received its certificate.", request.host),
                           EventScope::kThisHost);
-    reply(*result);
+    reply(result);
   });
 }
 

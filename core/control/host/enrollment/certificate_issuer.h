@@ -11,6 +11,7 @@
 #include <memory>
 
 #include "core/base/clock.h"
+#include "core/base/runtime/blocking_calls.h"
 #include "core/control/host/enrollment/join_server.h"
 #include "core/control/store/spec/host_record.h"
 #include "core/control/store/spec/spec_catalog.h"
@@ -24,15 +25,18 @@ class CertificateIssuer {
   /// The arguments must outlive the object.
   CertificateIssuer(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
                     const SpecCatalog& specs, EventHistory& events)
-      : loop_(loop), clock_(clock), config_(config), specs_(specs), events_(events) {}
+      : loop_(loop), clock_(clock), config_(config), specs_(specs), events_(events), calls_(loop) {}
 
   /// Opens or closes the port.
   void Poll();
 
  private:
-  void Redeem(const JoinRequest& request, const ResultCallback<JoinReply>& reply);
+  void Answer(const JoinRequest& request, const ResultCallback<JoinReply>& reply);
+  /// Deletes the invitation, and then sends `result`.
+  void Redeem(const JoinRequest& request, const JoinReply& result,
+              const ResultCallback<JoinReply>& reply);
   Status CheckInvitation(const HostRecord& record, const JoinRequest& request) const;
-  StatusOr<JoinReply> MakeReply(const HostRecord& record, const JoinRequest& request) const;
+  StatusOr<std::string> ExportConfiguration() const;
   int64_t NowSeconds() const { return clock_.WallMicros() / 1'000'000; }
 
   EventLoop& loop_;
@@ -40,6 +44,7 @@ class CertificateIssuer {
   const ClusterConfig& config_;
   const SpecCatalog& specs_;
   EventHistory& events_;
+  BlockingCalls calls_;
   std::unique_ptr<JoinServer> server_;
   Status problem_;  // It has been logged.
 };

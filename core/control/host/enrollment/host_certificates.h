@@ -1,4 +1,4 @@
-// Creates the key and the certificate of a host that joins. They are equivalent to those of
+// Creates the CA of the hosts, and their keys and certificates. They are equivalent to those of
 // packaging/make_certificates.sh. All keys and certificates are passed as PEM text.
 #pragma once
 
@@ -10,6 +10,9 @@
 struct x509_st;
 
 namespace sixfold::control {
+
+/// A certificate is backdated by this much, for hosts whose clocks are behind.
+inline constexpr int64_t kCertificateBackdatingS = 3'600;
 
 /// Returns the path of the CA's private key: the file `ca.key` next to `tls.ca`.
 std::string CaKeyFile(const TlsFiles& files);
@@ -34,5 +37,20 @@ StatusOr<HostKeyPair> GenerateHostKey();
 /// the Unix time `valid_from_s`. Returns FailedPrecondition if the CA's key is missing or wrong.
 StatusOr<std::string> IssueHostCertificate(const TlsFiles& files, const HostConfig& host,
                                            const std::string& public_key, int64_t valid_from_s);
+
+/// Returns the certificate of a new CA with this private key. It is valid for 30 years.
+StatusOr<std::string> CreateHostCa(const std::string& private_key, int64_t valid_from_s);
+
+/// Returns true if a certificate expires before the Unix time `time_s`.
+bool ExpiresBefore(const std::string& certificate, int64_t time_s);
+
+/// Returns a certificate of this CA with a new expiry, 825 days after `now_s`. Its key, its names
+/// and the start of its validity stay the same. It is therefore of no use to another host or to one
+/// that was removed, and a clock that is ahead cannot make it invalid.
+StatusOr<std::string> ExtendHostCertificate(const TlsFiles& files, const std::string& certificate,
+                                            int64_t now_s);
+
+/// Returns the host that `tls.cert` names, or an empty string unless there is exactly one.
+std::string HostOfCertificate(const ClusterConfig& cluster);
 
 }  // namespace sixfold::control

@@ -5,6 +5,7 @@
 #include "core/aws/encryption/aead.h"
 #include "core/aws/signature/signature_v4.h"
 #include "core/base/bytes.h"
+#include "core/cluster/config/managed_etcd.h"
 #include "core/control/cluster/failover/failover_coordinator.h"
 #include "core/control/host/enrollment/host_certificates.h"
 #include "core/control/host/enrollment/join_protocol.h"
@@ -19,7 +20,7 @@ constexpr uint64_t kMaxTokenValidityS = 7 * 86'400;
 constexpr size_t kTokenSecretBytes = 16;
 
 bool ReachesEtcdOnlyLocally(const ClusterConfig& config) {
-  return std::ranges::all_of(config.etcd.endpoints, [](const std::string& endpoint) {
+  return std::ranges::all_of(EtcdEndpoints(config), [](const std::string& endpoint) {
     return endpoint.starts_with("127.") || endpoint.starts_with("localhost:") ||
            endpoint.starts_with("[::1]");
   });
@@ -98,7 +99,7 @@ void HostService::Add(const HostConfig& host, uint64_t valid_s,
     if (ReachesEtcdOnlyLocally(parts_.config))
       change->warnings.push_back(
           "etcd.endpoints has only loopback addresses; unless the new host runs an etcd member, "
-          "pass --etcd https://ADDRESS:PORT to `sixfoldctl host join`");
+          "pass --etcd https://ADDRESS:PORT to `sixfoldctl join`");
     const AddedHost added{*std::move(change), token.Encode(),
                           parts_.clock.WallMicros() / 1'000'000 + static_cast<int64_t>(valid_s)};
     const auto edit = [=, this](StoreTransaction& transaction) {

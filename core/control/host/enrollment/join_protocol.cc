@@ -12,13 +12,14 @@
 #include <thread>
 #include <vector>
 
+#include "core/cluster/config/managed_etcd.h"
 #include "core/cluster/messages/json_struct.h"
 #include "core/control/host/enrollment/host_certificates.h"
 #include "core/control/host/peers/etcd_client.h"
 
 namespace sixfold::control {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(JoinRequest, host, secret, public_key)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(JoinRequest, host, secret, step, public_key)
 
 namespace {
 
@@ -66,6 +67,17 @@ StatusOr<IssuerSocket> ConnectToIssuer(const JoinToken& token) {
       token.issuer, token.issuer_address);
 }
 
+Status ExplainRefusedIssuer(const JoinToken& token, long verdict) {
+  if (verdict == X509_V_ERR_CERT_NOT_YET_VALID || verdict == X509_V_ERR_CERT_HAS_EXPIRED)
+    return FailedPrecondition(
+        "the certificate of host {} is not valid by the clock of this host; synchronize the clocks",
+        token.issuer);
+  return FailedPrecondition(
+      "the peer at {} did not prove that it is host {} of the cluster that issued the token; the "
+      "token was not sent",
+      token.issuer_address, token.issuer);
+}
+
 StatusOr<JoinReply> ExchangeJoinMessages(SSL* ssl, const std::string& request) {
   size_t count = 0;
   std::string reply;
@@ -105,9 +117,13 @@ StatusOr<JoinRequest> JoinRequest::Parse(const std::string& text) {
 
 std::string JoinReply::Encode(const StatusOr<JoinReply>& reply) {
   if (!reply.ok()) return JoinLineOf({{"error", MessageOf(reply.status())}});
-  return JoinLineOf({{"ca", reply->ca},
+  TextMap secrets = reply->secrets;
+  for (auto& [purpose, bytes] : secrets) bytes = EncodeBase64(bytes);
+  return JoinLineOf({{"configuration", EncodeBase64(reply->configuration)},
+                     {"time_us", reply->time_us},
+                     {"ca", reply->ca},
                      {"certificate", reply->certificate},
-                     {"configuration", EncodeBase64(reply->configuration)}});
+                     {"secrets", secrets}});
 }
 
 StatusOr<JoinReply> JoinReply::Parse(const std::string& text) try {
@@ -115,12 +131,29 @@ StatusOr<JoinReply> JoinReply::Parse(const std::string& text) try {
   if (json.contains("error")) return FailedPrecondition("{}", json.at("error").get<std::string>());
   ASSIGN_OR_RETURN(std::string configuration,
                    DecodeBase64(json.at("configuration").get<std::string>()));
-  return JoinReply{json.at("ca"), json.at("certificate"), std::move(configuration)};
+  TextMap secrets = json.at("secrets");
+  for (auto& [purpose, bytes] : secrets) {
+    ASSIGN_OR_RETURN(bytes, DecodeBase64(bytes));
+  }
+  return JoinReply{std::move(configuration), json.at("time_us"), json.at("ca"),
+                   json.at("certificate"), std::move(secrets)};
 } catch (const nlohmann::json::exception&) {
   return Unavailable("the reply is incomplete; get a new token with `sixfoldctl host add`");
 }
 
-StatusOr<JoinReply> RequestToJoin(const JoinToken& token, const std::string& public_key) {
+TextMap SharedSecretFiles(const Config& file, const std::string& host) {
+  const ClusterConfig& cluster = file.clusters.front();
+  TextMap paths{
+      {"master_password", DocumentOf(file)["clusters"][0].value("master_password_file", "")},
+      {"master_key", cluster.encryption.key_file},
+      {"vault_token", cluster.encryption.vault_token_file},
+      {"ca_key", RunsEtcdMember(cluster, host) ? CaKeyFile(cluster.tls) : ""}};
+  std::erase_if(paths, [](const auto& entry) { return entry.second.empty(); });
+  return paths;
+}
+
+StatusOr<JoinReply> RequestToJoin(const JoinToken& token, JoinStep step,
+                                  const std::string& public_key) {
   ASSIGN_OR_RETURN(const IssuerSocket socket, ConnectToIssuer(token));
   std::string fingerprint = token.ca_fingerprint;
   const std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)> context(SSL_CTX_new(TLS_client_method()),
@@ -132,12 +165,9 @@ StatusOr<JoinReply> RequestToJoin(const JoinToken& token, const std::string& pub
   SSL_set_fd(ssl.get(), static_cast<int>(BIO_get_fd(socket.get(), nullptr)));
   if (token.issuer.empty() || SSL_set1_host(ssl.get(), token.issuer.c_str()) != 1 ||
       SSL_connect(ssl.get()) != 1)
-    return FailedPrecondition(
-        "the peer at {} did not prove that it is host {} of the cluster that issued the token; the "
-        "token was not sent",
-        token.issuer_address, token.issuer);
+    return ExplainRefusedIssuer(token, SSL_get_verify_result(ssl.get()));
   return ExchangeJoinMessages(ssl.get(),
-                              JoinRequest{token.host, token.secret, public_key}.Encode());
+                              JoinRequest{token.host, token.secret, step, public_key}.Encode());
 }
 
 }  // namespace sixfold::control

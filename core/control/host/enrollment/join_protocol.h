@@ -3,13 +3,14 @@
 //
 // The new host connects to the issuer, a host that has the CA's key. It authenticates the issuer by
 // the CA that its token names, and itself by the token's secret. It then sends one JoinRequest and
-// receives one JoinReply, each as a line of JSON.
+// receives one JoinReply, each as a line of JSON. It does so once for each JoinStep.
 #pragma once
 
 #include <cstdint>
 #include <string>
 
 #include "core/base/status.h"
+#include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::control {
 
@@ -30,9 +31,17 @@ struct JoinToken {
   bool operator==(const JoinToken&) const = default;
 };
 
+/// Only the last step spends the token, so a host can try again after a failed check.
+enum class JoinStep {
+  kDescribe,  // Returns the configuration and the time.
+  kProbe,     // Makes the issuer connect to the ports of the new host.
+  kRedeem,    // Returns the certificates and the secrets.
+};
+
 struct JoinRequest {
   std::string host;
   std::string secret;
+  JoinStep step = JoinStep::kDescribe;
   std::string public_key;
 
   std::string Encode() const;
@@ -40,17 +49,24 @@ struct JoinRequest {
 };
 
 struct JoinReply {
+  std::string configuration;  // The contents of a configuration file.
+  int64_t time_us = 0;        // The issuer's clock, as Unix time.
   std::string ca;
   std::string certificate;
-  std::string configuration;  // The contents of a configuration file.
+  TextMap secrets;  // The contents of SharedSecretFiles().
 
   static std::string Encode(const StatusOr<JoinReply>& reply);
   /// Returns FailedPrecondition with the issuer's reason if it has refused the request.
   static StatusOr<JoinReply> Parse(const std::string& text);
 };
 
-/// Exchanges the token for a certificate of `public_key`, and blocks until that is done. The secret
-/// is sent only to a peer with a certificate of the token's CA for the token's issuer.
-StatusOr<JoinReply> RequestToJoin(const JoinToken& token, const std::string& public_key);
+/// Returns the paths of the secret files that `host` receives when it joins, by their purposes.
+/// Only the hosts of the managed etcd receive the CA's key. `file` must define one cluster.
+TextMap SharedSecretFiles(const Config& file, const std::string& host);
+
+/// Takes one step, and blocks until that is done. The secret is sent only to a peer with a
+/// certificate of the token's CA for the token's issuer.
+StatusOr<JoinReply> RequestToJoin(const JoinToken& token, JoinStep step,
+                                  const std::string& public_key = "");
 
 }  // namespace sixfold::control

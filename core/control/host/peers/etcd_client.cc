@@ -7,6 +7,7 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/config/managed_etcd.h"
 
 namespace sixfold::control {
 namespace {
@@ -61,7 +62,7 @@ EtcdClient::EtcdClient(EventLoop& loop, std::vector<std::string> endpoints, cons
 }
 
 EtcdClient::EtcdClient(EventLoop& loop, const ClusterConfig& cluster)
-    : EtcdClient(loop, cluster.etcd.endpoints, cluster.tls) {
+    : EtcdClient(loop, EtcdEndpoints(cluster), cluster.tls) {
   const HostConfig* const self = cluster.FindHost(cluster.this_host);
   for (size_t i = 0; self != nullptr && i < endpoints_.size(); ++i)
     if (HostOfEndpoint(endpoints_[i]) == self->address) current_ = i;

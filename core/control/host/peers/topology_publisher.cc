@@ -11,7 +11,8 @@
 namespace sixfold::control {
 
 TopologyPublisher::TopologyPublisher(EventLoop& loop, const Clock& clock,
-                                     const ClusterConfig& config, PeerHosts& peers)
+                                     const ClusterConfig& config, PeerHosts& peers,
+                                     const ClusterConfig& deployment)
     : config_(config),
       peers_(peers),
       record_(topology::ReadTopology(config.TopologyFile()).value_or(topology::Topology())) {
@@ -22,7 +23,7 @@ TopologyPublisher::TopologyPublisher(EventLoop& loop, const Clock& clock,
     return;
   }
   auto etcd = std::make_unique<EtcdTopologyStore>(
-      loop, clock, config_, std::make_unique<EtcdClient>(loop, config_), record_,
+      loop, clock, config_, std::make_unique<EtcdClient>(loop, deployment), record_,
       [this](const topology::Topology& record) { OnRecord(record); });
   etcd_ = etcd.get();
   store_ = std::move(etcd);

@@ -24,7 +24,7 @@ class TopologyPublisher {
  public:
   /// Starts from the record in the file, if there is one. The arguments must outlive the object.
   TopologyPublisher(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                    PeerHosts& peers);
+                    PeerHosts& peers, const ClusterConfig& deployment);
   TopologyPublisher(const TopologyPublisher&) = delete;
 
   /// Publishes the record again if the last attempt has failed.

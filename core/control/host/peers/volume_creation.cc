@@ -20,6 +20,11 @@ Status VolumeCreation::Decide(EventLoop& loop, const Clock& clock) {
   ASSIGN_OR_RETURN(const auto known, state_.Get("volume/id"));
   ASSIGN_OR_RETURN(const auto created, state_.Get("volume/created"));
   if (known) volume_id_ = *known;
+  if (config_.is_multi_host() && created) {
+    // If etcd has lost these facts, a host with empty disks would create another volume.
+    topology_.etcd()->ProposeVolume(volume_id_);
+    topology_.etcd()->RecordCreated();
+  }
   if (config_.is_multi_host()) return created ? OkStatus() : AgreeOnVolume(loop, clock);
   creating_ = known && !created;  // The first start was interrupted.
   if (known || created) return OkStatus();

@@ -198,9 +198,10 @@ const ProcessTraits& TraitsOf(ProcessKind kind) {
       {"sixfold-proxy",       "proxy",              "",             true,            false},
       {"sixfold-rds-api",     "sixfold-rds-api",    "",             false,           false},
       {"sixfold-publisher",   "sixfold-publisher",  "",             false,           true},
+      {"etcd",                "etcd",               "",             true,            true},
   };
   // clang-format on
-  static_assert(std::size(kTraits) == static_cast<size_t>(ProcessKind::kPublisher) + 1);
+  static_assert(std::size(kTraits) == static_cast<size_t>(ProcessKind::kEtcd) + 1);
   return kTraits[static_cast<size_t>(kind)];
 }
 

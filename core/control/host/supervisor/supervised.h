@@ -36,6 +36,7 @@ enum class ProcessKind {
   kProxy,
   kRdsApi,
   kPublisher,
+  kEtcd,  // It is not a program of Sixfold, so an upgrade leaves it running.
 };
 
 /// The subject of a process is the AZ, storage node or instance that it serves. It is empty for a

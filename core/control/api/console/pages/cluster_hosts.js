@@ -2,16 +2,16 @@
 
 import { call, Polled, url } from "../shared/api.js";
 import { showDialog } from "../shared/dialog.js";
-import { $, actionButton, actionsCell, badge, copyable, element, nowrapCell, numberCell, show, showList } from "../shared/elements.js";
+import { $, actionButton, actionsCell, badge, copyable, element, nowrapCell, numberCell, show, showList, table } from "../shared/elements.js";
 import { bytes, localTime } from "../shared/format.js";
-import { zoneNames } from "../shared/state.js";
+import { state, zoneNames } from "../shared/state.js";
 
 const kTones = { up: "good", unreachable: "bad" };
 const hosts = new Polled(() => call("GET", "/v1/hosts"), { hosts: [] });
 
 function showJoinCommand({ token, until }) {
   show($("join-command"), element("p", {}, `Run this on the new host before ${localTime(until * 1000)}. The console does not show it again.`),
-    copyable(`sixfoldctl host join ${token}`, "the command"));
+    copyable(`sixfoldctl join ${token}`, "the command"));
 }
 
 function addHost() {
@@ -41,7 +41,13 @@ function hostRow(host) {
     actionsCell(actionButton("Remove…", "admin", () => removeHost(host.name), { key: host.name, obstacle }))];
 }
 
+function etcdRow(member) {
+  return [nowrapCell(member.endpoint), member.up ? badge("up", "good") : badge("unavailable", "bad"),
+    numberCell(member.bytes ? bytes(member.bytes) : ""), element("span", { class: "bad-text" }, state.status.etcd.alarms.join(", "))];
+}
+
 export async function refreshClusterHosts() {
+  if (state.status.etcd) show($("etcd-members"), table(["etcd member", "State", "Size", "Alarms"], state.status.etcd.members.map(etcdRow)));
   await hosts.refresh();
   $("hosts-section").hidden = hosts.value.hosts.length === 0;
   showList($("cluster-hosts"), hosts, ["Host", "Address", "AZ", "State", "Storage", "Instances", "Free memory", "Load", "Revision", "Problem", "Actions"],

@@ -1,0 +1,92 @@
+#include "cmd/sixfoldctl/setup/host_checks.h"
+
+#include <fmt/ranges.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+
+#include "core/base/clock.h"
+#include "core/base/disk/file_system.h"
+#include "core/base/disk/text_file.h"
+#include "core/base/net/socket_address.h"
+#include "core/cluster/topology/listeners.h"
+#include "core/control/host/enrollment/host_ports.h"
+#include "core/control/host/peers/host_report.h"
+
+namespace sixfold::control {
+namespace {
+
+/// Returns a name that is equal for the partitions of one disk, or else for one file system.
+std::string DiskHolding(const std::string& path) {
+  struct stat info {};
+  if (::stat(path.c_str(), &info) != 0) return path;
+  const std::string device =
+      fmt::format("/sys/dev/block/{}:{}", major(info.st_dev), minor(info.st_dev));
+  if (!PathExists(device + "/partition").value_or(false)) return device;
+  return ReadTextFile(device + "/../dev").value_or(device);
+}
+
+}  // namespace
+
+StatusOr<std::vector<UniqueFd>> OccupyInternalPorts(const ClusterConfig& cluster) {
+  HostConfig self = *cluster.FindHost(cluster.this_host);
+  std::vector<UniqueFd> sockets;
+  for (const uint16_t port : InternalPortsOf(cluster, self)) {
+    self.port = port;
+    const std::string text = "tcp:" + HostAddress(self);
+    ASSIGN_OR_RETURN(SocketAddress address, ParseSocketAddress(text));
+    auto socket = OpenListeningSocket(address, text);
+    if (!socket.ok())
+      return FailedPrecondition(
+          "{}. Run this command on host {}, which must have the address {}, and stop any program "
+          "that uses port {}",
+          MessageOf(socket.status()), self.name, self.address, port);
+    sockets.push_back(std::move(socket->fd));
+  }
+  return sockets;
+}
+
+Status CheckEndpointsAreFree(const ClusterConfig& cluster) {
+  for (const EndpointConfig& endpoint : cluster.endpoints)
+    if (endpoint.listen.unix_path.empty())
+      RETURN_IF_ERROR(topology::OpenListener(endpoint).status());
+  return OkStatus();
+}
+
+Status CheckReachesOtherHosts(const ClusterConfig& cluster, std::vector<std::string>* warnings) {
+  for (const HostConfig& host : cluster.hosts) {
+    if (host.name == cluster.this_host) continue;
+    const std::vector<uint16_t> ports = InternalPortsOf(cluster, host);
+    ASSIGN_OR_RETURN(const PortProbe probe, ProbePorts(host, ports));
+    if (probe.silent.empty()) continue;
+    const std::string problem =
+        fmt::format("host {} cannot connect to these TCP ports of host {}: {}", cluster.this_host,
+                    host.name, fmt::join(probe.silent, ", "));
+    if (probe.silent.size() < ports.size())
+      return FailedPrecondition("{}. Open them in the firewall", problem);
+    warnings->push_back(problem + ". Unless that host is down, check its address and the firewall");
+  }
+  return OkStatus();
+}
+
+Status CheckClockAgainst(const std::string& host, int64_t time_us) {
+  const int64_t ahead_us = SystemClock().WallMicros() - time_us;
+  if (std::abs(ahead_us) <= kToleratedClockSkewUs) return OkStatus();
+  return FailedPrecondition(
+      "the clock of this host is {} s {} that of host {}; synchronize the clocks, for example with "
+      "NTP",
+      std::abs(ahead_us) / 1'000'000, ahead_us > 0 ? "ahead of" : "behind", host);
+}
+
+void WarnOfSharedDisks(const ClusterConfig& cluster, std::vector<std::string>* warnings) {
+  for (const AzConfig& az : cluster.azs) {
+    if (!cluster.IsLocal(az) ||
+        (az.mounts.size() > 1 && DiskHolding(az.mounts[0]) != DiskHolding(az.mounts[1])))
+      continue;
+    warnings->push_back(
+        fmt::format("both copies of AZ {} are on the same disk ({}), so its failure loses two of "
+                    "the six copies",
+                    az.name, fmt::join(az.mounts, ", ")));
+  }
+}
+
+}  // namespace sixfold::control

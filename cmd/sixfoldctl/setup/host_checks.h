@@ -1,0 +1,30 @@
+// The preflight checks of `sixfoldctl init` and `sixfoldctl join`. Each error names a remedy. In
+// all functions, `cluster` has this host selected.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/base/status.h"
+#include "core/base/unique_fd.h"
+#include "core/cluster/config/cluster_config.h"
+
+namespace sixfold::control {
+
+/// Listens on this host's ports for as long as the result lives, so that another host can probe
+/// them. Fails if a port is in use, or if the host's address does not belong to this machine.
+StatusOr<std::vector<UniqueFd>> OccupyInternalPorts(const ClusterConfig& cluster);
+
+Status CheckEndpointsAreFree(const ClusterConfig& cluster);
+
+/// Fails if another host responds on some of its ports and not on others. Adds a warning for a host
+/// that responds on none, because it may only be down.
+Status CheckReachesOtherHosts(const ClusterConfig& cluster, std::vector<std::string>* warnings);
+
+/// Compares this host's clock with `time_us`, which `host` has just reported.
+Status CheckClockAgainst(const std::string& host, int64_t time_us);
+
+/// Adds a warning if both copies of this host would be on one disk. The mounts must exist.
+void WarnOfSharedDisks(const ClusterConfig& cluster, std::vector<std::string>* warnings);
+
+}  // namespace sixfold::control

@@ -1,0 +1,201 @@
+"""Runs the commands of the guide to three hosts, and tests what it promises about etcd, certificates and the preflight checks."""
+import json
+import os
+import pty
+import re
+import shutil
+import socket
+import ssl
+
+from documentation.documented_commands import code_lines
+from lib.cluster import eventually
+from lib.hosts.host_machine import permitted_namespaces
+from lib.hosts.packaged_hosts import PackagedHosts, tokens_in
+from lib.shifted_clock import ShiftedClock
+from lib.skips import MachineLimit
+from lib.test_case import IntegrationTest, slow
+from lib.three_hosts_cluster import run, three_hosts_skip_reason
+
+INIT, JOIN, WAIT, INVITE, *REPLACE, CREATE_ETCD = (line for line in code_lines("docs/how-to/three-hosts.md") if line.startswith(("sixfoldctl ", "touch ")))
+
+
+def etcd_metrics(host):
+    text = host.shell("curl -sf http://127.0.0.1:9306/metrics").stdout
+    return {re.sub(r'cluster="main",?', "", name): float(value) for name, value in re.findall(r"^sixfold_etcd_(\S+) (\S+)$", text, re.MULTILINE)}
+
+
+def served_certificate(host, port):
+    context = ssl.create_default_context(cafile=host.data_dir / "tls/ca.pem")
+    context.load_cert_chain(host.data_dir / "tls/host.pem", host.data_dir / "tls/host.key")
+    with socket.create_connection((host.address, port), 10) as plain, context.wrap_socket(plain, server_hostname=host.address) as tls:
+        return ssl.DER_cert_to_PEM_cert(tls.getpeercert(binary_form=True))
+
+
+@slow
+class ThreeHostsGuide(IntegrationTest):
+    def setUp(self):
+        if reason := three_hosts_skip_reason():
+            self.skipTest(reason)
+        if "mount" not in permitted_namespaces():
+            raise MachineLimit("no mount namespaces")
+
+    def refusal(self, host, command):
+        done = host.shell(command, check=False)
+        self.assertEqual(done.returncode, 1, done.stdout)
+        return done.stderr
+
+    def set_up(self, cluster, init=INIT):
+        a, *others = cluster.hosts.values()
+        done = a.shell(init)
+        for host, token in zip(others, tokens_in(done), strict=True):
+            host.shell(JOIN.replace("TOKEN", token))
+        a.shell(WAIT)
+        cluster.wait_until_healthy()
+        cluster.query("CREATE DATABASE d")
+        cluster.query("CREATE TABLE d.t (id INT PRIMARY KEY) SELECT 7 AS id")
+        return done.stdout
+
+    def check_cluster(self, cluster):
+        cluster.wait_until_healthy()
+        for host in cluster.hosts.values():
+            self.assertEqual(cluster.query("SELECT id FROM d.t", host), ((7,),))
+        members = json.loads(cluster.hosts["host-a"].etcdctl("member list -w json").stdout)["members"]
+        self.assertEqual(sorted((member["name"], member.get("isLearner")) for member in members), [("host-a", None), ("host-b", None), ("host-c", None)])
+
+    def test_setup_reboot_and_replacement(self):
+        with PackagedHosts(self.build) as cluster:
+            a, b, c = cluster.hosts.values()
+            for host in (a, b):
+                host.start()
+                host.ctl("wait")
+            a.shell("sixfoldctl sql -e 'CREATE DATABASE precious'")
+            self.assertIn("may hold data", self.refusal(a, INIT))
+            a.shell("sixfoldctl sql -e 'DROP DATABASE precious'")
+            output = self.set_up(cluster)
+            for warning in ("has no backup", "on the same disk", "its files are kept in /var/lib/sixfold/former-cluster-"):
+                self.assertIn(warning, output)
+            self.assertEqual(len(list(b.data_dir.glob("former-cluster-*/az-?/disk?/sixfold-main"))), 6)
+            self.assertIn("may hold data", self.refusal(a, INIT))
+            self.assertIn("the files of an earlier cluster", self.refusal(a, INIT + " --force"))
+            b.shell("sixfoldctl clone staging")
+
+            for host in (a, b, c):
+                host.kill()
+            for host in (a, b, c):
+                host.start()
+            self.check_cluster(cluster)
+
+            cluster.allow_error(r"mount \S+ is empty")
+            # The host that has created the CA and etcd is as replaceable as any other.
+            for lost, names in ((c, {}), (a, {"host-c": "host-a", "az-c": "az-a", c.address: a.address})):
+                def adapted(command):
+                    return " ".join(names.get(word, word) for word in command.split())
+
+                cluster.erase(lost)
+                eventually(lambda: f"etcd at https://{lost.address}" in str(b.status()["health"]["reasons"]), 30, "the lost member to be reported")
+                (names["TOKEN"],) = tokens_in(b.shell(adapted(INVITE)))
+                for command in REPLACE:
+                    lost.shell(adapted(command))
+                self.check_cluster(cluster)
+                lost.shell("sixfoldctl --cluster staging wait --healthy")
+
+    def test_etcd_accidents(self):
+        with PackagedHosts(self.build) as cluster:
+            a, b, c = cluster.hosts.values()
+            for host in (a, b, c):
+                host.environment["ETCD_QUOTA_BACKEND_BYTES"] = str(8 << 20)
+            (a.directory / "more.yaml").write_text('metrics: "127.0.0.1:9306"')
+            self.set_up(cluster, INIT + " --with more.yaml")
+            self.assertRegex(a.ctl("status").stdout, r"https://10.77.0.2:7408 +up +[\d.]+ [KM]iB")
+            self.assertEqual(etcd_metrics(a)["quorum{}"], 1)
+            self.assertNotEqual(a.shell(f"curl -k https://{b.address}:7408/version", check=False).returncode, 0)
+
+            def fill():
+                a.etcdctl("put filler < filler", check=False)
+                return "alarm NOSPACE" in str(a.status()["health"]["reasons"]) and etcd_metrics(a).get('alarm{alarm="NOSPACE"}')
+
+            (a.directory / "filler").write_text("x" * 500_000)
+            eventually(fill, 90, "the alarm")
+            cluster.wait_until_healthy()
+            self.assertLess(min(member["bytes"] for member in a.status()["etcd"]["members"]), 4 << 20)
+            a.ctl("parameter", "set", "net_read_timeout=77")
+
+            for host in (a, c):
+                host.kill()
+            eventually(lambda: "no quorum of etcd" in str(b.status()["health"]["reasons"]), 30, "the loss of the quorum")
+            self.assertEqual(etcd_metrics(b)["quorum{}"], 0)
+            shutil.rmtree(a.data_dir / "control/etcd")
+            b.shell(CREATE_ETCD)
+            b.kill()
+            b.start()
+            eventually(lambda: not (b.data_dir / "create-etcd").exists(), 60, "a new etcd cluster")
+            for host in (a, c):  # One has no data, and the other has that of the former cluster.
+                host.start()
+            self.check_cluster(cluster)
+
+            for host in (a, b, c):
+                host.kill()
+                shutil.rmtree(host.data_dir / "control/etcd")
+            c.shell(CREATE_ETCD)
+            for host in (a, b, c):
+                host.start()
+            self.check_cluster(cluster)
+            self.assertEqual(cluster.query("SELECT @@net_read_timeout"), ((77,),))
+            self.assertIn(a.status()["volume"]["id"], a.etcdctl("get /sixfold/main/volume").stdout)
+
+    def test_keys_and_certificates(self):
+        with PackagedHosts(self.build) as cluster:
+            a, b, c = cluster.hosts.values()
+            if not a.machine.has_disk or not os.path.exists("/sys/fs/ext4/features/encryption"):
+                raise MachineLimit("no loop devices with encryption")
+            init = INIT + " --key-file /etc/sixfold/master.key"
+            self.assertIn("/dev/shm/disk1", self.refusal(a, init.replace("/mnt", "/dev/shm")))
+            prepare = "echo 10.77.0.3 c.example.com >> /etc/hosts"
+            for host in (a, b, c):
+                host.shell(prepare)
+            self.set_up(cluster, init.replace(c.address, "c.example.com"))
+            new = cluster.new_host("compute-1")
+            new.shell(prepare)
+            new.shell(JOIN.replace("TOKEN", *tokens_in(c.shell(f"sixfoldctl host add {new.name} --address {new.address} --az az-a"))))
+            self.assertEqual([host.status()["encryption"]["enabled"] for host in (a, b, c, new)], [True] * 4)
+            self.assertEqual([(host.data_dir / "tls/ca.key").exists() for host in (a, b, c, new)], [True, True, True, False])
+
+            for host, ports in ((b, (7400, 7402, 7408, 7409)), (new, (7400,))):
+                path = host.data_dir / "tls/host.pem"
+                request = run("openssl", "x509", "-x509toreq", "-copy_extensions", "copy", "-in", str(path), "-key", str(path.with_suffix(".key"))).stdout
+                (a.directory / "request").write_text(request)
+                ca = "-CA /var/lib/sixfold/tls/ca.pem -CAkey /var/lib/sixfold/tls/ca.key"
+                path.write_text(a.shell(f"openssl x509 -req -in request -copy_extensions copy {ca} -days 30").stdout)
+                eventually(lambda: run("openssl", "x509", "-in", path, "-checkend", str(800 * 86400), check=False).returncode == 0, 60, "the renewal")
+                for port in ports:
+                    self.assertEqual(served_certificate(host, port), path.read_text(), port)
+            self.check_cluster(cluster)
+
+    def test_preflight_checks(self):
+        with PackagedHosts(self.build) as cluster:
+            a, b, c = cluster.hosts.values()
+            self.assertIn("must have the address 10.77.0.1", self.refusal(b, INIT))
+            self.assertIn("expected three hosts", self.refusal(a, INIT.replace(",host-c=10.77.0.3", "")))
+            self.assertIn("expected NAME=ADDRESS", self.refusal(a, INIT.replace("host-c=", "")))
+            self.assertIn("etcd-server", self.refusal(a, "PATH=/usr/local/bin " + INIT))
+            c.cut_off()
+            keyboard, terminal = (self.enterContext(os.fdopen(end, "wb", 0)) for end in pty.openpty())
+            keyboard.write(b"/mnt/backup\n")
+            done = a.shell(INIT, stdin=terminal)
+            c.heal()
+            self.assertIn("Backup location", done.stderr)
+            self.assertIn("url: /mnt/backup", a.ctl("config", "export").stdout)
+            self.assertIn("warning: host host-a cannot connect to these TCP ports of host host-c", done.stdout)
+
+            join = JOIN.replace("TOKEN", tokens_in(done)[0])
+            for host, rule, expected in ((b, "{7402, 7409} reject", "host-b: 7402, 7409."), (a, "7401 drop", "host-a: 7401.")):
+                host.shell(f"nft 'table ip firewall {{ chain input {{ type filter hook input priority 0; tcp dport {rule}; }}; }}'")
+                self.assertIn("these TCP ports of host " + expected, self.refusal(b, join))
+                host.shell("nft delete table ip firewall")
+            clock = ShiftedClock(self.build, b)
+            for error_s, expected in ((60, "s ahead of that of host host-a"), (-60, "s behind that of host host-a")):
+                clock.set_error(error_s)
+                self.assertIn(expected, self.refusal(b, join))
+            b.environment.clear()
+            self.assertEqual(list(b.data_dir.iterdir()), [])
+            b.shell(join)

@@ -1,0 +1,102 @@
+"""Provides simulated hosts on which the package has just been installed, for tests of `sixfoldctl init` and `join`.
+
+Each host has its own /etc, /var/lib, /var/log and /mnt, the user `sixfold`, the packaged configuration file, and the
+programs in its PATH. It has no systemd; packaging/systemd_checks.py covers that.
+"""
+import contextlib
+import os
+import pathlib
+import re
+import shlex
+import subprocess
+import tempfile
+
+from lib.cluster import ROOT, Failure
+from lib.three_hosts_cluster import HOSTS, Host, Switch, ThreeHosts
+
+INSTALL = """
+cp -a /etc etc && rm -rf etc/sixfold && mkdir -p lib log run mnt/disk1 mnt/disk2
+mount --bind etc /etc && mount --bind lib /var/lib && mount --bind log /var/log && mount --bind run /run
+mount --bind {programs} /usr/local/bin
+install -D -m 644 {root}/packaging/sixfold.yaml /etc/sixfold/sixfold.yaml
+mount --bind mnt /mnt
+id sixfold || useradd --system --user-group sixfold
+install -d -o sixfold -g sixfold -m 700 /var/lib/sixfold /var/log/sixfold
+"""
+
+
+class PackagedHost(Host):
+    def install(self):
+        self.config_path = "/etc/sixfold/sixfold.yaml"
+        self.data_dir = self.directory / "lib/sixfold"  # As the test sees it.
+        self.shell(INSTALL.format(programs=shlex.quote(str(self.programs.resolve())), root=shlex.quote(str(ROOT))).replace(" && ", "\n"))
+
+    def shell(self, script, check=True, stdin=subprocess.DEVNULL):
+        """Runs a shell script as root, and returns the completed process."""
+        done = subprocess.run(self.inside("sh", "-ec", script), stdin=stdin, capture_output=True, text=True, timeout=200 * self.cluster.slow,
+                              env={**os.environ, "PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", **self.environment})
+        if check and done.returncode != 0:
+            raise Failure(f"{self.name}: {script}: {done.stdout}{done.stderr}")
+        return done
+
+    def start(self):
+        """Starts sixfoldd as the service does."""
+        self.daemon = self.spawn("sixfoldd", "env", "--chdir=/", "setpriv", "--reuid=sixfold", "--regid=sixfold", "--init-groups", "/usr/local/bin/sixfoldd")
+
+    def etcdctl(self, arguments, check=True):
+        tls = "/var/lib/sixfold/tls"
+        return self.shell(f"etcdctl --endpoints https://{self.address}:7408 --cacert {tls}/ca.pem --cert {tls}/host.pem --key {tls}/host.key {arguments}", check)
+
+    def logs(self):
+        return [log for pattern in ("log/sixfold/*.log", "lib/sixfold/*.log", "*.log") for log in sorted(self.directory.glob(pattern))]
+
+
+class PackagedHosts(ThreeHosts):
+    """Three such hosts, for use as a context manager. No process runs until the test starts one."""
+
+    def __init__(self, build):
+        Switch.create()
+        self.build = pathlib.Path(build)
+        self.slow = 4 if any(word in self.build.name for word in ("asan", "tsan")) else 1
+        self.directory = pathlib.Path(tempfile.mkdtemp(prefix="sixfold-h-"))
+        self.id, self.user, self.config_path, self.allowed, self.hosts = self.directory.name, "admin", None, [], {}
+
+    def __enter__(self):
+        with contextlib.ExitStack() as failure:
+            failure.callback(self.clean_up)
+            for name in HOSTS:
+                self.new_host(name)
+            failure.pop_all()
+        return self
+
+    def __exit__(self, kind, error, trace):
+        if kind is not None:
+            return self.show_logs_and_clean_up()
+        try:
+            self.check_logs()
+        finally:
+            self.clean_up()
+
+    @property
+    def password(self):
+        return (self.hosts["host-b"].data_dir / "master_password").read_text().strip()
+
+    def new_host(self, name):
+        number = len(self.hosts) + 1
+        host = self.hosts[name] = PackagedHost(self, number, name, f"10.77.0.{number}")
+        host.install()
+        return host
+
+    def erase(self, host):
+        """Turns a host into a new machine with the same address."""
+        host.kill()
+        host.shell("rm -rf /var/lib/sixfold/* /var/log/sixfold/* /mnt/*/* /etc/sixfold/*")
+
+    def wait_until_healthy(self):
+        for host in self.hosts.values():
+            host.shell(f"sixfoldctl wait --healthy --timeout {90 * self.slow}")
+
+
+def tokens_in(done):
+    """Returns the tokens that a command has printed."""
+    return re.findall(r"^ +sixfoldctl join (\S+)$", done.stdout, re.MULTILINE)
