@@ -71,7 +71,8 @@ StatusOr<std::string> MoveClusterAside(const ClusterConfig& former,
                                        const ClusterConfig& successor) {
   const std::string target = fmt::format("{}/{}{}", former.data_dir, kFormerClusterPrefix,
                                          SystemClock().WallMicros() / 1'000'000);
-  const std::vector<std::string> kept = encryption::LocalMounts(successor);
+  std::vector<std::string> kept = encryption::LocalMounts(successor);
+  kept.insert(kept.end(), {successor.tls.ca, successor.encryption.key_file});
   if (!former.log_dir.empty())
     RETURN_IF_ERROR(MoveEntries(former.log_dir, target + "/log_dir", kept));
   RETURN_IF_ERROR(MoveEntries(former.data_dir, target, kept));

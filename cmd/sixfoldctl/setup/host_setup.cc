@@ -79,12 +79,25 @@ Status HostSetup::ReplaceFormerCluster() {
   return OkStatus();
 }
 
+Status HostSetup::ReplaceAndKeep(const std::string& path, const std::string& text) {
+  const StatusOr<std::string> previous = ReadTextFile(path);
+  if (!absl::IsNotFound(previous.status())) RETURN_IF_ERROR(previous.status());
+  if (previous.ok() && *previous == text) return OkStatus();
+  if (previous.ok()) {
+    std::string kept = path + ".previous";
+    for (int n = 2; PathExists(kept).value_or(false); ++n)
+      kept = fmt::format("{}.{}.previous", path, n);
+    RETURN_IF_ERROR(daemon_.WriteFile(kept, *previous));
+    if (path != daemon_.config_path())
+      Warn(fmt::format("{} was replaced; its contents are kept in {}", path, kept));
+  }
+  return daemon_.WriteFile(path, text);
+}
+
 Status HostSetup::Finish(bool start) {
   const std::string& path = daemon_.config_path();
-  if (const auto previous = ReadTextFile(path); previous.ok())
-    RETURN_IF_ERROR(ReplaceFile(path + ".previous", *previous));
   RETURN_IF_ERROR(daemon_.CreateDirectory(cluster().data_dir));
-  RETURN_IF_ERROR(daemon_.WriteFile(path, file_.text));
+  RETURN_IF_ERROR(ReplaceAndKeep(path, file_.text));
   if (!start) return OkStatus();
   if (!daemon_.is_service())
     Warn(

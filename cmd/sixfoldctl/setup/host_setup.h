@@ -22,6 +22,9 @@ class HostSetup {
   Status CheckHost(bool is_new);
   /// Stops a single-host cluster of the former file, and moves its files out of the way.
   Status ReplaceFormerCluster();
+  /// Writes a file. Different contents, which may be the only copy of a key, are kept under a new
+  /// name that ends in ".previous".
+  Status ReplaceAndKeep(const std::string& path, const std::string& text);
   /// Writes the configuration file, and starts sixfoldd if `start` is set.
   Status Finish(bool start);
 

@@ -21,13 +21,7 @@ Status InstallJoinFiles(HostSetup& setup, const HostKeyPair& key, JoinReply repl
   const ClusterConfig& cluster = setup.cluster();
   RETURN_IF_ERROR(setup.ReplaceFormerCluster());
   for (const auto& [purpose, path] : SharedSecretFiles(setup.file(), cluster.this_host)) {
-    // An existing file may hold the only copy of another key.
-    const StatusOr<std::string> existing = ReadTextFile(path);
-    if (absl::IsNotFound(existing.status())) {
-      RETURN_IF_ERROR(daemon.WriteFile(path, reply.secrets[purpose]));
-    } else if (existing.value_or("") != reply.secrets[purpose]) {
-      setup.Warn(path + " was kept, although it differs from the file of the cluster");
-    }
+    RETURN_IF_ERROR(setup.ReplaceAndKeep(path, reply.secrets[purpose]));
   }
   RETURN_IF_ERROR(daemon.WriteFile(cluster.tls.key, key.private_key));
   RETURN_IF_ERROR(daemon.WriteFile(cluster.tls.cert, reply.certificate));
@@ -80,7 +74,10 @@ Status JoinCommand::Preflight(const JoinToken& token, HostSetup& setup) const {
     document["clusters"][0]["etcd"]["endpoints"] = etcd_endpoints_;
   }
   RETURN_IF_ERROR(setup.Configure(document, token.host));
-  RETURN_IF_ERROR(setup.CheckHost(/*is_new=*/false));
+  // The state and the copies of a cluster with another CA must not mix with those of this one.
+  const StatusOr<std::string> former_ca = CaFingerprint(setup.cluster().tls);
+  const bool is_new = former_ca.ok() && *former_ca != token.ca_fingerprint;
+  RETURN_IF_ERROR(setup.CheckHost(is_new));
   ASSIGN_OR_RETURN(const auto listeners, OccupyInternalPorts(setup.cluster()));
   return RequestToJoin(token, JoinStep::kProbe).status();
 }

@@ -66,7 +66,12 @@ class JoinAndLeave(IntegrationTest):
             new.start()  # Its file still lists it.
             new.wait_for_exit()
 
+            kept = new.config_path.with_name(new.config_path.name + ".previous")
+            kept.write_text("an earlier file")
+            new.config_path.write_text(new.config_path.read_text() + "# edited\n")
             cluster.join(new, c, "--force")
+            self.assertEqual(kept.read_text(), "an earlier file")
+            self.assertIn("# edited", kept.with_suffix(".2.previous").read_text())
             self.assertEqual([accepts_certificate(c, port, old_certificate) for port in (7400, 7403)], [False, False])
             events = c.ctl("events").stdout
             self.assertIn("host compute-1 added", events)

@@ -75,6 +75,13 @@ Status TlsDirectory::WriteCa(const Signer& ca, bool with_key) const {
   const std::vector<Certificate> present = Certificate::ParseAll(text.value_or(""));
   if (text.ok() && (present.size() != 1 || present[0].subject() != kGeneratedCaName))
     return OkStatus();
+  if (text.ok() && !present[0].HasKey(ca.key)) {  // It may have signed the certificates of clients.
+    for (const std::string& file : {ca_file(), ca_key_file()}) {
+      const StatusOr<std::string> former = ReadTextFile(file);
+      if (former.ok() && *former != ca.key.ToPem())
+        RETURN_IF_ERROR(UpdateTextFile(file + ".previous", *former));
+    }
+  }
   if (with_key) RETURN_IF_ERROR(UpdateTextFile(ca_key_file(), ca.key.ToPem()));
   return UpdateTextFile(ca_file(), ca.certificate.ToPem());
 }

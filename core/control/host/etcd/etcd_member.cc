@@ -48,7 +48,11 @@ EtcdMember::EtcdMember(EventLoop& loop, const ClusterConfig& config, ProcessTabl
       disk_(loop),
       creates_cluster_(PathExists(CreateEtcdFile(config)).value_or(false)),
       poll_(loop.Every(kEtcdMemberPollUs, [this] { Poll(); })),
-      compaction_(loop.Every(kEtcdCompactionCheckUs, [this] { Compact(); })) {
+      compaction_(loop.Every(kEtcdCompactionCheckUs, [this] {
+        // A request that is no longer needed must not split etcd at a later start.
+        if (votes_ && disk_.idle() && monitor_.Describe().has_quorum()) EndCreation();
+        Compact();
+      })) {
   process_.AdoptIfRunning();
   Poll();
 }
@@ -100,9 +104,9 @@ void EtcdMember::Poll() {
 void EtcdMember::EndCreation() {
   disk_.Run(
       "the removal of create-etcd", BlockingCalls::kNoTimeout,
-      [config = config_] {
-        RETURN_IF_ERROR(RemovePath(CreateEtcdFile(config)).status());
-        return SyncDirectory(config.data_dir);
+      [config = config_]() -> Status {
+        ASSIGN_OR_RETURN(const bool removed, RemovePath(CreateEtcdFile(config)));
+        return removed ? SyncDirectory(config.data_dir) : OkStatus();
       },
       std::bind_front(&EtcdMember::LogProblem, this));
   creates_cluster_ = false;
