@@ -2,8 +2,8 @@
 
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
-#include "core/cluster/config/managed_etcd.h"
 #include "core/cluster/config/runtime_mounts.h"
+#include "core/cluster/config/services/managed_etcd.h"
 #include "core/cluster/messages/peer_commands.h"
 #include "core/cluster/release/feature_level.h"
 #include "core/cluster/topology/data_dir_identity.h"

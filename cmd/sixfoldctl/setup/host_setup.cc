@@ -3,6 +3,8 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
+#include <filesystem>
+
 #include "cmd/sixfoldctl/setup/former_cluster.h"
 #include "cmd/sixfoldctl/setup/host_checks.h"
 #include "core/aws/encryption/cluster_layout.h"
@@ -10,7 +12,7 @@
 #include "core/base/disk/fscrypt.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/disk/text_file.h"
-#include "core/cluster/config/managed_etcd.h"
+#include "core/cluster/config/services/managed_etcd.h"
 #include "core/control/host/etcd/etcd_member.h"
 #include "core/control/store/spec/host_file.h"
 #include "core/control/store/state/preflight.h"

@@ -4,6 +4,7 @@
 #include <yaml-cpp/yaml.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <iostream>
 
 #include "cmd/sixfoldctl/command/outcome.h"
@@ -11,7 +12,7 @@
 #include "core/base/clock.h"
 #include "core/base/disk/file_system.h"
 #include "core/base/disk/text_file.h"
-#include "core/cluster/config/managed_etcd.h"
+#include "core/cluster/config/services/managed_etcd.h"
 #include "core/control/host/enrollment/host_certificates.h"
 #include "core/control/host/etcd/etcd_member.h"
 #include "core/control/store/spec/host_edits.h"

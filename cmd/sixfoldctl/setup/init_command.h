@@ -3,6 +3,8 @@
 // later host, and the volume is created once they have.
 #pragma once
 
+#include <CLI/CLI.hpp>
+
 #include "cmd/sixfoldctl/command/command.h"
 #include "cmd/sixfoldctl/setup/host_setup.h"
 

@@ -7,7 +7,7 @@
 #include "cmd/sixfoldctl/setup/host_checks.h"
 #include "core/base/disk/text_file.h"
 #include "core/base/runtime/event_loop.h"
-#include "core/cluster/config/managed_etcd.h"
+#include "core/cluster/config/services/managed_etcd.h"
 #include "core/control/host/enrollment/host_certificates.h"
 #include "core/control/host/etcd/etcd_monitor.h"
 #include "core/control/host/peers/etcd_client.h"

@@ -2,6 +2,8 @@
 // add`. The host's key is generated here and never leaves the host.
 #pragma once
 
+#include <CLI/CLI.hpp>
+
 #include "cmd/sixfoldctl/command/command.h"
 #include "cmd/sixfoldctl/setup/host_setup.h"
 #include "core/control/host/enrollment/join_protocol.h"

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/api_request.h"
@@ -66,10 +67,10 @@ Status LocalDaemon::Own(const std::string& path) const {
   return ErrnoStatus(errno, "change the owner of " + path);
 }
 
-Status LocalDaemon::CreateDirectory(const std::filesystem::path& path) const {
+Status LocalDaemon::CreateDirectory(const std::string& path) const {
   ASSIGN_OR_RETURN(const bool exists, PathExists(path));
   if (exists || path.empty()) return OkStatus();
-  RETURN_IF_ERROR(CreateDirectory(path.parent_path()));
+  RETURN_IF_ERROR(CreateDirectory(std::filesystem::path(path).parent_path()));
   RETURN_IF_ERROR(CreatePrivateDirectories(path));
   return Own(path);
 }

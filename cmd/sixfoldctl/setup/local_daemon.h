@@ -5,7 +5,6 @@
 
 #include <sys/types.h>
 
-#include <filesystem>
 #include <functional>
 #include <optional>
 #include <string>
@@ -28,7 +27,7 @@ class LocalDaemon {
   /// Gives a file to the user of sixfoldd.
   Status Own(const std::string& path) const;
   /// Creates a directory and its parents. Existing ones keep their owners.
-  Status CreateDirectory(const std::filesystem::path& path) const;
+  Status CreateDirectory(const std::string& path) const;
   /// Creates a mount's directory, or takes over an empty one.
   Status PrepareMount(const std::string& path) const;
   Status WriteFile(const std::string& path, const std::string& text) const;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "core/cluster/config/managed_etcd.h"
+#include "core/cluster/config/services/managed_etcd.h"
 
 namespace sixfold {
 namespace {

@@ -6,7 +6,7 @@
 #include "core/base/clock.h"
 #include "core/base/net/socket_address.h"
 #include "core/base/unique_fd.h"
-#include "core/cluster/config/managed_etcd.h"
+#include "core/cluster/config/services/managed_etcd.h"
 #include "core/control/host/enrollment/join_protocol.h"
 
 namespace sixfold::control {

@@ -5,7 +5,7 @@
 #include "core/aws/encryption/aead.h"
 #include "core/aws/signature/signature_v4.h"
 #include "core/base/bytes.h"
-#include "core/cluster/config/managed_etcd.h"
+#include "core/cluster/config/services/managed_etcd.h"
 #include "core/control/cluster/failover/failover_coordinator.h"
 #include "core/control/host/enrollment/host_certificates.h"
 #include "core/control/host/enrollment/join_protocol.h"

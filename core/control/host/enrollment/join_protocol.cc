@@ -12,7 +12,7 @@
 #include <thread>
 #include <vector>
 
-#include "core/cluster/config/managed_etcd.h"
+#include "core/cluster/config/services/managed_etcd.h"
 #include "core/cluster/messages/json_struct.h"
 #include "core/control/host/enrollment/host_certificates.h"
 #include "core/control/host/peers/etcd_client.h"

@@ -12,7 +12,7 @@
 
 #include "core/base/runtime/blocking_calls.h"
 #include "core/base/runtime/event_loop.h"
-#include "core/cluster/config/managed_etcd.h"
+#include "core/cluster/config/services/managed_etcd.h"
 #include "core/control/host/etcd/etcd_monitor.h"
 #include "core/control/host/peers/etcd_client.h"
 #include "core/control/host/supervisor/process_table.h"

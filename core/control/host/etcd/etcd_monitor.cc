@@ -1,6 +1,6 @@
 #include "core/control/host/etcd/etcd_monitor.h"
 
-#include "core/cluster/config/managed_etcd.h"
+#include "core/cluster/config/services/managed_etcd.h"
 
 namespace sixfold::control {
 namespace {

@@ -7,7 +7,7 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/cluster/config/managed_etcd.h"
+#include "core/cluster/config/services/managed_etcd.h"
 
 namespace sixfold::control {
 namespace {

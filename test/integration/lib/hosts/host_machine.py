@@ -61,7 +61,8 @@ class HostMachine:
         with open(self.image, "wb") as image:
             image.truncate(DISK_BYTES)
         # Without barriers, a flush on this disk does not wait for the disk that holds the image.
-        return (succeeds("mkfs.ext4", "-q", "-m", "0", "-O", "encrypt,sparse_super2,^resize_inode", "-E", "lazy_itable_init=1,lazy_journal_init=1", self.image) and
+        return (succeeds("mkfs.ext4", "-q", "-m", "0", "-O", "encrypt,sparse_super2,^resize_inode",
+                         "-E", "lazy_itable_init=1,lazy_journal_init=1", self.image) and
                 succeeds("mount", "--make-shared", "-o", "loop,noinit_itable,nobarrier", self.image, self.directory))
 
     def _start_holder(self):

@@ -45,7 +45,8 @@ class PackagedHost(Host):
 
     def etcdctl(self, arguments, check=True):
         tls = "/var/lib/sixfold/tls"
-        return self.shell(f"etcdctl --endpoints https://{self.address}:7408 --cacert {tls}/ca.pem --cert {tls}/host.pem --key {tls}/host.key {arguments}", check)
+        options = f"--endpoints https://{self.address}:7408 --cacert {tls}/ca.pem --cert {tls}/host.pem --key {tls}/host.key"
+        return self.shell(f"etcdctl {options} {arguments}", check)
 
     def logs(self):
         return [log for pattern in ("log/sixfold/*.log", "lib/sixfold/*.log", "*.log") for log in sorted(self.directory.glob(pattern))]
