@@ -50,10 +50,6 @@ class RebootsTest : public testing::Test {
  protected:
   RebootsTest() {
     config_.azs.push_back({.name = "az-a"});
-    topology::Topology record;
-    record.writer = "db-1";
-    record.epoch = Epoch(1);
-    store_.Put(record);
     writer_.Start(InstanceRole::kWriter);
     election_.Begin();
   }
@@ -67,7 +63,7 @@ class RebootsTest : public testing::Test {
   EventLoop loop_;
   SystemClock clock_;
   ClusterConfig config_;
-  LocalTopologyStore store_{{}, [](const auto&) {}};
+  LocalTopologyStore store_{{.epoch = Epoch(1), .writer = "db-1"}, [](const auto&) {}};
   FakeInstance writer_{"db-1"}, reader_{"db-2"};
   StorageHealth storage_{config_};
   Election election_{loop_, clock_, config_, store_, storage_, {&writer_, &reader_}};
