@@ -128,7 +128,7 @@ void AddMetrics(const std::vector<NodeDescription>& nodes, MetricsText* text) {
 
 void AddMetrics(const EtcdStatus& status, MetricsText* text) {
   text->Set("sixfold_etcd_quorum", "1 if this host reaches a quorum of etcd, otherwise 0.",
-            status.has_quorum());
+            status.has_quorum(), /*known=*/!status.members.empty());
   text->Begin("sixfold_etcd_member_up",
               "1 if the member serves this host and is part of a quorum, otherwise 0.");
   for (const EtcdMemberStatus& member : status.members)

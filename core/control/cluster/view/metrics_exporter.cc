@@ -402,7 +402,7 @@ std::string FormatMetrics(const ClusterView& view, const OsMetrics& os_metrics,
   AddVolumeMetrics(cluster, &text);
   AddMetrics(view.DescribeBackup(), &text);
   AddDiskMetrics(cluster, &text);
-  if (cluster.etcd != nullptr) AddMetrics(cluster.etcd->Describe(), &text);
+  AddMetrics(cluster.etcd != nullptr ? cluster.etcd->Describe() : EtcdStatus(), &text);
   if (cluster.config.HasAdditionalNodes()) AddMetrics(view.DescribeNodes(), &text);
   AddEndpointMetrics(replies.proxy, &text);
   AddProcessMetrics(cluster, &text);
