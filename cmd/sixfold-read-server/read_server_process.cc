@@ -59,7 +59,7 @@ ReadServiceOptions ReadServerProcess::ServiceOptions() {
       .volume = reader_->volume(),
       .read_changes = [this](Lsn from, Lsn to) { return ReadRecentChanges(*reader_, from, to); },
       .evaluate = [this](const EvaluateRequest& request) { return Evaluate(request); },
-      .locate = std::bind_front(LocateKey, node_.name, reader_->volume())};
+      .locate = std::bind_front(LocateKey, node_.name, reader_.get())};
 }
 
 StatusOr<std::string> ReadServerProcess::Evaluate(const EvaluateRequest& request) {

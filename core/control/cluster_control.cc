@@ -4,7 +4,6 @@
 
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
-#include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/messages/peer_commands.h"
 #include "core/control/api/http_servers.h"
 #include "core/control/api/native_api.h"
@@ -270,11 +269,6 @@ void ClusterControl::CreateBackupControl() {
 
 void ClusterControl::CreateNodeService() {
   const auto check_can_grow = [this]() -> Status {
-    FeatureSet features = FeaturesOf(config_);
-    // The instances keep a window that has been turned off until they restart.
-    if (backtracks_->latest() && backtracks_->latest()->window)
-      features.insert(Feature::kBacktrackWindow);
-    RETURN_IF_ERROR(CheckCompatible(features, Feature::kAdditionalNodes));
     if (upgrade_->Describe().CountOutdated() > 0)
       return FailedPrecondition("some processes run an older release; run `sixfoldctl upgrade`");
     return OkStatus();

@@ -42,7 +42,10 @@ StatusOr<Lsn> LsnServedAt(VolumeHistory& history, ReadView& current, int64_t now
 
   ASSIGN_OR_RETURN(const TimeMap times, ReadTimeMap(current, earliest, now_us));
   ASSIGN_OR_RETURN(const int64_t commit_us, times.CommitTimeAt(time_us));
-  ASSIGN_OR_RETURN(const Lsn lsn, history.LsnAt(commit_us, newest));
+  ASSIGN_OR_RETURN(const Lsn indexed, history.LsnAt(commit_us, newest));
+  // The storage node that has looked up the time may have a longer window than another one.
+  const Lsn lsn = std::max(indexed, earliest.lsn);
+  if (lsn > newest) return absl::OutOfRangeError("the time has left the backtrack window");
   if (past.count == 0) return lsn;
   ASSIGN_OR_RETURN(const std::unique_ptr<ReadView> then, history.OpenPastView(lsn));
   ASSIGN_OR_RETURN(const auto marker, ReadBacktrackMarker(*then));

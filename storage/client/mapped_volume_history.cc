@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "storage/client/commit_time_index.h"
-#include "storage/client/past_read_view.h"
+#include "storage/client/read_view.h"
 #include "storage/client/window_locator.h"
 #include "storage/copy/history/changed_keys.h"
 #include "storage/copy/history/past_view.h"
@@ -49,9 +49,10 @@ Status AddRecentChanges(ReadState& state, Lsn since, Lsn now, std::string_view b
 }
 
 /// Returns the first changed keys in [begin, end), sorted and distinct.
-StatusOr<ChangedKeySlice> ReadChangedSlice(MappedVolumeReader& reader, Lsn since, Lsn now,
-                                           std::string_view begin, std::string_view end) {
-  ASSIGN_OR_RETURN(AzMaps* const az, WindowLocator(reader).AzWithHistory(since, now));
+StatusOr<ChangedKeySlice> ReadChangedSlice(MappedVolumeReader& reader, std::string_view pinned_az,
+                                           Lsn since, Lsn now, std::string_view begin,
+                                           std::string_view end) {
+  ASSIGN_OR_RETURN(AzMaps* const az, WindowLocator(reader, pinned_az).AzWithHistory(since, now));
   MappedReadView view(reader, MappedReadView::Mode::kWindow);
   RETURN_IF_ERROR(view.RenewIn(*az, now));
   auto slice = ReadChangedKeys(*view.state().base, since, begin, end, kBaseKeysPerSlice);
@@ -67,7 +68,7 @@ StatusOr<ChangedKeySlice> ReadChangedSlice(MappedVolumeReader& reader, Lsn since
 }  // namespace
 
 StatusOr<CommitPoint> MappedVolumeHistory::Earliest(Lsn now) {
-  ASSIGN_OR_RETURN(const AzWindow window, WindowLocator(reader_).Find(now));
+  ASSIGN_OR_RETURN(const AzWindow window, WindowLocator(reader_, pinned_az_).Find(now));
   MappedReadView view(reader_);
   RETURN_IF_ERROR(view.RenewIn(*window.az, kMaxLsn));
   CommitTimeIndex index(view);
@@ -79,7 +80,7 @@ StatusOr<CommitPoint> MappedVolumeHistory::Earliest(Lsn now) {
 /// If the floor advances during the call and index rows are removed, the result may be too low. It
 /// is then below the new floor as well, so it cannot be read.
 StatusOr<Lsn> MappedVolumeHistory::LsnAt(int64_t time_us, Lsn now) {
-  ASSIGN_OR_RETURN(const AzWindow window, WindowLocator(reader_).Find(now));
+  ASSIGN_OR_RETURN(const AzWindow window, WindowLocator(reader_, pinned_az_).Find(now));
   MappedReadView view(reader_);
   RETURN_IF_ERROR(view.RenewIn(*window.az, kMaxLsn));
   CommitTimeIndex index(view);
@@ -95,7 +96,8 @@ StatusOr<Lsn> MappedVolumeHistory::LsnAt(int64_t time_us, Lsn now) {
 }
 
 StatusOr<std::unique_ptr<ReadView>> MappedVolumeHistory::OpenPastView(Lsn lsn) {
-  auto view = std::make_unique<PastReadView>(reader_);
+  auto view = std::make_unique<MappedReadView>(reader_, MappedReadView::Mode::kWindow);
+  view->PinTo(pinned_az_);
   RETURN_IF_ERROR(view->Renew(lsn));
   return view;
 }
@@ -105,7 +107,8 @@ Status MappedVolumeHistory::VisitChangedKeys(Lsn since, Lsn now, std::string_vie
   if (since > now) return InvalidArgument("LSN {} is after the current LSN {}", since, now);
   std::optional<std::string> position(std::max(begin, kLocalKeysEnd));
   while (position.has_value() && (end.empty() || *position < end)) {
-    ASSIGN_OR_RETURN(ChangedKeySlice slice, ReadChangedSlice(reader_, since, now, *position, end));
+    ASSIGN_OR_RETURN(ChangedKeySlice slice,
+                     ReadChangedSlice(reader_, pinned_az_, since, now, *position, end));
     for (const std::string& key : slice.keys) {
       ASSIGN_OR_RETURN(const bool more, visit(key));
       if (!more) return OkStatus();
@@ -116,7 +119,7 @@ Status MappedVolumeHistory::VisitChangedKeys(Lsn since, Lsn now, std::string_vie
 }
 
 StatusOr<uint64_t> MappedVolumeHistory::Bytes() {
-  ASSIGN_OR_RETURN(const AzWindow window, WindowLocator(reader_).Find(Lsn()));
+  ASSIGN_OR_RETURN(const AzWindow window, WindowLocator(reader_, pinned_az_).Find(Lsn()));
   MappedReadView view(reader_);
   RETURN_IF_ERROR(view.RenewIn(*window.az, kMaxLsn));
   return PastView(*view.state().base).Bytes();

@@ -12,7 +12,9 @@ class MappedVolumeReader;
 /// The reader must outlive this object. Thread-safe.
 class MappedVolumeHistory final : public VolumeHistory {
  public:
-  explicit MappedVolumeHistory(MappedVolumeReader& reader) : reader_(reader) {}
+  /// Reads only the AZ named `pinned_az`, unless that is empty.
+  explicit MappedVolumeHistory(MappedVolumeReader& reader, std::string pinned_az = "")
+      : reader_(reader), pinned_az_(std::move(pinned_az)) {}
 
   StatusOr<CommitPoint> Earliest(Lsn now) override;
   StatusOr<Lsn> LsnAt(int64_t time_us, Lsn now) override;
@@ -23,6 +25,7 @@ class MappedVolumeHistory final : public VolumeHistory {
 
  private:
   MappedVolumeReader& reader_;
+  const std::string pinned_az_;
 };
 
 }  // namespace sixfold::storage

@@ -4,6 +4,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
+#include "storage/client/window_locator.h"
 #include "storage/copy/history/past_view.h"
 #include "storage/lmdb/lmdb_env.h"
 #include "storage/lmdb/version_key.h"
@@ -30,6 +31,11 @@ void MappedReadView::DetachState() {
 }
 
 Status MappedReadView::Renew(Lsn lsn) {
+  if (reads_window()) [[unlikely]] {
+    Release();
+    ASSIGN_OR_RETURN(AzMaps* const az, WindowLocator(reader_, pinned_az_).AzWithHistory(lsn, lsn));
+    return RenewIn(*az, lsn);
+  }
   AzMaps* const az = pinned_az_.empty() ? reader_.AzFor(lsn) : reader_.AzNamed(pinned_az_);
   if (az != nullptr && (pinned_az_.empty() || az->applied() >= lsn)) [[likely]]
     return RenewIn(*az, lsn);
@@ -48,7 +54,7 @@ Status MappedReadView::RenewIn(AzMaps& az, Lsn lsn) {
   }
   lsn_ = lsn;
   RETURN_IF_ERROR(Reported(state_->Renew(lsn)));
-  state_->base->set_reads_window(mode_ == Mode::kWindow);
+  state_->base->set_reads_window(reads_window());
   active_ = true;
   return OkStatus();
 }
@@ -75,7 +81,7 @@ void MappedReadView::Release() {
 }
 
 StatusOr<bool> MappedReadView::Get(std::string_view key, RowView* row) {
-  if (key.size() > kMaxUserKeyBytes) return false;
+  if (key.size() > kMaxUserKeyBytes || (reads_window() && IsLocalKey(key))) return false;
   DCHECK(active_);
   if (!state_->base->whole()) RETURN_IF_ERROR(state_->base->RequireHeld(key));
   if (state_->reads_recent) {
@@ -91,15 +97,16 @@ StatusOr<bool> MappedReadView::Get(std::string_view key, RowView* row) {
     }
   }
   StoredVersion stored;
-  auto found = mode_ == Mode::kWindow ? PastView(*state_->base).Get(key, &stored)
-                                      : state_->base->Get(key, &stored);
+  auto found =
+      reads_window() ? PastView(*state_->base).Get(key, &stored) : state_->base->Get(key, &stored);
   if (!found.ok()) return Reported(found.status());
   if (*found) *row = {key, stored.value, stored.lsn};
   return found;
 }
 
 std::unique_ptr<RowCursor> MappedReadView::NewCursor(std::string_view begin, std::string_view end) {
-  if (mode_ == Mode::kWindow) return std::make_unique<MergedCursor<PastCursor>>(*this, begin, end);
+  if (reads_window())
+    return std::make_unique<MergedCursor<PastCursor>>(*this, std::max(begin, kLocalKeysEnd), end);
   return std::make_unique<MergedCursor<BaseCursor>>(*this, begin, end);
 }
 

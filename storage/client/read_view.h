@@ -30,8 +30,12 @@ class DetachableCursor : public RowCursor {
 class MappedReadView final : public ReadView {
  public:
   enum class Mode {
-    kSnapshot,  // The LSN is recent or registered as a snapshot.
-    kWindow,    // The LSN is in the backtrack window (past_read_view.h).
+    /// The LSN is recent or registered as a snapshot.
+    kSnapshot,
+    /// The LSN is in the backtrack window. Renew() checks that, and chooses an AZ whose copy has
+    /// the
+    /// history. Local keys (system_keys.h) have no history, so the view does not show them.
+    kWindow,
   };
 
   explicit MappedReadView(MappedVolumeReader& reader, Mode mode = Mode::kSnapshot)
@@ -45,6 +49,7 @@ class MappedReadView final : public ReadView {
   Status Verify() const override;
   void Release() override;
 
+  bool reads_window() const { return mode_ == Mode::kWindow; }
   /// Makes Renew() use only the AZ with this name, whose characters must outlive the view.
   void PinTo(std::string_view az) { pinned_az_ = az; }
   /// Works like Renew(), but reads in `az`. At kMaxLsn, the view shows the newest version of each

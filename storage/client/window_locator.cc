@@ -7,6 +7,12 @@
 
 namespace sixfold::storage {
 
+std::vector<AzMaps*> WindowLocator::Azs() const {
+  if (pinned_az_.empty()) return reader_.Azs();
+  AzMaps* const pinned = reader_.AzNamed(pinned_az_);
+  return pinned == nullptr ? std::vector<AzMaps*>() : std::vector{pinned};
+}
+
 StatusOr<AzWindow> WindowLocator::Read(AzMaps& az) {
   MappedReadView view(reader_);
   RETURN_IF_ERROR(view.RenewIn(az, kMaxLsn));
@@ -22,7 +28,7 @@ StatusOr<AzWindow> WindowLocator::Read(AzMaps& az) {
 
 StatusOr<AzWindow> WindowLocator::FindFirst(Lsn now) {
   Status first_error;
-  for (AzMaps* const az : reader_.Azs()) {
+  for (AzMaps* const az : Azs()) {
     if (az->applied() < now) continue;
     auto window = Read(*az);
     if (window.ok() || absl::IsFailedPrecondition(window.status())) return window;
@@ -34,7 +40,7 @@ StatusOr<AzWindow> WindowLocator::FindFirst(Lsn now) {
 
 StatusOr<AzWindow> WindowLocator::Find(Lsn now) {
   ASSIGN_OR_RETURN(AzWindow window, FindFirst(now));
-  for (AzMaps* const az : reader_.Azs()) {
+  for (AzMaps* const az : Azs()) {
     if (window.readable_from == window.floor.lsn) break;
     if (az == window.az || az->applied() < window.readable_from) continue;
     if (const auto other = Read(*az); other.ok())
@@ -52,7 +58,7 @@ StatusOr<AzMaps*> WindowLocator::AzWithHistory(Lsn since, Lsn now) {
                       "cannot read at LSN {}: the backtrack window begins at LSN {}", since,
                       window.floor.lsn);
   }
-  for (AzMaps* const az : reader_.Azs()) {
+  for (AzMaps* const az : Azs()) {
     if (az == window.az || az->applied() < since) continue;
     const auto other = Read(*az);
     if (!other.ok() || other->readable_from > since) continue;

@@ -23,7 +23,9 @@ struct AzWindow {
 /// `now`. They hold no read transaction when they return. One thread at a time.
 class WindowLocator {
  public:
-  explicit WindowLocator(MappedVolumeReader& reader) : reader_(reader) {}
+  /// Considers only the AZ named `pinned_az`, unless that is empty.
+  WindowLocator(MappedVolumeReader& reader, std::string_view pinned_az)
+      : reader_(reader), pinned_az_(pinned_az) {}
 
   /// Returns the window of the first AZ that has applied `now`, but with the lowest `readable_from`
   /// that any AZ of this host provides.
@@ -33,10 +35,12 @@ class WindowLocator {
   StatusOr<AzMaps*> AzWithHistory(Lsn since, Lsn now);
 
  private:
+  std::vector<AzMaps*> Azs() const;
   StatusOr<AzWindow> FindFirst(Lsn now);
   StatusOr<AzWindow> Read(AzMaps& az);
 
   MappedVolumeReader& reader_;
+  const std::string_view pinned_az_;
 };
 
 }  // namespace sixfold::storage

@@ -1,6 +1,9 @@
 // Implements the methods of BaseStore that change the ranges which it holds.
+#include <algorithm>
+
 #include "core/base/check.h"
 #include "storage/copy/base_store.h"
+#include "storage/log/system_keys.h"
 
 namespace sixfold::storage {
 
@@ -22,17 +25,34 @@ Status BaseStore::StoreHeldRanges(const HeldRanges& held) {
   return OkStatus();
 }
 
-Status BaseStore::ImportRange(const KeySpan& span, std::string_view chunk) {
+Status BaseStore::ImportRange(const KeySpan& span, std::string_view chunk,
+                              const RangeHistory& history) {
   CHECK(map_.held().keys().Intersect(KeySet(span)).empty());
   if (!AllGroupsApplied(applied_lsn()))
     return Unavailable("cannot import rows before the interrupted checkpoint is repeated");
-  ASSIGN_OR_RETURN(const auto rows, RowsOfChunk(chunk));
+  ASSIGN_OR_RETURN(auto rows, RowsOfChunk(chunk));
+  rows.insert(rows.end(), history.versions.begin(), history.versions.end());
+  const auto order = [](const BaseGroup::ImportedRow& row) { return std::pair(row.key, row.lsn); };
+  std::ranges::sort(rows, {}, order);
+  const auto same = [&](const auto& a, const auto& b) { return order(a) == order(b); };
+  rows.erase(std::unique(rows.begin(), rows.end(), same), rows.end());
   for (const BaseGroup::ImportedRow& row : rows) {
-    if (!span.Contains(row.key)) return Corrupt("a chunk has a row outside {}", span.ToString());
+    if (!span.Contains(row.key) || row.lsn > applied_lsn())
+      return Corrupt("a chunk has a row outside {} or above LSN {}", span.ToString(),
+                     applied_lsn());
   }
   RETURN_IF_ERROR(InterruptGroupCopies());
-  RETURN_IF_ERROR(WriteRows(span, rows, BaseGroup::OlderVersions::kNotNeeded));
+  RETURN_IF_ERROR(WriteRows(span, rows, &history.window));
   return StoreHeldRanges(map_.held().With(span, applied_lsn()));
+}
+
+Status BaseStore::SetLocalRow(std::string_view key, std::string_view value) {
+  CHECK(IsLocalKey(key) && AllGroupsApplied(applied_lsn()));
+  RETURN_IF_ERROR(InterruptGroupCopies());
+  const BaseGroup::ImportedWindow whole_window{.floor = Lsn(0)};
+  RETURN_IF_ERROR(WriteRows({std::string(key), std::string(key) + '\0'},
+                            {{key, value, applied_lsn()}}, &whole_window));
+  return RecordCheckpoint(applied_lsn());
 }
 
 StatusOr<std::optional<std::string>> BaseStore::DeleteLeftovers(std::string_view from,

@@ -194,11 +194,11 @@ StatusOr<BaseView::Place> BaseView::EnterBefore(std::string_view key) {
 }
 
 bool BaseView::Holds(std::string_view key) const {
-  return map().held().Contains(key, snapshot_) || SIM_BROKEN(kMissingRangeIsEmpty);
+  return map().held().Contains(key, held_lsn()) || SIM_BROKEN(kMissingRangeIsEmpty);
 }
 
 bool BaseView::Holds(const KeySpan& span) const {
-  return map().held().Covers(span, snapshot_) || SIM_BROKEN(kMissingRangeIsEmpty);
+  return map().held().Covers(span, held_lsn()) || SIM_BROKEN(kMissingRangeIsEmpty);
 }
 
 Status BaseView::RequireHeld(std::string_view key) {

@@ -117,7 +117,7 @@ class BaseView {
   /// Returns true if the view's manifest holds all keys. A later read may load a newer manifest.
   bool whole() const { return map().whole(); }
   /// Returns the keys that the snapshot can read, according to the view's manifest.
-  KeySet HeldKeys() const { return map().held().At(snapshot_); }
+  KeySet HeldKeys() const { return map().held().At(held_lsn()); }
   /// Returns NotHeld() unless the snapshot can read `key`, or all of `span`. Both look for a newer
   /// manifest before they refuse.
   Status RequireHeld(std::string_view key);
@@ -146,6 +146,8 @@ class BaseView {
   /// Returns an error if there is no newer manifest or it would not help.
   Status FollowManifest(const Status& touched);
   const GroupMap& map() const { return manifest_->map; }
+  /// Returns the LSN by which a key must have arrived on this node. The window arrives with a key.
+  Lsn held_lsn() const { return reads_window_ ? kMaxLsn : snapshot_; }
   bool Holds(std::string_view key) const;
   bool Holds(const KeySpan& span) const;
   /// Returns an error unless the group at `index`, which has this state, has all changes up to the

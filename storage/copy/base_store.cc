@@ -181,10 +181,15 @@ Lsn BaseStore::window_floor() const {
                     : applied_lsn();
 }
 
-Status BaseStore::MarkWindowLost() {
-  return ChangeGroup(map_.IndexOf(kWindowFloorKey), [this](BaseGroup& group) {
+StatusOr<Lsn> BaseStore::LoggedWindowFloor() const {
+  ASSIGN_OR_RETURN(const auto group, WindowGroup());
+  return map_.held().keys().Contains(kWindowFloorKey) ? group->logged_window_floor() : Lsn(0);
+}
+
+Status BaseStore::MarkWindowLost(Lsn lsn) {
+  return ChangeGroup(map_.IndexOf(kWindowFloorKey), [&](BaseGroup& group) {
     RETURN_IF_ERROR(group.AdvanceTo(applied_lsn()));
-    return group.RaiseWindowFloor(group.applied());
+    return group.RaiseWindowFloor(std::min(lsn, group.applied()));
   });
 }
 
@@ -197,10 +202,7 @@ Status BaseStore::DiscardHistory(size_t index, const HistoryPosition& corrupt) {
 /// After an interrupted checkpoint, other groups may hold a window that starts above the applied
 /// LSN of the window group. If that group cannot be opened, everything is retained.
 CheckpointFloors BaseStore::WithWindow(CheckpointFloors floors) const {
-  const auto group = WindowGroup();
-  floors.window = group.ok()
-                      ? std::min((*group)->logged_window_floor(), AppliedLsnOf(kWindowFloorKey))
-                      : Lsn(0);
+  floors.window = std::min(LoggedWindowFloor().value_or(Lsn(0)), AppliedLsnOf(kWindowFloorKey));
   return floors;
 }
 
@@ -221,10 +223,9 @@ StatusOr<CheckpointResult> BaseStore::WriteCheckpoint(CheckpointBatch& batch, Ls
   RETURN_IF_ERROR(groups_->Settle());
   if (split_.has_value() && split_->copy->out_of_sync()) AbortSplit();
   if (mover_.move() != nullptr && mover_.move()->copy().out_of_sync()) mover_.Abort();
-  ASSIGN_OR_RETURN(const auto window_group, WindowGroup());
+  ASSIGN_OR_RETURN(const Lsn logged_floor, LoggedWindowFloor());
   CheckpointFloors window_floors = floors;
-  ASSIGN_OR_RETURN(window_floors.window,
-                   LoggedWindowFloorAfter(batch, to, window_group->logged_window_floor()));
+  ASSIGN_OR_RETURN(window_floors.window, LoggedWindowFloorAfter(batch, to, logged_floor));
   ASSIGN_OR_RETURN(const GroupTasks tasks, PlanGroupTasks(batch, to, window_floors));
   RETURN_IF_ERROR(RecordIntent(tasks, batch.group_changes(), to));
   auto result = RunGroupTasks(tasks, batch, to, window_floors, worker);
@@ -333,13 +334,13 @@ Status BaseStore::ReplaceRows(std::string_view begin, std::string_view end,
                               std::string_view chunk) {
   RETURN_IF_ERROR(InterruptGroupCopies());
   ASSIGN_OR_RETURN(const auto rows, RowsOfChunk(chunk));
-  return WriteRows({std::string(begin), std::string(end)}, rows, BaseGroup::OlderVersions::kLost);
+  return WriteRows({std::string(begin), std::string(end)}, rows, /*window=*/nullptr);
 }
 
 Status BaseStore::WriteRows(const KeySpan& span, const std::vector<BaseGroup::ImportedRow>& rows,
-                            BaseGroup::OlderVersions older) {
+                            const BaseGroup::ImportedWindow* window) {
   const std::string_view begin = span.begin, end = span.end;
-  RETURN_IF_ERROR(MarkWindowLost());
+  RETURN_IF_ERROR(MarkWindowLost(window == nullptr ? kMaxLsn : window->floor));
   auto next = rows.begin();
   for (size_t i = map_.IndexOf(begin); i < map_.size(); ++i) {
     const GroupRange& range = map_.group(i);
@@ -350,7 +351,7 @@ Status BaseStore::WriteRows(const KeySpan& span, const std::vector<BaseGroup::Im
     RETURN_IF_ERROR(ChangeGroup(i, [&](BaseGroup& group) {
       RETURN_IF_ERROR(group.AdvanceTo(applied_lsn()));  // The floors must rise that far.
       return group.ReplaceRows(std::max<std::string_view>(begin, range.begin),
-                               LowerEnd(end, range.end), part, older);
+                               LowerEnd(end, range.end), part, window);
     }));
   }
   return OkStatus();

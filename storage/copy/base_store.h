@@ -40,6 +40,14 @@ CheckpointFloors PrepareCheckpoint(RecentLayer& recent, Lsn to, uint64_t now_ns 
 class BaseExport;
 class GroupCheck;
 
+/// Complements the live rows of a key range with all else that the backtrack window can read there
+/// (range_history.h). The default value stands for a range that comes without history.
+struct RangeHistory {
+  BaseGroup::ImportedWindow window;
+  bool shortened = false;                        // Its floor is above the logged window floor.
+  std::vector<BaseGroup::ImportedRow> versions;  // In no particular order.
+};
+
 /// The writable base store of one copy.
 class BaseStore {
  public:
@@ -92,9 +100,9 @@ class BaseStore {
   /// Returns the lowest LSN at which this copy can read the backtrack window, or kMaxLsn if there
   /// is none. Must not run concurrently with a checkpoint.
   Lsn window_floor() const;
-  /// Tells readers that this copy lacks history before its applied LSN. Must not run concurrently
-  /// with a checkpoint.
-  Status MarkWindowLost();
+  /// Tells readers that this copy lacks history before `lsn`, or before its applied LSN if that is
+  /// lower. Must not run concurrently with a checkpoint.
+  Status MarkWindowLost(Lsn lsn = kMaxLsn);
   /// Gives up the history of the group at `index`, in which CheckHistory() has found a corrupt
   /// entry. Must not run concurrently with a checkpoint.
   Status DiscardHistory(size_t index, const HistoryPosition& corrupt);
@@ -165,9 +173,12 @@ class BaseStore {
 
   /// Durably replaces the held ranges. They must not include keys for which rows are missing.
   Status StoreHeldRanges(const HeldRanges& held);
-  /// Adds `span`, of which no key may be held yet, to the held ranges. `chunk` has its rows, from
-  /// an export at applied_lsn().
-  Status ImportRange(const KeySpan& span, std::string_view chunk);
+  /// Adds `span`, of which no key may be held yet, to the held ranges. `chunk` and `history` are
+  /// from an export at applied_lsn(). The window floor of the copy rises to that of `history`.
+  Status ImportRange(const KeySpan& span, std::string_view chunk, const RangeHistory& history = {});
+  /// Durably sets a local row (system_keys.h), as if a commit at applied_lsn() had. All copies of
+  /// the volume must do the same before anything reads them.
+  Status SetLocalRow(std::string_view key, std::string_view value);
   /// Deletes about `bytes` of the rows from `from` on that are not held. Returns the key at which
   /// to continue, or nullopt if none are left.
   StatusOr<std::optional<std::string>> DeleteLeftovers(std::string_view from, size_t bytes);
@@ -221,7 +232,7 @@ class BaseStore {
                                              BackgroundWorker* worker);
   Status InterruptGroupCopies();
   Status WriteRows(const KeySpan& span, const std::vector<BaseGroup::ImportedRow>& rows,
-                   BaseGroup::OlderVersions older);
+                   const BaseGroup::ImportedWindow* window);
   StatusOr<bool> DeleteLeftoversOfGroup(size_t index, const KeySpan& span, size_t bytes);
   /// Calls `change` with a group, and updates the group's entry in memory.
   Status ChangeGroup(size_t index, const std::function<Status(BaseGroup&)>& change);
@@ -236,6 +247,9 @@ class BaseStore {
   /// Returns the group that holds the logged window floor. Its own window floor is that of the
   /// copy.
   GroupTable::Group WindowGroup() const;
+  /// Returns the logged window floor. It is LSN 0, which retains all history, until a new storage
+  /// node has copied that row.
+  StatusOr<Lsn> LoggedWindowFloor() const;
   /// Returns `floors` with the window floor that trimming between checkpoints may use.
   CheckpointFloors WithWindow(CheckpointFloors floors) const;
   Status BeginSplit(const GroupChange& change);

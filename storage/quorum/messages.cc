@@ -481,6 +481,7 @@ std::string Compare::Encode() const {
   PutFixed(&out, max_bytes);
   PutLengthPrefixed(&out, begin);
   PutLengthPrefixed(&out, end);
+  if (with_history) PutFixed<uint8_t>(&out, 1);
   return out;
 }
 StatusOr<Compare> Compare::Decode(std::string_view body) {
@@ -492,6 +493,7 @@ StatusOr<Compare> Compare::Decode(std::string_view body) {
   m.max_bytes = in.Fixed<uint64_t>();
   m.begin = in.LengthPrefixed();
   m.end = in.LengthPrefixed();
+  m.with_history = !in.empty() && in.Fixed<uint8_t>() != 0;
   return Finished(in, std::move(m));
 }
 

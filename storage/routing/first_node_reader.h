@@ -28,10 +28,12 @@ class FirstNodeReader final : public VolumeReader {
   StatusOr<std::unique_ptr<SnapshotHold>> Hold(Lsn lsn, ConnectionId owner) override {
     return firsts_.Hold(lsn, owner);
   }
+  VolumeHistory* history() override { return &history_; }
 
  private:
   MappedVolumeReader& firsts_;
   const std::string az_;
+  MappedVolumeHistory history_{firsts_, az_};
 };
 
 }  // namespace sixfold::storage

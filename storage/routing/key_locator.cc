@@ -16,6 +16,16 @@ const PlacedRange* FindPlacedRange(const Placement& placement, std::string_view 
   return nullptr;
 }
 
+/// The window of a range moves with the range, so the past is read from its present owner.
+StatusOr<LoggedPlacement> ReadPlacementFor(ReadView& view, MappedVolumeReader& reader) {
+  const auto* const mapped = dynamic_cast<const MappedReadView*>(&view);
+  if (mapped == nullptr || !mapped->reads_window())
+    return ReadLoggedPlacement(view, reader.volume());
+  MappedReadView newest(reader);
+  RETURN_IF_ERROR(newest.RenewIn(*mapped->state().az, kMaxLsn));
+  return ReadLoggedPlacement(newest, reader.volume());
+}
+
 }  // namespace
 
 StatusOr<LoggedPlacement> ReadLoggedPlacement(ReadView& view, const Uuid& volume) {
@@ -37,10 +47,10 @@ std::optional<KeyRange> HeldRangeAround(ReadView& view, const KeyPosition& posit
   return std::nullopt;
 }
 
-StatusOr<remote::KeyLocation> LocateKey(std::string_view node, const Uuid& volume, ReadView& view,
-                                        const KeyPosition& position) {
+StatusOr<remote::KeyLocation> LocateKey(std::string_view node, MappedVolumeReader* reader,
+                                        ReadView& view, const KeyPosition& position) {
   if (auto held = HeldRangeAround(view, position)) return remote::KeyLocation{*std::move(held)};
-  ASSIGN_OR_RETURN(const LoggedPlacement logged, ReadLoggedPlacement(view, volume));
+  ASSIGN_OR_RETURN(const LoggedPlacement logged, ReadPlacementFor(view, *reader));
   const PlacedRange* const range = FindPlacedRange(logged.placement, node, position);
   if (range == nullptr)
     return Unavailable("storage node {} was not part of the volume at LSN {}", node, view.lsn());

@@ -10,6 +10,8 @@
 
 namespace sixfold::storage {
 
+class MappedVolumeReader;
+
 /// A placement and the LSN of its commit. The version is 0 if the volume has none.
 struct LoggedPlacement {
   Placement placement;
@@ -23,9 +25,10 @@ StatusOr<LoggedPlacement> ReadLoggedPlacement(ReadView& view, const Uuid& volume
 /// not hold the position. A view that does not map the files of a node can read all keys.
 std::optional<KeyRange> HeldRangeAround(ReadView& view, const KeyPosition& position);
 
-/// Implements ReadServiceOptions::locate for the read server of `node`, whose view is `view`. Fails
-/// with Unavailable if the node lacks a range that it owns, for example while that is rebuilt.
-StatusOr<remote::KeyLocation> LocateKey(std::string_view node, const Uuid& volume, ReadView& view,
-                                        const KeyPosition& position);
+/// Implements ReadServiceOptions::locate for the read server of `node`, where `view` is from
+/// `reader`. Fails with Unavailable if the node lacks a range that it owns, for example while that
+/// is rebuilt.
+StatusOr<remote::KeyLocation> LocateKey(std::string_view node, MappedVolumeReader* reader,
+                                        ReadView& view, const KeyPosition& position);
 
 }  // namespace sixfold::storage

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/clock.h"
 #include "storage/routing/range_router.h"
 
 namespace sixfold::storage {
@@ -16,6 +17,9 @@ struct Placement;
 
 /// The reader of one storage node on this host, or the client of all read servers.
 struct ReadSource {
+  /// Waits briefly for the source to apply `lsn`, and returns Unavailable if it does not.
+  Status AwaitApplied(Lsn lsn, const Clock& clock);
+
   std::string name;
   std::unique_ptr<VolumeReader> reader;
   bool remote = false;
@@ -41,6 +45,9 @@ struct RouteTable {
   bool spread = false;        // True if any AZ has an additional node.
   std::vector<Route> routes;  // They cover all keys, in ascending order.
   ReadSources sources;        // In the order in which they are tried if the owner fails.
+  /// Each entry has sources that together hold all keys: the owners of one AZ, or the remote
+  /// source.
+  std::vector<ReadSources> whole_copies;
 };
 
 }  // namespace sixfold::storage

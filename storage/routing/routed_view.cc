@@ -11,8 +11,6 @@
 namespace sixfold::storage {
 namespace {
 
-constexpr uint64_t kNodeApplyWaitUs = 20'000;
-constexpr uint64_t kLaggingNodeNs = 1'000'000'000;
 constexpr useconds_t kRouteRetryUs = 1'000;
 constexpr uint64_t kRouteTimeoutMs = 30'000;
 
@@ -125,12 +123,21 @@ Status RoutedView::Route(const KeyPosition& position, Read read) {
   }
 }
 
+Status RoutedView::RouteToHistory(std::string_view key, ReadHistory read) {
+  return Route({key}, [&](ReadView& view, const KeyRange& keys) {
+    for (const NodeView& node : node_views_)
+      if (node.view.get() == &view) return read(*node.source->reader->history(), keys);
+    return read(*firsts_.history(), keys);
+  });
+}
+
 Status RoutedView::ReadFromOwner(const KeyPosition& position, Read read) {
   if (table_ == nullptr) return read(first_view_, KeyRange());
   const RouteTable::Route& route = table_->RouteOf(position);
   if (route.source == nullptr) return read(first_view_, route.keys);
-  // The keys may have been on this host at an earlier LSN, and their new owner lacks that past.
-  if (route.source->remote && lsn() < table_->lsn) return NotHeld({}, lsn());
+  // The keys may have been on this host at an earlier LSN, and their new owner lacks that snapshot.
+  if (route.source->remote && lsn() < table_->lsn && !first_view_.reads_window())
+    return NotHeld({}, lsn());
   ASSIGN_OR_RETURN(ReadView* const view, Open(*route.source));
   return read(*view, route.keys);
 }
@@ -158,27 +165,17 @@ StatusOr<ReadView*> RoutedView::Open(const ReadSource& wanted) {
     node = node_views_.insert(node, {*std::ranges::find_if(table_->sources, is_wanted)});
   // An open view must not be renewed, because its rows may still be in use.
   if (node->open) return node->view.get();
-  RETURN_IF_ERROR(AwaitApplied(*node->source));
+  RETURN_IF_ERROR(node->source->AwaitApplied(lsn(), clock_));
   if (node->view == nullptr) {
-    ASSIGN_OR_RETURN(node->view, node->source->reader->OpenView(lsn()));
+    VolumeReader& reader = *node->source->reader;
+    ASSIGN_OR_RETURN(node->view, first_view_.reads_window() ? reader.history()->OpenPastView(lsn())
+                                                            : reader.OpenView(lsn()));
   } else if (Status renewed = node->view->Renew(lsn()); !renewed.ok()) {
     node->view->Release();
     return renewed;
   }
   node->open = true;
   return node->view.get();
-}
-
-Status RoutedView::AwaitApplied(ReadSource& source) const {
-  const uint64_t lagging_until_ns = source.lagging_until_ns.load(std::memory_order_relaxed);
-  const bool lags = lagging_until_ns != 0 && clock_.MonotonicNanos() < lagging_until_ns;
-  if (source.reader->WaitApplied(lsn(), lags ? 0 : kNodeApplyWaitUs)) {
-    if (lagging_until_ns != 0) source.lagging_until_ns = 0;
-    return OkStatus();
-  }
-  if (!lags) source.lagging_until_ns = clock_.MonotonicNanos() + kLaggingNodeNs;
-  return Unavailable("{} has not applied that LSN",
-                     source.remote ? "the cache of remote rows" : "storage node " + source.name);
 }
 
 }  // namespace sixfold::storage

@@ -17,8 +17,9 @@ namespace sixfold::storage {
 class RoutedView final : public ReadView, private RangeRouter {
  public:
   /// The view must be renewed before it is used. The arguments must outlive it.
-  RoutedView(MappedVolumeReader& firsts, NodeRoutes& routes, const Clock& clock)
-      : firsts_(firsts), routes_(routes), clock_(clock), first_view_(firsts) {
+  RoutedView(MappedVolumeReader& firsts, NodeRoutes& routes, const Clock& clock,
+             MappedReadView::Mode mode = MappedReadView::Mode::kSnapshot)
+      : firsts_(firsts), routes_(routes), clock_(clock), first_view_(firsts, mode) {
     undivided_ = &first_view_;
   }
 
@@ -30,6 +31,11 @@ class RoutedView final : public ReadView, private RangeRouter {
   Status Renew(Lsn lsn) override;
   Status Verify() const override;
   void Release() override;
+
+  using ReadHistory = absl::FunctionRef<Status(VolumeHistory& history, const KeyRange& keys)>;
+  /// Calls `read` with the history of a node that holds `key`, and a range around that key. If it
+  /// fails, calls it again for other nodes.
+  Status RouteToHistory(std::string_view key, ReadHistory read);
 
  private:
   /// The view of one source. It lives as long as this view, because cursors may refer to it.
@@ -46,7 +52,6 @@ class RoutedView final : public ReadView, private RangeRouter {
   bool ReadFromAnyNode(const KeyPosition& position, Read read, Failures* failures);
   /// Returns the source's view at lsn(). It waits briefly for the source to apply that LSN.
   StatusOr<ReadView*> Open(const ReadSource& wanted);
-  Status AwaitApplied(ReadSource& source) const;
   void UseCurrentTable();
   /// Returns the open view of the read servers, or null.
   ReadView* RemoteView() const;

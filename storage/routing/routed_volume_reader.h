@@ -9,6 +9,7 @@
 #include <memory>
 
 #include "storage/routing/node_routes.h"
+#include "storage/routing/routed_history.h"
 
 namespace sixfold::storage {
 
@@ -27,13 +28,13 @@ class RoutedVolumeReader final : public VolumeReader {
   /// Returns the sum over the nodes of one AZ.
   StatusOr<VolumeSize> Size() override;
   StatusOr<std::unique_ptr<SnapshotHold>> Hold(Lsn lsn, ConnectionId owner) override;
-  /// Returns the window of the first nodes, which refuse to read it unless they hold all keys.
-  VolumeHistory* history() override { return firsts_->history(); }
+  VolumeHistory* history() override { return &history_; }
 
  private:
   const std::unique_ptr<MappedVolumeReader> firsts_;
   const Clock& clock_;
   mutable NodeRoutes routes_;
+  RoutedHistory history_{*firsts_, routes_, clock_};
 };
 
 }  // namespace sixfold::storage

@@ -4,9 +4,6 @@ namespace sixfold {
 namespace {
 
 constexpr FeatureConflict kFeatureConflicts[] = {
-    {Feature::kAdditionalNodes, Feature::kBacktrackWindow,
-     "additional storage nodes cannot be combined with a backtrack window",
-     "Do without the nodes, or set `settings.backtrack_window_s` to 0 and reboot the instances"},
     {Feature::kAdditionalNodes, Feature::kClone,
      "a volume that is spread over several storage nodes in an AZ cannot be cloned",
      "Use `sixfoldctl restore` instead"},
@@ -30,7 +27,6 @@ std::span<const FeatureConflict> FeatureConflicts() { return kFeatureConflicts; 
 FeatureSet FeaturesOf(const ClusterConfig& cluster) {
   FeatureSet features;
   if (cluster.HasAdditionalNodes()) features.insert(Feature::kAdditionalNodes);
-  if (cluster.settings.backtrack_window_s > 0) features.insert(Feature::kBacktrackWindow);
   if (cluster.full_copies == 3) features.insert(Feature::kLogOnlyCopies);
   if (!cluster.backup.enabled()) features.insert(Feature::kNoBackup);
   if (cluster.is_multi_host()) features.insert(Feature::kSeveralHosts);

@@ -13,7 +13,6 @@ namespace sixfold {
 enum class Feature {
   kAdditionalNodes,
   kBacktrack,
-  kBacktrackWindow,
   kClone,
   kCompare,
   kGlobalMember,

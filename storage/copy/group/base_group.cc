@@ -17,6 +17,7 @@
 #include "storage/copy/group/group_checkpoint.h"
 #include "storage/copy/group/history_lookup.h"
 #include "storage/copy/group/logged_window_floor.h"
+#include "storage/copy/group/retained_tombstones.h"
 #include "storage/lmdb/lmdb_tree.h"
 #include "storage/lmdb/lmdb_val.h"
 #include "storage/lmdb/scan_ahead.h"
@@ -614,20 +615,29 @@ Status BaseGroup::DiscardHistory(const HistoryPosition& corrupt) {
 }
 
 Status BaseGroup::ReplaceRows(std::string_view begin, std::string_view end,
-                              const std::vector<ImportedRow>& rows, OlderVersions older) {
+                              const std::vector<ImportedRow>& rows, const ImportedWindow* window) {
   RETURN_IF_ERROR(CheckPages(begin, end));
   RETURN_IF_ERROR(ReserveSpace());
   ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
   RETURN_IF_ERROR(RemoveRows(txn.get(), begin, end));
-  const auto purpose = older == OlderVersions::kLost ? GroupCheckpoint::Purpose::kRepair
-                                                     : GroupCheckpoint::Purpose::kImport;
-  std::unique_ptr<GroupCheckpoint> checkpoint(
-      new GroupCheckpoint(*this, std::move(txn), purpose, kMaxLsn, CheckpointFloors()));
+  using Purpose = GroupCheckpoint::Purpose;
+  std::unique_ptr<GroupCheckpoint> checkpoint;
+  if (window == nullptr) {
+    checkpoint.reset(new GroupCheckpoint(*this, std::move(txn), Purpose::kRepair, kMaxLsn, {}));
+  } else {
+    RETURN_IF_ERROR(RetainedTombstones(txn.get(), tables_).RemoveIn(begin, end));
+    RETURN_IF_ERROR(PutDeadPrefixes(txn.get(), tables_, window->dead));
+    checkpoint.reset(new GroupCheckpoint(*this, std::move(txn), Purpose::kImport, applied(),
+                                         {.window = window->floor}));
+  }
   RETURN_IF_ERROR(checkpoint->OpenCursors());
   std::vector<CheckpointVersion> versions;
-  for (const ImportedRow& row : rows) {
-    versions.assign(1, {row.lsn, MutationKind::kPut, row.value});
-    RETURN_IF_ERROR(checkpoint->Apply(row.key, versions));
+  for (auto row = rows.begin(); row != rows.end();) {
+    const std::string_view key = row->key;
+    for (versions.clear(); row != rows.end() && row->key == key; ++row)
+      versions.push_back(
+          {row->lsn, row->tombstone ? MutationKind::kDelete : MutationKind::kPut, row->value});
+    RETURN_IF_ERROR(checkpoint->Apply(key, versions));
   }
   return checkpoint->Finish().status();
 }

@@ -226,23 +226,28 @@ class BaseGroup {
   /// that are not full. Reads a sample of the pages.
   StatusOr<uint64_t> EstimateWastedBytes();
 
-  /// A row from another copy.
+  /// A row version from another copy.
   struct ImportedRow {
     std::string_view key;
     std::string_view value;
     Lsn lsn;
+    bool tombstone = false;
+  };
+  /// The part of the backtrack window that imported row versions cover.
+  struct ImportedWindow {
+    Lsn floor = kMaxLsn;              // They include every version that is visible from here on.
+    std::vector<DroppedPrefix> dead;  // The prefixes that were dropped above `floor`.
   };
   /// Returns an error if changing the rows in [begin, end) would touch a page whose structure is
   /// corrupt (see lmdb_tree.h).
   Status CheckPages(std::string_view begin, std::string_view end) const;
-  /// Says whether a snapshot may need the older versions of rows that are replaced.
-  enum class OlderVersions { kLost, kNotNeeded };
-  /// Replaces all rows in [begin, end) with `rows`. The window floor rises to applied(), and so
-  /// does the floor if older versions are lost. Returns DataLoss and changes nothing if the page
-  /// structure is corrupt. Must not run concurrently with a checkpoint.
+  /// Replaces all rows in [begin, end) with `rows`, which are ordered by key and then by LSN.
+  /// Without `window`, this is a repair, and both floors rise to applied(). With it, only the
+  /// window floor rises, to that of `window`, and the caller must refuse older snapshots of these
+  /// keys. Returns DataLoss and changes nothing if the page structure is corrupt. Must not run
+  /// concurrently with a checkpoint.
   Status ReplaceRows(std::string_view begin, std::string_view end,
-                     const std::vector<ImportedRow>& rows,
-                     OlderVersions older = OlderVersions::kLost);
+                     const std::vector<ImportedRow>& rows, const ImportedWindow* window = nullptr);
   /// Raises both floors to applied(), so that a corrupt entry of the history is never read. Returns
   /// DataLoss and changes nothing if the pages of the table `meta` are corrupt. Must not run
   /// concurrently with a checkpoint.

@@ -308,6 +308,8 @@ Status GroupCheckpoint::RemoveRow(std::string_view user_key) {
 Status GroupCheckpoint::WriteHistory(std::string_view user_key,
                                      const std::vector<StoredVersion>& newest_first) {
   result_.history_written += newest_first.size();
+  // An import files its versions under the LSN of the last checkpoint, among those of other keys.
+  const unsigned flags = MDB_RESERVE | (purpose_ == Purpose::kCheckpoint ? MDB_APPEND : 0);
   for (const StoredVersion& version : newest_first) {
     spiller_.CountBytes(user_key.size() + RowValueBytes(version));
     if (IsLongKey(user_key)) {
@@ -320,8 +322,7 @@ Status GroupCheckpoint::WriteHistory(std::string_view user_key,
     key.AppendStored(user_key);
     key.AppendVersion(version.lsn);
     MDB_val name = ValOf(key.view()), room{RowValueBytes(version), nullptr};
-    if (int code =
-            GuardedPut(txn_.get(), group_.tables().history, &name, &room, MDB_APPEND | MDB_RESERVE))
+    if (int code = GuardedPut(txn_.get(), group_.tables().history, &name, &room, flags))
       return LmdbStatus(code, "checkpoint: put history");
     EncodeRowValue(user_key, version, static_cast<char*>(room.mv_data));
   }
@@ -502,19 +503,18 @@ Status GroupCheckpoint::TrimDeadPrefixes() {
 StatusOr<CheckpointResult> GroupCheckpoint::Finish() {
   RETURN_IF_ERROR(run_.End());
   RETURN_IF_ERROR(FlushBucket());
+  RETURN_IF_ERROR(changes_.Flush());
   GroupState state = group_.state_;
+  state.map_changes = group_.map_changes_;
   if (purpose_ == Purpose::kCheckpoint) {
-    RETURN_IF_ERROR(changes_.Flush());
     RETURN_IF_ERROR(TrimHistory());
     RETURN_IF_ERROR(TrimChangeIndex());
     RETURN_IF_ERROR(TrimTombstones());
     RETURN_IF_ERROR(TrimDeadPrefixes());
     state.applied = to_.value();
     state.floor = floor_.value();
-    state.map_changes = group_.map_changes_;
-  } else {
-    if (purpose_ == Purpose::kRepair) state.floor = state.applied;
-    state.map_changes = group_.map_changes_;
+  } else if (purpose_ == Purpose::kRepair) {
+    state.floor = state.applied;
     window_floor_ = Lsn(state.applied);
   }
   mdb_cursor_close(std::exchange(rows_, nullptr));

@@ -3,8 +3,8 @@
 //
 // Invariants:
 // 1. Checkpoints write every change to a held key, so the base store is complete for these keys.
-// 2. A range that was copied from another node has no older row versions. It cannot be read below
-//    the LSN at which it was copied.
+// 2. A range that was copied from another node has only those older row versions that the
+//    backtrack window needs. No snapshot can read it below the LSN at which it was copied.
 // 3. Rows outside the held ranges are leftovers. They are never returned, and they are removed.
 #pragma once
 

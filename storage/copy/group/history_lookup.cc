@@ -100,4 +100,32 @@ StatusOr<bool> FindInHistory(MDB_cursor* history, std::string_view user_key, Lsn
   return false;
 }
 
+StatusOr<std::vector<StoredVersion>> ReadRetainedVersions(MDB_cursor* history,
+                                                          std::string_view user_key,
+                                                          Lsn checkpoint) {
+  KeyBuffer newest;
+  newest.Append64(checkpoint.value());
+  newest.AppendStored(user_key);
+  newest.AppendVersion(kMaxLsn);
+  MDB_val key = ValOf(newest.view()), value;
+  std::vector<BucketEntry> entries;
+  int code = GuardedCursorGet(history, &key, &value, MDB_SET_RANGE);
+  while (code == MDB_SUCCESS && SameHistoryKey(ViewOf(key), newest.view())) {
+    if (!IsLongKey(user_key)) {
+      entries.push_back({"", ViewOf(value)});
+    } else if (!ParseBucket(ViewOf(value), &entries)) {
+      return Corrupt("history bucket is corrupt");
+    }
+    code = GuardedCursorGet(history, &key, &value, MDB_NEXT);
+  }
+  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "read history");
+  std::vector<StoredVersion> versions;
+  for (const BucketEntry& entry : entries) {
+    if (IsLongKey(user_key) && entry.suffix != SuffixOf(user_key)) continue;
+    ASSIGN_OR_RETURN(versions.emplace_back(), DecodeRowValue(user_key, entry.payload));
+  }
+  if (!versions.empty() && versions.back().previous < checkpoint) return versions;
+  return HistorySearch{history, user_key}.Missing(checkpoint);
+}
+
 }  // namespace sixfold::storage

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string_view>
+#include <vector>
 
 #include "core/base/ids.h"
 #include "core/base/status.h"
@@ -17,5 +18,11 @@ namespace sixfold::storage {
 /// Returns false if the row did not exist at `snapshot`, and DataLoss if its history is missing.
 StatusOr<bool> FindInHistory(MDB_cursor* history, std::string_view user_key, Lsn checkpoint,
                              Lsn snapshot, StoredVersion* version);
+
+/// Returns the versions of `user_key` that the checkpoint at LSN `checkpoint` retained, newest
+/// first. The last one names the next older checkpoint. Returns DataLoss if there are none.
+StatusOr<std::vector<StoredVersion>> ReadRetainedVersions(MDB_cursor* history,
+                                                          std::string_view user_key,
+                                                          Lsn checkpoint);
 
 }  // namespace sixfold::storage

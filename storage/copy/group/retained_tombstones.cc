@@ -71,4 +71,12 @@ Status RetainedTombstones::Replace(std::string_view stored,
   return OkStatus();
 }
 
+Status RetainedTombstones::RemoveIn(std::string_view begin, std::string_view end) {
+  while (true) {
+    ASSIGN_OR_RETURN(const auto stored, FirstIn(begin, end));
+    if (!stored.has_value()) return OkStatus();
+    RETURN_IF_ERROR(Replace(*stored, {}));
+  }
+}
+
 }  // namespace sixfold::storage

@@ -43,6 +43,8 @@ class RetainedTombstones {
   /// Replaces the tombstones at a stored key with `retained`, which must be sorted by key. An empty
   /// list deletes the entry.
   Status Replace(std::string_view stored, const std::vector<RetainedTombstone>& retained);
+  /// Deletes the tombstones at the stored keys in [begin, end).
+  Status RemoveIn(std::string_view begin, std::string_view end);
 
  private:
   MDB_txn* txn_;

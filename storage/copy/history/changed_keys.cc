@@ -151,10 +151,12 @@ class ChangedKeyScan {
 StatusOr<ChangedKeySlice> ReadChangedKeys(BaseView& view, Lsn since, std::string_view begin,
                                           std::string_view end, size_t keys_max) {
   CHECK_GT(keys_max, 0u);
+  RETURN_IF_ERROR(view.RequireHeld(KeySpan{std::string(begin), std::string(end)}));
   std::optional<std::string> next = PastView(view).SkipUnchangedGroups(begin, since);
   if (!next.has_value() || (!end.empty() && *next >= end)) return ChangedKeySlice();
   if (*next != begin) return ChangedKeySlice{.resume = std::move(next)};
   ASSIGN_OR_RETURN(const PastView::Group group, PastView(view).Enter(begin, since));
+  RETURN_IF_ERROR(PastView(view).CheckHeld(begin, end));
   const std::string_view scan_end = LowerEnd(end, group.end);
   ASSIGN_OR_RETURN(ChangedKeySlice slice,
                    ChangedKeyScan(group, since, begin, scan_end, keys_max).Run());

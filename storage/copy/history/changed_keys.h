@@ -20,7 +20,8 @@ struct ChangedKeySlice {
 
 /// Returns the keys from `begin` on whose newest change in the base store is above `since`. It
 /// stops at `end`, at a boundary between groups, or after reading `keys_max` stored keys. An empty
-/// `end` means no upper bound. Returns OutOfRange if `since` is below the group's window floor.
+/// `end` means no upper bound. Returns OutOfRange if `since` is below the group's window floor,
+/// and NotHeld() if another storage node holds some of the keys.
 StatusOr<ChangedKeySlice> ReadChangedKeys(BaseView& view, Lsn since, std::string_view begin,
                                           std::string_view end, size_t keys_max);
 

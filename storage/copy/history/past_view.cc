@@ -11,10 +11,6 @@ namespace sixfold::storage {
 StatusOr<PastView::Group> PastView::Check(const StatusOr<BaseView::Place>& place, Lsn lsn) {
   RETURN_IF_ERROR(place.status());
   CHECK(place->group != nullptr);
-  if (!view_.whole())
-    return FailedPrecondition(
-        "the backtrack window cannot be read while the volume is spread over several storage nodes "
-        "per AZ");
   BaseView::GroupView& view = *place->group;
   const GroupRange& range = view_.map().group(place->index);
   const Group group{&view, view.txn->get(), view.group.tables, range.begin, range.end};
@@ -28,6 +24,12 @@ StatusOr<PastView::Group> PastView::Check(const StatusOr<BaseView::Place>& place
 
 StatusOr<PastView::Group> PastView::Enter(std::string_view key, Lsn lsn) {
   return Check(view_.Enter(key), lsn);
+}
+
+Status PastView::CheckHeld(std::string_view begin, std::string_view end) const {
+  if (view_.whole()) return OkStatus();
+  const KeySpan keys{std::string(begin), std::string(end)};
+  return view_.Holds(keys) ? OkStatus() : NotHeld(keys, lsn());
 }
 
 std::optional<std::string> PastView::SkipUnchangedGroups(std::string_view key, Lsn since) const {
@@ -85,6 +87,8 @@ Status PastCursor::Seek(bool forward, std::string_view target) {
   forward_ = forward;
   target_ = target;
   rows_.clear();
+  if (BaseView& base = view_.view_; !base.whole())
+    RETURN_IF_ERROR(base.RequireHeld(KeySpan{std::string(begin_), std::string(end_)}));
   RETURN_IF_ERROR(EnterGroup(target_));
   return Settle();
 }
@@ -92,6 +96,7 @@ Status PastCursor::Seek(bool forward, std::string_view target) {
 Status PastCursor::EnterGroup(const std::string& target) {
   keys_.reset();
   ASSIGN_OR_RETURN(group_, forward_ ? view_.Enter(target, view_.lsn()) : view_.EnterBefore(target));
+  RETURN_IF_ERROR(view_.CheckHeld(begin_, end_));
   keys_.emplace(group_.txn, group_.tables);
   std::string stored = StoredKeyOf(target);
   // The bucket of a long target may also hold keys before the target.

@@ -5,7 +5,8 @@
 // - PastCursor iterates over a key range in either direction.
 //
 // Both read through a BaseView on which set_reads_window(true) was called, at that view's LSN. They
-// fail with OutOfRange if the LSN is below the window floor of a group that they need. They must
+// fail with OutOfRange if the LSN is below the window floor of a group that they need, and with
+// NotHeld() for the keys of another storage node. They must
 // not be used for local keys (system_keys.h), which have no history. Not thread-safe.
 #pragma once
 
@@ -48,6 +49,9 @@ class PastView {
   std::optional<std::string> SkipUnchangedGroups(std::string_view key, Lsn since) const;
   /// Returns the group that holds `key`. Returns OutOfRange unless it has all versions since `lsn`.
   StatusOr<Group> Enter(std::string_view key, Lsn lsn);
+  /// Returns NotHeld() unless the view's manifest holds [begin, end). Call it after entering a
+  /// group, which may reveal that the keys have left this node.
+  Status CheckHeld(std::string_view begin, std::string_view end) const;
 
  private:
   friend class PastCursor;

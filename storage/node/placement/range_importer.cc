@@ -5,6 +5,7 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/copy/transfer/base_compare.h"
+#include "storage/copy/transfer/range_history.h"
 #include "storage/placement/placement_messages.h"
 
 namespace sixfold::storage {
@@ -38,16 +39,30 @@ const ComparedCopy* UndisputedCopy(const std::vector<ComparedCopy>& copies) {
 struct RangeImporter::Chunk {
   KeySpan keys;
   uint64_t hash = 0;
+  std::string encoded_history;
+  bool may_shorten_window = false;  // Every other source has had its turn.
   std::string rows;
   std::vector<std::pair<CopySlot*, Status>> results;
 
   void Write() {
-    const StatusOr<uint64_t> actual = HashOfChunk(rows);
-    for (auto& [slot, result] : results) {
-      result = actual.ok() && *actual == hash
-                   ? slot->base->ImportRange(keys, rows)
-                   : Unavailable("the rows do not have the hash that their source has announced");
+    StatusOr<RangeHistory> history = DecodeRangeHistory(encoded_history);
+    if (const StatusOr<uint64_t> actual = HashOfChunk(rows); !actual.ok() || *actual != hash)
+      history = Unavailable("the rows do not have the hash that their source has announced");
+    for (auto& [slot, result] : results)
+      result = history.ok() ? WriteTo(*slot->base, *history) : history.status();
+  }
+
+  Status WriteTo(BaseStore& base, const RangeHistory& history) const {
+    const Lsn own_floor = base.window_floor();  // It is kMaxLsn until the system rows have arrived.
+    if (history.shortened && (own_floor == kMaxLsn || own_floor < history.window.floor)) {
+      if (!may_shorten_window)
+        return Unavailable("their source cannot send their whole backtrack window");
+      log::Warning(
+          "no storage node has sent the whole history of the keys {}; the backtrack window of {} "
+          "now begins at LSN {}",
+          keys.ToString(), base.directory(), history.window.floor);
     }
+    return base.ImportRange(keys, rows, history);
   }
 };
 
@@ -115,9 +130,11 @@ void RangeImporter::RequestHash() {
     return End();
   position_ = gap->keys.begin;
   // Until the base stores are aligned, a request for one row keeps the source's session open.
-  Send(Stage::kRequestingHash, {.max_bytes = IsAligned(*gap) ? options_.spread.chunk_bytes : 1,
+  session_.aligned = session_.id != 0 && IsAligned(*gap);
+  Send(Stage::kRequestingHash, {.max_bytes = session_.aligned ? options_.spread.chunk_bytes : 1,
                                 .begin = gap->keys.begin,
-                                .end = gap->keys.end});
+                                .end = gap->keys.end,
+                                .with_history = session_.aligned});
 }
 
 void RangeImporter::Send(Stage stage, Compare request) {
@@ -136,7 +153,7 @@ bool RangeImporter::OnReply(PeerLinks::Peer& peer, MessageType, uint64_t tag,
   if (!reply.ok() || reply->result != FetchResult::kOk) {
     End();
   } else if (stage_ == Stage::kRequestingHash) {
-    OnHash(*reply);
+    OnHash(*std::move(reply));
   } else if (stage_ == Stage::kRequestingRows) {
     chunk_->rows = std::move(reply->rows);
     stage_ = Stage::kReadyToWrite;
@@ -151,7 +168,7 @@ void RangeImporter::OnDisconnect(PeerLinks::Peer& peer) {
   if (stage_ == Stage::kRequestingHash || stage_ == Stage::kRequestingRows) End();
 }
 
-void RangeImporter::OnHash(const CompareReply& reply) {
+void RangeImporter::OnHash(CompareReply reply) {
   const std::optional<Gap> gap = FindGap(position_);
   if (!gap.has_value() || gap->keys.begin != position_) return End();
   Lsn own;
@@ -164,13 +181,14 @@ void RangeImporter::OnHash(const CompareReply& reply) {
     session_.id = 0;
     return Pause(kImportAlignMs);
   }
-  const bool was_aligned = session_.id != 0 && IsAligned(*gap);
+  const bool was_aligned = session_.aligned && IsAligned(*gap);
   session_.id = reply.session;
   session_.lsn = reply.at;
   if (!was_aligned) return Pause(IsAligned(*gap) ? 0 : kImportAlignMs);
   const ComparedCopy* const copy = UndisputedCopy(reply.copies);
   if (copy == nullptr) return End();
-  chunk_ = std::make_shared<Chunk>(Chunk{{position_, reply.end}, copy->hash});
+  chunk_ = std::make_shared<Chunk>(
+      Chunk{{position_, reply.end}, copy->hash, std::move(reply.rows), failures_ >= kPlacementAzs});
   Send(Stage::kRequestingRows, {.copy = copy->copy, .begin = position_, .end = reply.end});
 }
 
@@ -203,9 +221,10 @@ void RangeImporter::OnWritten(const Chunk& chunk) {
     return;
   }
   session_.copied = true;
-  copied_bytes_ += chunk.rows.size();
+  const size_t bytes = chunk.rows.size() + chunk.encoded_history.size();
+  copied_bytes_ += bytes;
   const uint64_t bytes_per_s = std::max<uint64_t>(options_.move_bytes_per_s, 1);
-  Pause(IsRepair(chunk.keys.begin) ? 0 : chunk.rows.size() * 1'000 / bytes_per_s);
+  Pause(IsRepair(chunk.keys.begin) ? 0 : bytes * 1'000 / bytes_per_s);
 }
 
 bool RangeImporter::IsRepair(std::string_view key) const {

@@ -3,7 +3,7 @@
 // lost node, and on a new disk.
 //
 //   idle --> aligning: the source's export and these base stores reach the same LSN
-//        --> for each chunk: its hash, its rows, and a job that writes them --> idle
+//        --> for each chunk: its hash and history, its rows, and a job that writes them --> idle
 //
 // Checkpoints wait during a session, as they do for a scrub, so that each chunk continues exactly
 // where the log does. A chunk is held as soon as it is written, and later checkpoints keep it
@@ -48,7 +48,8 @@ class RangeImporter final : public PeerLinks::Client {
     uint64_t id = 0;  // It is 0 until the source has an export that is new enough.
     Lsn lsn;
     uint64_t until_ms = 0;
-    bool copied = false;  // At least one chunk has been written.
+    bool aligned = false;  // The last request for a hash was made at the LSN of the export.
+    bool copied = false;   // At least one chunk has been written.
   };
   struct Chunk;
 
@@ -57,7 +58,7 @@ class RangeImporter final : public PeerLinks::Client {
   void Begin();
   void RequestHash();
   void Send(Stage stage, Compare request);
-  void OnHash(const CompareReply& reply);
+  void OnHash(CompareReply reply);
   void Write();
   void OnWritten(const Chunk& chunk);
   void Pause(uint64_t ms);

@@ -1,12 +1,26 @@
 #include "storage/node/state/compared_bases.h"
 
 #include "storage/copy/transfer/base_compare.h"
+#include "storage/copy/transfer/range_history.h"
 
 namespace sixfold::storage {
 
 namespace {
 
 constexpr uint64_t kMaxCompareBytes = 16 << 20;
+
+/// Returns the history from the copy that has the longest window of `keys`.
+StatusOr<ExportedHistory> LongestHistory(std::span<const BaseExport* const> bases,
+                                         const KeySpan& keys, size_t bytes) {
+  StatusOr<ExportedHistory> longest;
+  for (const BaseExport* base : bases) {
+    auto history = ExportHistory(*base, keys, {.bytes = bytes});
+    if (!longest.ok() || (history.ok() && history->floor < longest->floor))
+      longest = std::move(history);
+    if (longest.ok() && !longest->shortened) break;
+  }
+  return longest;
+}
 
 }  // namespace
 
@@ -59,8 +73,15 @@ void ComparedBases::AnswerWithHashes(const Compare& request, CompareReply* reply
     copies.push_back(copies_[i]);
   }
   if (bases.empty()) reply->result = FetchResult::kRefused;
-  const auto digests =
-      DigestRange(bases, request.begin, end, std::min(request.max_bytes, kMaxCompareBytes));
+  const size_t bytes = std::min(request.max_bytes, kMaxCompareBytes);
+  auto digests = DigestRange(bases, request.begin, end, bytes);
+  if (digests.ok() && request.with_history) {
+    auto history = LongestHistory(bases, {request.begin, digests->front().end}, bytes);
+    if (!history.ok()) return;
+    reply->rows = std::move(history->encoded);
+    if (history->end != digests->front().end)
+      digests = DigestRange(bases, request.begin, history->end, SIZE_MAX);
+  }
   if (!digests.ok()) return;
   for (size_t i = 0; i < digests->size(); ++i)
     reply->copies.push_back({copies[i], (*digests)[i].corruption.ok(), (*digests)[i].hash});

@@ -196,6 +196,7 @@ void ServingState::PreferCompleteWindow() {
   const BaseStore& other = *sibling.base;
   if (other.applied_lsn() != base.applied_lsn() || other.floor() > base.floor()) return;
   if (other.window_floor() >= base.window_floor()) return;
+  if (other.map().held().keys() != base.map().held().keys()) return;
   SIM_MARK("readers move to the copy with the longer window");
   MoveReadersOff(*served_);
 }

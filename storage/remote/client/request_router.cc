@@ -3,6 +3,7 @@
 #include "core/base/blocking.h"
 #include "core/base/memory_account.h"
 #include "core/base/sim_hooks.h"
+#include "storage/copy/group/held_ranges.h"
 
 namespace sixfold::storage::remote {
 namespace {
@@ -113,8 +114,10 @@ StatusOr<std::vector<DescribeReply>> RequestRouter::DescribeNodes(const Describe
     replies.clear();
     for (const ServerLinkPtr& link : servers_.links()) {
       if (link->address().az != first_node->address().az) continue;
-      ASSIGN_OR_RETURN(const ServerReply reply, Ask(*link, request.kType, encoded, wait));
-      ASSIGN_OR_RETURN(replies.emplace_back(), DecodeMessage<DescribeReply>(reply.body));
+      const StatusOr<ServerReply> reply = Ask(*link, request.kType, encoded, wait);
+      if (link != first_node && IsNotHeld(reply.status())) continue;  // It has no rows yet.
+      RETURN_IF_ERROR(reply.status());
+      ASSIGN_OR_RETURN(replies.emplace_back(), DecodeMessage<DescribeReply>(reply->body));
     }
     return OkStatus();
   }));

@@ -8,7 +8,6 @@
 
 #include "core/base/random.h"
 #include "core/base/uuid.h"
-#include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/messages/backup_contents.h"
 #include "core/control/cluster/pause/pause_controller.h"
 #include "core/control/cluster/view/cluster_view.h"
@@ -101,14 +100,6 @@ StatusOr<ClusterOverrides> OverridesOf(const NewClusterRequest& request, bool ha
           key);
   patch.erase("master_password");
   return ClusterOverrides{request.inherit_all, has_data, patch};
-}
-
-FeatureSet RequestedFeatures(const NewClusterRequest& request) {
-  const ClusterPatch& patch = request.config;
-  const nlohmann::json::json_pointer window("/settings/backtrack_window_s");
-  if (patch.contains(window) && patch[window].is_number() && patch[window] != 0)
-    return {Feature::kBacktrackWindow};
-  return {};
 }
 
 /// Returns the parameters of a new cluster that a request sets.
@@ -246,9 +237,7 @@ void ClusterLifecycle::Restore(NewClusterRequest request, const RestorePoint& po
 
 /// CheckNewCluster() reports a source that cannot be loaded.
 NodeShares ClusterLifecycle::ChooseNodesForRestore(const NewClusterRequest& request) const {
-  if (request.first_nodes_only ||
-      !CheckCompatible(RequestedFeatures(request), Feature::kAdditionalNodes).ok())
-    return {};
+  if (request.first_nodes_only) return {};
   if (const ManagedCluster* const source = clusters_.FindRunning(SourceOf(request)))
     return ChooseNodeShares(source->config(), source->view().DescribeNodes());
   const auto stopped = clusters_.LoadCluster(SourceOf(request));
