@@ -104,7 +104,8 @@ void StorageNode::CreateMaintenanceParts() {
   compactor_ = std::make_unique<GroupCompactor>(seams_.clock, options_.compaction_min_bytes,
                                                 copies_, serving_);
   disks_ = std::make_unique<DiskCommands>(seams_, options_, copies_, serving_, *balancer_);
-  forker_ = std::make_unique<VolumeForker>(seams_, options_, copies_, serving_);
+  forker_ =
+      std::make_unique<VolumeForker>(seams_, options_, copies_, serving_, placement_->placement());
   layers_ = std::make_unique<LayerMonitor>(seams_.clock, copies_, serving_);
   disk_space_ =
       std::make_unique<DiskSpaceMonitor>(seams_.disk, copies_.slots(), options_.log.segment_bytes,

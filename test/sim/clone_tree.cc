@@ -48,8 +48,8 @@ void CallForker(Harness& parent, size_t host, const std::string& command,
   });
 }
 
-std::vector<ForkCoordinator::Az> ForkAzs(SimCluster& parent, bool resumed) {
-  std::vector<ForkCoordinator::Az> azs;
+std::vector<ForkCoordinator::Node> ForkAzs(SimCluster& parent, bool resumed) {
+  std::vector<ForkCoordinator::Node> azs;
   for (size_t n = 0; n < kHosts; ++n) azs.push_back({parent.host(n).machine.name, resumed});
   return azs;
 }

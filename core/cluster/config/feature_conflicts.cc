@@ -4,9 +4,6 @@ namespace sixfold {
 namespace {
 
 constexpr FeatureConflict kFeatureConflicts[] = {
-    {Feature::kAdditionalNodes, Feature::kClone,
-     "a volume that is spread over several storage nodes in an AZ cannot be cloned",
-     "Use `sixfoldctl restore` instead"},
     {Feature::kAdditionalNodes, Feature::kCompare,
      "a volume that is spread over several storage nodes in an AZ has no whole copies to compare",
      "Rely on the scrub, or use `sixfoldctl backup verify`"},

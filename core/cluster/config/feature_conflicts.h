@@ -13,7 +13,6 @@ namespace sixfold {
 enum class Feature {
   kAdditionalNodes,
   kBacktrack,
-  kClone,
   kCompare,
   kGlobalMember,
   kLogOnlyCopies,

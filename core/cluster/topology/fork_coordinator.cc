@@ -22,7 +22,7 @@ bool IsTransientForkError(const Status& status) {
 }  // namespace
 
 ForkCoordinator::ForkCoordinator(TaskLoop& loop, const Clock& clock, ForkTarget target,
-                                 std::vector<Az> azs, Send send, Done done)
+                                 std::vector<Node> nodes, Send send, Done done)
     : loop_(loop),
       clock_(clock),
       target_(std::move(target)),
@@ -30,7 +30,7 @@ ForkCoordinator::ForkCoordinator(TaskLoop& loop, const Clock& clock, ForkTarget 
       done_(std::move(done)),
       retry_until_ms_(clock.MonotonicMillis() + kForkRetryForMs),
       attempt_(static_cast<uint64_t>(clock.WallMicros())) {
-  for (Az& az : azs) participants_.push_back({std::move(az)});
+  for (Node& node : nodes) participants_.push_back({std::move(node)});
   timer_ = loop_.After(1, [this] { Prepare(); });
 }
 
@@ -43,59 +43,61 @@ void ForkCoordinator::RunStep(ForkStep step, uint64_t timeout_ms, void (ForkCoor
     (this->*next)();
   };
   for (size_t i = 0; i < participants_.size(); ++i) {
-    Participant& az = participants_[i];
-    if (!az.prepared) continue;
+    Participant& node = participants_[i];
+    if (!node.prepared || (step == ForkStep::kLocate && !node.first)) continue;
     ++*unanswered_;
-    RecordReply(az, DeadlineExceeded("no reply within {} s", timeout_ms / 1'000));
+    RecordReply(node, DeadlineExceeded("no reply within {} s", timeout_ms / 1'000));
     send_(i, EncodeForkRequest({step, attempt_, target_, result_.point}), timeout_ms,
-          [this, &az, end_step, weak = std::weak_ptr(unanswered_)](const auto& text) {
+          [this, &node, end_step, weak = std::weak_ptr(unanswered_)](const auto& text) {
             if (weak.expired()) return;
-            RecordReply(az, text);
-            if (--*unanswered_ == 0 || (step_ == ForkStep::kLocate && az.reply.ok())) end_step();
+            RecordReply(node, text);
+            if (--*unanswered_ == 0 || (step_ == ForkStep::kLocate && node.reply.ok())) end_step();
           });
   }
   timer_ = loop_.After(*unanswered_ == 0 ? 1 : timeout_ms * 1'000, end_step);
 }
 
-void ForkCoordinator::RecordReply(Participant& az, const StatusOr<std::string>& text) {
-  az.reached = text.ok();
-  az.reply = text.ok() ? ParseForkReply(*text) : Unavailable("{}", MessageOf(text.status()));
-  if (!az.reply.ok()) az.reply = WithContext(az.reply.status(), "storage in " + az.name);
+void ForkCoordinator::RecordReply(Participant& node, const StatusOr<std::string>& text) {
+  node.reached = text.ok();
+  node.reply = text.ok() ? ParseForkReply(*text) : Unavailable("{}", MessageOf(text.status()));
+  if (!node.reply.ok()) node.reply = WithContext(node.reply.status(), "storage in " + node.name);
 }
 
 void ForkCoordinator::Prepare() {
   ++attempt_;
   result_ = {};
-  for (Participant& az : participants_) az.prepared = true;
+  for (Participant& node : participants_) node.prepared = true;
   RunStep(ForkStep::kPrepare, kForkPrepareTimeoutMs, &ForkCoordinator::OnPrepared);
 }
 
 void ForkCoordinator::OnPrepared() {
   Status refusal;
-  for (Participant& az : participants_) {
-    az.prepared = az.reply.ok() && az.reply->copies > 0;
-    if (az.reply.ok()) {
-      az.may_hold_copy = false;
-      result_.copies += az.reply->copies;
-      result_.point.lsn = std::max(result_.point.lsn, az.reply->point.lsn);
-    } else if (az.reached || az.may_hold_copy) {
-      refusal.Update(az.reply.status());
+  for (Participant& node : participants_) {
+    node.prepared = node.reply.ok() && node.reply->copies > 0;
+    if (node.reply.ok()) {
+      node.may_hold_copy = false;
+      result_.point.lsn = std::max(result_.point.lsn, node.reply->point.lsn);
+      if (node.reply->owners.empty() && !std::ranges::all_of(participants_, &Node::first))
+        refusal.Update(FailedPrecondition(
+            "storage node {} runs an older release; run `sixfoldctl upgrade`", node.name));
+    } else if (node.reached || node.may_hold_copy) {
+      refusal.Update(node.reply.status());
     } else {
-      result_.warnings.emplace_back(MessageOf(az.reply.status()));
+      result_.warnings.emplace_back(MessageOf(node.reply.status()));
     }
   }
-  refusal.Update(CheckCopies(absl::StrJoin(result_.warnings, "; ")));
+  refusal.Update(CountCopies());
   if (!refusal.ok()) return Abort(refusal);
   RunStep(ForkStep::kLocate, kForkLocateTimeoutMs, &ForkCoordinator::OnLocated);
 }
 
 void ForkCoordinator::OnLocated() {
   Status failure;
-  for (const Participant& az : participants_) {
-    if (!az.prepared) continue;
-    failure.Update(az.reply.status());
-    if (!az.reply.ok()) continue;
-    result_.point = az.reply->point;
+  for (const Participant& node : participants_) {
+    if (!node.prepared || !node.first) continue;
+    failure.Update(node.reply.status());
+    if (!node.reply.ok()) continue;
+    result_.point = node.reply->point;
     for (Participant& each : participants_) each.may_hold_copy = each.prepared;
     return RunStep(ForkStep::kSeed, kForkSeedTimeoutMs, &ForkCoordinator::OnSeeded);
   }
@@ -104,21 +106,36 @@ void ForkCoordinator::OnLocated() {
 
 void ForkCoordinator::OnSeeded() {
   Status failure;
-  result_.copies = 0;
-  for (const Participant& az : participants_) {
-    if (!az.prepared) continue;
-    failure.Update(az.reply.status());
-    if (!az.reply.ok()) continue;
-    result_.copies += az.reply->copies;
-    if (!az.reply->warning.empty()) result_.warnings.push_back(az.reply->warning);
+  for (const Participant& node : participants_) {
+    if (!node.prepared) continue;
+    failure.Update(node.reply.status());
+    if (!node.reply.ok()) continue;
+    if (!node.reply->warning.empty()) result_.warnings.push_back(node.reply->warning);
   }
-  failure.Update(CheckCopies(absl::StrJoin(result_.warnings, "; ")));
+  failure.Update(CountCopies());
   if (!failure.ok()) return Abort(failure);
   std::exchange(done_, nullptr)(ForkResult(result_));
 }
 
-Status ForkCoordinator::CheckCopies(const std::string& warnings) const {
+Status ForkCoordinator::CountCopies() {
+  const auto copies_of = [this](const std::string& name) -> uint64_t {
+    const auto node = std::ranges::find(participants_, name, &Node::name);
+    return node != participants_.end() && node->reply.ok() ? node->reply->copies : 0;
+  };
+  result_.copies = 0;
+  for (const Participant& node : participants_) {
+    if (!node.first || !node.reply.ok()) continue;
+    uint64_t copies = node.reply->copies;
+    for (const std::string& owner : node.reply->owners) {
+      copies = std::min(copies, copies_of(owner));
+      const std::string absent = fmt::format("storage node {} is not in service", owner);
+      if (copies_of(owner) == 0 && std::ranges::count(result_.warnings, absent) == 0)
+        result_.warnings.push_back(absent);
+    }
+    result_.copies += copies;
+  }
   if (result_.copies >= kCopiesToOpenClone) return OkStatus();
+  const std::string warnings = absl::StrJoin(result_.warnings, "; ");
   return Unavailable(
       "a clone needs {} healthy copies, but only {} are available{}; see sixfoldctl status",
       kCopiesToOpenClone, result_.copies, warnings.empty() ? "" : " (" + warnings + ")");
@@ -130,8 +147,8 @@ void ForkCoordinator::Abort(const Status& reason) {
 }
 
 void ForkCoordinator::OnAborted() {
-  for (Participant& az : participants_) {
-    if (az.prepared && az.reply.ok()) az.may_hold_copy = false;
+  for (Participant& node : participants_) {
+    if (node.prepared && node.reply.ok()) node.may_hold_copy = false;
   }
   if (!IsTransientForkError(failure_) || clock_.MonotonicMillis() >= retry_until_ms_)
     return std::exchange(done_, nullptr)(Status(failure_));

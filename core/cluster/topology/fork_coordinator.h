@@ -3,7 +3,7 @@
 //
 //   prepare  Each daemon removes what earlier attempts left, stops its checkpoints from advancing,
 //            and reports an LSN at or above its base stores and the ends of its logs.
-//   locate   The first daemon that has applied the highest of these names the fork point.
+//   locate   A first node that has applied the highest of these names the fork point.
 //   seed     Each daemon checkpoints to exactly that LSN, freezes its base stores, and links them
 //            into the clone's directories.
 //
@@ -14,6 +14,8 @@
 //    the logs of four copies, and four copies must report in the first step.
 // 2. All copies of the clone come from one attempt. An attempt succeeds only if every daemon that
 //    may hold an older copy has been prepared, and every daemon that was asked to seed has replied.
+// 3. The clone has four copies of every key. An AZ counts with the fewest copies that any of its
+//    nodes which own keys has.
 //
 // It keeps no durable state and may be destroyed at any time, and a daemon that hears nothing
 // resumes its checkpoints by itself. All methods and callbacks run on the loop's thread.
@@ -39,28 +41,30 @@ struct ForkResult {
 class ForkCoordinator {
  public:
   using Answer = std::function<void(StatusOr<std::string> reply)>;
-  /// Sends a command to the daemon of the AZ at `az_index`. It calls `answer` at most once, and not
-  /// before it returns. The answer is not needed after `timeout_ms`.
-  using Send = std::function<void(size_t az_index, const std::string& command, uint64_t timeout_ms,
-                                  Answer answer)>;
+  /// Sends a command to the daemon of the storage node at `node_index`. It calls `answer` at most
+  /// once, and not before it returns. The answer is not needed after `timeout_ms`.
+  using Send = std::function<void(size_t node_index, const std::string& command,
+                                  uint64_t timeout_ms, Answer answer)>;
   using Done = std::function<void(StatusOr<ForkResult> result)>;
 
-  struct Az {
+  struct Node {
     std::string name;
-    /// The AZ may hold a copy of the clone. Set it if an earlier coordinator may have run.
+    /// The storage node may hold a copy of the clone. Set it if an earlier coordinator may have
+    /// run.
     bool may_hold_copy = false;
+    bool first = true;  // It is the first node of its AZ.
   };
 
   /// Starts the fork in a later round of the loop. `done` may destroy the coordinator. After an
-  /// error, an unreachable AZ may still hold files of the clone.
-  ForkCoordinator(TaskLoop& loop, const Clock& clock, ForkTarget target, std::vector<Az> azs,
+  /// error, an unreachable storage node may still hold files of the clone.
+  ForkCoordinator(TaskLoop& loop, const Clock& clock, ForkTarget target, std::vector<Node> nodes,
                   Send send, Done done);
 
   /// Returns the running step.
   ForkStep step() const { return step_; }
 
  private:
-  struct Participant : Az {
+  struct Participant : Node {
     bool prepared = false;
     bool reached = false;  // The daemon answered the last request, possibly with an error.
     StatusOr<ForkReply> reply = ForkReply();
@@ -68,12 +72,13 @@ class ForkCoordinator {
 
   /// Sends a request to the prepared daemons, and calls `next` when they have answered.
   void RunStep(ForkStep step, uint64_t timeout_ms, void (ForkCoordinator::*next)());
-  void RecordReply(Participant& az, const StatusOr<std::string>& text);
+  void RecordReply(Participant& node, const StatusOr<std::string>& text);
   void Prepare();
   void OnPrepared();
   void OnLocated();
   void OnSeeded();
-  Status CheckCopies(const std::string& warnings) const;
+  /// Counts the copies in the replies to the last step, and returns an error if they are too few.
+  Status CountCopies();
   void Abort(const Status& reason);
   void OnAborted();
 

@@ -56,7 +56,8 @@ std::string EncodeForkReply(const StatusOr<ForkReply>& reply) {
   }
   return FormatJsonLossy(nlohmann::json{{"point", ForkPointJson(reply->point)},
                                         {"copies", reply->copies},
-                                        {"warning", reply->warning}});
+                                        {"warning", reply->warning},
+                                        {"owners", reply->owners}});
 }
 
 StatusOr<ForkReply> ParseForkReply(std::string_view text) try {
@@ -68,7 +69,8 @@ StatusOr<ForkReply> ParseForkReply(std::string_view text) try {
                   json.at("error").get<std::string>());
   }
   return ForkReply{ForkPointFrom(json.at("point")), json.at("copies").get<uint64_t>(),
-                   json.at("warning").get<std::string>()};
+                   json.at("warning").get<std::string>(),
+                   json.value("owners", std::vector<std::string>())};
 } catch (const nlohmann::json::exception& error) {
   return Internal("malformed reply to the command fork: {}", error.what());
 }

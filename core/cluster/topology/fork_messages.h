@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/ids.h"
 #include "core/base/status.h"
@@ -41,6 +42,9 @@ struct ForkReply {
   /// For kPrepare, the copies that can take part. For kSeed, the copies that were seeded.
   uint64_t copies = 0;
   std::string warning;  // The reason why a copy was not seeded, or empty.
+  /// For kPrepare and kSeed, this node and the others of its AZ that own keys. It is empty if the
+  /// daemon's release cannot clone a volume with additional nodes.
+  std::vector<std::string> owners;
 };
 
 std::string EncodeForkRequest(const ForkRequest& request);

@@ -37,15 +37,7 @@ Status LinkBase(const BaseStore& base, const BaseOptions& clone) {
 
 }  // namespace
 
-Status CheckHoldsAllKeys(const BaseStore& base) {
-  if (base.map().held().keys().Covers({})) return OkStatus();
-  return FailedPrecondition(
-      "a volume that is spread over several storage nodes per AZ cannot be cloned; restore a "
-      "snapshot instead");
-}
-
 Status CloneBase(BaseStore& base, const BaseOptions& clone) {
-  RETURN_IF_ERROR(CheckHoldsAllKeys(base));
   if (base.totals().highest > base.applied_lsn())
     return Unavailable("cannot clone {}: a checkpoint has been interrupted", base.directory());
   RETURN_IF_ERROR(FreezeBase(base));

@@ -28,8 +28,6 @@ namespace sixfold::storage {
 ///
 /// Returns Unavailable if a checkpoint has reached only some of the groups.
 Status CloneBase(BaseStore& base, const BaseOptions& clone);
-/// Returns FailedPrecondition if `base` cannot be cloned because other nodes hold some keys.
-Status CheckHoldsAllKeys(const BaseStore& base);
 
 /// The most frozen layers that a group keeps.
 inline constexpr size_t kMaxFrozenLayers = 4;

@@ -85,8 +85,11 @@ Status CloneCopy::Seed(const Lineage& lineage) const {
   ASSIGN_OR_RETURN(const bool exists,
                    disk_->Exists(role_ == CopyRole::kFull ? directory_ + "/base" : directory_));
   if (!exists) return Aborted("{} has been removed", directory_);
-  return SeedCopy(*disk_, directory_, {layout_.volume, layout_.cluster_id, layout_.az},
-                  CopyId(2 * options_->az_index + number_ + 1), lineage, role_);
+  const CopyHost::Identity identity{layout_.volume, layout_.cluster_id, layout_.az};
+  if (options_->spread.additional)
+    return SeedAdditionalCopy(*disk_, directory_, identity, number_, lineage, role_);
+  return SeedCopy(*disk_, directory_, identity, CopyId(2 * options_->az_index + number_ + 1),
+                  lineage, role_);
 }
 
 Status CloneCopy::Remove(const Uuid& parent) const {

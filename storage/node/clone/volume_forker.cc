@@ -1,10 +1,12 @@
 #include "storage/node/clone/volume_forker.h"
 
 #include <algorithm>
+#include <set>
 
 #include "core/base/log.h"
 #include "storage/copy/clone/base_clone.h"
 #include "storage/log/system_keys.h"
+#include "storage/placement/stored_placement.h"
 
 namespace sixfold::storage {
 
@@ -23,12 +25,22 @@ Status BacktrackInProgress() {
   return FailedPrecondition("a backtrack is in progress; create the clone after it has finished");
 }
 
-Status CloneUnlessBacktracking(BaseStore& base, const CloneCopy& clone) {
+Status CloneUnlessBacktracking(BaseStore& base, const Placement& placement,
+                               const CloneCopy& clone) {
   std::string marker;
   ASSIGN_OR_RETURN(const bool backtracking, base.GetNewest(kBacktrackMarkerKey, &marker));
   if (backtracking) return BacktrackInProgress();
   ASSIGN_OR_RETURN(const BaseOptions options, clone.PrepareMounts());
-  return CloneBase(base, options);
+  RETURN_IF_ERROR(CloneBase(base, options));
+  if (placement.version == 0) return OkStatus();
+  ASSIGN_OR_RETURN(const auto cloned, BaseStore::Open(options));
+  return cloned->SetLocalRow(kPlacementKey, PlacementOfClone(placement, options.volume).Encode());
+}
+
+std::vector<std::string> OwnersInAz(const Placement& placement, const NodeOptions& options) {
+  std::set<std::string> owners = {options.az};
+  for (const PlacedRange& range : placement.ranges[options.az_index]) owners.insert(range.owner);
+  return {owners.begin(), owners.end()};
 }
 
 }  // namespace
@@ -92,14 +104,13 @@ Status VolumeForker::Reset(const ForkRequest& request) {
 
 StatusOr<ForkReply> VolumeForker::Prepare(const ForkRequest& request) {
   RETURN_IF_ERROR(Reset(request));
-  ForkReply reply;
+  ForkReply reply{.owners = OwnersInAz(placement_, options_)};
   if (!serving_.started()) return reply;
   const Lsn limit = serving_.feeder().checkpoint_limit();
   reply.point.lsn = limit;
   for (const auto& slot : copies_.slots()) {
     if (!slot->serves() && !(slot->log_only() && reply.copies > 0)) continue;
     const CloneCopy clone(seams_.disk, options_, copies_, *slot, request.target);
-    if (slot->serves()) RETURN_IF_ERROR(CheckHoldsAllKeys(*slot->base));
     const Status usable = clone.CheckMounts();
     if (absl::IsResourceExhausted(usable)) return usable;
     if (!usable.ok()) continue;
@@ -174,11 +185,14 @@ void VolumeForker::CloneBaseStores() {
     parts->push_back({slot.get(), std::move(clone)});
   }
   serving_.checkpointer().RunExclusive(
-      [parts] {
+      [parts, volume = copies_.volume(), node = options_.az] {
+        const auto clone = [&](Part& part) -> Status {
+          ASSIGN_OR_RETURN(part.placement, ReadStoredPlacement(*part.slot->base, volume, node));
+          return CloneUnlessBacktracking(*part.slot->base, part.placement, *part.clone);
+        };
         for (Part& part : *parts) {
           if (!part.clone.ok() || part.slot->base == nullptr) continue;
-          const Status cloned = CloneUnlessBacktracking(*part.slot->base, *part.clone);
-          if (!cloned.ok()) part.clone = cloned;
+          if (const Status cloned = clone(part); !cloned.ok()) part.clone = cloned;
         }
       },
       [this, parts] { End(SeedCopies(*parts)); });
@@ -195,6 +209,7 @@ StatusOr<ForkReply> VolumeForker::SeedCopies(const std::vector<Part>& parts) {
       seeded.Update(Unavailable("the full copy of its AZ was not cloned"));
     if (seeded.ok())
       seeded = part.clone->Seed({copies_.volume(), point.lsn, point.epoch, point.time_us});
+    if (seeded.ok() && !part.slot->log_only()) reply.owners = OwnersInAz(part.placement, options_);
     reply.copies += seeded.ok();
     if (seeded.ok()) continue;
     reply.warning = fmt::format("copy {} in {} was not cloned: {}", part.slot->id(), options_.az,

@@ -1,4 +1,4 @@
-// Carries out one AZ's part in the fork of the volume for a clone.
+// Carries out one storage node's part in the fork of the volume for a clone.
 // core/cluster/topology/fork_coordinator.h describes the protocol.
 //
 //   idle --prepare--> prepared --locate--> prepared --seed--> checkpointing --> cloning --> idle
@@ -6,7 +6,8 @@
 // Invariants:
 // 1. From `prepare` until the attempt ends, no checkpoint passes the LSN that `prepare` reported,
 //    except for the one to the fork point.
-// 2. A copy is cloned only if its base store is at exactly the fork point.
+// 2. A copy is cloned only if its base store is at exactly the fork point, and holds all keys that
+//    the node owns there.
 // 3. When `seed` is answered, each directory of the clone holds a durable copy or nothing.
 // 4. An attempt ends by itself if the coordinator is silent or if it would delay commits.
 //
@@ -23,6 +24,7 @@
 #include "core/cluster/topology/fork_messages.h"
 #include "storage/node/clone/clone_copy.h"
 #include "storage/node/state/serving_state.h"
+#include "storage/placement/placement.h"
 
 namespace sixfold::storage {
 
@@ -30,10 +32,14 @@ class VolumeForker {
  public:
   using Done = std::function<void(StatusOr<topology::ForkReply>)>;
 
-  /// All references must outlive this object.
+  /// All references must outlive this object. `placement` follows the daemon's newest one.
   VolumeForker(const NodeSeams& seams, const NodeOptions& options, const CopySet& copies,
-               ServingState& serving)
-      : seams_(seams), options_(options), copies_(copies), serving_(serving) {}
+               ServingState& serving, const Placement& placement)
+      : seams_(seams),
+        options_(options),
+        copies_(copies),
+        serving_(serving),
+        placement_(placement) {}
 
   /// Handles the command `fork` of the control socket, and calls `reply` at once or later.
   void Answer(const std::string& request, std::function<void(std::string)> reply);
@@ -53,6 +59,7 @@ class VolumeForker {
   struct Part {
     CopySlot* slot;
     StatusOr<CloneCopy> clone;
+    Placement placement = {};  // That of the fork point, once the base store has been cloned.
   };
 
   void Handle(const topology::ForkRequest& request, Done done);
@@ -70,6 +77,7 @@ class VolumeForker {
   const NodeOptions& options_;
   const CopySet& copies_;
   ServingState& serving_;
+  const Placement& placement_;
   std::optional<Attempt> attempt_;
   topology::ForkRequest newest_;  // The last request that has removed a clone's copies.
 };

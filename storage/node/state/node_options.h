@@ -70,7 +70,6 @@ struct NodeOptions {
     archive = {};
     retain_log_bytes = replace_after_ms = 0;
     has_backup = false;
-    mount_of_clone = nullptr;
   }
 
   /// Returns the role of a new copy in slot `number`. An existing copy keeps its role.

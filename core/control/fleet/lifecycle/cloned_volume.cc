@@ -1,7 +1,6 @@
 #include "core/control/fleet/lifecycle/cloned_volume.h"
 
 #include "core/base/log.h"
-#include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/topology/fork_coordinator.h"
 #include "core/control/cluster/backtrack/backtracks.h"
 #include "core/control/cluster/pause/pause_controller.h"
@@ -35,30 +34,34 @@ class CloneStep final : public VolumeStep {
       : clusters_(clusters),
         arguments_(arguments),
         coordinator_(clusters.loop(), clusters.clock(), {arguments.record.storage_id, volume},
-                     Azs(), std::bind_front(&CloneStep::Send, this),
+                     Nodes(), std::bind_front(&CloneStep::Send, this),
                      std::bind_front(&CloneStep::Finish, this)) {}
 
  private:
-  std::vector<ForkCoordinator::Az> Azs() const {
+  std::vector<ForkCoordinator::Node> Nodes() const {
     const ClusterRecord& record = arguments_.record;
     const bool resumed = record.origin_parameters != CloneParameters(clusters_);
-    std::vector<ForkCoordinator::Az> azs;
-    for (const AzConfig& az : arguments_.cluster.azs)
-      azs.push_back({az.name, resumed && record.prepared_hosts.contains(az.host)});
-    return azs;
+    std::vector<ForkCoordinator::Node> nodes;
+    for (const StorageNodeConfig& node : arguments_.cluster.StorageNodes())
+      nodes.push_back(
+          {node.name, resumed && record.prepared_hosts.contains(node.host), node.name == node.az});
+    return nodes;
   }
 
-  /// The coordinator's timeouts deal with a source that has been stopped.
-  void Send(size_t az_index, const std::string& command, uint64_t timeout_ms,
+  /// The coordinator's timeouts deal with a source that has been stopped or has lost the node.
+  void Send(size_t node_index, const std::string& command, uint64_t timeout_ms,
             const ForkCoordinator::Answer& answer) {
     const bool seeds = coordinator_.step() == topology::ForkStep::kSeed;
     arguments_.on_progress(
         {seeds ? "checkpointing the source and sharing its files" : "preparing the source"});
     ManagedCluster* const source = clusters_.FindRunning(arguments_.record.source);
     if (source == nullptr) return;
+    const auto node =
+        source->config().FindStorageNode(arguments_.cluster.StorageNodes()[node_index].name);
+    if (!node.has_value()) return;
     source_hold_ = source->pause().KeepRunning();
     source->pause().WhenRunning("a clone", [=](const Status& resumed) {
-      if (resumed.ok()) source->storage().Send(az_index, command, timeout_ms, answer);
+      if (resumed.ok()) source->storage().SendToNode(*node, command, timeout_ms, answer);
     });
   }
 
@@ -83,20 +86,29 @@ class CloneStep final : public VolumeStep {
   ForkCoordinator coordinator_;
 };
 
+std::string SourceOfClone(const RuntimeClusters& clusters, const NewClusterRequest& request) {
+  return request.source.empty() ? clusters.specs().default_id() : request.source;
+}
+
+/// Returns the storage nodes that a clone inherits. Their shares are not used. Unlike a restored
+/// cluster, a clone needs the nodes that are being drained, because they still have rows.
+NodeShares NodesOfClone(const ManagedCluster& source) {
+  std::vector<NodeDescription> observed = source.view().DescribeNodes();
+  std::erase_if(observed, [](const NodeDescription& node) { return node.state == "draining"; });
+  return ChooseNodeShares(source.config(), observed);
+}
+
 Status CheckCanClone(const RuntimeClusters& clusters, const NewClusterRequest& request) {
-  const std::string& id = request.source.empty() ? clusters.specs().default_id() : request.source;
+  const std::string& id = SourceOfClone(clusters, request);
   ManagedCluster* const source = clusters.FindRunning(id);
   if (source == nullptr) return SourceIsNotRunning(id);
-  RETURN_IF_ERROR(
-      WithContext(CheckCompatible(FeaturesOf(source->config()), Feature::kClone), "cluster " + id));
   RETURN_IF_ERROR(source->backtracks().CheckNoneInProgress());
   return source->supervisor().replicator().CheckNotSeeding();
 }
 
 /// Returns the clone group that a clone joins. Its source must be running.
 std::string CloneGroupOf(const RuntimeClusters& clusters, const NewClusterRequest& request) {
-  const ClusterRecord& source = clusters.catalog().records().at(
-      request.source.empty() ? clusters.specs().default_id() : request.source);
+  const ClusterRecord& source = clusters.catalog().records().at(SourceOfClone(clusters, request));
   return source.clone_group.empty() ? clusters.VolumeOf(source) : source.clone_group;
 }
 
@@ -119,6 +131,8 @@ void StartClone(ClusterLifecycle& lifecycle, const NewClusterRequest& request,
   if (!possible.ok()) return done(possible);
   NewClusterRequest clone = request;
   clone.clone_group = CloneGroupOf(lifecycle.clusters(), request);
+  clone.node_shares =
+      NodesOfClone(*lifecycle.clusters().FindRunning(SourceOfClone(lifecycle.clusters(), request)));
   clone.origin = kClonedOrigin;
   clone.origin_parameters = CloneParameters(lifecycle.clusters());
   clone.check_space = [](const ClusterConfig& cluster) {

@@ -82,7 +82,7 @@ Status InheritStorage(ClusterSpec& spec, const ClusterRecord& record,
       if (kEndpointPortOffset + spec["endpoints"].size() + taken > kPortsPerCluster)
         return ResourceExhausted(
             "the ports of cluster {} do not suffice for its endpoints and its storage nodes; "
-            "request fewer endpoints, or use --first-nodes-only",
+            "request fewer endpoints, or restore with --first-nodes-only",
             record.id);
       const size_t port = FirstPortOf(spec) + kPortsPerCluster - taken;
       entry.update({{"port", port}, {"read_port", port + 1}});
