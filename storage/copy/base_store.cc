@@ -291,17 +291,18 @@ StatusOr<bool> BaseStore::GetInWindow(std::string_view key, Lsn lsn, std::string
   return group->GetInWindow(key, lsn, value);
 }
 
-StatusOr<uint64_t> BaseStore::RangeHash(Lsn at) const {
-  if (!map_.held().keys().Covers({})) return NotHeld({}, at);
+StatusOr<uint64_t> BaseStore::RangeHash(Lsn at, const KeySpan& keys) const {
+  if (!map_.held().keys().Covers(keys)) return NotHeld(keys, at);
   const Lsn highest = std::max(applied_lsn(), totals().highest);
   if (applied_lsn() != at || highest != at) {
     return FailedPrecondition("cannot compute the hash at LSN {}: the base store is at LSN {}", at,
                               applied_lsn() != at ? applied_lsn() : highest);
   }
   uint64_t hash = 0;
-  for (size_t i = 0; i < map_.size(); ++i) {
+  for (size_t i = map_.IndexOf(keys.begin); i < map_.size(); ++i) {
+    if (!keys.end.empty() && map_.group(i).begin >= keys.end) break;
     ASSIGN_OR_RETURN(const auto group, OpenGroup(i));
-    ASSIGN_OR_RETURN(hash, group->Hash(hash));
+    ASSIGN_OR_RETURN(hash, group->Hash(keys, hash));
   }
   return hash;
 }

@@ -192,9 +192,9 @@ class BaseStore {
   }
   /// Reads an older value of `key`, as BaseGroup::GetInWindow() describes.
   StatusOr<bool> GetInWindow(std::string_view key, Lsn lsn, std::string* value) const;
-  /// Returns an XXH3 hash of all live rows, which does not depend on the group boundaries. Returns
-  /// FailedPrecondition unless every group is current up to exactly `at`.
-  StatusOr<uint64_t> RangeHash(Lsn at) const;
+  /// Returns an XXH3 hash of the live rows of `keys`, which does not depend on the group
+  /// boundaries. Returns FailedPrecondition unless every group is current up to exactly `at`.
+  StatusOr<uint64_t> RangeHash(Lsn at, const KeySpan& keys = {}) const;
   /// Reads the whole base store and returns an error if anything is corrupt (see
   /// BaseGroup::Verify).
   Status Verify() const;

@@ -7,6 +7,7 @@
 
 #include "core/cluster/messages/storage_commands.h"
 #include "storage/node/placement/placement_service.h"
+#include "storage/placement/stored_placement.h"
 
 namespace sixfold::storage {
 
@@ -68,15 +69,22 @@ void ControlHandler::AnswerHash(topology::ControlReply reply) {
   serving_.checkpointer().RunExclusiveWhenIdle(
       [this, hashes] {
         for (const auto& slot : copies_.slots()) {
-          if (!slot->serves()) continue;
-          const Lsn at = slot->base->applied_lsn();
-          hashes->push_back({slot->host->state().copy(), at, slot->base->RangeHash(at)});
+          if (slot->serves()) AppendHashes(*slot, hashes.get());
         }
       },
       [this, hashes, reply = std::move(reply)] {
         for (const CopyHash& each : *hashes) FailCopyIfCorrupt(each);
         reply(EncodeCopyHashes(*hashes, copies_.slots()[1]->log_only()));
       });
+}
+
+void ControlHandler::AppendHashes(const CopySlot& slot, std::vector<CopyHash>* hashes) const {
+  const CopyId copy = slot.host->state().copy();
+  const Lsn at = slot.base->applied_lsn();
+  const auto placement = ReadStoredPlacement(*slot.base, copies_.volume(), placement_.node());
+  if (!placement.ok()) return hashes->push_back({copy, at, placement.status()});
+  for (const KeySpan& keys : ComparedRanges(*placement, placement_.node()))
+    hashes->push_back({copy, at, slot.base->RangeHash(at, keys), keys});
 }
 
 /// Takes a copy offline if its base store could not be read to the end.

@@ -33,6 +33,7 @@ class ControlHandler {
 
  private:
   void AnswerHash(topology::ControlReply reply);
+  void AppendHashes(const CopySlot& slot, std::vector<CopyHash>* hashes) const;
   void FailCopyIfCorrupt(const CopyHash& hash);
 
   const CopySet& copies_;

@@ -166,6 +166,8 @@ std::string EncodeCopyHashes(const std::vector<CopyHash>& hashes, bool has_log_o
   std::vector<messages::HashedCopy> copies;
   for (const CopyHash& each : hashes) {
     messages::HashedCopy copy{each.copy.value(), each.base_lsn.value()};
+    if (!each.keys.begin.empty()) copy.begin = ToHex(each.keys.begin);
+    if (!each.keys.end.empty()) copy.end = ToHex(each.keys.end);
     if (each.hash.ok()) {
       copy.hash = fmt::format("{:016x}", *each.hash);
     } else {

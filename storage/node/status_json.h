@@ -46,7 +46,8 @@ struct NodeStatus {
 struct CopyHash {
   CopyId copy;
   Lsn base_lsn;
-  StatusOr<uint64_t> hash;  // A hash of all live rows of the base store.
+  StatusOr<uint64_t> hash;  // A hash of the live rows of `keys`.
+  KeySpan keys;
 };
 /// Returns the reply to the `hash` command.
 std::string EncodeCopyHashes(const std::vector<CopyHash>& hashes, bool has_log_only = false);

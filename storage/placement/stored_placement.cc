@@ -23,4 +23,18 @@ Placement PlacementOfClone(Placement parent, const Uuid& volume) {
   return parent;
 }
 
+std::vector<KeySpan> ComparedRanges(const Placement& placement, std::string_view node) {
+  if (placement.version == 0) return {KeySpan()};
+  const KeySet owned = placement.OwnedBy(node);
+  std::vector<KeySpan> ranges = {{"", std::string(kSystemKeysEnd)}};
+  for (std::string begin(kSystemKeysEnd); !begin.empty();) {
+    KeySpan range{begin, ""};
+    for (uint32_t az = 0; az < kPlacementAzs; ++az)
+      range = range.Intersect(placement.RangeOf(az, begin).keys);
+    if (owned.Contains(begin)) ranges.push_back(range);
+    begin = range.end;
+  }
+  return ranges;
+}
+
 }  // namespace sixfold::storage

@@ -18,4 +18,8 @@ StatusOr<Placement> ReadStoredPlacement(const BaseStore& base, const Uuid& volum
 /// ranges that they have in `parent`. Their first reports supply their addresses.
 Placement PlacementOfClone(Placement parent, const Uuid& volume);
 
+/// Returns the system rows and the keys that `node` owns, divided wherever an owner changes in any
+/// AZ. All nodes that have a key therefore have it in the same range.
+std::vector<KeySpan> ComparedRanges(const Placement& placement, std::string_view node);
+
 }  // namespace sixfold::storage

@@ -1,5 +1,5 @@
 // `sixfoldctl compare`: checks that all six copies of the volume have the same contents at one log
-// sequence number (LSN).
+// sequence number (LSN). A volume with additional storage nodes is compared range by range.
 #pragma once
 
 #include <string>
@@ -13,10 +13,13 @@ namespace sixfold::control {
 /// the LSN of that checkpoint.
 struct CopyDigest {
   std::string az;
+  std::string node;
   uint64_t id = 0;
   uint64_t base_lsn = 0;
   std::string hash;  // Empty if `error` is set.
   std::string error;
+  std::string begin;  // The bounds of the hashed keys, in hexadecimal; empty if there is none.
+  std::string end;
 };
 
 enum class Comparison {
@@ -24,8 +27,8 @@ enum class Comparison {
   kDifferent,     // All copies are at one LSN, but their hashes differ.
   kInconclusive,  // Copies are missing or at different LSNs. A retry may succeed.
 };
-/// Compares the digests. The result is inconclusive unless there are `expected_copies` hashes, all
-/// at the same LSN.
+/// Compares the digests. The result is inconclusive unless they are from `expected_copies` copies,
+/// are all at the same LSN, and cover all keys in each AZ.
 Comparison CompareDigests(const std::vector<CopyDigest>& digests, size_t expected_copies);
 
 /// Requests a checkpoint and the copies' hashes from every storage daemon, and repeats this until

@@ -9,27 +9,33 @@
 #include "cmd/sixfoldctl/command/table.h"
 #include "cmd/sixfoldctl/storage/compare.h"
 #include "cmd/sixfoldctl/storage/switch_copy.h"
-#include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/config/runtime_mounts.h"
 
 namespace sixfold::control {
 namespace {
 
 int Compare(const ClusterConfig& cluster, double timeout_s, bool as_json) {
-  if (const Status possible = CheckCompatible(FeaturesOf(cluster), Feature::kCompare);
-      !possible.ok())
-    return ReportFailure(possible);
   std::vector<CopyDigest> digests;
   const Comparison comparison = CompareCopies(cluster, timeout_s, &digests);
   Json copies = Json::array();
   for (const CopyDigest& digest : digests)
     copies.push_back(Json{{"az", digest.az},
+                          {"node", digest.node},
+                          {"begin", digest.begin},
+                          {"end", digest.end},
                           {"id", digest.id},
                           {"base_lsn", digest.base_lsn},
                           {"hash", digest.hash},
                           {"error", digest.error}});
   if (as_json) {
     PrintJson(Json{{"equal", comparison == Comparison::kEqual}, {"copies", copies}});
+  } else if (cluster.HasAdditionalNodes()) {
+    PrintList(copies, {{"COPY", "id"},
+                       {"NODE", "node"},
+                       {"LSN", "base_lsn"},
+                       {"HASH", "hash"},
+                       {"FIRST KEY", "begin"},
+                       {"ERROR", "error"}});
   } else {
     PrintList(
         copies,

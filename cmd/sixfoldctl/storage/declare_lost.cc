@@ -42,8 +42,8 @@ struct RecoveryState {
 };
 
 StatusOr<messages::StorageStatus> PollStorage(const ClusterConfig& cluster, const AzConfig& az) {
-  const auto reply =
-      StorageCall(cluster, az, EncodeCommand(messages::StatusCommand{}), kStoragePollTimeoutMs);
+  const auto reply = StorageCall(cluster, az.name, EncodeCommand(messages::StatusCommand{}),
+                                 kStoragePollTimeoutMs);
   return ParseReply<messages::StorageStatus>(reply, "the status of a storage daemon");
 }
 

@@ -5,14 +5,14 @@
 
 namespace sixfold::control {
 
-StatusOr<std::string> StorageCall(const ClusterConfig& cluster, const AzConfig& az,
+StatusOr<std::string> StorageCall(const ClusterConfig& cluster, const std::string& node,
                                   const std::string& request, uint64_t timeout_ms) {
   if (!cluster.is_multi_host())
-    return topology::ControlCall(cluster.StorageControlSocket(az.name), request, timeout_ms);
+    return topology::ControlCall(cluster.StorageControlSocket(node), request, timeout_ms);
   ASSIGN_OR_RETURN(const ApiResponse response,
-                   CallApi(cluster, {"POST", "/v1/storage/" + az.name, request}, timeout_ms));
+                   CallApi(cluster, {"POST", "/v1/storage/" + node, request}, timeout_ms));
   if (response.http_status != 200)
-    return Unavailable("storage daemon of {}: {}", az.name, response.body);
+    return Unavailable("storage daemon of {}: {}", node, response.body);
   return response.body;
 }
 

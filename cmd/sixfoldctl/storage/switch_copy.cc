@@ -37,7 +37,7 @@ Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach, bool
   std::string unreachable_azs;
   for (const AzConfig& az : cluster.azs) {
     const auto status = ParseReply<messages::StorageStatus>(
-        StorageCall(cluster, az, EncodeCommand(messages::StatusCommand{}), kFindCopyTimeoutMs),
+        StorageCall(cluster, az.name, EncodeCommand(messages::StatusCommand{}), kFindCopyTimeoutMs),
         "the reply");
     if (!status.ok()) unreachable_azs += " " + az.name;
     if (!status.ok() || std::ranges::count(status->copies, copy, &messages::CopyStatus::id) == 0)
@@ -46,7 +46,7 @@ Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach, bool
     const messages::CopySelection selection{copy, force};
     const std::string request = attach ? EncodeCommand(messages::AttachCommand{selection})
                                        : EncodeCommand(messages::DetachCommand{selection});
-    return StatusOfReply(attach || force ? StorageCall(cluster, az, request, kSwitchTimeoutMs)
+    return StatusOfReply(attach || force ? StorageCall(cluster, az.name, request, kSwitchTimeoutMs)
                                          : CallThroughApi(cluster, az, request));
   }
   return NotFound(
@@ -69,7 +69,7 @@ Status ReplaceDisk(const ClusterConfig& cluster, const std::string& az, const st
   if (path.size() > 1 && path.ends_with('/')) path.pop_back();
   UnlockNewlyMountedDisks(cluster, *found);
   return messages::ParseStorageOutcome(StorageCall(
-      cluster, *found, EncodeCommand(messages::ReplaceDiskCommand{path}), kSwitchTimeoutMs));
+      cluster, found->name, EncodeCommand(messages::ReplaceDiskCommand{path}), kSwitchTimeoutMs));
 }
 
 }  // namespace sixfold::control

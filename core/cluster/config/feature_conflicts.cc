@@ -4,9 +4,6 @@ namespace sixfold {
 namespace {
 
 constexpr FeatureConflict kFeatureConflicts[] = {
-    {Feature::kAdditionalNodes, Feature::kCompare,
-     "a volume that is spread over several storage nodes in an AZ has no whole copies to compare",
-     "Rely on the scrub, or use `sixfoldctl backup verify`"},
     {Feature::kGlobalMember, Feature::kBacktrack,
      "a member of a global database cannot be backtracked", "Restore it to a point in time"},
     {Feature::kLogOnlyCopies, Feature::kNoBackup,
@@ -23,7 +20,6 @@ std::span<const FeatureConflict> FeatureConflicts() { return kFeatureConflicts; 
 
 FeatureSet FeaturesOf(const ClusterConfig& cluster) {
   FeatureSet features;
-  if (cluster.HasAdditionalNodes()) features.insert(Feature::kAdditionalNodes);
   if (cluster.full_copies == 3) features.insert(Feature::kLogOnlyCopies);
   if (!cluster.backup.enabled()) features.insert(Feature::kNoBackup);
   if (cluster.is_multi_host()) features.insert(Feature::kSeveralHosts);

@@ -10,16 +10,7 @@
 
 namespace sixfold {
 
-enum class Feature {
-  kAdditionalNodes,
-  kBacktrack,
-  kCompare,
-  kGlobalMember,
-  kLogOnlyCopies,
-  kNoBackup,
-  kPause,
-  kSeveralHosts
-};
+enum class Feature { kBacktrack, kGlobalMember, kLogOnlyCopies, kNoBackup, kPause, kSeveralHosts };
 
 using FeatureSet = std::set<Feature>;
 

@@ -26,14 +26,17 @@ struct HashCommand {
   static constexpr char kCommand[] = "hash";
 };
 
-/// Holds either the hash of a copy, in hexadecimal, or an error.
+/// Holds either the hash of a copy, in hexadecimal, or an error. In a volume with additional
+/// nodes, a copy has one of these for each of its key ranges.
 struct HashedCopy {
   uint64_t id = 0;
   uint64_t base_lsn = 0;
   std::optional<std::string> hash;
   std::optional<std::string> error;
+  std::optional<std::string> begin;  // The bounds of the key range, in hexadecimal.
+  std::optional<std::string> end;
 };
-JSON_STRUCT(HashedCopy) { JSON_OPTIONAL(id, base_lsn, hash, error); }
+JSON_STRUCT(HashedCopy) { JSON_OPTIONAL(id, base_lsn, hash, error, begin, end); }
 
 struct HashResult {
   std::vector<HashedCopy> copies = {};

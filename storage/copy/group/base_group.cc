@@ -370,11 +370,11 @@ Status VisitRows(MDB_txn* txn, const GroupTables& tables, std::string_view begin
   return OkStatus();
 }
 
-StatusOr<uint64_t> BaseGroup::Hash(uint64_t before) {
+StatusOr<uint64_t> BaseGroup::Hash(const KeySpan& keys, uint64_t before) {
   ASSIGN_OR_RETURN(const auto read, BeginRead());
   uint64_t hash = before;
   RETURN_IF_ERROR(
-      VisitRows(read->get(), tables_, "", end_,
+      VisitRows(read->get(), tables_, keys.begin, LowerEnd(keys.end, end_),
                 [&](std::string_view key, std::string_view value, Lsn lsn) -> StatusOr<bool> {
                   uint64_t number = lsn.value();
                   hash = Checksum64(key, hash);

@@ -55,6 +55,7 @@
 #include "storage/copy/format/row_value.h"
 #include "storage/copy/group/group_env.h"
 #include "storage/copy/group/history_check.h"
+#include "storage/copy/group/key_set.h"
 
 namespace sixfold::storage {
 
@@ -214,9 +215,9 @@ class BaseGroup {
   /// in `*value`. Without a window, this is the newest value. Returns false if the row did not
   /// exist then, and may return false if it has been deleted since. Any thread.
   StatusOr<bool> GetInWindow(std::string_view user_key, Lsn lsn, std::string* value);
-  /// Returns the XXH3 hash of the key, LSN and value of each live row in order, seeded with
-  /// `before`. Rows under dropped prefixes are skipped.
-  StatusOr<uint64_t> Hash(uint64_t before);
+  /// Returns the XXH3 hash of the key, LSN and value of each live row of `keys` in order, seeded
+  /// with `before`. Rows under dropped prefixes are skipped.
+  StatusOr<uint64_t> Hash(const KeySpan& keys, uint64_t before);
   /// Reads the whole group. Returns an error if a row fails its checksum, or if a table cannot be
   /// read to its end or has the wrong number of entries.
   Status Verify();

@@ -44,6 +44,8 @@ class PlacementService {
   /// Returns the JSON value of the member `placement` of the daemon's status.
   std::string StatusJson() const;
 
+  /// Returns the name of this node. Any thread.
+  const std::string& node() const { return options_.az; }
   const Placement& placement() const { return watch_.placement(); }
   RangeSources& sources() { return sources_; }
   LogRelay& relay() { return relay_; }

@@ -130,10 +130,22 @@ StatusOr<size_t> RequestedAz(const Exchange& call) {
   return static_cast<size_t>(az - call.cluster->config.azs.data());
 }
 
+void SendAdditionalNodeCommand(Exchange& call, const StorageNodeConfig& node,
+                               const std::string& command) {
+  constexpr uint64_t kTimeoutMs = 60'000;
+  if (command != messages::CheckpointCommand::kCommand &&
+      command != messages::HashCommand::kCommand)
+    return SendError(call.reply, 400,
+                     "an additional storage node accepts only the commands checkpoint and hash");
+  call.cluster->storage.SendToNode(node, Serialize(call.body), kTimeoutMs, DocumentReply(call));
+}
+
 void SendStorageCommand(Exchange& call) {
+  const auto node = call.cluster->config.FindStorageNode(call.name);
   const auto az = RequestedAz(call);
-  if (!az.ok()) return SendError(call.reply, az.status());
+  if (!node.has_value()) return SendError(call.reply, az.status());
   const std::string command = call.body.value("cmd", "");
+  if (!az.ok()) return SendAdditionalNodeCommand(call, *node, command);
   if (command != messages::DetachCommand::kCommand || HasFlag(call, "force")) {
     // The command may refer to a disk that was mounted a moment ago, or to one that hangs.
     return call.cluster->encryption.UnlockDisks(
