@@ -1,4 +1,5 @@
 // Tests base stores that hold only the ranges which a placement assigns to their node.
+#include "storage/placement/stored_placement.h"
 #include "test/lib/base_fixture.h"
 
 namespace sixfold::storage {
@@ -70,6 +71,27 @@ TEST_F(PartialBaseTest, ImportSparesOlderSnapshotsOfOtherKeys) {
   EXPECT_EQ(Get(Lsn(200), "m"), "2");
   Commit(Lsn(300), {{kDelete, "m", ""}, {kPut, "n", "3"}});
   EXPECT_EQ(store_->RangeHash(Lsn(300)).value(), whole_->RangeHash(Lsn(300)).value());
+}
+
+TEST_F(PartialBaseTest, StoredPlacementRequiresTheOwnedKeysAndDividesThem) {
+  GiveUp({"p", ""});
+  EXPECT_TRUE(IsNotHeld(ReadStoredPlacement(*store_, Uuid(), "a").status()));
+  Placement placement{.version = 3};
+  placement.nodes = {
+      {{"a", 0, true}}, {{"b", 1, true}}, {{"c", 2, true}}, {{"a2", 0}}, {{"b2", 1}}};
+  placement.ranges[0] = {{{"", "p"}, "a"}, {{"p", ""}, "a2"}};
+  placement.ranges[1] = {{{"", "k"}, "b"}, {{"k", ""}, "b2"}};
+  placement.ranges[2] = {{{"", ""}, "c"}};
+  ASSERT_TRUE(store_->SetLocalRow(kPlacementKey, placement.Encode()).ok());
+  store_.reset();
+  store_ = Open("a");
+  EXPECT_EQ(ReadStoredPlacement(*store_, Uuid(), "a").value(), placement);
+  EXPECT_TRUE(IsNotHeld(ReadStoredPlacement(*store_, Uuid(), "a2").status()));
+  EXPECT_EQ(ComparedRanges(placement, "b2"),
+            (std::vector<KeySpan>{{"", "\1"}, {"k", "p"}, {"p", ""}}));
+  const uint64_t hash = store_->RangeHash(Lsn(100), {"k", "p"}).value();
+  EXPECT_EQ(hash, whole_->RangeHash(Lsn(100), {"k", "p"}).value());
+  EXPECT_NE(hash, whole_->RangeHash(Lsn(100), {"k", ""}).value());
 }
 
 TEST_F(PartialBaseTest, ImageKeepsTheHeldRanges) {

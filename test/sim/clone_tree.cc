@@ -25,8 +25,8 @@ uint64_t HashOfFrozenFile(int file) {
   return Checksum64(bytes);
 }
 
-/// Stands in for the control socket of a host's daemon, which closes when the daemon ends.
-void CallForker(Harness& parent, size_t host, const std::string& command,
+/// Stands in for the control socket of a daemon, which closes when the daemon ends.
+void CallForker(Harness& parent, NodeFleet* fleet, size_t index, const std::string& command,
                 const ForkCoordinator::Answer& answer) {
   SimWorld& world = parent.world();
   const auto answered = std::make_shared<bool>(false);
@@ -37,21 +37,29 @@ void CallForker(Harness& parent, size_t host, const std::string& command,
   const std::shared_ptr<void> connection(nullptr, [&parent, finish](void*) {
     parent.RunAfter(10 * kMs, [finish] { finish(Unavailable("the connection closed")); });
   });
-  SimNode* const node = parent.cluster().host(host).node.get();
-  if (node == nullptr || node->daemon() == nullptr) return;
-  world.Schedule(&node->process(), world.Between(kUs, 5 * kMs), [=, &parent] {
-    node->daemon()->forker().Answer(command,
-                                    [=, &parent, keep = connection](const std::string& reply) {
-                                      if (!node->process().crashed())
-                                        parent.RunAfter(kMs, [finish, reply] { finish(reply); });
-                                    });
+  storage::StorageNode* daemon = nullptr;
+  if (index >= kHosts) {
+    daemon = fleet->Daemon(fleet->names()[index - kHosts]);
+  } else if (const auto& node = parent.cluster().host(index).node) {
+    daemon = node->daemon();
+  }
+  if (daemon == nullptr) return;
+  SimProcess* const process = index >= kHosts ? &fleet->Process(fleet->names()[index - kHosts])
+                                              : &parent.cluster().host(index).node->process();
+  world.Schedule(process, world.Between(kUs, 5 * kMs), [=, &parent] {
+    daemon->forker().Answer(command, [=, &parent, keep = connection](const std::string& reply) {
+      if (!process->crashed()) parent.RunAfter(kMs, [finish, reply] { finish(reply); });
+    });
   });
 }
 
-std::vector<ForkCoordinator::Node> ForkAzs(SimCluster& parent, bool resumed) {
-  std::vector<ForkCoordinator::Node> azs;
-  for (size_t n = 0; n < kHosts; ++n) azs.push_back({parent.host(n).machine.name, resumed});
-  return azs;
+std::vector<ForkCoordinator::Node> ForkNodes(SimCluster& parent, const NodeFleet* fleet,
+                                             bool resumed) {
+  std::vector<ForkCoordinator::Node> nodes;
+  for (size_t n = 0; n < kHosts; ++n) nodes.push_back({parent.host(n).machine.name, resumed});
+  if (fleet == nullptr) return nodes;
+  for (const std::string& name : fleet->names()) nodes.push_back({name, resumed, /*first=*/false});
+  return nodes;
 }
 
 }  // namespace
@@ -62,7 +70,7 @@ StatusOr<topology::ForkResult> CloneTree::Fork(Harness& parent, Harness& clone,
   const ForkCoordinator::Send send = [&](size_t host, const std::string& command, uint64_t,
                                          const ForkCoordinator::Answer& answer) {
     if (disturb) disturb(host, topology::ParseForkRequest(command).value().step);
-    CallForker(parent, host, command, answer);
+    CallForker(parent, fleet_, host, command, answer);
   };
   std::optional<StatusOr<topology::ForkResult>> result;
   for (int run = 0; run <= restarts; ++run) {
@@ -71,7 +79,7 @@ StatusOr<topology::ForkResult> CloneTree::Fork(Harness& parent, Harness& clone,
     const ForkCoordinator coordinator(
         process.loop(), process.clock(),
         {clone.cluster().NodeOptionsOf(0).cluster_id, clone.cluster().volume()},
-        ForkAzs(parent.cluster(), run > 0), send,
+        ForkNodes(parent.cluster(), fleet_, run > 0), send,
         [&](auto outcome) { result = std::move(outcome); });
     const uint64_t run_ns = run < restarts ? world.Between(1, 400) * kMs : kCloneTimeoutNs;
     world.RunUntil(world.now_ns() + run_ns,
@@ -85,6 +93,7 @@ Harness* CloneTree::Clone(Harness& parent, const Disturbance& disturb, int resta
   Harness& clone = root_.AddCluster();
   SimCluster &from = parent.cluster(), &to = clone.cluster();
   from.set_clone(to);
+  if (fleet_ != nullptr) fleet_->PrepareClone(to);
   // The parent's daemons write the clone's superblocks and logs.
   for (size_t i = 0; i < 2 * kHosts; ++i) {
     from.host(i / 2).drives->AddMount(to.MountOf(i / 2, i % 2));

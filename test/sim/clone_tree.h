@@ -14,6 +14,7 @@
 #include "core/base/unique_fd.h"
 #include "core/cluster/topology/fork_coordinator.h"
 #include "test/sim/harness.h"
+#include "test/sim/placement/node_fleet.h"
 
 namespace sixfold::sim {
 
@@ -22,7 +23,9 @@ class CloneTree {
   /// Is called whenever a request is about to reach the daemon of a host.
   using Disturbance = std::function<void(size_t host, topology::ForkStep step)>;
 
-  explicit CloneTree(Harness& root) : root_(root) {}
+  /// If the root has the additional nodes `fleet`, only it can be cloned. They follow the hosts in
+  /// the numbering of a Disturbance.
+  explicit CloneTree(Harness& root, NodeFleet* fleet = nullptr) : root_(root), fleet_(fleet) {}
 
   /// Forks the volume of `parent`, and starts the clone. Returns null if the history has failed.
   /// If `restarts` is not 0, the coordinator is replaced that many times at random moments.
@@ -49,6 +52,7 @@ class CloneTree {
   bool HasFailed(Harness& cluster);
 
   Harness& root_;
+  NodeFleet* const fleet_;
   std::map<uint64_t, FrozenFile> frozen_;  // By inode.
 };
 

@@ -5,6 +5,7 @@
 
 #include "storage/copy/history/changed_keys.h"
 #include "storage/copy/history/history_scrubber.h"
+#include "storage/copy/transfer/range_history.h"
 #include "storage/log/window_rows.h"
 #include "test/lib/group_split_fixture.h"
 
@@ -113,6 +114,101 @@ class PastViewTest : public GroupSplitTest {
 
   std::map<Lsn, Rows> past_;
 };
+
+class MovedWindowTest : public PastViewTest {
+ protected:
+  void Hold(KeySet keys) {
+    ASSERT_TRUE(store_->StoreHeldRanges(HeldRanges(std::move(keys))).ok());
+    ASSERT_TRUE(store_->InstallMap().ok());
+  }
+  /// Moves all keys to the base store `name`, which may have held them before.
+  void MoveTo(const std::string& name, const HistoryLimits& limits = {.bytes = 2'000}) {
+    const auto source = std::exchange(store_, Open(name));
+    const auto exported = source->Export().value();
+    Hold({});
+    CheckpointAll();
+    KeySpan keys;
+    do {
+      const ExportedHistory history = ExportHistory(*exported, {keys.end, ""}, limits).value();
+      keys = {keys.end, history.end};
+      const Status imported =
+          store_->ImportRange(keys, exported->ChunkOf(keys.begin, keys.end).value(),
+                              DecodeRangeHistory(history.encoded).value());
+      ASSERT_TRUE(imported.ok()) << imported;
+      ASSERT_TRUE(store_->InstallMap().ok());
+    } while (!keys.end.empty());
+  }
+};
+
+TEST_F(MovedWindowTest, TheWindowMovesBackAndForthAndIsTrimmed) {
+  ChangeSome(200);
+  StartWindow();
+  for (int round = 0; round < 6; ++round) {
+    for (int step = 0; step < 4; ++step) {
+      ChangeSome(80);
+      Remember();
+      if (step == 2) SplitOrMergeAny();
+      if (step % 2 == 1) CheckpointAll();
+    }
+    FinishSplit();
+    MoveTo(round % 2 == 0 ? "b" : "a");
+    EXPECT_EQ(store_->window_floor(), past_.begin()->first);
+    ExpectWholeWindow();
+    AdvanceFloor(std::next(past_.begin(), 2)->first);
+  }
+  registry_.held.clear();
+  EndWindow();
+  CheckpointAll();
+  EXPECT_EQ(EntriesOf(&GroupTables::history), 0u);
+}
+
+TEST_F(MovedWindowTest, ADroppedTableMovesAndStaysDropped) {
+  StartWindow();
+  const Lsn before = Change(kPut, "t/1", "row");
+  CheckpointAll();
+  LogCheckpointBatch drop;
+  drop.AddDropped("t/", Lsn(++lsn_));
+  ASSERT_TRUE(store_->Checkpoint(drop, Lsn(lsn_), {}).ok());
+  const uint64_t hash = store_->RangeHash(Lsn(lsn_)).value();
+  MoveTo("b");
+  EXPECT_EQ(ReadAt(before).value(), (Rows{{"t/1", "row"}}));
+  EXPECT_EQ(store_->RangeHash(Lsn(lsn_)).value(), hash);
+}
+
+TEST_F(MovedWindowTest, HistoryThatWasNotSentIsRefused) {
+  StartWindow();
+  for (int i = 0; i < 8; ++i) {
+    Change(kPut, "k", std::string(1'000, static_cast<char>('a' + i)));
+    CheckpointAll();
+  }
+  MoveTo("b", {.bytes_max = 2'500});
+  MoveTo("c");
+  const Lsn floor(lsn_ - 3);
+  EXPECT_EQ(store_->window_floor(), floor);
+  EXPECT_EQ(ReadAt(floor).value(), past_.at(floor));
+  EXPECT_TRUE(absl::IsOutOfRange(ReadAt(floor - 1).status()));
+
+  std::string encoded = ExportHistory(*store_->Export().value(), {}, {}).value().encoded;
+  EXPECT_TRUE(DecodeRangeHistory(encoded).value().shortened);
+  encoded[100] ^= 1;
+  EXPECT_TRUE(absl::IsDataLoss(DecodeRangeHistory(encoded).status()));
+}
+
+TEST_F(MovedWindowTest, ThePastOfAnotherNodesKeysIsRefused) {
+  const Lsn start = StartWindow();
+  Change(kPut, "a", "1");
+  const Lsn then = Change(kPut, "x", "1");
+  CheckpointAll();
+  const auto scan = ViewAt(then), changes = ViewAt(then);  // Their manifest has all keys.
+  Hold(KeySet({"", "m"}));
+  ASSERT_TRUE(store_->DeleteLeftovers("", 1'000).ok());
+  EXPECT_TRUE(IsNotHeld(PastCursor(*scan, "a", "").SeekForward("a")));
+  EXPECT_TRUE(IsNotHeld(ReadChangedKeys(*changes, start, "a", "", 10).status()));
+  EXPECT_EQ(ReadChangedKeys(*changes, start, "a", "m", 10).value().keys.size(), 1u);
+  StoredVersion version;
+  EXPECT_TRUE(IsNotHeld(PastView(*scan).Get("x", &version).status()));
+  EXPECT_TRUE(PastView(*scan).Get("a", &version).value());
+}
 
 TEST_F(PastViewTest, EachIncarnationOfADeletedKeyIsFound) {
   Change(kPut, "j", "old");

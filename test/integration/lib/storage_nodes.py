@@ -47,6 +47,12 @@ def add_node(cluster, name, az, *options, mounts=None, cluster_id=None):
     return json.loads(cluster.ctl(*selection, "node", "add", name, "--az", az, *arguments, "--json", *options, timeout_s=240).stdout)
 
 
+def spread_all_azs(cluster):
+    operations = [add_node(cluster, f"{az}2", f"az-{az}", "--no-wait")["id"] for az in "abc"]
+    for operation in operations:
+        cluster.ctl("operation", "wait", operation, timeout_s=240)
+
+
 def base_bytes(cluster, name):
     """Returns the disk space that the base stores of a node take."""
     files = [file for mount in nodes(cluster)[name]["mounts"] for file in pathlib.Path(mount).glob("**/*.mdb")]

@@ -78,12 +78,12 @@ class RestoreToNodes(IntegrationTest):
             self.assertEqual(query_at(address_of(cluster, restored), CONTENTS), contents(60))
 
     @slow
-    def test_a_backtrack_window_excludes_additional_nodes(self):
+    def test_a_backtrack_window_keeps_the_additional_nodes(self):
         with self.spread_cluster("a") as cluster:
             fill(cluster)
             restored = cluster.id + "-r"
             cluster.ctl("restore", restored, "--latest", "--backtrack-window", "60", timeout_s=240)
-            self.assertEqual(list(nodes_of(cluster, restored)), ["az-a", "az-b", "az-c"])
+            self.assertEqual(list(nodes_of(cluster, restored)), ["az-a", "a2", "az-b", "az-c"])
             self.assertEqual(query_at(address_of(cluster, restored), CONTENTS), contents(0))
 
     @slow

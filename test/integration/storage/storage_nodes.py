@@ -11,7 +11,7 @@ from lib.copies import all_copies_equal
 from lib.many_hosts_cluster import ManyHosts
 from lib.regions import Regions
 from lib.runtime_clusters import address_of, ctl_json, query_at
-from lib.storage_nodes import CONTENTS, SETTINGS, add_node, await_state, base_bytes, contents, fill, new_mounts, nodes
+from lib.storage_nodes import CONTENTS, SETTINGS, add_node, await_state, base_bytes, contents, fill, new_mounts, nodes, spread_all_azs
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import three_hosts_skip_reason
 from lib.workload import WriteLoad
@@ -25,12 +25,6 @@ def one_instance(cluster):
 
 def remote_reader(cluster):
     cluster["instances"][2]["storage_access"] = "remote"
-
-
-def spread_all_azs(cluster):
-    operations = [add_node(cluster, f"{az}2", f"az-{az}", "--no-wait")["id"] for az in "abc"]
-    for operation in operations:
-        cluster.ctl("operation", "wait", operation, timeout_s=240)
 
 
 def query(connection, sql):
@@ -67,14 +61,10 @@ class AddAndRemove(NodeTest):
             cluster.query(UPDATE, timeout_s=120)
             self.assertEqual(cluster.query(CONTENTS, timeout_s=120), contents(60))
 
-            self.assertIn("spread over several storage nodes", self.refusal(cluster, "clone", cluster.id + "-c"))
-            self.assertIn("spread over several storage nodes", self.refusal(cluster, "compare"))
             self.assertIn("first node of its AZ", self.refusal(cluster, "node", "remove", "az-a"))
             self.assertIn("already has", self.refusal(cluster, "node", "add", "a2", "--az", "az-b", "--mount", "/"))
             self.assertIn("not a directory", self.refusal(cluster, "node", "add", "b2", "--az", "az-b", "--mount", "/no/such/disk"))
-            for change, message in ((lambda config: config["azs"][0].pop("nodes"), "too few copies"),
-                                    (lambda config: config["settings"].update(backtrack_window_s=60), "backtrack window")):
-                self.assertIn(message, apply_edited_export(cluster, change, check=False).stderr)
+            self.assertIn("too few copies", apply_edited_export(cluster, lambda config: config["azs"][0].pop("nodes"), check=False).stderr)
 
             cluster.ctl("node", "remove", "a2", timeout_s=240)
             self.assertEqual(list(nodes(cluster)), ["az-a", "az-b", "az-c"])

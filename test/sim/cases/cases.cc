@@ -118,6 +118,11 @@ constexpr std::array kCases = {
     Case{"nodes-lost", PrepareForNodes, LoseNodes, Canary::kMissingRangeIsEmpty},
     Case{"nodes-repaired", PrepareForNodeRepairs, RepairAnAdditionalNode},
     Case{"nodes-all-stopped", PrepareForNodes, StopEveryReplica},
+    Case{"nodes-window-moves", PrepareForNodesInAShortWindow, AddAndRemoveNodes},
+    Case{"nodes-window-crashes", PrepareForNodesInALongWindow, CrashWhileRangesMove},
+    Case{"nodes-window-lost", PrepareForNodesInALongWindow, LoseNodes},
+    Case{"nodes-cloned", PrepareForNodesInALongWindow, CloneWhileRangesMove},
+    Case{"nodes-cloned-without-one", PrepareForNodes, CloneWithoutANode},
     Case{"data-mount-lost", UseDataMounts, LoseADataMount},
     Case{"crashes-during-compaction", CompactContinually, CrashDuringCompactions},
 };

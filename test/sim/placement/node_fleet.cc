@@ -63,12 +63,36 @@ std::optional<size_t> NodeFleet::HostOf(const std::string& name) const {
 
 std::string NodeFleet::Add(uint32_t az) {
   const std::string name = fmt::format("{}-{}", cluster_.host(az).machine.name, ++added_);
+  Create(name, az);
+  return name;
+}
+
+NodeFleet::Node& NodeFleet::Create(const std::string& name, uint32_t az) {
   auto& node = nodes_[name];
   node.reset(new Node{az, cluster_.root() + "/" + name, cluster_.AddMachine(name),
                       SimDrives(cluster_.world())});
   for (const std::string& mount : OptionsOf(*node).mounts) node->drives.AddMount(mount);
   cluster_.world().Trace(name + " is added");
-  return name;
+  return *node;
+}
+
+void NodeFleet::PrepareClone(const SimCluster& clone) {
+  for (const auto& [name, node] : nodes_) {
+    for (const std::string& own : OptionsOf(*node).mounts) {
+      const std::string mount = clone.root() + own.substr(cluster_.root().size());
+      node->drives.AddMount(mount);
+      std::filesystem::create_directories(mount + "/sixfold-sim");
+    }
+  }
+}
+
+void NodeFleet::Inherit(NodeFleet& parent) {
+  added_ = parent.added_;
+  for (const auto& [name, original] : parent.nodes_) {
+    Node& node = Create(name, original->az);
+    for (const std::string& mount : OptionsOf(node).mounts)
+      original->drives.HandOver(mount, node.drives);
+  }
 }
 
 void NodeFleet::Drain(const std::string& name) { nodes_.at(name)->draining = true; }
@@ -176,6 +200,8 @@ storage::StorageNode* NodeFleet::Daemon(const std::string& name) {
   return node == nodes_.end() || node->second->run == nullptr ? nullptr
                                                               : node->second->run->daemon.get();
 }
+
+SimProcess& NodeFleet::Process(const std::string& name) { return nodes_.at(name)->run->process; }
 
 SimHost& NodeFleet::Machine(const std::string& name) {
   const auto host = HostOf(name);

@@ -19,6 +19,10 @@ class NodeFleet {
 
   /// Starts a new node in an AZ, and returns its name.
   std::string Add(uint32_t az);
+  /// Creates the directories in which the nodes put their copies of `clone`.
+  void PrepareClone(const SimCluster& clone);
+  /// Gives a clone, which must not have run yet, the nodes of its parent with those copies.
+  void Inherit(NodeFleet& parent);
   void Drain(const std::string& name);
   /// Stops a node for good, and takes it off the roster.
   void Remove(const std::string& name);
@@ -37,6 +41,8 @@ class NodeFleet {
   void CorruptRow(const std::string& name);
   /// Returns the running daemon, or null.
   storage::StorageNode* Daemon(const std::string& name);
+  /// Returns the process of the running daemon of an additional node.
+  SimProcess& Process(const std::string& name);
   SimHost& Machine(const std::string& name);
   /// Returns a reader of the node's memory maps, or null if there is none yet. It is destroyed when
   /// the node loses power, together with the snapshots that Hold() has registered.
@@ -65,6 +71,7 @@ class NodeFleet {
   std::optional<size_t> HostOf(const std::string& name) const;
   storage::NodeOptions OptionsOf(const Node& node) const;
   SharedMemoryDirectories SharedMemoryOf(const std::string& name) const;
+  Node& Create(const std::string& name, uint32_t az);
   void Start(Node& node);
   void Supervise();
 

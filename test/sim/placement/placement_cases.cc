@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "test/sim/clone_tree.h"
 #include "test/sim/placement/spread_checker.h"
 
 namespace sixfold::sim {
@@ -51,6 +52,10 @@ class SpreadHistory {
   void Gather() {
     if (checker_.spread_views() == 0)
       return harness_.cluster().oracle().Fail("no view was read from several nodes");
+    if (harness_.cluster().options().window_ns > 0 &&
+        !Await("the window was not read from several nodes",
+               [&] { return checker_.past_views() > 0; }))
+      return;
     for (const std::string& name : fleet_.names()) fleet_.Drain(name);
     if (!Await("the nodes were not drained", [&] { return fleet_.IsSettled(); })) return;
     checker_.ExpectFaults();
@@ -108,6 +113,25 @@ void DisturbMove(Harness& harness, SpreadHistory& history, const storage::Placed
   }
 }
 
+/// Runs a clone on the nodes of its parent, other than `omitted`, and then gathers and deletes it.
+void CheckSpreadClone(CloneTree& tree, Harness& clone, NodeFleet& parent,
+                      const std::string& omitted) {
+  {
+    SpreadHistory history(clone);
+    history.checker().ExpectFaults();
+    history.fleet().Inherit(parent);
+    if (!omitted.empty()) history.fleet().Remove(omitted);
+    // A node that has missed the fork copies its ranges from the other AZs.
+    for (const auto& node : parent.placement().nodes) history.checker().ExpectLoss(node.id.name);
+    tree.AwaitCommits(clone, 20);
+    if (history.Await("the clone was not read",
+                      [&] { return history.checker().spread_views() > 0; }))
+      history.Gather();
+  }
+  tree.Delete(clone);
+  tree.CheckFrozenLayers();
+}
+
 }  // namespace
 
 void PrepareForNodes(ClusterOptions& options) {
@@ -127,6 +151,21 @@ void PrepareForNodes(ClusterOptions& options) {
                            .cancel_after_ms = kNodeLostAfterMs,
                            .imbalance_bytes_min = 8 << 10,
                            .move_bytes_max = 32 << 10};
+}
+
+void PrepareForNodesInALongWindow(ClusterOptions& options) {
+  PrepareForNodes(options);
+  options.window_ns = kForeverNs;
+  // The history of a few rows would otherwise fill a group, and the splits would never end.
+  options.group_bytes = 512 << 10;
+  options.workload.large_bytes = 2 << 10;
+  options.spread.chunk_bytes = 16 << 10;
+  options.spread.policy.move_bytes_max = 256 << 10;
+}
+
+void PrepareForNodesInAShortWindow(ClusterOptions& options) {
+  PrepareForNodesInALongWindow(options);
+  options.window_ns = 4 * kSecond;
 }
 
 void PrepareForNodeRepairs(ClusterOptions& options) {
@@ -234,6 +273,45 @@ void RepairAnAdditionalNode(Harness& harness) {
     return;
   fleet.Kill(name, 0);
   if (history.Await("the node did not return", std::not_fn(is_lost))) history.Gather();
+}
+
+void CloneWhileRangesMove(Harness& harness) {
+  SpreadHistory history(harness);
+  NodeFleet& fleet = history.fleet();
+  SimWorld& world = harness.world();
+  history.checker().ExpectFaults();
+  const std::string drained = fleet.Add(0), kept = fleet.Add(1);
+  if (!history.AwaitRanges(drained) || !history.AwaitRanges(kept)) return;
+  fleet.Drain(drained);
+  fleet.Add(2);
+  history.RunFor(world.Between(0, 1'500) * kMs);
+  int faults_left = 2;
+  const auto disturb = [&](size_t index, topology::ForkStep step) {
+    if (index < kHosts || step != topology::ForkStep::kSeed || !world.Chance(4) ||
+        faults_left-- <= 0)
+      return;
+    harness.RunAfter(world.Between(0, 400) * kMs, [&, name = fleet.names()[index - kHosts]] {
+      if (!history.failed()) world.Chance(2) ? fleet.Kill(name, 0) : fleet.PowerOff(name, 0);
+    });
+  };
+  CloneTree tree(harness, &fleet);
+  Harness* const clone = tree.Clone(harness, disturb, /*restarts=*/world.Chance(2));
+  if (clone != nullptr) CheckSpreadClone(tree, *clone, fleet, "");
+  if (!history.failed()) history.Gather();
+}
+
+void CloneWithoutANode(Harness& harness) {
+  SpreadHistory history(harness);
+  NodeFleet& fleet = history.fleet();
+  history.checker().ExpectFaults();
+  const std::string absent = fleet.Add(0), other = fleet.Add(1);
+  if (!history.AwaitRanges(absent) || !history.AwaitRanges(other)) return;
+  fleet.PowerOff(absent, 3 * kSecond);
+  CloneTree tree(harness, &fleet);
+  Harness* const clone = tree.Clone(harness);
+  if (clone != nullptr)
+    CheckSpreadClone(tree, *clone, fleet, harness.world().Chance(2) ? absent : "");
+  if (!history.failed()) history.Gather();
 }
 
 }  // namespace sixfold::sim

@@ -8,6 +8,10 @@ namespace sixfold::sim {
 
 /// Makes ranges move in many small chunks, while groups split and merge.
 void PrepareForNodes(ClusterOptions& options);
+/// Also keeps a backtrack window that covers the whole history.
+void PrepareForNodesInALongWindow(ClusterOptions& options);
+/// Also keeps a backtrack window whose floor advances during the moves.
+void PrepareForNodesInAShortWindow(ClusterOptions& options);
 /// Also makes every second copy log-only, scrubs often, and recycles the log early.
 void PrepareForNodeRepairs(ClusterOptions& options);
 
@@ -21,5 +25,10 @@ void LoseNodes(Harness& harness);
 void StopEveryReplica(Harness& harness);
 /// Corrupts rows on an additional node, and brings it back after its log has been recycled.
 void RepairAnAdditionalNode(Harness& harness);
+
+/// Clones the volume while ranges move, and crashes nodes and the coordinator during the fork.
+void CloneWhileRangesMove(Harness& harness);
+/// Clones the volume while a node that owns ranges is down.
+void CloneWithoutANode(Harness& harness);
 
 }  // namespace sixfold::sim

@@ -53,10 +53,11 @@ StatusOr<storage::Placement> SpreadChecker::PlacementAt(Lsn at) {
 }
 
 Status SpreadChecker::ReadFrom(const std::string& name, Lsn at, const storage::KeySpan& keys,
-                               ViewRows* rows) {
+                               ViewRows* rows, bool in_window) {
   storage::MappedVolumeReader* const reader = fleet_.Reader(name);
   if (reader == nullptr) return Unavailable("{} cannot be read", name);
-  ASSIGN_OR_RETURN(const auto view, reader->OpenView(at));
+  ASSIGN_OR_RETURN(const auto view,
+                   in_window ? reader->history()->OpenPastView(at) : reader->OpenView(at));
   const auto cursor = view->NewCursor(keys.begin, keys.end);
   RETURN_IF_ERROR(cursor->SeekForward(""));
   while (cursor->Valid()) {
@@ -95,6 +96,7 @@ void SpreadChecker::Poll() {
   }
   CheckNode(names[harness_.world().random().Uniform(names.size())]);
   CheckSnapshots();
+  if (harness_.cluster().options().window_ns > 0) CheckWindow();
   harness_.RunAfter(kSpreadPollNs, [this, alive = alive_] {
     if (*alive) Poll();
   });
@@ -145,6 +147,30 @@ void SpreadChecker::CheckSnapshots() {
       oracle.Fail(fmt::format("the snapshot at LSN {} is lost: {}", lsn, ToString(rows.status())));
     }
   }
+}
+
+/// The harness checks at the end that no move has shortened the window.
+void SpreadChecker::CheckWindow() {
+  Random& random = harness_.world().random();
+  const std::vector<storage::PlacedRange> ranges =
+      fleet_.placement().ranges[random.Uniform(kHosts)];
+  storage::MappedVolumeReader* const first =
+      ranges.size() > 1 ? fleet_.Reader(ranges[0].owner) : nullptr;
+  if (first == nullptr) return;
+  const Lsn now = first->Progress().applied;
+  const auto earliest = first->history()->Earliest(now);
+  if (!earliest.ok() || earliest->lsn > now) return;
+  const Lsn at = earliest->lsn + random.Uniform(now - earliest->lsn + 1);
+  ViewRows rows;
+  for (const storage::PlacedRange& range : ranges) {
+    const Status read =
+        ReadFrom(range.owner, at, range.keys.Intersect(ModelKeys()), &rows, /*in_window=*/true);
+    if (absl::IsDataLoss(read) && !harness_.cluster().corruption_injected())
+      harness_.cluster().oracle().Fail("in the window of " + range.owner + ": " + ToString(read));
+    if (!read.ok()) return;
+  }
+  ++past_views_;
+  harness_.cluster().oracle().CheckView("the window of several nodes", at, rows);
 }
 
 }  // namespace sixfold::sim

@@ -1,0 +1,176 @@
+"""Tests backtrack, AS OF, clones and `sixfoldctl compare` in clusters with several storage nodes in an AZ."""
+import contextlib
+import json
+import os
+import pathlib
+import signal
+import unittest
+
+from lib.backups import one_instance
+from lib.many_hosts_cluster import ManyHosts
+from lib.runtime_clusters import address_of, ctl_json, query_at
+from lib.storage_nodes import CONTENTS, SETTINGS, add_node, await_state, contents, fill, new_mounts, nodes, spread_all_azs
+from lib.test_case import IntegrationTest, slow
+from lib.three_hosts_cluster import three_hosts_skip_reason
+
+WINDOW = {**SETTINGS, "hang_after_ms": 120000, "backtrack_window_s": 3600}
+UPDATE = "UPDATE d.t SET n = n + 1 WHERE id % 100 = 0"  # It adds 60 to the total.
+
+
+def remote_reader(cluster):
+    cluster["instances"][2]["storage_access"] = "remote"
+
+
+def now(cluster):
+    return cluster.query("SELECT UTC_TIMESTAMP(6)")[0][0]
+
+
+def make_history(cluster):
+    """Fills, updates and thins out d.t. Returns the times at which it was complete, by its total."""
+    fill(cluster)
+    times = {0: now(cluster)}
+    cluster.query(UPDATE, timeout_s=120)
+    times[60] = now(cluster)
+    cluster.query("DELETE FROM d.t WHERE id % 10 = 0", timeout_s=120)
+    return times
+
+
+@contextlib.contextmanager
+def stopped(cluster, *names):
+    pids = [nodes(cluster)[name]["pid"] for name in names]
+    try:
+        for pid in pids:
+            os.kill(pid, signal.SIGSTOP)
+        for name in names:
+            await_state(cluster, name, "unreachable")
+        yield
+    finally:
+        for pid in pids:
+            os.kill(pid, signal.SIGCONT)
+
+
+class FeatureTest(IntegrationTest):
+    def check_past(self, cluster, times, *where):
+        for total, time in times.items():
+            sql = CONTENTS.replace("d.t", f"d.t AS OF TIMESTAMP '{time}'")
+            self.assertEqual(cluster.query(sql, *where, timeout_s=120), contents(total), where)
+
+    def check_backtrack(self, cluster, times, total, host=None):
+        (host or cluster).ctl("backtrack", "--to", times[total].isoformat() + "Z", "--yes", timeout_s=240)
+        self.assertEqual(cluster.query(CONTENTS, timeout_s=120), contents(total))
+
+    def check_equal(self, cluster, node, *selection):
+        """Expects six equal copies of each range of the tables, some of which are on `node`."""
+        copies = json.loads(cluster.ctl(*selection, "compare", "--json", "--timeout", "90", timeout_s=240).stdout)["copies"]
+        ranges = [copy["begin"] for copy in copies if copy["begin"]]
+        self.assertEqual({ranges.count(begin) for begin in ranges}, {6})
+        self.assertIn(node, [copy["node"] for copy in copies if copy["begin"]])
+
+
+@slow
+class Window(FeatureTest):
+    def test_the_window_moves_to_new_nodes_and_back(self):
+        with self.cluster(settings=WINDOW, change=remote_reader) as cluster:
+            times = make_history(cluster)
+            earliest = ctl_json(cluster, "backtrack")["backtrack"]["earliest_time"]
+            spread_all_azs(cluster)
+            for endpoint in ("db-1", "db-3"):
+                self.check_past(cluster, times, endpoint)
+            cluster.query("DROP TABLE d.t")
+            self.check_backtrack(cluster, times, 0)
+            self.check_equal(cluster, "a2")
+
+            operations = [ctl_json(cluster, "node", "remove", f"{az}2", "--no-wait")["id"] for az in "abc"]
+            os.kill(nodes(cluster)["a2"]["pid"], signal.SIGKILL)
+            self.check_backtrack(cluster, times, 60)
+            for operation in operations:
+                cluster.ctl("operation", "wait", operation, timeout_s=240)
+            self.check_past(cluster, times)
+            self.check_backtrack(cluster, times, 0)
+            self.assertEqual(ctl_json(cluster, "backtrack")["backtrack"]["earliest_time"], earliest)
+
+    def test_a_backtrack_needs_all_nodes_of_one_az(self):
+        with self.cluster(settings=WINDOW, change=one_instance) as cluster:
+            times = make_history(cluster)
+            spread_all_azs(cluster)
+            with stopped(cluster, "a2", "b2"):
+                with stopped(cluster, "c2"):
+                    cluster.query("CREATE DATABASE newer")
+                    refused = cluster.ctl("backtrack", "--to", times[0].isoformat() + "Z", "--yes", check=False)
+                    self.assertIn("no AZ has all of its storage nodes in service", refused.stderr)
+                    cluster.query("DROP DATABASE newer")
+                await_state(cluster, "c2", "active")
+                self.check_past(cluster, times)
+                self.check_backtrack(cluster, times, 0)
+
+
+class Clones(FeatureTest):
+    def test_a_clone_shares_the_files_of_every_node(self):
+        with self.cluster(settings=SETTINGS, change=one_instance) as cluster:
+            fill(cluster)
+            add_node(cluster, "a2", "az-a")
+            clone = cluster.id + "-c"
+            cluster.ctl("clone", clone, timeout_s=240)
+            for mount in nodes(cluster)["a2"]["mounts"]:
+                self.assertIn(2, [file.stat().st_nlink for file in pathlib.Path(mount).glob("**/layer-*.mdb")])
+            query_at(address_of(cluster, clone), UPDATE)
+            self.assertEqual(query_at(address_of(cluster, clone), CONTENTS), contents(60))
+            self.assertEqual(cluster.query(CONTENTS, timeout_s=120), contents(0))
+            self.check_equal(cluster, "a2", "--cluster", clone)
+
+    @slow
+    def test_nodes_fail_and_leave_around_a_clone(self):
+        with self.cluster(settings=SETTINGS, change=one_instance) as cluster:
+            fill(cluster)
+            older, clone = cluster.id + "-o", cluster.id + "-c"
+            cluster.ctl("clone", older, timeout_s=240)
+            spread_all_azs(cluster)
+            cluster.query(UPDATE, timeout_s=120)
+            self.assertEqual(query_at(address_of(cluster, older), CONTENTS), contents(0))
+            cluster.ctl("cluster", "delete", older, "--skip-final-snapshot", timeout_s=240)
+            with stopped(cluster, "a2"):
+                operation = ctl_json(cluster, "node", "remove", "b2", "--no-wait")["id"]
+                cluster.ctl("clone", clone, timeout_s=240)
+            self.assertEqual(query_at(address_of(cluster, clone), CONTENTS), contents(60))
+            cluster.ctl("operation", "wait", operation, timeout_s=240)
+            cluster.ctl("node", "remove", "c2", timeout_s=240)
+            self.check_equal(cluster, "c2", "--cluster", clone)
+            cluster.ctl("--cluster", clone, "backup", "verify", timeout_s=240)
+            cluster.ctl("cluster", "delete", clone, "--skip-final-snapshot", timeout_s=240)
+            self.assertEqual(cluster.query(CONTENTS, timeout_s=120), contents(60))
+
+    @slow
+    def test_a_clone_needs_four_copies_of_every_row(self):
+        with self.cluster(settings={**SETTINGS, "hang_after_ms": 120000}, change=one_instance) as cluster:
+            fill(cluster)
+            spread_all_azs(cluster)
+            with stopped(cluster, "a2", "b2"):
+                refused = cluster.ctl("clone", cluster.id + "-c", check=False, timeout_s=240)
+            self.assertRegex(refused.stderr, "only 2 are available.*a2 is not in service.*b2 is not in service")
+
+
+@slow
+@unittest.skipIf(three_hosts_skip_reason(), three_hosts_skip_reason())
+class SeveralHosts(FeatureTest):
+    def test_a_node_on_another_host_has_the_window_and_is_cloned(self):
+        with ManyHosts(self.build, settings=WINDOW, compute_hosts=0) as cluster:
+            times = make_history(cluster)
+            host_b = cluster.hosts["host-b"]
+            new = cluster.join(cluster.new_host("host-a2"), host_b)
+            add_node(host_b, "a2", "az-a", "--on", new.name, mounts=new_mounts(new.directory, "a2"))
+            self.check_past(cluster, times)
+            self.check_backtrack(cluster, times, 60, host_b)
+            self.check_equal(host_b, "a2")
+
+            host_b.ctl("clone", "copy", timeout_s=240)
+            self.check_equal(host_b, "a2", "--cluster", "copy")
+            hashes = [{copy["hash"] for copy in ctl_json(host_b, *selection, "compare")["copies"] if not copy["end"]}
+                      for selection in ((), ("--cluster", "copy"))]
+            self.assertEqual(hashes[0], hashes[1])
+            host_b.ctl("cluster", "delete", "copy", "--skip-final-snapshot", timeout_s=240)
+
+            new.cut_off()
+            self.check_past(cluster, times, host_b)
+            self.check_backtrack(cluster, times, 0, host_b)
+            new.heal()
+            await_state(host_b, "a2", "active")
