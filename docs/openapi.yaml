@@ -2548,7 +2548,8 @@ paths:
       summary: Send a command to an AZ's storage daemon
       description: >-
         The commands and their replies are described in docs/internals/formats/control-api.md. Any other command, and any
-        member that the command does not take, is refused with status 403.
+        member that the command does not take, is refused with status 403. For `checkpoint` and `hash`, the path may name an
+        additional storage node instead of an AZ.
       x-role: operator
       x-command-roles: {status: operator, checkpoint: operator, hash: operator, detach: operator, attach: operator, replace: admin}
       requestBody:
