@@ -4,16 +4,20 @@ import json
 import os
 import pathlib
 import signal
+import socketserver
+import threading
 import unittest
 
 from lib.backups import one_instance
+from lib.cluster import apply_edited_export
 from lib.many_hosts_cluster import ManyHosts
 from lib.runtime_clusters import address_of, ctl_json, query_at
 from lib.storage_nodes import CONTENTS, SETTINGS, add_node, await_state, contents, fill, new_mounts, nodes, spread_all_azs
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import three_hosts_skip_reason
 
-WINDOW = {**SETTINGS, "hang_after_ms": 120000, "backtrack_window_s": 3600}
+PATIENT = {**SETTINGS, "hang_after_ms": 120000}  # A stopped node is not replaced.
+WINDOW = {**PATIENT, "backtrack_window_s": 3600}
 UPDATE = "UPDATE d.t SET n = n + 1 WHERE id % 100 = 0"  # It adds 60 to the total.
 
 
@@ -55,9 +59,9 @@ class FeatureTest(IntegrationTest):
             sql = CONTENTS.replace("d.t", f"d.t AS OF TIMESTAMP '{time}'")
             self.assertEqual(cluster.query(sql, *where, timeout_s=120), contents(total), where)
 
-    def check_backtrack(self, cluster, times, total, host=None):
-        (host or cluster).ctl("backtrack", "--to", times[total].isoformat() + "Z", "--yes", timeout_s=240)
-        self.assertEqual(cluster.query(CONTENTS, timeout_s=120), contents(total))
+    def check_backtrack(self, cluster, times, total, *host):
+        (host[0] if host else cluster).ctl("backtrack", "--to", times[total].isoformat() + "Z", "--yes", timeout_s=240)
+        self.assertEqual(cluster.query(CONTENTS, *host, timeout_s=120), contents(total))
 
     def check_equal(self, cluster, node, *selection):
         """Expects six equal copies of each range of the tables, some of which are on `node`."""
@@ -104,9 +108,10 @@ class Window(FeatureTest):
                 self.check_backtrack(cluster, times, 0)
 
 
+@slow
 class Clones(FeatureTest):
     def test_a_clone_shares_the_files_of_every_node(self):
-        with self.cluster(settings=SETTINGS, change=one_instance) as cluster:
+        with self.cluster(settings=PATIENT, change=one_instance) as cluster:
             fill(cluster)
             add_node(cluster, "a2", "az-a")
             clone = cluster.id + "-c"
@@ -118,9 +123,8 @@ class Clones(FeatureTest):
             self.assertEqual(cluster.query(CONTENTS, timeout_s=120), contents(0))
             self.check_equal(cluster, "a2", "--cluster", clone)
 
-    @slow
     def test_nodes_fail_and_leave_around_a_clone(self):
-        with self.cluster(settings=SETTINGS, change=one_instance) as cluster:
+        with self.cluster(settings=PATIENT, change=one_instance) as cluster:
             fill(cluster)
             older, clone = cluster.id + "-o", cluster.id + "-c"
             cluster.ctl("clone", older, timeout_s=240)
@@ -139,14 +143,43 @@ class Clones(FeatureTest):
             cluster.ctl("cluster", "delete", clone, "--skip-final-snapshot", timeout_s=240)
             self.assertEqual(cluster.query(CONTENTS, timeout_s=120), contents(60))
 
-    @slow
     def test_a_clone_needs_four_copies_of_every_row(self):
-        with self.cluster(settings={**SETTINGS, "hang_after_ms": 120000}, change=one_instance) as cluster:
+        with self.cluster(settings=PATIENT, change=one_instance) as cluster:
+            cluster.allow_error("a clone needs 4 healthy copies")
             fill(cluster)
             spread_all_azs(cluster)
             with stopped(cluster, "a2", "b2"):
                 refused = cluster.ctl("clone", cluster.id + "-c", check=False, timeout_s=240)
             self.assertRegex(refused.stderr, "only 2 are available.*a2 is not in service.*b2 is not in service")
+
+
+class Compare(FeatureTest):
+    def test_every_range_must_be_present_and_equal(self):
+        """Replaces the daemons of a stopped cluster by sockets that return the given hashes."""
+        def with_node(config):
+            one_instance(config)
+            config["azs"][0]["nodes"] = [{"name": "a2", "mounts": new_mounts(pathlib.Path(config["data_dir"]).parent, "a2")}]
+
+        class Daemon(socketserver.StreamRequestHandler):
+            def handle(self):
+                self.rfile.readline()
+                copies = [{"id": copy, "base_lsn": 1, **part} for copy in (1, 2) for part in ranges[self.server.node]]
+                self.wfile.write(json.dumps({"copies": copies}).encode() + b"\n")
+
+        system, low, high = {"end": "01", "hash": "1"}, {"begin": "01", "end": "f4", "hash": "2"}, {"begin": "f4", "hash": "3"}
+        ranges = {"az-a": [system, low], "a2": [], "az-b": [system, low, high], "az-c": [system, low, high]}
+        with self.cluster(change=with_node) as cluster, contextlib.ExitStack() as daemons:
+            cluster.stop()
+            for node in ranges:
+                path = cluster.directory / f"var/run/storage-{node}.control.sock"
+                path.unlink(missing_ok=True)
+                server = daemons.enter_context(socketserver.UnixStreamServer(str(path), Daemon))
+                server.node = node
+                threading.Thread(target=server.serve_forever, args=(0.05,)).start()
+                daemons.callback(server.shutdown)
+            for ranges["a2"], error in (([system, high], "^$"), ([system, {**high, "hash": "4"}], "DIFFER"),
+                                        ([system], "did not reach"), ([system, {**high, "base_lsn": 2}], "did not reach")):
+                self.assertRegex(cluster.ctl("compare", "--timeout", "1", check=False).stderr, error)
 
 
 @slow
@@ -162,15 +195,29 @@ class SeveralHosts(FeatureTest):
             self.check_backtrack(cluster, times, 60, host_b)
             self.check_equal(host_b, "a2")
 
-            host_b.ctl("clone", "copy", timeout_s=240)
-            self.check_equal(host_b, "a2", "--cluster", "copy")
+            clone = cluster.id + "-c"
+            host_b.ctl("clone", clone, timeout_s=240)
+            self.check_equal(host_b, "a2", "--cluster", clone)
             hashes = [{copy["hash"] for copy in ctl_json(host_b, *selection, "compare")["copies"] if not copy["end"]}
-                      for selection in ((), ("--cluster", "copy"))]
+                      for selection in ((), ("--cluster", clone))]
             self.assertEqual(hashes[0], hashes[1])
-            host_b.ctl("cluster", "delete", "copy", "--skip-final-snapshot", timeout_s=240)
+            host_b.ctl("cluster", "delete", clone, "--skip-final-snapshot", timeout_s=240)
 
             new.cut_off()
             self.check_past(cluster, times, host_b)
             self.check_backtrack(cluster, times, 0, host_b)
             new.heal()
             await_state(host_b, "a2", "active")
+
+    def test_a_clone_reads_the_ranges_of_an_absent_node_from_other_hosts(self):
+        with ManyHosts(self.build, settings=WINDOW, compute_hosts=0) as cluster:
+            fill(cluster)
+            host, clone = cluster.hosts["host-a"], cluster.id + "-c"
+            add_node(host, "a2", "az-a", "--on", host.name)
+            # The clone inherits this rate, so its rebuild outlasts the test.
+            apply_edited_export(host, lambda config: config["settings"].update(move_bytes_per_s=1024))
+            with stopped(host, "a2"):
+                host.ctl("clone", clone, timeout_s=240)
+            address = (host.address, address_of(host, clone)[1])
+            self.assertEqual(query_at(address, CONTENTS, password=cluster.password), contents(0))
+            self.assertIn("did not reach", host.ctl("--cluster", clone, "compare", "--timeout", "5", check=False).stderr)

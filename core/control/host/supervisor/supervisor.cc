@@ -117,6 +117,11 @@ void Supervisor::StartStorage() {
 }
 
 bool Supervisor::NeedsReadServers() const {
+  // A clone may still be rebuilding the ranges of a node that it has not inherited.
+  for (size_t i = 0; i < config_.azs.size(); ++i) {
+    const std::optional<StorageStatus>& status = storage_monitor_.last(i);
+    if (status && status->placement.nodes.size() > config_.azs.size()) return true;
+  }
   const auto is_configured = [this](const InstanceConfig& instance) {
     return config_.ReadsRemotely(instance);
   };
