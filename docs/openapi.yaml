@@ -1985,6 +1985,7 @@ paths:
                 az: {type: string}
                 port: {type: integer, description: The port of its sixfoldd. The default is `first_port`.}
                 valid_s: {type: integer, default: 3600, minimum: 1, maximum: 604800}
+                token: {type: string, description: "A token from `sixfoldctl init --prepare`, to use instead of a new one."}
       responses:
         "200":
           description: The members of the response `Changed`, and the token.
@@ -1997,6 +1998,60 @@ paths:
                   ok: {type: boolean}
                   token: {type: string, description: The argument of `sixfoldctl join`. It works once.}
                   until: {type: integer, description: The Unix time at which the token expires.}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/growth/plan:
+    post:
+      tags: [configuration]
+      operationId: planGrowth
+      summary: Check that the clusters of a single host can grow to three hosts, and return the new configuration file
+      description: It changes nothing. `sixfoldctl init` writes the file and the certificates.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [hosts, mounts, tls]
+              properties:
+                hosts: {type: array, items: {type: object}, description: "The list `hosts` of the file, with this host first."}
+                mounts: {type: array, items: {type: string}, description: The mounts of each of the other two hosts.}
+                backup: {type: string, description: A backup location that all hosts can reach.}
+                tls: {type: object, description: The section `tls` of the file.}
+                etcd: {type: object, description: The section `etcd` of the file.}
+      responses:
+        "200":
+          description: The plan.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, configuration, warnings]
+                properties:
+                  ok: {type: boolean}
+                  configuration: {type: string}
+                  warnings: {type: array, items: {type: string}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/growth:
+    post:
+      tags: [configuration]
+      operationId: startGrowth
+      summary: Start the growth that `sixfoldctl init` has prepared
+      description: sixfoldd restarts with the new file. Repeat the request until it returns the operation, of the kind `grow`.
+      x-role: admin
+      responses:
+        "200":
+          description: The operation, once it has started.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok]
+                properties:
+                  ok: {type: boolean}
+                  operation: {$ref: "#/components/schemas/Operation"}
         default: {$ref: "#/components/responses/Error"}
 
   /v1/hosts/{name}:

@@ -93,7 +93,8 @@ Status ClusterControl::OpenParts(const std::string& text) {
   ASSIGN_OR_RETURN(feature_level_, OpenFeatureLevel(config_, has_copies.value_or(true)));
   ASSIGN_OR_RETURN(recorded_, ClaimProcesses(config_, data_dir_->state()));
   RETURN_IF_ERROR(EndOrphanedProcesses(data_dir_->state(), &recorded_));
-  if (!ResumeAppliedConfig()) RETURN_IF_ERROR(UpdateTextFile(config_.AppliedConfigFile(), text));
+  ASSIGN_OR_RETURN(const bool resumed, ResumeAppliedConfig());
+  if (!resumed) RETURN_IF_ERROR(UpdateTextFile(config_.AppliedConfigFile(), text));
   RETURN_IF_ERROR(PublishTrustedHosts(config_, context_.specs.store()));
   if (!AnyProcessAlive(recorded_)) RETURN_IF_ERROR(has_copies.status());
   if (!start_ && !AnyProcessAlive(recorded_)) RETURN_IF_ERROR(Gateway::Check(config_.region));
@@ -138,13 +139,16 @@ void ClusterControl::Start(RuntimeClusters& clusters, const HttpServers& http, N
   poll_.Start();
 }
 
-bool ClusterControl::ResumeAppliedConfig() {
+StatusOr<bool> ClusterControl::ResumeAppliedConfig() {
   if (!AnyProcessAlive(recorded_)) return false;
   const auto applied = LoadConfig(config_.AppliedConfigFile(), MissingPassword::kIgnore);
   auto cluster = applied.ok() ? applied->Cluster(config_.id) : applied.status();
   std::error_code error;
-  if (!cluster.ok() || !std::filesystem::equivalent(cluster->data_dir, config_.data_dir, error) ||
-      !cluster->SelectHost(config_.this_host).ok())
+  if (!cluster.ok() || !std::filesystem::equivalent(cluster->data_dir, config_.data_dir, error))
+    return false;
+  if (ChangesAddresses(*cluster, config_))
+    RETURN_IF_ERROR(RecordOutdatedAddresses(data_dir_->state(), recorded_));
+  if (MovesProcesses(*cluster, config_) || !cluster->SelectHost(config_.this_host).ok())
     return false;
   // Only sixfoldd listens on these two addresses, so their new values take effect now.
   cluster->metrics = config_.metrics;
@@ -224,8 +228,9 @@ void ClusterControl::CreateControllers(RuntimeClusters& clusters) {
     clusters.ShareMovingSockets();
   };
   follower_ = std::make_unique<SpecFollower>(
-      SpecFollower::Dependencies{config_, context_.specs, *reconfigurer_, *peers_, context_.events,
-                                 before_change},
+      SpecFollower::Dependencies{
+          config_, context_.specs, *reconfigurer_, *peers_, context_.events, before_change,
+          [this] { context_.host_upgrade.ReplaceDaemon(config_.LogFile("upgrade", "")); }},
       start_ ? start_->volume : "");
   editor_ = std::make_unique<SpecEditor>(SpecEditor::Dependencies{
       clock_, config_, context_.specs, *follower_, *reconfigurer_, *peers_});
@@ -236,7 +241,7 @@ void ClusterControl::CreateControllers(RuntimeClusters& clusters) {
                              [this] { return IsBeingCloned(context_.catalog, config_.id); }},
       *operations_);
   encryption_ = std::make_unique<EncryptionService>(EncryptionService::Dependencies{
-      loop_, config_, context_.keys, *reconfigurer_, *backup_jobs_, context_.events});
+      loop_, config_, context_.keys, *reconfigurer_, *backup_jobs_, context_.events, *peers_});
   capacity_ = std::make_unique<CapacityControl>(config_, *supervisor_);
   scaling_ = std::make_unique<ReaderScaling>(
       ReaderScaling::Dependencies{clock_, config_, supervisor_->instances(), failover_->election(),

@@ -96,6 +96,7 @@ class ClusterControl final : public ManagedCluster {
   EndpointSockets& sockets() override { return *sockets_; }
 
   FailoverCoordinator& failover() override { return *failover_; }
+  const ClusterUpgrade& upgrade() const override { return *upgrade_; }
   Reconfigurer& reconfigurer() { return *reconfigurer_; }
 
  private:
@@ -105,8 +106,8 @@ class ClusterControl final : public ManagedCluster {
   /// `text` is the configuration file for the processes.
   Status OpenParts(const std::string& text);
   /// Continues with the configuration that was last applied, if processes that use it are still
-  /// running. Returns true if it did.
-  bool ResumeAppliedConfig();
+  /// running and none has to move. Returns true if it did.
+  StatusOr<bool> ResumeAppliedConfig();
   Status OpenSockets();
   Status JoinCluster();
   void CreateSupervisor();

@@ -15,6 +15,8 @@
 #include "core/control/fleet/global/global_clusters.h"
 #include "core/control/fleet/global/global_service.h"
 #include "core/control/fleet/groups/parameter_groups.h"
+#include "core/control/fleet/growth/growth_plan.h"
+#include "core/control/fleet/growth/growth_service.h"
 #include "core/control/fleet/import/file_import.h"
 #include "core/control/fleet/import/legacy_import.h"
 #include "core/control/fleet/lifecycle/cluster_directories.h"
@@ -63,6 +65,7 @@ struct Deployment::FleetServices {
   FleetServices(RuntimeClusters& clusters, Operations& operations, PeerHosts& peers)
       : lifecycle(clusters, operations),
         adoptions(lifecycle, peers),
+        growth(clusters, operations, peers),
         table_restores(lifecycle, operations),
         parameter_groups(clusters),
         global_clusters(clusters),
@@ -73,6 +76,7 @@ struct Deployment::FleetServices {
 
   ClusterLifecycle lifecycle;
   Adoptions adoptions;
+  GrowthService growth;
   TableRestores table_restores;
   ParameterGroups parameter_groups;
   GlobalClusters global_clusters;
@@ -104,7 +108,9 @@ StatusOr<std::unique_ptr<Deployment>> Deployment::Start(const DaemonContext& dae
   RETURN_IF_ERROR(deployment->StartStore());
   RETURN_IF_ERROR(deployment->ConnectHosts());
   RETURN_IF_ERROR(deployment->OpenOwnState());
-  deployment->StartEtcd();
+  // The members run on the hosts to which the AZs are going to move.
+  deployment->StartEtcd(cluster.stored.growth.active() ? deployment->specs_->file().first()
+                                                       : deployment->config_);
   ASSIGN_OR_RETURN(auto control, deployment->OpenFirstCluster(cluster));
   RETURN_IF_ERROR(deployment->OpenListeners());
   deployment->StartServices(std::move(control));
@@ -129,6 +135,7 @@ Status Deployment::OpenStore(const DaemonContext& daemon, const Config& file,
   RETURN_IF_ERROR(CheckThisRelease(first.id, first.data_dir));
   ControlState& state = data_dir_->state();
   ASSIGN_OR_RETURN(own_state_, ControlState::Open(first.ControlDir() + "/deployment"));
+  RETURN_IF_ERROR(BeginRequestedGrowth(daemon.loop, daemon.clock, HostFile(file, first), state));
   ASSIGN_OR_RETURN(store_, HostStore::Open(daemon.loop, daemon.clock, first, state));
   RETURN_IF_ERROR(MoveDeploymentOperations(state, *own_state_));
   events_ = std::make_unique<EventHistory>(daemon.loop, daemon.clock, first.data_dir + "/events");
@@ -154,6 +161,7 @@ Status Deployment::StartStore() {
   const ClusterConfig& first = specs_->file().first();
   StoreReplica& store = store_->replica();
   store.hooks().repaired = [this](size_t entries) {
+    if (file_import_->begins_growth() && !store_->replica().known()) return;  // etcd is new.
     const std::string text = fmt::format(
         "The store was lost or rolled back. This host has restored {} of its entries.", entries);
     log::Warning("{}", text);
@@ -221,13 +229,14 @@ Status Deployment::OpenOwnState() {
   return OkStatus();
 }
 
-void Deployment::StartEtcd() {
-  if (!config_.is_multi_host()) return;
-  etcd_monitor_ = std::make_unique<EtcdMonitor>(context_->loop, context_->clock, config_);
+void Deployment::StartEtcd(const ClusterConfig& layout) {
+  if (!layout.is_multi_host()) return;
+  etcd_monitor_ = std::make_unique<EtcdMonitor>(context_->loop, context_->clock, layout);
   context_->etcd = etcd_monitor_.get();
-  if (RunsEtcdMember(config_, config_.this_host))
+  if (RunsEtcdMember(layout, layout.this_host))
     etcd_member_ =
-        std::make_unique<EtcdMember>(context_->loop, config_, *processes_, *etcd_monitor_);
+        std::make_unique<EtcdMember>(context_->loop, layout, *processes_, *etcd_monitor_,
+                                     [this] { return RevokedSerials(store_->replica()); });
 }
 
 Status Deployment::OpenListeners() {
@@ -259,7 +268,7 @@ void Deployment::StartServices(std::unique_ptr<ClusterControl> first) {
       DeploymentServices{http_->tokens(), *events_, *resources_, *operations_, *clusters_,
                          fleet_->lifecycle, fleet_->adoptions, fleet_->table_restores,
                          fleet_->global, fleet_->parameter_groups, *metering_, fleet_->snapshots,
-                         *client_ca_, hosts_ ? &hosts_->service() : nullptr,
+                         *client_ca_, fleet_->growth, hosts_ ? &hosts_->service() : nullptr,
                          credentials_ ? &credentials_->access_keys() : nullptr,
                          credentials_ ? &credentials_->secrets() : nullptr});
   http_->Serve(*api_, *peers_);

@@ -73,7 +73,7 @@ class Deployment {
   /// Returns null if the cluster is not meant to run. An error prevents the start of sixfoldd.
   StatusOr<std::unique_ptr<ClusterControl>> OpenFirstCluster(const DefinedCluster& cluster);
   Status OpenOwnState();
-  void StartEtcd();
+  void StartEtcd(const ClusterConfig& layout);
   Status OpenListeners();
   /// Ends the part of the start that may wait for the disks without a limit.
   void GuardDisks();

@@ -75,11 +75,11 @@ bool AddExtensions(const CertificateRequest& request, X509* issuer, X509* certif
     return extension != nullptr && X509_add_ext(certificate, extension.get(), -1) == 1;
   };
   if (!add(NID_subject_key_identifier, "hash")) return false;
-  if (issuer != certificate && !add(NID_authority_key_identifier, "keyid:always")) return false;
+  if (issuer != certificate && !add(NID_authority_key_identifier, "keyid,issuer")) return false;
   if (request.is_ca)
     return add(NID_basic_constraints, "critical,CA:TRUE") &&
            add(NID_key_usage, "critical,keyCertSign,cRLSign");
-  return add(NID_ext_key_usage, "serverAuth") &&
+  return add(NID_ext_key_usage, request.is_also_client ? "serverAuth,clientAuth" : "serverAuth") &&
          add(NID_subject_alt_name, AlternativeNames(request.names));
 }
 
@@ -128,22 +128,45 @@ std::vector<Certificate> Certificate::ParseAll(std::string_view pem) {
 
 StatusOr<Certificate> Certificate::Issue(const CertificateRequest& request, const PrivateKey& key,
                                          const Signer* signer) {
+  return Certify(request, key.get(), signer);
+}
+
+StatusOr<Certificate> Certificate::IssueForPublicKey(const CertificateRequest& request,
+                                                     std::string_view pem, const Signer& signer) {
+  const std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key(
+      ClearingErrors(PEM_read_bio_PUBKEY(ReaderOf(pem).get(), nullptr, RefusePassphrase, nullptr)),
+      EVP_PKEY_free);
+  if (key == nullptr) return InvalidArgument("expected a public key in PEM format");
+  return Certify(request, key.get(), &signer);
+}
+
+StatusOr<Certificate> Certificate::Extend(int64_t expires_s, const Signer& signer) const {
+  const Certificate extended(X509_dup(get()));
+  ASN1_TIME_set(X509_getm_notAfter(extended.get()), expires_s);
+  if (ClearingErrors(X509_sign(extended.get(), signer.key.get(), EVP_sha256())) == 0)
+    return Internal("cannot extend the certificate {}", subject());
+  return extended;
+}
+
+StatusOr<Certificate> Certificate::Certify(const CertificateRequest& request, EVP_PKEY* key,
+                                           const Signer* signer) {
   Certificate issued(X509_new());
   X509* const x509 = issued.x509_.get();
   X509* const issuer = signer != nullptr ? signer->certificate.x509_.get() : x509;
   X509_set_version(x509, X509_VERSION_3);
   // Browsers reject two certificates with the same issuer name and serial number.
-  ASN1_INTEGER_set_uint64(X509_get_serialNumber(x509), SystemRandom().Next64());
+  ASN1_INTEGER_set_uint64(X509_get_serialNumber(x509),
+                          request.serial != 0 ? request.serial : SystemRandom().Next64());
   ASN1_TIME_set(X509_getm_notBefore(x509), request.valid_from_s);
   ASN1_TIME_set(X509_getm_notAfter(x509), request.expires_s);
-  X509_set_pubkey(x509, key.get());
+  X509_set_pubkey(x509, key);
   X509_NAME_add_entry_by_txt(X509_get_subject_name(x509), "CN", MBSTRING_ASC,
                              reinterpret_cast<const unsigned char*>(request.common_name.c_str()),
                              -1, -1, 0);
   X509_set_issuer_name(x509, X509_get_subject_name(issuer));
   if (!AddExtensions(request, issuer, x509) ||
-      ClearingErrors(
-          X509_sign(x509, (signer != nullptr ? signer->key : key).get(), EVP_sha256())) == 0)
+      ClearingErrors(X509_sign(x509, signer != nullptr ? signer->key.get() : key, EVP_sha256())) ==
+          0)
     return Internal("cannot create the certificate {}", request.common_name);
   return issued;
 }
@@ -173,6 +196,24 @@ bool Certificate::HasKey(const PrivateKey& key) const {
 
 bool Certificate::IsSignedBy(const Certificate& ca) const {
   return ClearingErrors(X509_verify(x509_.get(), X509_get0_pubkey(ca.x509_.get()))) == 1;
+}
+
+std::string RevocationList(const std::set<uint64_t>& serials, const PrivateKey& signer) {
+  const std::unique_ptr<X509_CRL, decltype(&X509_CRL_free)> list(X509_CRL_new(), X509_CRL_free);
+  const std::unique_ptr<ASN1_TIME, decltype(&ASN1_TIME_free)> since(ASN1_TIME_set(nullptr, 0),
+                                                                    ASN1_TIME_free);
+  const std::unique_ptr<ASN1_INTEGER, decltype(&ASN1_INTEGER_free)> number(ASN1_INTEGER_new(),
+                                                                           ASN1_INTEGER_free);
+  X509_CRL_set1_lastUpdate(list.get(), since.get());
+  for (const uint64_t serial : serials) {
+    X509_REVOKED* const entry = X509_REVOKED_new();
+    ASN1_INTEGER_set_uint64(number.get(), serial);
+    X509_REVOKED_set_serialNumber(entry, number.get());
+    X509_REVOKED_set_revocationDate(entry, since.get());
+    X509_CRL_add0_revoked(list.get(), entry);
+  }
+  CHECK_GT(X509_CRL_sign(list.get(), signer.get(), EVP_sha256()), 0);
+  return WrittenText([&](BIO* out) { return PEM_write_bio_X509_CRL(out, list.get()); });
 }
 
 }  // namespace sixfold::protocol

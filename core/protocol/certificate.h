@@ -38,10 +38,12 @@ class PrivateKey {
 /// Describes a certificate that is to be issued.
 struct CertificateRequest {
   std::string common_name;
-  bool is_ca = false;                // If false, the certificate can identify only a server.
+  bool is_ca = false;                // If false, the certificate identifies a server.
   std::set<std::string> names = {};  // The DNS names and IP addresses of the server.
   int64_t valid_from_s = 0;
   int64_t expires_s = 0;
+  bool is_also_client = false;
+  uint64_t serial = 0;  // 0 selects a random serial number.
 };
 
 struct Signer;
@@ -53,6 +55,11 @@ class Certificate {
   /// Returns a certificate for `key`. It is self-signed if `signer` is null.
   static StatusOr<Certificate> Issue(const CertificateRequest& request, const PrivateKey& key,
                                      const Signer* signer = nullptr);
+  /// Does the same for a public key in PEM text. Returns InvalidArgument if that is malformed.
+  static StatusOr<Certificate> IssueForPublicKey(const CertificateRequest& request,
+                                                 std::string_view pem, const Signer& signer);
+  /// Returns a certificate that differs only in its expiry.
+  StatusOr<Certificate> Extend(int64_t expires_s, const Signer& signer) const;
 
   std::string ToPem() const;
   /// These two functions return the common names of the subject and of the issuer.
@@ -65,9 +72,12 @@ class Certificate {
   bool HasNames(const std::set<std::string>& names) const;
   bool HasKey(const PrivateKey& key) const;
   bool IsSignedBy(const Certificate& ca) const;
+  x509_st* get() const { return x509_.get(); }
 
  private:
   explicit Certificate(x509_st* owned);
+  static StatusOr<Certificate> Certify(const CertificateRequest& request, evp_pkey_st* key,
+                                       const Signer* signer);
 
   std::shared_ptr<x509_st> x509_;
 };
@@ -77,5 +87,8 @@ struct Signer {
   Certificate certificate;
   PrivateKey key;
 };
+
+/// Returns a certificate revocation list in PEM text, which names no issuer and has no expiry.
+std::string RevocationList(const std::set<uint64_t>& serials, const PrivateKey& signer);
 
 }  // namespace sixfold::protocol

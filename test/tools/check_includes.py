@@ -53,8 +53,8 @@ LAYERS = {
     "core/control": "store/state monitoring/events host/supervisor store/operations host/access cluster/health host/peers host/etcd store store/resources "
                     "store/spec cluster/failover cluster/reconfigure host/disks cluster/scaling cluster/capacity monitoring/load host/enrollment "
                     "host/certificates host/nodes monitoring/publishing fleet/credentials cluster/encryption cluster/backtrack cluster/backup cluster/pause "
-                    "host/upgrade cluster/view fleet/lifecycle fleet/takeover fleet/import fleet/table_restore fleet/gateway fleet/global monitoring/metering "
-                    "fleet/groups cluster/service api/console api .",
+                    "host/upgrade cluster/view fleet/lifecycle fleet/takeover fleet/growth fleet/import fleet/table_restore fleet/gateway fleet/global "
+                    "monitoring/metering fleet/groups cluster/service api/console api .",
     "core/rds": "protocol backend action groups secrets snapshots global clusters maintenance events metrics data_api sts server .",
     "storage/recent": "env trie .",
     "storage/copy": "format checkpoint group split manifest . history transfer clone",

@@ -23,6 +23,7 @@ std::string CommandOfOperation(const std::string& kind) {
       {"delete-snapshot", "snapshot delete"},
       {"verify-backup", "backup verify"},
       {"claim-backup", "backup claim"},
+      {"grow", "init"},
       {"disk-add", "disk add"},
       {"disk-remove", "disk remove"},
       {"node-add", "node add"},

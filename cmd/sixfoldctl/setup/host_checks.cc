@@ -8,6 +8,7 @@
 #include "core/base/disk/file_system.h"
 #include "core/base/disk/text_file.h"
 #include "core/base/net/socket_address.h"
+#include "core/cluster/config/endpoints/endpoint_addresses.h"
 #include "core/cluster/topology/listeners.h"
 #include "core/control/host/enrollment/host_ports.h"
 #include "core/control/host/peers/host_report.h"
@@ -46,7 +47,7 @@ StatusOr<std::vector<UniqueFd>> OccupyInternalPorts(const ClusterConfig& cluster
 }
 
 Status CheckEndpointsAreFree(const ClusterConfig& cluster) {
-  for (const EndpointConfig& endpoint : cluster.endpoints)
+  for (const EndpointConfig& endpoint : EndpointListeners(cluster))
     if (endpoint.listen.unix_path.empty())
       RETURN_IF_ERROR(topology::OpenListener(endpoint).status());
   return OkStatus();

@@ -54,12 +54,16 @@ Status HostSetup::CheckHasNoData() const {
       cluster().data_dir, fmt::join(encryption::LocalMounts(cluster()), ", "));
 }
 
-Status HostSetup::CheckHost(bool is_new) {
-  if (is_new || former_) RETURN_IF_ERROR(CheckHasNoData());
+Status HostSetup::CheckNetwork() {
   if (RunsEtcdMember(cluster(), cluster().this_host)) RETURN_IF_ERROR(FindEtcdProgram().status());
   RETURN_IF_ERROR(OccupyInternalPorts(cluster()).status());
   if (!former_) RETURN_IF_ERROR(CheckEndpointsAreFree(cluster()));
-  RETURN_IF_ERROR(CheckReachesOtherHosts(cluster(), &warnings_));
+  return CheckReachesOtherHosts(cluster(), &warnings_);
+}
+
+Status HostSetup::CheckHost(bool is_new) {
+  if (is_new || former_) RETURN_IF_ERROR(CheckHasNoData());
+  RETURN_IF_ERROR(CheckNetwork());
   for (const std::string& mount : encryption::LocalMounts(cluster()))
     RETURN_IF_ERROR(daemon_.PrepareMount(mount));
   for (const std::string& directory : encryption::ConfiguredDirectories(cluster()))

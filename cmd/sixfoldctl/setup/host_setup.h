@@ -16,10 +16,14 @@ class HostSetup {
   /// Fails if the configuration file cannot be written. Without `force`, it also fails if the file
   /// describes anything but an unused single-host cluster.
   Status CheckConfigFile(bool force);
+  /// Returns the single-host cluster that has run here, if CheckConfigFile() has found one.
+  const std::optional<ClusterConfig>& former() const { return former_; }
   /// Validates the new configuration, in which this host has the name `host`.
   Status Configure(const SpecValue& document, const std::string& host);
   /// Runs the preflight checks. If `is_new` is set, the host must have no data of a cluster.
   Status CheckHost(bool is_new);
+  /// Runs those of the checks that also apply to a host whose cluster keeps running.
+  Status CheckNetwork();
   /// Stops a single-host cluster of the former file, and moves its files out of the way.
   Status ReplaceFormerCluster();
   /// Writes a file. Different contents, which may be the only copy of a key, are kept under a new

@@ -8,20 +8,20 @@
 #include <iostream>
 
 #include "cmd/sixfoldctl/command/outcome.h"
+#include "cmd/sixfoldctl/setup/invitations.h"
 #include "core/aws/encryption/key_file.h"
 #include "core/base/clock.h"
 #include "core/base/disk/file_system.h"
 #include "core/base/disk/text_file.h"
 #include "core/cluster/config/services/managed_etcd.h"
+#include "core/control/fleet/growth/growth_plan.h"
+#include "core/control/fleet/lifecycle/cluster_directories.h"
 #include "core/control/host/enrollment/host_certificates.h"
 #include "core/control/host/etcd/etcd_member.h"
 #include "core/control/store/spec/host_edits.h"
 
 namespace sixfold::control {
 namespace {
-
-constexpr uint64_t kInitTokenValidityS = 86'400;
-constexpr uint64_t kInitTokenTimeoutMs = 60'000;
 
 std::string AskForBackupLocation() {
   std::string answer;
@@ -42,22 +42,6 @@ StatusOr<SpecValue> ReadEntryPatch(const std::string& path) try {
   return InvalidArgument("{}:{}: invalid YAML: {}", path, error.mark.line + 1, error.msg);
 }
 
-Status CreateCertificates(const LocalDaemon& daemon, const ClusterConfig& cluster) {
-  const int64_t valid_from_s = SystemClock().WallMicros() / 1'000'000 - kCertificateBackdatingS;
-  if (!PathExists(cluster.tls.ca).value_or(true)) {
-    ASSIGN_OR_RETURN(const HostKeyPair ca_key, GenerateHostKey());
-    ASSIGN_OR_RETURN(const std::string ca, CreateHostCa(ca_key.private_key, valid_from_s));
-    RETURN_IF_ERROR(daemon.WriteFile(CaKeyFile(cluster.tls), ca_key.private_key));
-    RETURN_IF_ERROR(daemon.WriteFile(cluster.tls.ca, ca));
-  }
-  ASSIGN_OR_RETURN(const HostKeyPair key, GenerateHostKey());
-  ASSIGN_OR_RETURN(const std::string certificate,
-                   IssueHostCertificate(cluster.tls, *cluster.FindHost(cluster.this_host),
-                                        key.public_key, valid_from_s));
-  RETURN_IF_ERROR(daemon.WriteFile(cluster.tls.key, key.private_key));
-  return daemon.WriteFile(cluster.tls.cert, certificate);
-}
-
 Status CreateMissingMasterKey(HostSetup& setup) {
   const std::string& path = setup.cluster().encryption.key_file;
   if (path.empty() || PathExists(path).value_or(true)) return OkStatus();
@@ -69,20 +53,19 @@ Status CreateMissingMasterKey(HostSetup& setup) {
   return setup.daemon().Own(path);
 }
 
-/// Returns a token for each of the other hosts.
-StatusOr<Json> InviteOtherHosts(const ClusterConfig& cluster) {
-  Json tokens;
-  for (const HostConfig& host : cluster.hosts) {
-    if (host.name == cluster.this_host) continue;
-    const Json request{
-        {"name", host.name}, {"address", host.address}, {"valid_s", kInitTokenValidityS}};
-    const auto added = RequestJson(cluster, "POST", "/v1/hosts", request, kInitTokenTimeoutMs);
-    if (!added.ok())
-      return Unavailable("{}. This host is set up; get the tokens with `sixfoldctl host add`",
-                         MessageOf(added.status()));
-    tokens[host.name] = added->at("token");
-  }
-  return tokens;
+/// Has sixfoldd take up the new configuration file, and returns the ID of the operation.
+StatusOr<std::string> StartGrowth(const ClusterConfig& cluster) {
+  StatusOr<Json> reply;
+  const auto has_started = [&] {
+    reply = RequestJson(cluster, "POST", "/v1/growth");
+    if (!reply.ok() || !reply->contains("operation")) return false;
+    const Json status = RequestJson(cluster, "GET", "/v1/status").value_or(Json::object());
+    return status.value(Json::json_pointer("/etcd/quorum"), true);
+  };
+  if (AwaitSetupStep(has_started)) return reply->at("operation").at("id").get<std::string>();
+  return Unavailable(
+      "the configuration file was written, but sixfoldd has not restarted or cannot reach etcd; "
+      "see its log, and repeat the command");
 }
 
 }  // namespace
@@ -104,8 +87,16 @@ InitCommand::InitCommand(CLI::App& app)
                        "Encrypt the cluster with this master key, and create it if it is missing");
   command_->add_option("--with", patch_file_,
                        "Add the configuration keys in this YAML file to the cluster");
+  auto* const prepare =
+      command_
+          ->add_option("--prepare", prepare_,
+                       "Only create the CA and the join tokens, in this directory")
+          ->type_name("DIRECTORY");
+  command_->add_option("--prepared", prepared_, "Use the CA and the join tokens in this directory")
+      ->type_name("DIRECTORY")
+      ->excludes(prepare);
   command_->add_flag("--force", force_,
-                     "Replace the configuration file even if its cluster may hold data");
+                     "Replace a cluster that may hold data, instead of growing it");
 }
 
 Status InitCommand::AddHosts(ClusterSpec& entry) const {
@@ -133,12 +124,11 @@ Status InitCommand::AddHosts(ClusterSpec& entry) const {
   return OkStatus();
 }
 
-StatusOr<ClusterSpec> InitCommand::MakeEntry(bool is_installed) const {
+StatusOr<ClusterSpec> InitCommand::MakeEntry(bool is_installed, const std::string& data_dir) const {
   const auto is_relative = [](const std::string& path) { return !path.empty() && path[0] != '/'; };
   if (is_installed && (std::ranges::any_of(mounts_, is_relative) || is_relative(key_file_)))
     return InvalidArgument("--mounts and --key-file need absolute paths");
-  const std::string data_dir = is_installed ? "/var/lib/sixfold" : "./var",
-                    tls = data_dir + "/tls/";
+  const std::string tls = data_dir + "/tls/";
   ClusterSpec entry(SpecValue{{"id", id_},
                               {"master_user", "admin"},
                               {"master_password_file", data_dir + "/master_password"},
@@ -146,8 +136,13 @@ StatusOr<ClusterSpec> InitCommand::MakeEntry(bool is_installed) const {
                               {"console", "127.0.0.1:8306"}});
   if (is_installed) entry.Set("log_dir", "/var/log/sixfold");
   entry.Set("tls", {{"ca", tls + "ca.pem"}, {"cert", tls + "host.pem"}, {"key", tls + "host.key"}});
-  entry.Set("endpoints", {{{"name", id_}, {"type", "cluster"}, {"listen", "0.0.0.0:3306"}},
-                          {{"name", id_ + "-ro"}, {"type", "reader"}, {"listen", "0.0.0.0:3307"}}});
+  entry.Set(
+      "endpoints",
+      {{{"name", id_}, {"type", "cluster"}, {"listen", "0.0.0.0:3306"}, {"readiness_port", 6306}},
+       {{"name", id_ + "-ro"},
+        {"type", "reader"},
+        {"listen", "0.0.0.0:3307"},
+        {"readiness_port", 6307}}});
   entry.Set("settings", {{"backtrack_window_s", 3'600}});
   RETURN_IF_ERROR(AddHosts(entry));
   if (!key_file_.empty()) entry.Set("encryption", {{"key_file", key_file_}});
@@ -156,45 +151,130 @@ StatusOr<ClusterSpec> InitCommand::MakeEntry(bool is_installed) const {
     if (patch.contains("master_password")) entry.Set("master_password_file", nullptr);
     entry.Patch(patch);
   }
-  const std::string backup =
-      backup_.empty() && entry["backup"].is_null() ? AskForBackupLocation() : backup_;
-  if (!backup.empty()) entry.Patch({{"backup", {{"url", backup}}}});
   return entry;
 }
 
-StatusOr<Json> InitCommand::SetUp(HostSetup& setup) const {
-  RETURN_IF_ERROR(setup.CheckConfigFile(force_));
-  ASSIGN_OR_RETURN(const ClusterSpec entry, MakeEntry(setup.daemon().is_installed()));
-  RETURN_IF_ERROR(setup.Configure({{"clusters", SpecValue::array({entry.keys()})}},
-                                  hosts_[0].substr(0, hosts_[0].find('='))));
-  RETURN_IF_ERROR(setup.CheckHost(/*is_new=*/true));
+Status InitCommand::ConfigureNewCluster(HostSetup& setup) const {
+  const bool is_installed = setup.daemon().is_installed();
+  ASSIGN_OR_RETURN(ClusterSpec entry,
+                   MakeEntry(is_installed, is_installed ? "/var/lib/sixfold" : "./var"));
+  const bool asks = backup_.empty() && entry["backup"].is_null() && prepare_.empty();
+  const std::string backup = asks ? AskForBackupLocation() : backup_;
+  if (!backup.empty()) entry.Patch({{"backup", {{"url", backup}}}});
+  return setup.Configure({{"clusters", SpecValue::array({entry.keys()})}}, own_name());
+}
+
+Status InitCommand::CreateHostFiles(HostSetup& setup) const {
   const ClusterConfig& cluster = setup.cluster();
   if (!cluster.backup.enabled())
     setup.Warn(
         "the cluster has no backup; set backup.url in the configuration file, and run `sixfoldctl "
         "apply`");
+  RETURN_IF_ERROR(CreateCertificates(setup, prepared_));
+  return RunsEtcdMember(cluster, cluster.this_host)
+             ? setup.daemon().WriteFile(CreateEtcdFile(cluster), "")
+             : OkStatus();
+}
 
+Status InitCommand::Create(HostSetup& setup) const {
+  RETURN_IF_ERROR(ConfigureNewCluster(setup));
+  RETURN_IF_ERROR(ReadPreparedTokens(setup.cluster(), prepared_).status());
+  RETURN_IF_ERROR(setup.CheckHost(/*is_new=*/true));
   RETURN_IF_ERROR(setup.ReplaceFormerCluster());
-  RETURN_IF_ERROR(CreateCertificates(setup.daemon(), cluster));
+  RETURN_IF_ERROR(CreateHostFiles(setup));
   RETURN_IF_ERROR(CreateMissingMasterKey(setup));
-  if (RunsEtcdMember(cluster, cluster.this_host))
-    RETURN_IF_ERROR(setup.daemon().WriteFile(CreateEtcdFile(cluster), ""));
-  RETURN_IF_ERROR(setup.Finish(/*start=*/true));
+  return setup.Finish(/*start=*/true);
+}
+
+StatusOr<Json> InitCommand::MakeGrowthRequest(const HostSetup& setup) const {
+  const ClusterConfig former = LoadAppliedCluster(*setup.former());
+  ASSIGN_OR_RETURN(const Config file,
+                   LoadConfig(setup.daemon().config_path(), MissingPassword::kIgnore));
+  ASSIGN_OR_RETURN(const ClusterSpec entry,
+                   MakeEntry(setup.daemon().is_installed(),
+                             DocumentOf(file)["clusters"][0].value("data_dir", former.data_dir)));
+  const SpecValue patch = ReadEntryPatch(patch_file_).value_or(SpecValue::object());
+  if (command_->count("--id") != 0 || !key_file_.empty() ||
+      patch.size() > patch.count("tls") + patch.count("etcd"))
+    return InvalidArgument(
+        "the cluster keeps its configuration, so omit --id and --key-file, and set only `tls` and "
+        "`etcd` with --with");
+  const bool asks = backup_.empty() && !former.backup.url.starts_with("s3://");
+  SpecValue request =
+      GrowthRequest{entry["hosts"], mounts_, asks ? AskForBackupLocation() : backup_};
+  for (const char* key : {"tls", "etcd"}) request[key] = entry[key];
+  return Json(request);
+}
+
+Status InitCommand::PrepareGrowth(HostSetup& setup) const {
+  ASSIGN_OR_RETURN(const Json request, MakeGrowthRequest(setup));
+  ASSIGN_OR_RETURN(const Json plan,
+                   RequestJson(*setup.former(), "POST", "/v1/growth/plan", request));
+  RETURN_IF_ERROR(setup.Configure(DocumentOf({.text = plan.at("configuration")}), own_name()));
+  const ClusterConfig& cluster = setup.cluster();
+  RETURN_IF_ERROR(ReadPreparedTokens(cluster, prepared_).status());
+  RETURN_IF_ERROR(setup.CheckNetwork());
+  for (const Json& warning : plan.at("warnings")) setup.Warn(warning);
+  if (const AzConfig& az = cluster.azs.front(); az.mounts != mounts_)
+    setup.Warn(fmt::format("the copies of AZ {} stay in {}", az.name, fmt::join(az.mounts, ", ")));
+  RETURN_IF_ERROR(CreateHostFiles(setup));
+  RETURN_IF_ERROR(setup.daemon().Enable());
+  RETURN_IF_ERROR(setup.daemon().WriteFile(GrowthFile(cluster), SerializeJson(request)));
+  return setup.Finish(/*start=*/false);
+}
+
+bool InitCommand::ResumeGrowth(HostSetup& setup) const {
+  const auto file = LoadConfig(setup.daemon().config_path(), MissingPassword::kIgnore);
+  ClusterSpec wanted;
+  return file.ok() && AddHosts(wanted).ok() &&
+         DocumentOf(*file)["clusters"][0]["hosts"] == wanted["hosts"] &&
+         setup.Configure(DocumentOf(*file), own_name()).ok() &&
+         RequestJson(setup.cluster(), "POST", "/v1/growth").ok();
+}
+
+StatusOr<Json> InitCommand::SetUp(HostSetup& setup) const {
+  const Status replaceable = setup.CheckConfigFile(force_);
+  if (replaceable.ok()) {
+    RETURN_IF_ERROR(Create(setup));
+  } else if (setup.former()) {
+    RETURN_IF_ERROR(WithContext(
+        PrepareGrowth(setup),
+        "the cluster of this host may hold data, so only --force replaces it, and it cannot grow"));
+  } else if (!ResumeGrowth(setup)) {
+    return replaceable;
+  }
   Json result = setup.Describe();
-  ASSIGN_OR_RETURN(result["tokens"], InviteOtherHosts(cluster));
+  if (!replaceable.ok()) {
+    ASSIGN_OR_RETURN(result["operation"], StartGrowth(setup.cluster()));
+  }
+  ASSIGN_OR_RETURN(result["tokens"], InviteOtherHosts(setup.cluster(), prepared_));
   return result;
+}
+
+int InitCommand::Prepare(HostSetup& setup, bool as_json) const {
+  Status status = ConfigureNewCluster(setup);
+  if (status.ok()) status = PrepareInvitations(setup.cluster(), prepare_);
+  if (!status.ok()) return ReportFailure(status);
+  return ReportSuccess(
+      as_json, Json{{"ok", true}},
+      fmt::format("{} has the CA and the join tokens; keep them secret", prepare_));
 }
 
 int InitCommand::Run(const Invocation& call) {
   HostSetup setup(call.config_path);
+  if (!prepare_.empty()) return Prepare(setup, call.as_json);
   const StatusOr<Json> result = SetUp(setup);
   if (!result.ok()) return ReportFailure(result.status());
-  std::string text = fmt::format(
-      "host {} is set up{}\n\nRun these commands within 24 hours. Each token works once; keep it "
-      "secret.",
-      setup.cluster().this_host, WarningLines(*result));
+  std::string text = fmt::format("host {} is set up{}", own_name(), WarningLines(*result));
+  if (!result->at("tokens").empty())
+    text += "\n\nRun these commands within 24 hours. Each token works once; keep it secret.";
   for (const auto& [host, token] : result->at("tokens").items())
     text += fmt::format("\n\nOn {}:\n  sixfoldctl join {}", host, token.get<std::string>());
+  if (result->contains("operation"))
+    text +=
+        "\n\nThe cluster keeps running, and moves once both hosts have joined. To follow it, run "
+        "here:\n  sixfoldctl operation wait " +
+        result->at("operation").get<std::string>();
   return ReportSuccess(call.as_json, *result, text);
 }
 

@@ -1,17 +1,22 @@
 #include "cmd/sixfoldctl/setup/join_command.h"
 
+#include <unistd.h>
+
 #include <csignal>
 #include <iostream>
 
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/setup/host_checks.h"
+#include "core/aws/encryption/cluster_layout.h"
 #include "core/base/disk/text_file.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/services/managed_etcd.h"
+#include "core/control/fleet/growth/growth_plan.h"
 #include "core/control/host/enrollment/host_certificates.h"
 #include "core/control/host/etcd/etcd_monitor.h"
 #include "core/control/host/peers/etcd_client.h"
 #include "core/control/store/spec/host_file.h"
+#include "core/control/store/spec/mount_specs.h"
 
 namespace sixfold::control {
 namespace {
@@ -23,9 +28,25 @@ Status InstallJoinFiles(HostSetup& setup, const HostKeyPair& key, JoinReply repl
   for (const auto& [purpose, path] : SharedSecretFiles(setup.file(), cluster.this_host)) {
     RETURN_IF_ERROR(setup.ReplaceAndKeep(path, reply.secrets[purpose]));
   }
+  if (reply.growth.active()) {
+    RETURN_IF_ERROR(daemon.WriteFile(GrowthFile(cluster), EncodeStruct(reply.growth)));
+    // A storage daemon builds a copy only on a mount that has this directory.
+    for (const std::string& mount : LocalLogMounts(cluster))
+      RETURN_IF_ERROR(daemon.CreateDirectory(encryption::CopiesDirectory(mount, cluster)));
+  }
   RETURN_IF_ERROR(daemon.WriteFile(cluster.tls.key, key.private_key));
   RETURN_IF_ERROR(daemon.WriteFile(cluster.tls.cert, reply.certificate));
   return daemon.WriteFile(cluster.tls.ca, reply.ca);
+}
+
+/// A token that was prepared in advance is refused until `sixfoldctl init` has registered it.
+StatusOr<JoinReply> AwaitInvitation(const JoinToken& token, uint32_t wait_s) {
+  const SystemClock clock;
+  const uint64_t deadline_ms = clock.MonotonicMillis() + uint64_t{wait_s} * 1000;
+  for (;; ::sleep(1)) {
+    StatusOr<JoinReply> reply = RequestToJoin(token, JoinStep::kDescribe);
+    if (reply.ok() || clock.MonotonicMillis() >= deadline_ms) return reply;
+  }
 }
 
 /// Waits until this host's member of etcd serves reads, which only a voting member does.
@@ -58,12 +79,15 @@ JoinCommand::JoinCommand(CLI::App& app)
       ->delimiter(',');
   command_->add_flag("--force", force_,
                      "Replace the configuration file even if its cluster may hold data");
+  command_->add_option(
+      "--wait", wait_s_,
+      "Wait this many seconds for the first host to accept the token (default: 0)");
   command_->add_flag("--no-start", no_start_, "Write the files, but do not start sixfoldd");
 }
 
 Status JoinCommand::Preflight(const JoinToken& token, HostSetup& setup) const {
   RETURN_IF_ERROR(setup.CheckConfigFile(force_));
-  ASSIGN_OR_RETURN(const JoinReply reply, RequestToJoin(token, JoinStep::kDescribe));
+  ASSIGN_OR_RETURN(const JoinReply reply, AwaitInvitation(token, wait_s_));
   RETURN_IF_ERROR(CheckClockAgainst(token.issuer, reply.time_us));
   ASSIGN_OR_RETURN(const Config file,
                    ParseConfigText(reply.configuration, "the configuration of the cluster"));

@@ -26,6 +26,7 @@ class JoinCommand final : public Command {
   CLI::App* const command_;
   std::string token_;
   std::vector<std::string> etcd_endpoints_;
+  uint32_t wait_s_ = 0;
   bool force_ = false;
   bool no_start_ = false;
 };

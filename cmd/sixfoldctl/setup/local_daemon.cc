@@ -92,9 +92,13 @@ Status LocalDaemon::PrepareMount(const std::string& path) const {
 
 Status LocalDaemon::WriteFile(const std::string& path, const std::string& text) const {
   RETURN_IF_ERROR(CreateDirectory(std::filesystem::path(path).parent_path()));
-  RETURN_IF_ERROR(RemovePath(path).status());  // Its mode or its target must not carry over.
-  RETURN_IF_ERROR(ReplaceFile(path, text));
-  return Own(path);
+  // The mode or the target of an existing file must not carry over.
+  const std::string staged = path + ".staged";
+  RETURN_IF_ERROR(RemovePath(staged).status());
+  RETURN_IF_ERROR(ReplaceFile(staged, text));
+  RETURN_IF_ERROR(Own(staged));
+  if (::rename(staged.c_str(), path.c_str()) != 0) return ErrnoStatus(errno, "replace " + path);
+  return SyncDirectory(std::filesystem::path(path).parent_path() / ".");
 }
 
 StatusOr<pid_t> LocalDaemon::StartInBackground(const std::string& log_file) const {
@@ -117,12 +121,15 @@ StatusOr<pid_t> LocalDaemon::StartInBackground(const std::string& log_file) cons
   ::_exit(127);
 }
 
+Status LocalDaemon::Enable() const { return is_service() ? RunSystemctl("enable") : OkStatus(); }
+
 Status LocalDaemon::Start(const ClusterConfig& cluster) const {
   const std::string log_file = cluster.data_dir + "/sixfoldd.log";
   pid_t pid = 0;
   if (is_service()) {
     // The service is not ready before all hosts have joined.
-    for (const char* verb : {"enable", "--no-block restart"}) RETURN_IF_ERROR(RunSystemctl(verb));
+    RETURN_IF_ERROR(Enable());
+    RETURN_IF_ERROR(RunSystemctl("--no-block restart"));
   } else {
     ASSIGN_OR_RETURN(pid, StartInBackground(log_file));
   }

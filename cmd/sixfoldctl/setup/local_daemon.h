@@ -32,6 +32,8 @@ class LocalDaemon {
   Status PrepareMount(const std::string& path) const;
   Status WriteFile(const std::string& path, const std::string& text) const;
 
+  /// Makes systemd start sixfoldd after a reboot. Does nothing unless is_service().
+  Status Enable() const;
   /// Starts sixfoldd, and waits until its API responds.
   Status Start(const ClusterConfig& cluster) const;
   /// Stops sixfoldd if it is running. Fails if any of the cluster's processes remain.

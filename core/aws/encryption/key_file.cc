@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "core/aws/encryption/aead.h"
+#include "core/base/disk/file_system.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/unique_fd.h"
 
@@ -48,23 +49,8 @@ StatusOr<std::string> ReadKeyFileText(const std::string& path) {
   return std::string(std::istreambuf_iterator<char>(stream), {});
 }
 
-/// Returns at least one key.
-StatusOr<std::vector<std::string>> ReadFileKeys(const std::string& path) {
-  ASSIGN_OR_RETURN(const std::string text, ReadKeyFileText(path));
-  std::vector<std::string> keys;
-  std::istringstream lines(text);
-  int number = 0;
-  for (std::string line; std::getline(lines, line);) {
-    ++number;
-    absl::StripAsciiWhitespace(&line);
-    if (line.empty() || line.starts_with('#')) continue;
-    if (line.size() != 2 * kKeyBytes || !std::ranges::all_of(line, absl::ascii_isxdigit))
-      return FailedPrecondition("line {} of the key file {} is not a key of {} hexadecimal digits",
-                                number, path, 2 * kKeyBytes);
-    keys.push_back(absl::HexStringToBytes(line));
-  }
-  if (keys.empty()) return FailedPrecondition("the key file {} contains no key", path);
-  return keys;
+std::string KeyFileEntry(const std::string& key) {
+  return fmt::format("# {}\n{}\n", FileKeyId(key), absl::BytesToHexString(key));
 }
 
 class FileMasterKey final : public MasterKey {
@@ -72,13 +58,13 @@ class FileMasterKey final : public MasterKey {
   explicit FileMasterKey(std::string path) : path_(std::move(path)) {}
 
   StatusOr<WrappedKey> Wrap(std::string_view data_key, std::string_view purpose) override {
-    ASSIGN_OR_RETURN(const std::vector<std::string> keys, ReadFileKeys(path_));
+    ASSIGN_OR_RETURN(const std::vector<std::string> keys, ReadKeyFile(path_));
     return WrappedKey{FileKeyId(keys.front()),
                       absl::Base64Escape(Seal(WrappingKeyOf(keys.front()), data_key, purpose))};
   }
 
   StatusOr<std::string> Unwrap(const WrappedKey& wrapped, std::string_view purpose) override {
-    ASSIGN_OR_RETURN(const std::vector<std::string> keys, ReadFileKeys(path_));
+    ASSIGN_OR_RETURN(const std::vector<std::string> keys, ReadKeyFile(path_));
     const auto key = std::ranges::find(keys, wrapped.master_key_id, FileKeyId);
     if (key == keys.end())
       return FailedPrecondition(
@@ -115,21 +101,57 @@ Status CreateKeyFile(const std::string& path, const std::string& text) {
 }  // namespace
 
 StatusOr<std::unique_ptr<MasterKey>> OpenKeyFile(const std::string& path) {
-  RETURN_IF_ERROR(ReadFileKeys(path).status());
+  RETURN_IF_ERROR(ReadKeyFile(path).status());
   return std::make_unique<FileMasterKey>(path);
 }
 
 StatusOr<std::string> GenerateKey(const std::string& path, bool add) {
   const std::string key = RandomBytes(kKeyBytes);
-  const std::string entry = fmt::format("# {}\n{}\n", FileKeyId(key), absl::BytesToHexString(key));
+  const std::string entry = KeyFileEntry(key);
   if (add) {
-    RETURN_IF_ERROR(ReadFileKeys(path).status());
+    RETURN_IF_ERROR(ReadKeyFile(path).status());
     ASSIGN_OR_RETURN(const std::string text, ReadKeyFileText(path));
     RETURN_IF_ERROR(ReplaceFileIf(path, text, entry + text));
   } else {
     RETURN_IF_ERROR(CreateKeyFile(path, entry));
   }
   return FileKeyId(key);
+}
+
+StatusOr<std::vector<std::string>> ReadKeyFile(const std::string& path) {
+  ASSIGN_OR_RETURN(const std::string text, ReadKeyFileText(path));
+  std::vector<std::string> keys;
+  std::istringstream lines(text);
+  int number = 0;
+  for (std::string line; std::getline(lines, line);) {
+    ++number;
+    absl::StripAsciiWhitespace(&line);
+    if (line.empty() || line.starts_with('#')) continue;
+    if (line.size() != 2 * kKeyBytes || !std::ranges::all_of(line, absl::ascii_isxdigit))
+      return FailedPrecondition("line {} of the key file {} is not a key of {} hexadecimal digits",
+                                number, path, 2 * kKeyBytes);
+    keys.push_back(absl::HexStringToBytes(line));
+  }
+  if (keys.empty()) return FailedPrecondition("the key file {} contains no key", path);
+  return keys;
+}
+
+Status MergeIntoKeyFile(const std::string& path, std::vector<std::string> keys) {
+  if (keys.empty() ||
+      std::ranges::any_of(keys, [](const auto& key) { return key.size() != kKeyBytes; }))
+    return InvalidArgument("the keys for {} are malformed", path);
+  std::string text;
+  ASSIGN_OR_RETURN(const bool exists, PathExists(path));
+  if (exists) {
+    ASSIGN_OR_RETURN(text, ReadKeyFileText(path));
+    ASSIGN_OR_RETURN(const std::vector<std::string> own, ReadKeyFile(path));
+    for (const std::string& key : own)
+      if (std::ranges::count(keys, key) == 0) keys.push_back(key);
+    if (keys.front() == own.front() && std::ranges::is_permutation(keys, own)) return OkStatus();
+  }
+  std::string merged;
+  for (const std::string& key : keys) merged += KeyFileEntry(key);
+  return exists ? ReplaceFileIf(path, text, merged) : CreateKeyFile(path, merged);
 }
 
 }  // namespace sixfold::encryption

@@ -27,6 +27,7 @@ class DiskService;
 class EncryptionService;
 class FailoverCoordinator;
 class GlobalService;
+class GrowthService;
 class HostService;
 class Membership;
 class Metering;
@@ -62,6 +63,7 @@ struct DeploymentServices {
   Metering& metering;
   BackupService& snapshots;
   ClientCa& client_ca;
+  GrowthService& growth;
   HostService* hosts;       // Null on a single host.
   AccessKeys* access_keys;  // These two are null except in the first deployment of the file.
   Secrets* secrets;

@@ -29,6 +29,8 @@ class DeploymentKeys {
   /// `in_use`, the key of the last write, unless a later round has begun.
   StatusOr<std::string> ChooseForWriting(const std::string& in_use);
 
+  /// Returns the round of a key, which this host must have.
+  uint64_t RoundOf(const std::string& id) const { return keys_.at(id).round; }
   uint64_t latest_round() const;
   /// Creates a key durably.
   Status BeginRound(uint64_t round);

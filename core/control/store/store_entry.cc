@@ -36,6 +36,7 @@ StatusOr<StoreEntry> OpenEntry(const std::string& key, const std::string& sealed
                                   AssociatedDataOfEntry(key, entry.generation));
   if (!value.ok()) return Corrupt("the entry {} of the store is corrupt", key);
   entry.value = *std::move(value);
+  entry.key_round = keys.RoundOf(key_id);
   return entry;
 }
 

@@ -22,6 +22,7 @@ struct StoreEntry {
   uint64_t generation = 0;
   std::string value;
   std::string sealed = {};  // The stored form. It differs for every write.
+  uint64_t key_round = 0;   // OpenEntry() sets it to the round of the deployment key.
 };
 
 using StoreEntries = std::map<std::string, StoreEntry>;

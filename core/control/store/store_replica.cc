@@ -8,6 +8,8 @@
 namespace sixfold::control {
 namespace {
 
+/// The rounds before that of the deployment key that encrypts this entry are retired.
+constexpr char kKeyRoundKey[] = "key_round";
 constexpr uint64_t kStoreRetryMs = 200;
 /// This is long enough for etcd to elect a leader, and for the client to try its other members.
 constexpr uint64_t kStoreRequestTimeoutMs = 5'000;
@@ -118,17 +120,48 @@ void StoreReplica::EndRound(const Status& outcome) {
   if (poll_ms_ != 0) ScheduleRound(poll_ms_);
 }
 
+uint64_t StoreReplica::oldest_key_round() const {
+  const auto found = entries_.find(kKeyRoundKey);
+  return found == entries_.end() ? 0 : found->second.key_round;
+}
+
+uint64_t StoreReplica::OldestKeyRoundWith(const StoreContents& contents) const {
+  const auto found = contents.values.find(kKeyRoundKey);
+  if (found == contents.values.end()) return oldest_key_round();
+  return std::max(
+      oldest_key_round(),
+      OpenEntry(kKeyRoundKey, found->second, parts_.keys).value_or(StoreEntry()).key_round);
+}
+
+Status StoreReplica::RetireOldKeys(StoreTransaction& transaction) const {
+  const uint64_t oldest = oldest_key_round(), latest = parts_.keys.latest_round();
+  size_t bytes = 0;
+  for (const auto& [key, entry] : entries_) {
+    if (key == kKeyRoundKey || entry.key_round < oldest || entry.key_round == latest) continue;
+    bytes += entry.value.size();
+    if (bytes > StoreEntry::kMaxBytes || transaction.changes().size() == kMaxEntriesPerRepair)
+      break;
+    transaction.Put(key, entry.value, entry.generation + 1);
+  }
+  if (transaction.changes().empty() && oldest < latest)
+    transaction.Put(kKeyRoundKey, std::to_string(latest), GenerationOf(Find(kKeyRoundKey)) + 1);
+  return OkStatus();
+}
+
 Status StoreReplica::Absorb(const StoreContents& contents) {
+  const uint64_t oldest_round = OldestKeyRoundWith(contents);
   Status readable;
   std::vector<std::string> keys;
   for (const auto& [key, sealed] : contents.values) {
     const auto own = entries_.find(key);
-    const bool has_own = own != entries_.end();
+    const bool has_own = own != entries_.end() && own->second.key_round >= oldest_round;
     if (has_own && own->second.sealed == sealed) continue;
     auto entry = OpenEntry(key, sealed, parts_.keys);
     // Repair() replaces a corrupt entry if this host has an intact one.
     if (!has_own || !absl::IsDataLoss(entry.status())) readable.Update(entry.status());
-    if (!entry.ok() || (has_own && own->second.generation > entry->generation)) continue;
+    if (!entry.ok() || entry->key_round < oldest_round ||
+        (has_own && own->second.generation > entry->generation))
+      continue;
     entries_[key] = *std::move(entry);
     if (&parts_.copy != &parts_.store) unsaved_.changes.values[key] = sealed;
     keys.push_back(key);
@@ -160,7 +193,7 @@ bool StoreReplica::Repair() {
   auto& values = write.changes.values;
   size_t bytes = 0;
   for (const auto& [key, entry] : entries_) {
-    if (Matches(key)) continue;
+    if (Matches(key) || entry.key_round < oldest_key_round()) continue;
     bytes += entry.value.size();
     if (bytes > StoreEntry::kMaxBytes || values.size() == kMaxEntriesPerRepair) break;
     values[key] = entry.sealed;

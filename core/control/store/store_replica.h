@@ -11,6 +11,8 @@
 // 3. A change is durable when its callback receives OK. After Unavailable it may have been stored
 //    or not. After any other error it has not.
 // 4. Nothing is changed while an entry cannot be decrypted.
+// 5. An entry that is encrypted with a retired deployment key counts as absent from the store, and
+//    yields to any other, because a removed host may have written it.
 //
 // All methods run on the loop's thread. Callbacks never run from within Update().
 #pragma once
@@ -89,6 +91,12 @@ class StoreReplica {
   /// Runs `done` when the replica contains every change that any host has completed so far.
   void Refresh(StatusCallback done);
 
+  /// Returns the oldest round of the deployment keys that has not been retired.
+  uint64_t oldest_key_round() const;
+  /// Is a Change that encrypts some entries with the latest deployment key or, if all use that,
+  /// retires the earlier rounds. Repeat it until oldest_key_round() is the latest.
+  Status RetireOldKeys(StoreTransaction& transaction) const;
+
  private:
   struct Request {
     Change change;
@@ -106,6 +114,8 @@ class StoreReplica {
   /// Takes over the entries that are not older than this host's. Returns an error if one that is
   /// needed is unreadable.
   Status Absorb(const StoreContents& contents);
+  /// Returns what oldest_key_round() will be once `contents` have been absorbed.
+  uint64_t OldestKeyRoundWith(const StoreContents& contents) const;
   void SaveCopy();
   /// Returns true if it has begun to write entries back.
   bool Repair();

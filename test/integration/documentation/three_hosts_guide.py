@@ -1,4 +1,6 @@
 """Runs the commands of the guide to three hosts, and tests what it promises about etcd, certificates and the preflight checks."""
+import base64
+import concurrent.futures
 import json
 import os
 import pty
@@ -8,13 +10,11 @@ import socket
 import ssl
 
 from documentation.documented_commands import code_lines
-from lib.cluster import eventually
-from lib.hosts.host_machine import permitted_namespaces
+from lib.cluster import ROOT, eventually
 from lib.hosts.packaged_hosts import PackagedHosts, tokens_in
 from lib.shifted_clock import ShiftedClock
-from lib.skips import MachineLimit
 from lib.test_case import IntegrationTest, slow
-from lib.three_hosts_cluster import run, three_hosts_skip_reason
+from lib.three_hosts_cluster import run
 
 INIT, JOIN, WAIT, INVITE, *REPLACE, CREATE_ETCD = (line for line in code_lines("docs/how-to/three-hosts.md") if line.startswith(("sixfoldctl ", "touch ")))
 
@@ -33,17 +33,6 @@ def served_certificate(host, port):
 
 @slow
 class ThreeHostsGuide(IntegrationTest):
-    def setUp(self):
-        if reason := three_hosts_skip_reason():
-            self.skipTest(reason)
-        if "mount" not in permitted_namespaces():
-            raise MachineLimit("no mount namespaces")
-
-    def refusal(self, host, command):
-        done = host.shell(command, check=False)
-        self.assertEqual(done.returncode, 1, done.stdout)
-        return done.stderr
-
     def set_up(self, cluster, init=INIT):
         a, *others = cluster.hosts.values()
         done = a.shell(init)
@@ -68,15 +57,14 @@ class ThreeHostsGuide(IntegrationTest):
             for host in (a, b):
                 host.start()
                 host.ctl("wait")
-            a.shell("sixfoldctl sql -e 'CREATE DATABASE precious'")
-            self.assertIn("may hold data", self.refusal(a, INIT))
-            a.shell("sixfoldctl sql -e 'DROP DATABASE precious'")
             output = self.set_up(cluster)
             for warning in ("has no backup", "on the same disk", "its files are kept in /var/lib/sixfold/former-cluster-"):
                 self.assertIn(warning, output)
             self.assertEqual(len(list(b.data_dir.glob("former-cluster-*/az-?/disk?/sixfold-main"))), 6)
-            self.assertIn("may hold data", self.refusal(a, INIT))
-            self.assertIn("the files of an earlier cluster", self.refusal(a, INIT + " --force"))
+            self.assertIn("may hold data", a.refusal(INIT))
+            self.assertIn("the files of an earlier cluster", a.refusal(INIT + " --force"))
+            for port in (6306, 6307):
+                b.shell(f"curl -sf http://{c.address}:{port}/")
             b.shell("sixfoldctl clone staging")
 
             for host in (a, b, c):
@@ -146,10 +134,9 @@ class ThreeHostsGuide(IntegrationTest):
     def test_keys_and_certificates(self):
         with PackagedHosts(self.build) as cluster:
             a, b, c = cluster.hosts.values()
-            if not a.machine.has_disk or not os.path.exists("/sys/fs/ext4/features/encryption"):
-                raise MachineLimit("no loop devices with encryption")
-            init = INIT + " --key-file /etc/sixfold/master.key"
-            self.assertIn("/dev/shm/disk1", self.refusal(a, init.replace("/mnt", "/dev/shm")))
+            a.require_encryption()
+            init = INIT + " --key-file /etc/sixfold/keys/master.key"
+            self.assertIn("/dev/shm/disk1", a.refusal(init.replace("/mnt", "/dev/shm")))
             prepare = "echo 10.77.0.3 c.example.com >> /etc/hosts"
             for host in (a, b, c):
                 host.shell(prepare)
@@ -170,14 +157,88 @@ class ThreeHostsGuide(IntegrationTest):
                 for port in ports:
                     self.assertEqual(served_certificate(host, port), path.read_text(), port)
             self.check_cluster(cluster)
+            self.check_rotation(cluster)
+
+    def check_rotation(self, cluster):
+        a, b, c, _ = cluster.hosts.values()
+        key = json.loads(b.shell("sixfoldctl --json encryption generate-key --add /etc/sixfold/keys/master.key").stdout)["master_key_id"]
+        cluster.allow_error("the rotation is incomplete")
+        c.shell("chmod 500 /etc/sixfold/keys")
+        self.assertRegex(b.refusal("sixfoldctl encryption rotate --all"), "keep the previous master key.*host-c.*Copy the key file")
+        c.shell("chmod 700 /etc/sixfold/keys")
+        b.shell("sixfoldctl encryption rotate --all")
+        for host in cluster.hosts.values():
+            self.assertEqual(host.status()["encryption"]["master_key_id"], key)
+            self.assertEqual(host.shell("grep -c file: /etc/sixfold/keys/master.key").stdout, "2\n")
+        a.kill()
+        a.shell("sed -i 3,4d /etc/sixfold/keys/master.key")
+        a.start()
+        self.check_cluster(cluster)
+
+    def test_removed_host(self):
+        with PackagedHosts(self.build) as cluster:
+            members = a, b, _ = list(cluster.hosts.values())
+            self.set_up(cluster)
+            new = cluster.new_host("compute-1")
+            invite = f"sixfoldctl host add {new.name} --address {new.address} --az az-a"
+            join = JOIN.replace("TOKEN", *tokens_in(a.shell(invite)))
+            prefix = "/sixfold-store/main/values/"
+
+            def entries():
+                pairs = json.loads(a.etcdctl(f"get --prefix {prefix} -w json").stdout)["kvs"]
+                return {base64.b64decode(pair["key"]).decode().removeprefix(prefix): base64.b64decode(pair["value"]) for pair in pairs}
+
+            def accepting_ports():
+                curl = "cd /var/lib/sixfold/tls; curl -sf -m 10 --http1.1 --cacert ca.pem --cert host.pem --key host.key"
+                return sum(new.shell(f"{curl} https://{host.address}:{port}/version", check=False).returncode == 0 for host in members for port in (7408, 7409))
+
+            new.shell(join)
+            self.assertEqual(accepting_ports(), 6)
+            known_keys = {sealed.split()[1] for sealed in entries().values()}
+            b.ctl("host", "remove", new.name)
+            eventually(lambda: accepting_ports() == 0, 30, "etcd to refuse the host")
+            self.assertNotEqual(new.etcdctl("put key value", check=False, member=a).returncode, 0)
+            eventually(lambda: "key_round" in entries(), 30, "the retirement of the deployment key")
+            self.assertEqual({sealed.split()[1] for sealed in entries().values()} & known_keys, set())
+            eventually(lambda: not new.processes(), 60, "the host to shut down")
+
+            join = JOIN.replace("TOKEN", *tokens_in(a.shell(invite)))
+            self.assertEqual(accepting_ports(), 0)
+            new.shell(join + " --force")
+            self.check_cluster(cluster)
+
+    def test_prepared_tokens_and_external_etcd(self):
+        with PackagedHosts(self.build) as cluster, concurrent.futures.ThreadPoolExecutor() as threads:
+            a, b, c = cluster.hosts.values()
+            c.shell(f"{INIT} --prepare secrets")
+            self.assertEqual(list(c.data_dir.iterdir()), [])
+            for host in (a, b):
+                shutil.copytree(c.directory / "secrets", host.directory / "secrets")
+            self.assertIn("was not prepared for", a.refusal(f"{INIT.replace('host-a', 'other')} --prepared secrets"))
+            joins = [threads.submit(host.shell, f"sixfoldctl join --wait 60 - < secrets/{host.name}.token") for host in (b, c)]
+
+            url = f"https://{c.address}:2379"
+            run("sh", str(ROOT / "packaging/make_certificates.sh"), str(c.directory / "secrets"), f"etcd={c.address}")
+            c.etcd = c.spawn("etcd", "etcd", "--listen-client-urls", url, "--advertise-client-urls", url, "--client-cert-auth",
+                             "--trusted-ca-file", "secrets/ca.pem", "--cert-file", "secrets/etcd.pem", "--key-file", "secrets/etcd.key")
+            (a.directory / "more.yaml").write_text(f'etcd: {{endpoints: ["{url}"]}}')
+            self.assertNotIn("sixfold-join", a.shell(f"{INIT} --prepared secrets --with more.yaml").stdout)
+            for join in joins:
+                join.result()
+            cluster.wait_until_healthy()
+            self.assertEqual([member["endpoint"] for member in b.status()["etcd"]["members"]], [url])
+            self.assertFalse((a.data_dir / "control/etcd").exists() or (b.data_dir / "tls/ca.key").exists())
+            b.ctl("failover")
+            cluster.query("CREATE DATABASE d", b)
+            self.assertIn("was used", b.refusal("sixfoldctl join --force - < secrets/host-b.token"))
 
     def test_preflight_checks(self):
         with PackagedHosts(self.build) as cluster:
             a, b, c = cluster.hosts.values()
-            self.assertIn("must have the address 10.77.0.1", self.refusal(b, INIT))
-            self.assertIn("expected three hosts", self.refusal(a, INIT.replace(",host-c=10.77.0.3", "")))
-            self.assertIn("expected NAME=ADDRESS", self.refusal(a, INIT.replace("host-c=", "")))
-            self.assertIn("etcd-server", self.refusal(a, "PATH=/usr/local/bin " + INIT))
+            self.assertIn("must have the address 10.77.0.1", b.refusal(INIT))
+            self.assertIn("expected three hosts", a.refusal(INIT.replace(",host-c=10.77.0.3", "")))
+            self.assertIn("expected NAME=ADDRESS", a.refusal(INIT.replace("host-c=", "")))
+            self.assertIn("etcd-server", a.refusal("PATH=/usr/local/bin " + INIT))
             c.cut_off()
             keyboard, terminal = (self.enterContext(os.fdopen(end, "wb", 0)) for end in pty.openpty())
             keyboard.write(b"/mnt/backup\n")
@@ -190,12 +251,12 @@ class ThreeHostsGuide(IntegrationTest):
             join = JOIN.replace("TOKEN", tokens_in(done)[0])
             for host, rule, expected in ((b, "{7402, 7409} reject", "host-b: 7402, 7409."), (a, "7401 drop", "host-a: 7401.")):
                 host.shell(f"nft 'table ip firewall {{ chain input {{ type filter hook input priority 0; tcp dport {rule}; }}; }}'")
-                self.assertIn("these TCP ports of host " + expected, self.refusal(b, join))
+                self.assertIn("these TCP ports of host " + expected, b.refusal(join))
                 host.shell("nft delete table ip firewall")
             clock = ShiftedClock(self.build, b)
             for error_s, expected in ((60, "s ahead of that of host host-a"), (-60, "s behind that of host host-a")):
                 clock.set_error(error_s)
-                self.assertIn(expected, self.refusal(b, join))
+                self.assertIn(expected, b.refusal(join))
             b.environment.clear()
             self.assertEqual(list(b.data_dir.iterdir()), [])
             b.shell(join)

@@ -2,6 +2,7 @@
 #include "core/cluster/messages/storage_commands.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/cluster/encryption/encryption_service.h"
+#include "core/control/fleet/growth/growth_service.h"
 #include "core/control/host/disks/disk_service.h"
 #include "core/control/host/enrollment/host_service.h"
 #include "core/control/host/nodes/node_service.h"
@@ -16,9 +17,8 @@ constexpr uint64_t kDefaultJoinTokenValidityS = 3'600;
 /// Returns the service, or sends an error and returns null.
 HostService* HostServiceOf(const Exchange& call) {
   if (call.deployment.hosts == nullptr)
-    SendError(call.reply,
-              FailedPrecondition("this cluster runs on one host, so it has no hosts to manage; see "
-                                 "the guide \"Adding and removing hosts\""));
+    SendError(call.reply, FailedPrecondition("this cluster runs on one host, so it has no hosts to "
+                                             "manage; `sixfoldctl init` grows it to three"));
   return call.deployment.hosts;
 }
 
@@ -55,16 +55,31 @@ void AddHost(Exchange& call) {
   const uint64_t valid_s = call.body.value("valid_s", kDefaultJoinTokenValidityS);
   HostService* const hosts = HostServiceOf(call);
   if (hosts == nullptr) return;
-  hosts->Add(host, valid_s, [reply = call.reply](const StatusOr<AddedHost>& added) {
-    if (!added.ok()) return SendError(reply, added.status());
-    OrderedJson json = ChangeSummaryJson(added->change);
-    json.update({{"token", added->token}, {"until", added->expires_s}});
-    reply(200, Serialize(json));
-  });
+  hosts->Add(host, valid_s, call.body.value("token", ""),
+             [reply = call.reply](const StatusOr<AddedHost>& added) {
+               if (!added.ok()) return SendError(reply, added.status());
+               OrderedJson json = ChangeSummaryJson(added->change);
+               json.update({{"token", added->token}, {"until", added->expires_s}});
+               reply(200, Serialize(json));
+             });
 }
 
 void RemoveHost(Exchange& call) {
   if (HostService* const hosts = HostServiceOf(call)) hosts->Remove(call.name, ChangeReply(call));
+}
+
+void ProposeGrowth(Exchange& call) {
+  const SpecValue body(call.body);
+  const auto proposal = call.deployment.growth.Propose(body.get<GrowthRequest>(), body);
+  if (!proposal.ok()) return SendError(call.reply, proposal.status());
+  SendOk(call.reply,
+         {{"configuration", proposal->configuration}, {"warnings", proposal->warnings}});
+}
+
+void StartGrowth(Exchange& call) {
+  const auto operation = call.deployment.growth.Start();
+  if (!operation.ok()) return SendError(call.reply, operation.status());
+  *operation ? SendOk(call.reply, {{"operation", **operation}}) : SendOk(call.reply);
 }
 
 // The upgrade of this host's processes.
@@ -219,6 +234,8 @@ std::vector<RouteHandler> HostRoutes() {
       {{"GET", "/v1/hosts", kViewer}, ListHosts, kDeployment},
       {{"POST", "/v1/hosts", kAdmin}, AddHost, kDeployment},
       {{"DELETE", "/v1/hosts/*", kAdmin}, RemoveHost, kDeployment},
+      {{"POST", "/v1/growth/plan", kAdmin}, ProposeGrowth, kDeployment},
+      {{"POST", "/v1/growth", kAdmin}, StartGrowth, kDeployment},
       {{"GET", "/v1/upgrade", kViewer}, ShowUpgrade},
       {{"POST", "/v1/upgrade", kAdmin}, StartUpgrade},
       {{"GET", "/v1/disks", kViewer}, ListDisks},

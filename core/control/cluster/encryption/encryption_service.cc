@@ -1,13 +1,17 @@
 #include "core/control/cluster/encryption/encryption_service.h"
 
+#include <absl/strings/escaping.h>
+
 #include <algorithm>
 #include <utility>
 
 #include "core/aws/encryption/cluster_layout.h"
 #include "core/aws/encryption/directory_locking.h"
+#include "core/aws/encryption/key_file.h"
 #include "core/base/log.h"
 #include "core/cluster/config/data_key_files.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"
+#include "core/control/host/peers/peer_hosts.h"
 #include "core/control/monitoring/events/event_history.h"
 #include "core/control/store/operations/backup_jobs.h"
 
@@ -18,6 +22,16 @@ constexpr uint64_t kDirectoryCheckUs = 2'000'000;
 constexpr uint64_t kAbandonedRotationUs = 16'000'000;  // A write to the store has ended by then.
 constexpr uint64_t kUnlockDisksTimeoutMs = 2'000;
 constexpr uint64_t kRewrapBackupTimeoutMs = 120'000;
+
+constexpr uint64_t kFollowRotationTimeoutMs = 60'000;
+
+/// Asks another host to wrap its data key with the current master key.
+struct RotateKeyCommand {
+  static constexpr char kCommand[] = "rotate_key";
+  std::vector<std::string> keys;  // Those in the key file, if the cluster has one.
+};
+
+JSON_STRUCT(RotateKeyCommand) { JSON_REQUIRED(keys); }
 
 StatusOr<RotationResult> ParseRewrapResult(const StatusOr<JsonObject>& outcome) {
   const auto result = ParseReply<messages::RewrapResult>(outcome, "the result of sixfold-backup");
@@ -34,6 +48,9 @@ EncryptionService::EncryptionService(const Dependencies& dependencies)
       applied_(config_.encryption) {
   if (entry_ == nullptr) return;
   worker_ = std::make_unique<WorkerThread>(dependencies.loop);
+  dependencies.peers.AddCommand<RotateKeyCommand>([this](const auto& command, const auto& answer) {
+    FollowRotation(command.keys, ReplyOnSuccess(answer, "{}"));
+  });
   dependencies.reconfigurer.AddDirectoryCheck(
       std::bind_front(&EncryptionService::CheckOfNewDirectories, this));
   dependencies.reconfigurer.set_change_master_key(
@@ -83,18 +100,64 @@ void EncryptionService::Rotate(const RotationCallback& done) {
   Rewrap(config_, [this, done](const Status& rewrapped) {
     if (!rewrapped.ok()) return done(rewrapped);
     rotating_ = true;
-    RewrapBackup(config_.encryption, /*keep_previous=*/false, [this, done](auto result) {
-      rotating_ = false;
-      Status status = result.status();
-      if (status.ok() && !findings_.problem.empty()) status = Unavailable("{}", findings_.problem);
-      status = WithContext(status, "the rotation is incomplete, so keep the previous master key");
-      incomplete_ = MessageOf(status);
-      if (!status.ok()) {
-        RecordFailure(incomplete_);
-        return done(status);
-      }
-      result->needed_keys[config_.id].insert(rotated_to_);
-      done(std::move(result));
+    // Any host may run the backup, so that keeps its key until all have the new one.
+    RotateOnOtherHosts([this, done](const Status& followed) {
+      if (!followed.ok()) return FinishRotation(done, followed);
+      RewrapBackup(config_.encryption, /*keep_previous=*/false,
+                   std::bind_front(&EncryptionService::FinishRotation, this, done));
+    });
+  });
+}
+
+void EncryptionService::FinishRotation(const RotationCallback& done,
+                                       StatusOr<RotationResult> result) {
+  rotating_ = false;
+  Status status = result.status();
+  if (status.ok() && !findings_.problem.empty()) status = Unavailable("{}", findings_.problem);
+  status = WithContext(status, "the rotation is incomplete, so keep the previous master key");
+  incomplete_ = MessageOf(status);
+  if (!status.ok()) {
+    RecordFailure(incomplete_);
+    return done(status);
+  }
+  result->needed_keys[config_.id].insert(rotated_to_);
+  done(std::move(result));
+}
+
+void EncryptionService::RotateOnOtherHosts(const StatusCallback& done) {
+  const auto command = std::make_shared<RotateKeyCommand>();
+  const auto read = [command, path = config_.encryption.key_file]() -> Status {
+    if (path.empty()) return OkStatus();
+    ASSIGN_OR_RETURN(const auto keys, encryption::ReadKeyFile(path));
+    for (const std::string& key : keys) command->keys.push_back(absl::BytesToHexString(key));
+    return OkStatus();
+  };
+  const auto answered = lifetime_.Guard([done](const HostReplies& replies) {
+    Status status;
+    for (const auto& [host, reply] : replies) status.Update(WithContext(reply.status(), host));
+    done(status);
+  });
+  RunInBackground(read, [=, &peers = dependencies_.peers](const Status& status) {
+    if (!status.ok()) return done(status);
+    peers.CallHosts(peers.Names(), EncodeCommand(*command), kFollowRotationTimeoutMs, /*retries=*/0,
+                    answered);
+  });
+}
+
+void EncryptionService::FollowRotation(const std::vector<std::string>& keys,
+                                       const StatusCallback& done) {
+  const auto merge = [bytes = keys, path = config_.encryption.key_file]() mutable {
+    for (std::string& key : bytes) key = absl::HexStringToBytes(key);
+    return path.empty() ? OkStatus() : encryption::MergeIntoKeyFile(path, bytes);
+  };
+  RunInBackground(merge, [this, done](const Status& merged) {
+    if (!merged.ok())
+      return done(
+          FailedPrecondition("{}. Copy the key file to that host yourself, and repeat the rotation",
+                             MessageOf(merged)));
+    Rewrap(config_, [this, done](const Status& rewrapped) {
+      done(rewrapped.ok() && !findings_.problem.empty() ? Unavailable("{}", findings_.problem)
+                                                        : rewrapped);
     });
   });
 }

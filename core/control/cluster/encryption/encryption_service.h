@@ -36,6 +36,7 @@ namespace sixfold::control {
 
 class BackupJobs;
 class EventHistory;
+class PeerHosts;
 class Reconfigurer;
 struct ChangeSummary;
 
@@ -77,6 +78,7 @@ class EncryptionService {
     Reconfigurer& reconfigurer;
     BackupJobs& backup_jobs;
     EventHistory& events;
+    PeerHosts& peers;
   };
 
   /// Registers the handling of configuration changes. The dependencies must outlive the object.
@@ -84,7 +86,8 @@ class EncryptionService {
   EncryptionService(const EncryptionService&) = delete;
 
   EncryptionStatus Describe() const;
-  /// Wraps the data keys with the current version of the configured master key.
+  /// Wraps the data keys with the current version of the configured master key, on all hosts. The
+  /// other hosts receive the keys in this host's key file.
   void Rotate(const RotationCallback& done);
   /// Gives the key to disks that have just been mounted, without waiting for the periodic check.
   /// `done` receives an error if a disk hangs.
@@ -95,6 +98,10 @@ class EncryptionService {
  private:
   /// Returns a check that the directories that `wanted` adds can be encrypted.
   std::function<Status()> CheckOfNewDirectories(const ClusterConfig& wanted) const;
+  void RotateOnOtherHosts(const StatusCallback& done);
+  /// Runs this host's part of a rotation on another host. `keys` are in hexadecimal digits.
+  void FollowRotation(const std::vector<std::string>& keys, const StatusCallback& done);
+  void FinishRotation(const RotationCallback& done, StatusOr<RotationResult> result);
   /// Runs steps 1 to 3 for the master key of `wanted`.
   void Rewrap(const ClusterConfig& wanted, const StatusCallback& done);
   void WrapAndStoreKey(const ClusterConfig& wanted, const StatusCallback& done);

@@ -372,4 +372,21 @@ StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const Clust
   return change;
 }
 
+bool ChangesAddresses(const ClusterConfig& running, const ClusterConfig& wanted) {
+  const auto moves = [&](const HostConfig& host) {
+    const HostConfig* const next = wanted.FindHost(host.name);
+    return next != nullptr && next->address != host.address;
+  };
+  return std::ranges::any_of(running.hosts, moves) ||
+         !std::ranges::equal(running.azs, wanted.azs, {}, &AzConfig::host, &AzConfig::host);
+}
+
+bool MovesProcesses(const ClusterConfig& running, const ClusterConfig& wanted) {
+  const auto moves = [&](const InstanceConfig& instance) {
+    const InstanceConfig* const next = wanted.FindInstance(instance.id);
+    return next != nullptr && wanted.HostOf(*next) != running.HostOf(instance);
+  };
+  return ChangesAddresses(running, wanted) || std::ranges::any_of(running.instances, moves);
+}
+
 }  // namespace sixfold::control

@@ -60,6 +60,13 @@ inline constexpr size_t kMountsWithLogs = 2;
 /// Returns FailedPrecondition, with a remedy, unless both have the same such mounts.
 Status CheckMountsWithLogsRemain(const AzConfig& running, const AzConfig& wanted);
 
+/// Returns true if `wanted` has an AZ on another host, or a host at another address. Every process
+/// must then be replaced, because it reads the addresses of the storage daemons when it starts.
+bool ChangesAddresses(const ClusterConfig& running, const ClusterConfig& wanted);
+/// Returns true in those cases, and if an instance is on another host. Only a new sixfoldd can put
+/// that into effect.
+bool MovesProcesses(const ClusterConfig& running, const ClusterConfig& wanted);
+
 /// Returns the differences between two configurations. Returns FailedPrecondition, with a remedy,
 /// if one of them cannot be applied while the cluster is running.
 StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const ClusterConfig& wanted);

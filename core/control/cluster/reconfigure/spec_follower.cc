@@ -25,6 +25,10 @@ void SpecFollower::Poll(uint64_t now_ms) {
     return;
   retry_ms_ = now_ms + kSpecRetryMs;
   const auto latest = Latest();
+  if (latest.ok() && *latest != applied_ && MovesProcesses(parts_.config, (*latest)->config)) {
+    problem_ = "sixfoldd is restarting, because processes move between hosts";
+    return parts_.restart_daemon();
+  }
   // The processes have usually been started with this spec.
   if (applied_ == nullptr && latest.ok() &&
       ReadTextFile(parts_.config.AppliedConfigFile()).value_or("") == (*latest)->text &&

@@ -29,6 +29,7 @@ class SpecFollower {
     PeerHosts& peers;
     EventHistory& events;
     std::function<void()> before_change;
+    std::function<void()> restart_daemon;  // The next sixfoldd adopts the processes.
   };
 
   /// The dependencies must outlive the object. `volume` is that of the cluster's StoredSpec.

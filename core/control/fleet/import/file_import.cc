@@ -6,6 +6,7 @@
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/control/cluster/reconfigure/config_change.h"
+#include "core/control/fleet/growth/growth_plan.h"
 #include "core/control/fleet/import/legacy_import.h"
 #include "core/control/fleet/lifecycle/cluster_catalog.h"
 #include "core/control/fleet/lifecycle/cluster_record.h"
@@ -51,6 +52,7 @@ FileImport::FileImport(SpecCatalog& specs, ControlState& state, const Encryption
       id_(file_.first().id),
       previous_(specs.LastAppliedFile()),
       request_(ReadTextFile(ApplyAtStartFile(file_.first()))),
+      growth_(ReadTextFile(GrowthFile(file_.first()))),
       is_cold_start_(!AnyProcessAlive(state.Processes().value_or(RecordedProcesses()))),
       applies_edits_(MustApplyEdits(master_key)),
       recovered_(Recover()) {
@@ -157,7 +159,10 @@ StatusOr<DefinedCluster> FileImport::Choose() const {
   if (absl::IsNotFound(stored.status())) {
     stored = recovered_ ? recovered_->stored
                         : StoredSpec{.spec = file_.spec(), .applied_file = file_.spec()};
-    if (!recovered_) stored->SetIds(id_, file_.first().storage_id());
+    if (!recovered_) {
+      stored->SetIds(id_, file_.first().storage_id());
+      stored->SetGrowth(ParseStruct<Growth>(growth_.value_or(""), "").value_or(Growth()));
+    }
     if (recovered_) RETURN_IF_ERROR(MergeEdits(recovered_->stored.applied_file, *stored));
   } else {
     RETURN_IF_ERROR(stored.status());
@@ -223,6 +228,7 @@ void FileImport::Finish() {
     state_.Delete(kStartedKey).IgnoreError();
   }
   if (applies_edits_ || is_first_use() || differences.empty()) specs_.SetAppliedFile(file_);
+  if (begins_growth()) RemovePath(GrowthFile(file_.first())).IgnoreError();
   if (request_.ok()) RemovePath(ApplyAtStartFile(file_.first())).IgnoreError();
 }
 

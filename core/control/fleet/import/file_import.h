@@ -40,6 +40,8 @@ class FileImport {
   /// Returns true if this host has never used the store.
   bool is_first_use() const { return !previous_.ok(); }
 
+  /// Returns true if this start is the first of this host in a deployment that grows.
+  bool begins_growth() const { return growth_.ok() && file_.first().is_multi_host(); }
   /// Returns true unless the store, or newer files on the mounts, give the first cluster another
   /// state.
   bool IsFirstClusterAvailable() const;
@@ -75,6 +77,7 @@ class FileImport {
   const std::string id_;
   const StatusOr<Config> previous_;      // The file that this host last applied.
   const StatusOr<std::string> request_;  // The contents of ApplyAtStartFile().
+  const StatusOr<std::string> growth_;   // The contents of GrowthFile().
   const bool is_cold_start_;             // Only then are the mounts read, because one may hang.
   bool applies_edits_;
   const std::optional<MountSpec> recovered_;

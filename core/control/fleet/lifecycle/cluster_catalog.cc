@@ -126,6 +126,13 @@ StoreReplica::Change ClusterCatalog::Erase(const std::string& id, const std::str
   };
 }
 
+void ClusterCatalog::NameSingleHost(const StoreReplica& store, const std::string& host,
+                                    StoreTransaction& transaction) {
+  if (const StoreEntry* const progress = store.Find(kHostProgressPrefix))
+    transaction.Put(kHostProgressPrefix + host, progress->value);
+  transaction.Delete(kHostProgressPrefix);
+}
+
 void ClusterCatalog::PutRecord(StoreTransaction& transaction, const ClusterRecord& record) {
   transaction.Put(kClusterRecordPrefix + record.storage_id, EncodeClusterRecord(record));
 }

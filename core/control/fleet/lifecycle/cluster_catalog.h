@@ -44,6 +44,9 @@ class ClusterCatalog {
   /// Returns a change that replaces a cluster's record and spec with tombstones.
   StoreReplica::Change Erase(const std::string& id, const std::string& volume) const;
 
+  /// Hands the progress of a single host, which has no name, to `host`.
+  static void NameSingleHost(const StoreReplica& store, const std::string& host,
+                             StoreTransaction& transaction);
   static void PutRecord(StoreTransaction& transaction, const ClusterRecord& record);
   static void PutProgress(StoreTransaction& transaction, const std::string& host,
                           const ProgressByVolume& progress);

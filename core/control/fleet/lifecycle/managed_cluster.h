@@ -27,6 +27,7 @@ class CertificateKeeper;
 class ClientCa;
 class ClusterCatalog;
 class ClusterKeys;
+class ClusterUpgrade;
 class ClusterView;
 class Election;
 class EtcdMonitor;
@@ -85,6 +86,7 @@ class ManagedCluster {
   virtual SpecEditor& editor() = 0;
   virtual const SpecFollower& follower() const = 0;
   virtual EndpointSockets& sockets() = 0;
+  virtual const ClusterUpgrade& upgrade() const = 0;
   /// Has one of the cluster's instances validate parameters.
   virtual void CheckParameters(const std::vector<ParameterChange>& changes,
                                const InstanceParameters::Checked& done) = 0;

@@ -139,6 +139,7 @@ StatusOr<DefinedCluster> RuntimeClusters::Place(const ClusterRecord& record,
                            RefreshAddressClaims());
   };
   ASSIGN_OR_RETURN(const SpecCatalog::Cluster source, specs().Find(record.source));
+  RETURN_IF_ERROR(CheckNotGrowing(*source, "create a cluster"));
   ClusterRecord placed = record;
   placed.storage_id = specs().NewStorageId(record.id);
   ASSIGN_OR_RETURN(StoredSpec spec, DefineCluster(placed, *source, overrides, assign));

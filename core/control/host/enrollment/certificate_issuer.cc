@@ -27,18 +27,20 @@ Status CheckReachesPorts(const ClusterConfig& config, const HostConfig& host) {
 
 /// Blocks on the disk and on the network.
 StatusOr<JoinReply> MakeJoinReply(const ClusterConfig& config, const JoinRequest& request,
-                                  int64_t valid_from_s, JoinReply reply) {
+                                  int64_t valid_from_s, uint64_t serial, JoinReply reply) {
   const HostConfig* const host = config.FindHost(request.host);
   if (host == nullptr)
     return Unavailable("host {} has not applied the addition of {} yet; try again",
                        config.this_host, request.host);
-  if (request.step == JoinStep::kProbe) RETURN_IF_ERROR(CheckReachesPorts(config, *host));
+  ASSIGN_OR_RETURN(Config file, ParseConfigText(reply.configuration, "the configuration"));
+  RETURN_IF_ERROR(file.clusters.front().SelectHost(config.this_host));
+  if (request.step == JoinStep::kProbe)
+    RETURN_IF_ERROR(CheckReachesPorts(file.clusters.front(), *host));
   if (request.step != JoinStep::kRedeem) return reply;
 
-  ASSIGN_OR_RETURN(reply.certificate,
-                   IssueHostCertificate(config.tls, *host, request.public_key, valid_from_s));
+  ASSIGN_OR_RETURN(reply.certificate, IssueHostCertificate(config.tls, *host, request.public_key,
+                                                           valid_from_s, serial));
   ASSIGN_OR_RETURN(reply.ca, ReadTextFile(config.tls.ca));
-  ASSIGN_OR_RETURN(const Config file, ParseConfigText(reply.configuration, "the configuration"));
   for (const auto& [purpose, path] : SharedSecretFiles(file, host->name)) {
     ASSIGN_OR_RETURN(reply.secrets[purpose], ReadTextFile(path));
   }
@@ -71,25 +73,24 @@ Status CertificateIssuer::CheckInvitation(const HostRecord& record,
       "the token has expired, was used or was replaced; get another with `sixfoldctl host add`");
 }
 
-StatusOr<std::string> CertificateIssuer::ExportConfiguration() const {
+StatusOr<JoinReply> CertificateIssuer::Describe() const {
   ASSIGN_OR_RETURN(const SpecCatalog::Cluster cluster, specs_.Find(config_.id));
-  StoredSpec stored{.spec = WithoutScaledReaders(cluster->stored.spec)};
-  const std::string& id = specs_.file().first().id;
-  stored.SetIds(id, config_.storage_id());
-  SpecValue file = specs_.file().Export(id, stored);
+  SpecValue file = ExportHostFile(specs_.file(), cluster->stored.spec);
   file.erase("rds_api");  // Its address, certificate and keys belong to this host.
-  return FormatYaml(file);
+  return JoinReply{.configuration = FormatYaml(file),
+                   .time_us = clock_.WallMicros(),
+                   .growth = cluster->stored.growth};
 }
 
 void CertificateIssuer::Answer(const JoinRequest& request, const ResultCallback<JoinReply>& reply) {
   const HostRecord record = ReadHostRecords(specs_.store())[request.host];
   const Status invited = CheckInvitation(record, request);
-  const auto configuration = invited.ok() ? ExportConfiguration() : invited;
-  if (!configuration.ok()) return reply(configuration.status());
+  const auto description = invited.ok() ? Describe() : invited;
+  if (!description.ok()) return reply(description.status());
   const int64_t valid_from_s = std::max(NowSeconds() - kCertificateBackdatingS, record.removed_s);
   calls_.Run("the reply to host " + request.host, kJoinStepTimeoutMs,
              std::bind_front(MakeJoinReply, config_, request, valid_from_s,
-                             JoinReply{*configuration, clock_.WallMicros()}),
+                             HostSerial(request.host, record.removals), *description),
              [=, this](const StatusOr<JoinReply>& result) {
                result.ok() && request.step == JoinStep::kRedeem ? Redeem(request, *result, reply)
                                                                 : reply(result);

@@ -36,7 +36,8 @@ class CertificateIssuer {
   void Redeem(const JoinRequest& request, const JoinReply& result,
               const ResultCallback<JoinReply>& reply);
   Status CheckInvitation(const HostRecord& record, const JoinRequest& request) const;
-  StatusOr<std::string> ExportConfiguration() const;
+  /// Returns the reply to JoinStep::kDescribe.
+  StatusOr<JoinReply> Describe() const;
   int64_t NowSeconds() const { return clock_.WallMicros() / 1'000'000; }
 
   EventLoop& loop_;

@@ -36,7 +36,8 @@ StatusOr<HostKeyPair> GenerateHostKey();
 /// Returns a certificate for the name and the address of `host`, which is valid for 825 days from
 /// the Unix time `valid_from_s`. Returns FailedPrecondition if the CA's key is missing or wrong.
 StatusOr<std::string> IssueHostCertificate(const TlsFiles& files, const HostConfig& host,
-                                           const std::string& public_key, int64_t valid_from_s);
+                                           const std::string& public_key, int64_t valid_from_s,
+                                           uint64_t serial);
 
 /// Returns the certificate of a new CA with this private key. It is valid for 30 years.
 StatusOr<std::string> CreateHostCa(const std::string& private_key, int64_t valid_from_s);
@@ -44,9 +45,9 @@ StatusOr<std::string> CreateHostCa(const std::string& private_key, int64_t valid
 /// Returns true if a certificate expires before the Unix time `time_s`.
 bool ExpiresBefore(const std::string& certificate, int64_t time_s);
 
-/// Returns a certificate of this CA with a new expiry, 825 days after `now_s`. Its key, its names
-/// and the start of its validity stay the same. It is therefore of no use to another host or to one
-/// that was removed, and a clock that is ahead cannot make it invalid.
+/// Returns a certificate of this CA with a new expiry, 825 days after `now_s`. Its key, its names,
+/// its serial number and the start of its validity stay the same. It is therefore of no use to
+/// another host or to one that was removed, and a clock that is ahead cannot make it invalid.
 StatusOr<std::string> ExtendHostCertificate(const TlsFiles& files, const std::string& certificate,
                                             int64_t now_s);
 

@@ -17,7 +17,6 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kMaxTokenValidityS = 7 * 86'400;
-constexpr size_t kTokenSecretBytes = 16;
 
 bool ReachesEtcdOnlyLocally(const ClusterConfig& config) {
   return std::ranges::all_of(EtcdEndpoints(config), [](const std::string& endpoint) {
@@ -84,27 +83,31 @@ StatusOr<HostConfig> HostService::ChooseIssuer() const {
       CaKeyFile(config.tls));
 }
 
-void HostService::Add(const HostConfig& host, uint64_t valid_s,
+StatusOr<JoinToken> HostService::MakeToken(const std::string& host,
+                                           const std::string& prepared) const {
+  ASSIGN_OR_RETURN(const HostConfig issuer, ChooseIssuer());
+  ASSIGN_OR_RETURN(const std::string fingerprint, CaFingerprint(parts_.config.tls));
+  const JoinToken token = JoinToken::Generate(host, issuer, fingerprint);
+  return prepared.empty() ? token : token.ParseEquivalent(prepared);
+}
+
+void HostService::Add(const HostConfig& host, uint64_t valid_s, const std::string& prepared,
                       const ResultCallback<AddedHost>& done) {
   if (valid_s == 0 || valid_s > kMaxTokenValidityS)
     return done(InvalidArgument("a token must be valid for 1 to {} seconds", kMaxTokenValidityS));
-  auto issuer = ChooseIssuer();
-  const auto fingerprint = issuer.ok() ? CaFingerprint(parts_.config.tls) : issuer.status();
-  if (!fingerprint.ok()) return done(fingerprint.status());
-  issuer->port += kJoinPortOffset;
-  const JoinToken token{host.name, issuer->name, HostAddress(*issuer), *fingerprint,
-                        ToHex(encryption::RandomBytes(kTokenSecretBytes))};
+  const StatusOr<JoinToken> token = MakeToken(host.name, prepared);
+  if (!token.ok()) return done(token.status());
   const auto invite = [=, this](StatusOr<ChangeSummary> change) {
     if (!change.ok()) return done(change.status());
     if (ReachesEtcdOnlyLocally(parts_.config))
       change->warnings.push_back(
           "etcd.endpoints has only loopback addresses; unless the new host runs an etcd member, "
           "pass --etcd https://ADDRESS:PORT to `sixfoldctl join`");
-    const AddedHost added{*std::move(change), token.Encode(),
+    const AddedHost added{*std::move(change), token->Encode(),
                           parts_.clock.WallMicros() / 1'000'000 + static_cast<int64_t>(valid_s)};
     const auto edit = [=, this](StoreTransaction& transaction) {
       HostRecord record = ReadHostRecords(parts_.specs.store())[host.name];
-      record.token_sha256 = signature::Sha256Hex(token.secret);
+      record.token_sha256 = signature::Sha256Hex(token->secret);
       record.token_expires_s = added.expires_s;
       PutHostRecord(transaction, host.name, record);
       return OkStatus();

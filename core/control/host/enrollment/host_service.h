@@ -10,6 +10,7 @@
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"
+#include "core/control/host/enrollment/join_protocol.h"
 #include "core/control/host/peers/host_report.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/supervisor/callbacks.h"
@@ -56,8 +57,9 @@ class HostService {
   std::string Metrics() const;
 
   /// Adds a host to the configuration and creates its token. For an existing host, it only replaces
-  /// the token.
-  void Add(const HostConfig& host, uint64_t valid_s, const ResultCallback<AddedHost>& done);
+  /// the token. Unless `prepared` is empty, it is used as the token.
+  void Add(const HostConfig& host, uint64_t valid_s, const std::string& prepared,
+           const ResultCallback<AddedHost>& done);
   /// Removes a host with its instances. A writer among them fails over first.
   void Remove(const std::string& name, const ChangeCallback& done);
 
@@ -65,6 +67,7 @@ class HostService {
   HostEntry Describe(const HostConfig& host) const;
   /// Returns a reachable host that has the CA's key, preferably this one.
   StatusOr<HostConfig> ChooseIssuer() const;
+  StatusOr<JoinToken> MakeToken(const std::string& host, const std::string& prepared) const;
 
   const Dependencies parts_;
 };

@@ -12,6 +12,8 @@
 #include <thread>
 #include <vector>
 
+#include "core/aws/encryption/aead.h"
+#include "core/base/bytes.h"
 #include "core/cluster/config/services/managed_etcd.h"
 #include "core/cluster/messages/json_struct.h"
 #include "core/control/host/enrollment/host_certificates.h"
@@ -92,6 +94,14 @@ StatusOr<JoinReply> ExchangeJoinMessages(SSL* ssl, const std::string& request) {
 
 }  // namespace
 
+JoinToken JoinToken::Generate(const std::string& host, HostConfig issuer,
+                              const std::string& ca_fingerprint) {
+  constexpr size_t kSecretBytes = 16;
+  issuer.port += kJoinPortOffset;
+  return {host, issuer.name, HostAddress(issuer), ca_fingerprint,
+          ToHex(encryption::RandomBytes(kSecretBytes))};
+}
+
 std::string JoinToken::Encode() const {
   const std::string fields =
       fmt::format("{} {} {} {} {}", host, issuer, issuer_address, ca_fingerprint, secret);
@@ -109,6 +119,17 @@ StatusOr<JoinToken> JoinToken::Parse(const std::string& text) {
   return JoinToken{fields[0], fields[1], fields[2], fields[3], fields[4]};
 }
 
+StatusOr<JoinToken> JoinToken::ParseEquivalent(const std::string& text) const {
+  ASSIGN_OR_RETURN(const JoinToken other, Parse(text));
+  if (other.secret.size() >= secret.size() &&
+      other == JoinToken{host, issuer, issuer_address, ca_fingerprint, other.secret})
+    return other;
+  return InvalidArgument(
+      "the token was not prepared for host {}, with this CA and with host {} at {} as its issuer; "
+      "run `sixfoldctl init --prepare` with a new directory",
+      host, issuer, issuer_address);
+}
+
 std::string JoinRequest::Encode() const { return JoinLineOf(*this); }
 
 StatusOr<JoinRequest> JoinRequest::Parse(const std::string& text) {
@@ -123,7 +144,8 @@ std::string JoinReply::Encode(const StatusOr<JoinReply>& reply) {
                      {"time_us", reply->time_us},
                      {"ca", reply->ca},
                      {"certificate", reply->certificate},
-                     {"secrets", secrets}});
+                     {"secrets", secrets},
+                     {"growth", reply->growth}});
 }
 
 StatusOr<JoinReply> JoinReply::Parse(const std::string& text) try {
@@ -136,7 +158,7 @@ StatusOr<JoinReply> JoinReply::Parse(const std::string& text) try {
     ASSIGN_OR_RETURN(bytes, DecodeBase64(bytes));
   }
   return JoinReply{std::move(configuration), json.at("time_us"), json.at("ca"),
-                   json.at("certificate"), std::move(secrets)};
+                   json.at("certificate"),   std::move(secrets), json.value("growth", Growth())};
 } catch (const nlohmann::json::exception&) {
   return Unavailable("the reply is incomplete; get a new token with `sixfoldctl host add`");
 }

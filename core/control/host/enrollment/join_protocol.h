@@ -11,6 +11,7 @@
 
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
+#include "core/control/store/spec/stored_spec.h"
 
 namespace sixfold::control {
 
@@ -24,10 +25,16 @@ struct JoinToken {
   std::string ca_fingerprint;
   std::string secret;
 
+  /// Returns a token with a new secret.
+  static JoinToken Generate(const std::string& host, HostConfig issuer,
+                            const std::string& ca_fingerprint);
   /// Returns the token as one word that needs no quoting in a shell.
   std::string Encode() const;
   static StatusOr<JoinToken> Parse(const std::string& text);
 
+  /// Parses a token, and returns InvalidArgument unless it differs from this one only in its
+  /// secret.
+  StatusOr<JoinToken> ParseEquivalent(const std::string& text) const;
   bool operator==(const JoinToken&) const = default;
 };
 
@@ -54,6 +61,7 @@ struct JoinReply {
   std::string ca;
   std::string certificate;
   TextMap secrets;  // The contents of SharedSecretFiles().
+  Growth growth;    // That of the first cluster.
 
   static std::string Encode(const StatusOr<JoinReply>& reply);
   /// Returns FailedPrecondition with the issuer's reason if it has refused the request.

@@ -50,10 +50,22 @@ void KeyExchange::Answer(const std::string& keys, const Call::Done& answer) {
 void KeyExchange::Poll(bool is_leader) {
   uint64_t round = 0;
   for (const auto& [name, record] : ReadHostRecords(store_.replica())) round += record.removals;
-  if (polling_ || round <= store_.keys().latest_round() || TrustsDepartedHost()) return;
+  if (polling_ || TrustsDepartedHost()) return;
+  if (round <= store_.keys().latest_round()) {
+    if (is_leader) RetireOldKeys();
+    return;
+  }
   if (is_leader && !store_.keys().BeginRound(round).ok()) return;
   polling_ = true;
   Exchange([this] { polling_ = false; });
+}
+
+void KeyExchange::RetireOldKeys() {
+  StoreReplica& store = store_.replica();
+  if (store.oldest_key_round() == store_.keys().latest_round()) return;
+  polling_ = true;
+  store.Update(std::bind_front(&StoreReplica::RetireOldKeys, &store),
+               [this](const Status&) { polling_ = false; });
 }
 
 }  // namespace sixfold::control

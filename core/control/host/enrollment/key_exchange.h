@@ -23,11 +23,13 @@ class KeyExchange {
   /// Exchanges keys with every other host, and then runs `done`.
   void Exchange(const std::function<void()>& done);
   void Answer(const std::string& keys, const Call::Done& answer);
-  /// If a round is due, the leader begins it, and the other hosts ask for its key.
+  /// If a round is due, the leader begins it, and the other hosts ask for its key. The leader then
+  /// retires the earlier keys.
   void Poll(bool is_leader);
 
  private:
   bool TrustsDepartedHost() const;
+  void RetireOldKeys();
   void Receive(const std::string& keys);
 
   const ClusterConfig& config_;

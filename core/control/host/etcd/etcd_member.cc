@@ -9,6 +9,7 @@
 #include "core/base/disk/replace_file.h"
 #include "core/base/log.h"
 #include "core/control/host/etcd/etcd_membership.h"
+#include "core/protocol/certificate.h"
 
 namespace sixfold::control {
 namespace {
@@ -31,10 +32,11 @@ StatusOr<std::string> FindEtcdProgram() {
 }
 
 EtcdMember::EtcdMember(EventLoop& loop, const ClusterConfig& config, ProcessTable& processes,
-                       const EtcdMonitor& monitor)
+                       const EtcdMonitor& monitor, Revocations revocations)
     : config_(config),
       self_(*config.FindHost(config.this_host)),
       monitor_(monitor),
+      revocations_(std::move(revocations)),
       any_member_(loop, config),
       own_member_(loop, {EtcdUrl(self_, kEtcdClientPortOffset)}, config.tls),
       process_(processes.Add(
@@ -69,7 +71,8 @@ std::vector<std::string> EtcdMember::Arguments() const {
       "--listen-peer-urls=" + EtcdUrl(listener, kEtcdPeerPortOffset),
       "--initial-advertise-peer-urls=" + peer_url(),
       // A host with several addresses may connect from one that its certificate does not name.
-      "--experimental-peer-skip-client-san-verification", "--pre-vote", "--snapshot-count=10000",
+      "--experimental-peer-skip-client-san-verification", "--client-crl-file=" + revocation_file(),
+      "--peer-crl-file=" + revocation_file(), "--pre-vote", "--snapshot-count=10000",
       "--max-txn-ops=4096",
       "--logger=zap",  // etcd logs a warning for every request through its JSON gateway.
       "--log-level=error"};
@@ -90,7 +93,24 @@ StatusOr<bool> EtcdMember::HasData() const {
   return PathExists(directory() + "/member/wal");
 }
 
+/// etcd reads the file for each new connection. It does not verify the signature, so the key of the
+/// CA, which may be offline, is not needed.
+void EtcdMember::PublishRevocations() {
+  const std::set<uint64_t> serials = revocations_();
+  if (serials == revoked_ || !disk_.idle()) return;
+  const auto write = [serials, path = revocation_file()]() -> Status {
+    ASSIGN_OR_RETURN(const auto key, protocol::PrivateKey::GenerateEc());
+    return ReplaceFile(path, protocol::RevocationList(serials, key));
+  };
+  disk_.Run("the revocation of certificates", BlockingCalls::kNoTimeout, write,
+            [this, serials](const Status& written) {
+              if (written.ok()) revoked_ = serials;
+              LogProblem(written);
+            });
+}
+
 void EtcdMember::Poll() {
+  PublishRevocations();
   if (votes_ || any_member_.busy() || !disk_.idle() || process_.stopping()) return;
   if (creates_cluster_) {
     if (monitor_.Describe().has_quorum()) return EndCreation();

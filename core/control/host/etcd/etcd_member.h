@@ -31,9 +31,12 @@ StatusOr<std::string> FindEtcdProgram();
 
 class EtcdMember {
  public:
+  /// Returns the serial numbers of the certificates that the member must refuse.
+  using Revocations = std::function<std::set<uint64_t>()>;
+
   /// Starts or adopts the process if the member has data. The references must outlive the object.
   EtcdMember(EventLoop& loop, const ClusterConfig& config, ProcessTable& processes,
-             const EtcdMonitor& monitor);
+             const EtcdMonitor& monitor, Revocations revocations);
   EtcdMember(const EtcdMember&) = delete;
 
   void Stop(std::function<void()> done);
@@ -43,10 +46,12 @@ class EtcdMember {
  private:
   std::vector<std::string> Arguments() const;
   std::string directory() const { return config_.ControlDir() + "/etcd"; }
+  std::string revocation_file() const { return directory() + ".crl"; }
   std::string peer_url() const { return EtcdUrl(self_, kEtcdPeerPortOffset); }
   StatusOr<bool> HasData() const;
 
   void Poll();
+  void PublishRevocations();
   void ReadPeers();
   Status Advance(const std::string& member_list);
   void ChangeMembership(const std::string& verb, const nlohmann::json& request);
@@ -59,6 +64,8 @@ class EtcdMember {
   const ClusterConfig& config_;
   const HostConfig self_;
   const EtcdMonitor& monitor_;
+  const Revocations revocations_;
+  std::optional<std::set<uint64_t>> revoked_;  // The contents of revocation_file().
   EtcdClient any_member_;
   EtcdClient own_member_;
   Supervised& process_;

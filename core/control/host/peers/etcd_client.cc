@@ -150,9 +150,6 @@ nlohmann::json EtcdRequest(const EtcdTransaction& transaction) {
   auto json = nlohmann::json::object();
   for (const auto& [key, value] : transaction.expected)
     json["compare"].push_back(EtcdCondition(key, value));
-  for (const auto& [key, revision] : transaction.revisions)
-    json["compare"].push_back(
-        {{"key", EncodeBase64(key)}, {"target", "MOD"}, {"mod_revision", revision}});
   for (const auto& [key, value] : transaction.puts) {
     nlohmann::json put{{"key", EncodeBase64(key)}, {"value", EncodeBase64(value)}};
     if (!transaction.lease.empty()) put["lease"] = transaction.lease;

@@ -86,9 +86,7 @@ struct EtcdTransaction {
   std::map<std::string, std::string> puts = {};
   std::vector<std::string> deletes = {};
   std::vector<std::string> otherwise_read = {};  // The keys to return if a condition fails.
-  /// Further conditions: the revision of the last change of each key, or "0" if it is absent.
-  std::map<std::string, std::string> revisions = {};
-  std::string lease = {};  // The lease to which `puts` are attached, if any.
+  std::string lease = {};                        // The lease to which `puts` are attached, if any.
 };
 
 struct EtcdResult {

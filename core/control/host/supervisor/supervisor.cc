@@ -84,10 +84,10 @@ void Supervisor::StopUnconfiguredProcesses(const RecordedProcesses& recorded) {
     if (config_.IsLocal(instance)) ours.insert(instance.id);
   for (const auto& [name, identity] : recorded) {
     if (ours.contains(name)) continue;
-    if (const auto unconfigured = Process::Adopt(loop_, identity, [](const ProcessEnd&) {});
+    if (auto unconfigured = Process::Adopt(loop_, identity, [](const ProcessEnd&) {});
         unconfigured.ok()) {
       log::Warning("{} is no longer in the configuration; stopping process {}", name, identity.pid);
-      (*unconfigured)->Signal(SIGTERM);
+      unconfigured_.emplace_back(*std::move(unconfigured))->Signal(SIGTERM);
     }
     state_.ForgetProcess(name);
   }

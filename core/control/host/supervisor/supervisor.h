@@ -140,6 +140,7 @@ class Supervisor {
   InstanceList instances_;
   ReplicatorProcess replicator_;
   Supervised& proxy_;
+  std::vector<std::unique_ptr<Process>> unconfigured_;  // They are kept so that they are reaped.
   topology::PendingCall proxy_probe_;
   uint64_t proxy_probed_ms_ = 0;
   uint64_t started_ms_ = 0;  // The start of the grace period; 0 if an instance was already running.

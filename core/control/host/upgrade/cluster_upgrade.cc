@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::string_view kUpgradeKey = "upgrade";
 constexpr std::string_view kUpgradeRunning = "running";  // Any other value describes a failure.
+constexpr char kOutdatedPrefix[] = "outdated/";
 constexpr uint64_t kRunningPollUs = 5'000;
 constexpr uint64_t kWaitingPollUs = 1'000'000;
 
@@ -28,6 +29,10 @@ std::vector<PeerClaim> ClaimsOfPeers(const ClusterConfig& config, const PeerHost
   return claims;
 }
 
+bool RunsAllAzs(const ClusterConfig& config) {
+  return std::ranges::all_of(config.azs, [&](const AzConfig& az) { return config.IsLocal(az); });
+}
+
 }  // namespace
 
 StatusOr<uint32_t> OpenFeatureLevel(const ClusterConfig& config, bool has_copies) {
@@ -40,6 +45,13 @@ StatusOr<uint32_t> OpenFeatureLevel(const ClusterConfig& config, bool has_copies
   return level;
 }
 
+Status RecordOutdatedAddresses(ControlState& state, const RecordedProcesses& processes) {
+  KeyStore::Changes changes;
+  for (const auto& [name, process] : processes)
+    changes.emplace_back(kOutdatedPrefix + name, std::to_string(process.start_time));
+  return state.Write(changes);
+}
+
 ClusterUpgrade::ClusterUpgrade(const Dependencies& dependencies, uint32_t level, bool adopted)
     : cluster_(dependencies.cluster),
       host_(dependencies.host),
@@ -48,6 +60,7 @@ ClusterUpgrade::ClusterUpgrade(const Dependencies& dependencies, uint32_t level,
       sockets_(dependencies.sockets),
       record_event_(dependencies.record_event),
       prevent_pause_(dependencies.prevent_pause),
+      outdated_starts_(state_.List(kOutdatedPrefix).value_or(TextMap())),
       level_(level),
       supported_level_(level),
       turn_(cluster_.config.this_host) {
@@ -57,6 +70,10 @@ ClusterUpgrade::ClusterUpgrade(const Dependencies& dependencies, uint32_t level,
   if (!running_) failure_ = record;
   // After a full stop, all processes start from the installed programs.
   if (!adopted && failed()) (void)Record(/*running=*/false, "");
+  if (!adopted) {  // Start times repeat after a reboot.
+    for (const auto& [name, start] : std::exchange(outdated_starts_, {}))
+      state_.PutLater(kOutdatedPrefix + name, std::nullopt);
+  }
   awaits_policy_ = adopted && record.empty();
   poll_ = cluster_.loop.After(0, [this] { Poll(); });
 }
@@ -64,8 +81,28 @@ ClusterUpgrade::ClusterUpgrade(const Dependencies& dependencies, uint32_t level,
 ClusterUpgrade::~ClusterUpgrade() { host_.Remove(this); }
 
 std::vector<UpgradedProcess> ClusterUpgrade::Processes() const {
-  return ListUpgradedProcesses(cluster_.supervisor.processes(),
-                               cluster_.failover.election().topology().writer, host_.programs());
+  const ProcessTable& table = cluster_.supervisor.processes();
+  auto processes = ListUpgradedProcesses(table, cluster_.failover.election().topology().writer,
+                                         host_.programs());
+  if (!HasOutdatedAddresses()) return processes;
+  for (UpgradedProcess& process : processes)
+    process.outdated |=
+        process.kind && HasOutdatedAddresses(*table.Find(*process.kind, process.subject));
+  std::stable_partition(processes.begin(), processes.end(), [](const UpgradedProcess& process) {
+    return process.kind != ProcessKind::kStorage;
+  });
+  return processes;
+}
+
+bool ClusterUpgrade::HasOutdatedAddresses(const Supervised& process) const {
+  const auto found = outdated_starts_.find(process.name());
+  return found != outdated_starts_.end() &&
+         found->second == std::to_string(process.identity().start_time);
+}
+
+bool ClusterUpgrade::HasOutdatedAddresses() const {
+  return std::ranges::any_of(cluster_.supervisor.processes().rows(),
+                             [this](const auto& row) { return HasOutdatedAddresses(*row); });
 }
 
 bool ClusterUpgrade::AnyOutdated() const {
@@ -104,7 +141,9 @@ Status ClusterUpgrade::Start() {
   if (!AnyOutdated()) return failed() ? Record(/*running=*/false, "") : OkStatus();
   ASSIGN_OR_RETURN(const Release release, host_.programs().CommonRelease());
   RETURN_IF_ERROR(Record(/*running=*/true, ""));
-  Announce(fmt::format("The upgrade to Sixfold {} has started.", release.version));
+  Announce(HasOutdatedAddresses()
+               ? "The processes are being replaced, because the addresses of the AZs have changed."
+               : fmt::format("The upgrade to Sixfold {} has started.", release.version));
   return OkStatus();
 }
 
@@ -135,7 +174,7 @@ void ClusterUpgrade::Poll() {
   if (!cluster_.supervisor.instances_started() && !cluster_.supervisor.suspended())
     return SchedulePoll();
   if (awaits_policy_ && !AnyOutdated()) awaits_policy_ = false;
-  if (awaits_policy_ && IsDueByPolicy()) {
+  if (awaits_policy_ && (IsDueByPolicy() || HasOutdatedAddresses())) {
     awaits_policy_ = false;
     if (const Status started = Start(); !started.ok())
       Announce(fmt::format("The upgrade cannot start: {}.", MessageOf(started)), /*failure=*/true);
@@ -169,7 +208,10 @@ void ClusterUpgrade::ChooseStep(uint64_t now_ms) {
   if (next == processes.end()) return Finish();
   if (next->program != kDaemonProgram) {
     if (cluster_.supervisor.suspended()) return;  // A pause is stopping the process.
-    activity_ = turn_.Acquire(ClaimsOfPeers(cluster_.config, peers_), now_ms);
+    follows_move_ |= HasOutdatedAddresses();
+    const bool needs_turn =
+        !follows_move_ || (next->kind == ProcessKind::kStorage && !RunsAllAzs(cluster_.config));
+    activity_ = needs_turn ? turn_.Acquire(ClaimsOfPeers(cluster_.config, peers_), now_ms) : "";
     if (!activity_.empty()) return;
   }
   // The programs may have been replaced again since the upgrade started.
@@ -198,7 +240,9 @@ void ClusterUpgrade::FinishStep() {
 }
 
 void ClusterUpgrade::Finish() {
-  Announce(fmt::format("The upgrade to Sixfold {} has finished.", ThisRelease().version));
+  Announce(std::exchange(follows_move_, false)
+               ? "The processes have been replaced."
+               : fmt::format("The upgrade to Sixfold {} has finished.", ThisRelease().version));
   (void)Record(/*running=*/false, "");
 }
 

@@ -12,6 +12,10 @@
 // 3. The level rises only if no upgrade is running or has failed, and all processes and installed
 //    programs of all hosts support it. Until then, the previous release can be installed again.
 //
+// After an AZ has moved to another host, the processes that know its former address are outdated
+// too, and are replaced regardless of the policy. The storage daemons come last then, and only they
+// need the turn: none can stop before a new writer process has admitted the copies of that AZ.
+//
 // The object has no timer while there is nothing to do. All methods run on the event loop's thread.
 #pragma once
 
@@ -25,6 +29,7 @@
 
 #include "core/cluster/release/release.h"
 #include "core/control/host/peers/host_report.h"
+#include "core/control/host/supervisor/process_table.h"
 #include "core/control/host/upgrade/host_upgrade.h"
 #include "core/control/host/upgrade/replacement.h"
 
@@ -70,6 +75,9 @@ struct UpgradeStatus {
 /// this sixfoldd does not support it.
 StatusOr<uint32_t> OpenFeatureLevel(const ClusterConfig& config, bool has_copies);
 
+/// Records durably that these processes were started before an AZ moved to another host.
+Status RecordOutdatedAddresses(ControlState& state, const RecordedProcesses& processes);
+
 struct UpgradeEvent {
   std::string message;
   bool failure = false;
@@ -106,6 +114,8 @@ class ClusterUpgrade {
   UpgradeStatus Describe() const;
   /// Returns this cluster's part of the host report.
   UpgradeReport Report() const { return {turn_.claims(), level_, supported_level_}; }
+  /// Returns true if a process that RecordOutdatedAddresses() has named is still running.
+  bool HasOutdatedAddresses() const;
   bool running() const { return running_; }
   bool failed() const { return !failure_.empty(); }
   uint32_t level() const { return level_; }
@@ -128,6 +138,7 @@ class ClusterUpgrade {
 
   std::vector<UpgradedProcess> Processes() const;
   bool AnyOutdated() const;
+  bool HasOutdatedAddresses(const Supervised& process) const;
   /// Stores the state durably. An empty `failure` with `running` false removes the record.
   Status Record(bool running, const std::string& failure);
   void Announce(const std::string& message, bool failure = false);
@@ -140,6 +151,8 @@ class ClusterUpgrade {
   const std::function<void(const UpgradeEvent&)> record_event_;
   const std::function<std::shared_ptr<const void>()> prevent_pause_;
 
+  TextMap outdated_starts_;    // The start times of those processes, by name.
+  bool follows_move_ = false;  // The running upgrade has found one of them.
   uint32_t level_;
   uint32_t supported_level_;  // The last result of FindSupportedLevel().
   bool awaits_policy_ = false;

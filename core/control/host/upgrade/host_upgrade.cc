@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/log.h"
 #include "core/cluster/release/feature_level.h"
 #include "core/control/host/upgrade/cluster_upgrade.h"
 
@@ -38,6 +39,7 @@ void HostUpgrade::ReplaceDaemon(const std::string& log_file) {
   check_ = std::make_unique<Job>(
       loop_, std::move(spec), nullptr, [this](const StatusOr<JsonObject>& result) {
         if (result.ok()) return restart_();
+        log::Warning("sixfoldd cannot restart: {}", MessageOf(result.status()));
         for (ClusterUpgrade* const cluster : clusters_)
           if (cluster->running())
             cluster->Fail(WithContext(result.status(), "the new sixfoldd cannot start"));

@@ -45,6 +45,8 @@ constexpr OperationWording kOperationWordings[] = {
      "Storage node added."},
     {"node-remove", EventCategory::kConfigurationChange, "Removing a storage node.",
      "Storage node removed."},
+    {"grow", EventCategory::kConfigurationChange, "Growing to three hosts.",
+     "All clusters run on three hosts."},
     {"disk-add", EventCategory::kConfigurationChange, "", "Disk added."},
     {"disk-remove", EventCategory::kConfigurationChange, "", "Disk removed."},
 };

@@ -39,6 +39,33 @@ class ResourceStoreTest : public testing::Test {
   std::optional<ResourceStore> store_;
 };
 
+TEST_F(ResourceStoreTest, ARetiredKeyCannotWrite) {
+  const auto update = [this](const StoreReplica::Change& change) {
+    std::optional<Status> outcome;
+    host_->replica().Update(change, [&](const Status& status) { outcome = status; });
+    while (!outcome) loop_.RunOnce();
+    EXPECT_EQ(*outcome, OkStatus());
+  };
+  const std::string old_key = host_->keys().ChooseForWriting("").value();
+  const auto forge = [&](const std::string& key, uint64_t generation, const std::string& value) {
+    const std::string sealed = SealEntry(key, {generation, value}, host_->keys(), old_key);
+    EXPECT_TRUE(
+        state_->Write({{"store/values/" + key, sealed}, {"store/version", key + value}}).ok());
+    update([](StoreTransaction&) { return OkStatus(); });
+  };
+  constexpr size_t kEntries = 70;  // They need more than one transaction.
+  for (size_t i = 0; i < kEntries; ++i) forge(fmt::format("hosts/{}", i), 1, "genuine");
+  const auto genuine = host_->replica().List("hosts/");
+  ASSERT_EQ(genuine.size(), kEntries);
+
+  ASSERT_TRUE(host_->keys().BeginRound(1).ok());
+  while (host_->replica().oldest_key_round() == 0)
+    update(std::bind_front(&StoreReplica::RetireOldKeys, &host_->replica()));
+  for (const char* key : {"key_round", "hosts/9", "hosts/new"}) forge(key, 100, "forged");
+  EXPECT_EQ(host_->replica().List("hosts/"), genuine);
+  EXPECT_TRUE(host_->replica().Matches("hosts/9"));
+}
+
 TEST_F(ResourceStoreTest, RecordsSurviveARestart) {
   EXPECT_EQ(Run(&ResourceStore::Create, "a", "1"), StatusCode::kOk);
   EXPECT_EQ(Run(&ResourceStore::Create, "a", "2"), StatusCode::kAlreadyExists);

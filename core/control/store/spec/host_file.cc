@@ -25,6 +25,19 @@ Status DescribeInvalidSpec(const Status& invalid, const ClusterSpec& spec) {
   return InvalidArgument("{}", text);
 }
 
+/// Returns the spec with its AZs and instances on the hosts that run them now.
+StoredSpec WithPresentPlacement(StoredSpec stored) {
+  const Growth& growth = stored.growth;
+  if (!growth.active()) return stored;
+  for (const auto& [az, mounts] : growth.unmoved_azs)
+    stored.spec.PatchEntry("azs", az, {{"host", growth.host}, {"mounts", mounts}});
+  const SpecValue instances = stored.spec["instances"];
+  for (const SpecValue& entry : instances)
+    if (!entry.contains("host") && !growth.moved_instances.contains(NameOfEntry(entry)))
+      stored.spec.PatchEntry("instances", NameOfEntry(entry), {{"host", growth.host}});
+  return stored;
+}
+
 }  // namespace
 
 ClusterSpec SpecInFile(const Config& file, const std::string& id) {
@@ -72,11 +85,12 @@ SpecValue HostFile::Export(const std::string& id, const StoredSpec& stored) cons
 }
 
 StatusOr<DefinedCluster> HostFile::Define(const std::string& id, StoredSpec stored) const {
-  SpecValue document = Export(id, stored);
+  const StoredSpec placed = WithPresentPlacement(stored);
+  SpecValue document = Export(id, placed);
   if (IsFirst(id, stored)) {  // The RDS API finds the other deployments of the file there.
     document = document_;
     for (SpecValue& entry : document["clusters"])
-      if (NameOfEntry(entry) == first_.id) entry = EntryOf(id, stored);
+      if (NameOfEntry(entry) == first_.id) entry = EntryOf(id, placed);
   }
   DefinedCluster cluster{.stored = std::move(stored),
                          .text = kGeneratedFileHeader + FormatYaml(document)};

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "core/base/status.h"
@@ -27,6 +28,11 @@ inline constexpr char kHostRecordPrefix[] = "hosts/";
 std::map<std::string, HostRecord> ReadHostRecords(const StoreReplica& store);
 void PutHostRecord(StoreTransaction& transaction, const std::string& name,
                    const HostRecord& record);
+
+/// Returns the serial number of the certificates of a host that has been removed `removals` times.
+uint64_t HostSerial(const std::string& name, uint64_t removals);
+/// Returns the serial numbers that hosts had before they were removed.
+std::set<uint64_t> RevokedSerials(const StoreReplica& store);
 
 /// Writes the file from which a cluster's processes on this host learn which hosts to trust. Does
 /// nothing on a single host.

@@ -92,8 +92,8 @@ StatusOr<SpecCatalog::Cluster> SpecCatalog::Define(const std::string& id,
   return std::make_shared<const DefinedCluster>(std::move(cluster));
 }
 
-StatusOr<Config> SpecCatalog::LastAppliedFile() const {
-  ASSIGN_OR_RETURN(const auto text, state_.Get(kAppliedFileKey));
+StatusOr<Config> ReadLastAppliedFile(const ControlState& state) {
+  ASSIGN_OR_RETURN(const auto text, state.Get(kAppliedFileKey));
   if (!text) return NotFound("this host has not applied a configuration file");
   return ParseConfigText(*text, "the configuration file that was last applied");
 }

@@ -20,6 +20,9 @@ namespace sixfold::control {
 /// Returns the ID of each cluster in the store, by its storage ID.
 std::map<std::string, std::string> ReadClusterIds(const StoreReplica& store);
 
+/// Returns the configuration file as it was when this host last applied it, or NotFound.
+StatusOr<Config> ReadLastAppliedFile(const ControlState& state);
+
 class SpecCatalog {
  public:
   using Cluster = std::shared_ptr<const DefinedCluster>;
@@ -45,8 +48,7 @@ class SpecCatalog {
   /// settings change.
   StatusOr<Cluster> Find(const std::string& id) const;
 
-  /// Returns the configuration file as it was when this host last applied it, or NotFound.
-  StatusOr<Config> LastAppliedFile() const;
+  StatusOr<Config> LastAppliedFile() const { return ReadLastAppliedFile(state_); }
   /// Puts the host settings of `file` into effect, and records that it has been applied.
   void SetAppliedFile(const HostFile& file);
 

@@ -131,6 +131,20 @@ StatusOr<StoredSpec> WithHostsOf(const SpecCatalog& specs, const std::string& id
 
 }  // namespace
 
+Status CheckNotGrowing(const DefinedCluster& cluster, std::string_view action) {
+  if (!cluster.stored.growth.active()) return OkStatus();
+  return FailedPrecondition(
+      "cannot {} while cluster {} grows to three hosts; `sixfoldctl operation list` on host {} "
+      "shows the progress",
+      action, cluster.config.id, cluster.stored.growth.host);
+}
+
+SpecValue ExportHostFile(const HostFile& file, const ClusterSpec& spec) {
+  StoredSpec stored{.spec = WithoutScaledReaders(spec)};
+  stored.SetIds(file.first().id, file.first().storage_id());
+  return file.Export(file.first().id, stored);
+}
+
 ClusterSpec WithoutScaledReaders(ClusterSpec spec) {
   SetScaledReaders(spec, {});
   return spec;
@@ -167,6 +181,9 @@ StatusOr<SpecProposal> ProposeChange(const SpecCatalog& specs, const std::string
   }
   if (change.edit) RETURN_IF_ERROR(EditSpec(change.edit, before, next.spec));
   RETURN_IF_ERROR(CheckReservedNames(next.spec));
+  for (const char* key : {"hosts", "azs"})
+    if (next.spec[key] != proposal.before->stored.spec[key])
+      RETURN_IF_ERROR(CheckNotGrowing(*proposal.before, "change the hosts or the storage"));
   RETURN_IF_ERROR(CheckHostsMayChange(specs.file().first(), *proposal.before, next.spec));
   SetScaledReaders(next.spec, change.scaled_readers.value_or(ScaledReaders(before)));
   AssignPorts(next.spec, before);

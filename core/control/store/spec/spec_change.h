@@ -53,11 +53,17 @@ struct SpecProposal {
   Status needs_force = {};
 };
 
+/// Returns FailedPrecondition, which says that `action` must wait, if the cluster is growing.
+Status CheckNotGrowing(const DefinedCluster& cluster, std::string_view action);
+
 /// Returns the spec as a user would write it: without the readers of auto scaling.
 ClusterSpec WithoutScaledReaders(ClusterSpec spec);
 
 /// Returns a configuration file for this host that describes the cluster as it is now.
 std::string ExportCluster(const SpecCatalog& specs, const DefinedCluster& cluster);
+
+/// Returns the configuration file of a host whose first cluster has this spec.
+SpecValue ExportHostFile(const HostFile& file, const ClusterSpec& spec);
 
 /// Returns the keys in which a file differs from a spec, except those that sixfoldd maintains.
 std::vector<SpecDifference> CompareWithFile(const ClusterSpec& spec, const ClusterSpec& file);

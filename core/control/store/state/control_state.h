@@ -8,6 +8,7 @@
 //   port/<endpoint>         the port assigned for `listen` port 0; reused at the next start
 //   process/<name>          "<boot id> <pid> <start time>" of a child process, written before
 //                           its program runs
+//   outdated/<name>         start time of a process that has outdated addresses of the AZs
 //   state/file              device and inode of this environment, to distinguish it from a copy
 //   settings/<instance>     start time of its process, if that runs with outdated settings
 //   maintenance/<instance>  start (Unix time) of the last maintenance window that restarted it

@@ -2,6 +2,8 @@
 
 Each host has its own /etc, /var/lib, /var/log and /mnt, the user `sixfold`, the packaged configuration file, and the
 programs in its PATH. It has no systemd; packaging/systemd_checks.py covers that.
+
+If SIXFOLD_PACKAGES names a directory, as in `make test-deb`, dpkg installs the packages in it on each host.
 """
 import contextlib
 import os
@@ -10,18 +12,34 @@ import re
 import shlex
 import subprocess
 import tempfile
+import unittest
 
 from lib.cluster import ROOT, Failure
-from lib.three_hosts_cluster import HOSTS, Host, Switch, ThreeHosts
+from lib.hosts.host_machine import permitted_namespaces
+from lib.skips import MachineLimit
+from lib.three_hosts_cluster import HOSTS, Host, Switch, ThreeHosts, three_hosts_skip_reason
 
-INSTALL = """
+PACKAGES = os.environ.get("SIXFOLD_PACKAGES")
+
+ISOLATE = """
 cp -a /etc etc && rm -rf etc/sixfold && mkdir -p lib log run mnt/disk1 mnt/disk2
-mount --bind etc /etc && mount --bind lib /var/lib && mount --bind log /var/log && mount --bind run /run
+mount --bind etc /etc && mount --rbind lib /var/lib && mount --bind log /var/log && mount --bind run /run
+"""
+
+INSTALL_BUILD = ISOLATE + """
 mount --bind {programs} /usr/local/bin
 install -D -m 644 {root}/packaging/sixfold.yaml /etc/sixfold/sixfold.yaml
-mount --bind mnt /mnt
 id sixfold || useradd --system --user-group sixfold
 install -d -o sixfold -g sixfold -m 700 /var/lib/sixfold /var/log/sixfold
+"""
+
+INSTALL_PACKAGES = """
+for path in /usr /var/cache /var/lib/dpkg; do
+  mkdir -p upper$path work$path && mount -t overlay -o lowerdir=$path,upperdir=upper$path,workdir=work$path overlay $path
+done
+mkdir -p lib/dpkg && mount --bind /var/lib/dpkg lib/dpkg
+""" + ISOLATE + """
+DEBIAN_FRONTEND=noninteractive dpkg --no-triggers --install {packages}/sixfold-client_*.deb {packages}/sixfold-server_*.deb
 """
 
 
@@ -29,7 +47,9 @@ class PackagedHost(Host):
     def install(self):
         self.config_path = "/etc/sixfold/sixfold.yaml"
         self.data_dir = self.directory / "lib/sixfold"  # As the test sees it.
-        self.shell(INSTALL.format(programs=shlex.quote(str(self.programs.resolve())), root=shlex.quote(str(ROOT))).replace(" && ", "\n"))
+        paths = {"programs": self.programs, "root": ROOT, "packages": PACKAGES or "."}
+        script = (INSTALL_PACKAGES if PACKAGES else INSTALL_BUILD).replace(" && ", "\n") + "mount --bind mnt /mnt"
+        self.shell(script.format(**{name: shlex.quote(os.path.realpath(path)) for name, path in paths.items()}))
 
     def shell(self, script, check=True, stdin=subprocess.DEVNULL):
         """Runs a shell script as root, and returns the completed process."""
@@ -39,13 +59,25 @@ class PackagedHost(Host):
             raise Failure(f"{self.name}: {script}: {done.stdout}{done.stderr}")
         return done
 
+    def refusal(self, script):
+        """Returns the error message of a script that must fail."""
+        done = self.shell(script, check=False)
+        if done.returncode != 1:
+            raise Failure(f"{self.name}: {script}: exit status {done.returncode}: {done.stdout}{done.stderr}")
+        return done.stderr
+
+    def require_encryption(self):
+        if not self.machine.has_disk or not os.path.exists("/sys/fs/ext4/features/encryption"):
+            raise MachineLimit("no loop devices with encryption")
+
     def start(self):
         """Starts sixfoldd as the service does."""
-        self.daemon = self.spawn("sixfoldd", "env", "--chdir=/", "setpriv", "--reuid=sixfold", "--regid=sixfold", "--init-groups", "/usr/local/bin/sixfoldd")
+        program = "/usr/sbin/sixfoldd" if PACKAGES else "/usr/local/bin/sixfoldd"
+        self.daemon = self.spawn("sixfoldd", "env", "--chdir=/", "setpriv", "--reuid=sixfold", "--regid=sixfold", "--init-groups", program)
 
-    def etcdctl(self, arguments, check=True):
+    def etcdctl(self, arguments, check=True, member=None):
         tls = "/var/lib/sixfold/tls"
-        options = f"--endpoints https://{self.address}:7408 --cacert {tls}/ca.pem --cert {tls}/host.pem --key {tls}/host.key"
+        options = f"--endpoints https://{(member or self).address}:7408 --cacert {tls}/ca.pem --cert {tls}/host.pem --key {tls}/host.key"
         return self.shell(f"etcdctl {options} {arguments}", check)
 
     def logs(self):
@@ -56,6 +88,10 @@ class PackagedHosts(ThreeHosts):
     """Three such hosts, for use as a context manager. No process runs until the test starts one."""
 
     def __init__(self, build):
+        if reason := three_hosts_skip_reason():
+            raise unittest.SkipTest(reason)
+        if "mount" not in permitted_namespaces():
+            raise MachineLimit("no mount namespaces")
         Switch.create()
         self.build = pathlib.Path(build)
         self.slow = 4 if any(word in self.build.name for word in ("asan", "tsan")) else 1
@@ -80,7 +116,7 @@ class PackagedHosts(ThreeHosts):
 
     @property
     def password(self):
-        return (self.hosts["host-b"].data_dir / "master_password").read_text().strip()
+        return next(path for host in self.hosts.values() for path in host.data_dir.glob("master_password")).read_text().strip()
 
     def new_host(self, name):
         number = len(self.hosts) + 1
