@@ -206,8 +206,10 @@ deb: deps programs ## Build the Debian server and client packages into build/deb
 	@packaging/install_packages.sh package
 	@packaging/build_deb.sh $(RELEASE) build/deb
 
-test-deb: deb ## Install, upgrade, remove and purge the packages on a fresh Debian system (needs root, 2 minutes)
+test-deb: deb ## Install, upgrade, remove and purge the packages on a fresh Debian system (needs root, 4 minutes)
 	@packaging/test_deb.sh build/deb
+	@SIXFOLD_PACKAGES=build/deb test/integration/run_file.py --build $(RELEASE) \
+	  test/integration/documentation/three_hosts_guide.py --filter test_setup
 
 test-systemd: deb ## Boot a machine and test the packaged service and its resource limits (needs root, 5 minutes)
 	@packaging/install_packages.sh machine

@@ -1,6 +1,6 @@
 """Tests sixfold.service inside the virtual machine that test_systemd.sh boots.
 
-The checks run in the order of CHECKS, and each one depends on the state that the previous ones leave.
+The checks run in the order of BOOTS, and each one depends on the state that the previous ones leave.
 """
 import contextlib
 import json
@@ -17,6 +17,7 @@ import pymysql
 TIMEOUT_S = 300
 CONFIG = pathlib.Path("/etc/sixfold/sixfold.yaml")
 GROUP = pathlib.Path("/sys/fs/cgroup/system.slice/sixfold.service")
+BOOT_COUNT = pathlib.Path("/packages/boots")
 DB_2_PORT = 312  # A privileged port, which requires CAP_NET_BIND_SERVICE.
 
 
@@ -88,6 +89,7 @@ def ready():
 
 
 def the_service_is_ready():
+    eventually(lambda: unit("ActiveState") in ("active", "failed"), "the start of the service")
     assert unit("ActiveState") == "active", run("systemctl", "status", "--no-pager", "sixfold")
     assert unit("StatusText") == "all endpoints are available"
     print(re.search("Overall exposure.*", run("systemd-analyze", "--no-pager", "security", "sixfold"))[0])
@@ -191,17 +193,38 @@ def an_upgrade_replaces_the_processes():
     assert execute("SELECT id FROM kept.t") == ((42,),)
 
 
-def init_sets_up_a_host_that_starts_again():
+def run_init():
     """The other two hosts do not exist, so the service waits for them with a single member of etcd."""
-    execute("DROP DATABASE kept")
     run("systemctl", "disable", "sixfold")
-    output = run("sixfoldctl", "init", "--hosts", "a=127.0.0.1,b=127.0.0.2,c=127.0.0.3", "--mounts", "/mnt/disk1,/mnt/disk2", "--backup", "/mnt/disk2/backup")
+    output = run("sixfoldctl", "init", "--hosts", "a=127.0.0.1,b=127.0.0.2,c=127.0.0.3", "--mounts", "/mnt/disk1,/mnt/disk2")
     assert output.count("sixfoldctl join ") == 2, output
-    assert unit("UnitFileState") == "enabled"
-    run("systemctl", "stop", "sixfold")
-    assert not GROUP.exists()
-    run("systemctl", "start", "--no-block", "multi-user.target")  # This starts the enabled services, as a boot does.
-    eventually(lambda: status()["etcd"]["quorum"], "the restart of etcd")
+    return output
+
+
+def init_grows_the_running_cluster():
+    before = unit("MainPID")
+    assert "operation wait" in run_init()
+    eventually(lambda: upgrade_status()["state"] == "current", "the replacement of the processes")
+    assert unit("MainPID") == before and ready()
+
+
+def the_host_comes_back_after_a_reboot():
+    eventually(lambda: status()["etcd"]["quorum"] and status()["hosts"][0]["leader"] and status()["storage"][0]["pid"], "the start of the host")
+    assert status()["pid"] == int(unit("MainPID"))
+
+
+def the_host_serves_its_data():
+    eventually(ready, "the readiness of the service")
+    assert execute("INSERT INTO kept.t VALUES (43)", "SELECT id FROM kept.t ORDER BY id") == ((42,), (43,))
+    eventually(lambda: "waiting for b and c" in run("sixfoldctl", "operation", "list"), "the resumption of the growth")
+
+
+def init_replaces_an_unused_cluster():
+    the_service_stops_cleanly()
+    run("find", "/var/lib/sixfold", "-mindepth", "1", "-delete")
+    CONFIG.with_suffix(".yaml.previous").replace(CONFIG)
+    run("systemctl", "start", "sixfold")
+    assert "former-cluster-" in run_init()
 
 
 def the_journal_has_no_errors_or_passwords():
@@ -211,7 +234,7 @@ def the_journal_has_no_errors_or_passwords():
     assert run("systemctl", "--failed", "--quiet", "--no-legend") == ""
 
 
-CHECKS = (
+FIRST_BOOT = (
     the_service_is_ready,
     the_master_user_can_log_in,
     a_reload_applies_the_configuration,
@@ -225,12 +248,19 @@ CHECKS = (
     data_survives_a_restart,
     an_upgrade_replaces_the_processes,
     the_journal_has_no_errors_or_passwords,
-    init_sets_up_a_host_that_starts_again,
+    init_grows_the_running_cluster,
+)
+BOOTS = (
+    FIRST_BOOT,
+    (the_host_comes_back_after_a_reboot, the_host_serves_its_data, init_replaces_an_unused_cluster),
+    (the_host_comes_back_after_a_reboot,),
 )
 
 
 def main():
-    for check in CHECKS:
+    boot = int(BOOT_COUNT.read_text()) if BOOT_COUNT.exists() else 0
+    BOOT_COUNT.write_text(str(boot + 1))
+    for check in BOOTS[boot]:
         begun = time.monotonic()
         try:
             check()
@@ -239,7 +269,7 @@ def main():
             print(subprocess.run(["journalctl", "--no-pager", "--lines=60"], capture_output=True, text=True).stdout)
             return
         print(f"{check.__name__.replace('_', ' ')}: {time.monotonic() - begun:.0f} s")
-    print("all checks passed")
+    print("all checks passed" if boot + 1 == len(BOOTS) else "reboot requested")
 
 
 main()

@@ -15,7 +15,6 @@ apt_install $(cd "$root" && printf '/%s ' packages/*.deb) systemd-sysv python3-p
 
 cat >"$root/etc/systemd/system/checks.service" <<end
 [Unit]
-After=sixfold.service
 SuccessAction=poweroff
 FailureAction=poweroff
 [Service]
@@ -36,6 +35,9 @@ mkdir "$machine"
 truncate -s 8G "$machine/disk"
 mkfs.ext4 -q -d "$root" "$machine/disk"
 
-timeout --foreground "$timeout_s" linux.uml mem=2G ubd0="$machine/disk" root=/dev/ubda rw quiet loglevel=0 \
-  systemd.show_status=false con=null con0=null,fd:1 </dev/null 2>&1 | tee "$machine/results"
+while :; do
+  timeout --foreground "$timeout_s" linux.uml mem=2G ubd0="$machine/disk" root=/dev/ubda rw quiet loglevel=0 \
+    systemd.show_status=false con=null con0=null,fd:1 </dev/null 2>&1 | tee "$machine/results"
+  grep -q "^reboot requested" "$machine/results" || break
+done
 grep -q "^all checks passed" "$machine/results" || fail "a check in the virtual machine did not pass"
