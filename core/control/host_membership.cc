@@ -95,8 +95,8 @@ void HostMembership::MoveWriters(std::vector<std::string> ids, const std::string
 void HostMembership::Poll() {
   const StoreReplica& store = clusters_.store();
   // This host's own copy is outdated if the host has been added again.
-  if (store.Matches(kHostRecordPrefix + config_.this_host) &&
-      ReadHostRecords(store)[config_.this_host].departed) {
+  const std::string notice = kRemovalNoticePrefix + config_.this_host;
+  if (store.Matches(notice) && store.List(kRemovalNoticePrefix)[config_.this_host] == "1") {
     log::Warning("host {} has been removed from cluster {}; shutting down", config_.this_host,
                  config_.id);
     ::kill(::getpid(), SIGTERM);

@@ -137,7 +137,8 @@ Status StoreReplica::RetireOldKeys(StoreTransaction& transaction) const {
   const uint64_t oldest = oldest_key_round(), latest = parts_.keys.latest_round();
   size_t bytes = 0;
   for (const auto& [key, entry] : entries_) {
-    if (key == kKeyRoundKey || entry.key_round < oldest || entry.key_round == latest) continue;
+    if (key == kKeyRoundKey || key.starts_with(kRemovalNoticePrefix)) continue;
+    if (entry.key_round < oldest || entry.key_round == latest) continue;
     bytes += entry.value.size();
     if (bytes > StoreEntry::kMaxBytes || transaction.changes().size() == kMaxEntriesPerRepair)
       break;

@@ -35,6 +35,10 @@
 
 namespace sixfold::control {
 
+/// The entry removed/<name> is "1" while that host is removed. RetireOldKeys() leaves it as it is,
+/// because only that host needs it, and has no later key.
+inline constexpr char kRemovalNoticePrefix[] = "removed/";
+
 class StoreReplica {
  public:
   /// Reads the replica and records its changes in `transaction`, or returns an error to change

@@ -199,7 +199,7 @@ class ThreeHostsGuide(IntegrationTest):
             eventually(lambda: accepting_ports() == 0, 30, "etcd to refuse the host")
             self.assertNotEqual(new.etcdctl("put key value", check=False, member=a).returncode, 0)
             eventually(lambda: "key_round" in entries(), 30, "the retirement of the deployment key")
-            self.assertEqual({sealed.split()[1] for sealed in entries().values()} & known_keys, set())
+            self.assertEqual([key for key, sealed in entries().items() if sealed.split()[1] in known_keys], ["removed/compute-1"])
             eventually(lambda: not new.processes(), 60, "the host to shut down")
 
             join = JOIN.replace("TOKEN", *tokens_in(a.shell(invite)))

@@ -225,7 +225,10 @@ Status ShareHosts(const SpecCatalog& specs, const ClusterConfig& first, const Cl
     record = {.removals = record.removals + 1, .removed_s = clock.WallMicros() / 1'000'000};
   }
   for (auto& [name, record] : records) {
-    record.departed = first.FindHost(name) == nullptr;
+    const bool departed = first.FindHost(name) == nullptr;
+    if (std::exchange(record.departed, departed) != departed)
+      transaction.Put(kRemovalNoticePrefix + name, departed ? "1" : "0",
+                      /*min_generation=*/2 * record.removals + !departed);
     PutHostRecord(transaction, name, record);
   }
   return OkStatus();
