@@ -154,39 +154,7 @@ Status RequestHandler::OnHello(NodeSession& session, std::string_view body) {
 
 Status RequestHandler::OnPromise(NodeSession& session, std::string_view body) {
   ASSIGN_OR_RETURN(const Promise promise, Promise::Decode(body));
-  session.writes = true;
-  struct Gathered {
-    PromiseReply reply;
-    size_t left = 0;
-  };
-  auto gathered = std::make_shared<Gathered>();
-  gathered->reply.epoch = promise.epoch;
-  std::vector<CopyHost*> hosts;
-  for (const auto& slot : copies_.slots()) {
-    if (slot->online() && slot->host->health().ok()) hosts.push_back(slot->host.get());
-  }
-  gathered->left = hosts.size();
-  const auto answer = [this, gathered, raw = &session, alive = alive_] {
-    if (!*alive || !sessions_.Contains(raw)) return;
-    for (const CopyReport& report : gathered->reply.copies) {
-      if (!report.accepted) continue;
-      raw->epoch = gathered->reply.epoch;
-      serving_.RecordWriterProgress(raw->epoch, serving_.writer_vdl(), 0);
-      probes_.OnPromise(raw->epoch);
-      sessions_.OfferWriter(*raw);
-      for (const auto& slot : copies_.slots()) {
-        if (slot->id() == report.copy) slot->answer = AckState::kFollowing;
-      }
-    }
-    raw->connection->Send(Code(MessageType::kPromiseReply), gathered->reply.Encode());
-  };
-  if (hosts.empty()) answer();
-  for (CopyHost* host : hosts) {
-    host->OnPromise(promise.epoch, promise.writer, [gathered, answer](CopyReport report) {
-      gathered->reply.copies.push_back(std::move(report));
-      if (--gathered->left == 0) answer();
-    });
-  }
+  promises_.Request(session, promise);
   return OkStatus();
 }
 

@@ -15,6 +15,7 @@
 
 #include "storage/node/disk/fault_disk.h"
 #include "storage/node/probe_service.h"
+#include "storage/node/promise_service.h"
 #include "storage/node/state/copy_set.h"
 #include "storage/node/state/node_options.h"
 #include "storage/node/state/node_seams.h"
@@ -44,6 +45,7 @@ class RequestHandler {
   /// Opens a session for a new connection and starts reading from it. `remote` is true if the
   /// client is on another host.
   void OnAccept(std::unique_ptr<Connection> connection, bool remote);
+  void Tick() { promises_.Tick(); }
 
  private:
   void OnMessage(NodeSession& session, uint16_t type, std::string_view body);
@@ -76,6 +78,7 @@ class RequestHandler {
   SessionSet& sessions_;
   const PinHandlers pins_;
   ProbeService probes_{seams_.clock, copies_, serving_};
+  PromiseService promises_{seams_.clock, copies_, serving_, sessions_, probes_};
   PlacementService* placement_ = nullptr;
   bool log_changed_ = false;  // True if a batch or a VDL has arrived since SubmitAndApply().
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

@@ -160,6 +160,7 @@ Status StorageNode::Listen() {
 }
 
 void StorageNode::Tick() {
+  requests_.Tick();
   switch_->Tick();
   loss_declarer_->Tick();
   if (!serving_.started()) {

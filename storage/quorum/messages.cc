@@ -177,6 +177,7 @@ std::string PromiseReply::Encode() const {
     PutFixed(&out, report.tail_stamp.time_us);
     PutFixed(&out, report.tail_stamp.number);
   }
+  if (is_partial) PutFixed(&out, uint8_t{1});
   return out;
 }
 StatusOr<PromiseReply> PromiseReply::Decode(std::string_view body) {
@@ -186,6 +187,7 @@ StatusOr<PromiseReply> PromiseReply::Decode(std::string_view body) {
   RETURN_IF_ERROR(TakeReports(in, &m.copies));
   for (CopyReport& report : m.copies)
     report.tail_stamp = {in.Fixed<int64_t>(), in.Fixed<uint64_t>()};
+  m.is_partial = !in.empty() && in.Fixed<uint8_t>() != 0;
   return Finished(in, std::move(m));
 }
 

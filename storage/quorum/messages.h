@@ -113,6 +113,7 @@ struct Promise {
 struct PromiseReply {
   Epoch epoch;
   std::vector<CopyReport> copies;
+  bool is_partial = false;  // Another reply may follow, with the report of a slower copy.
   std::string Encode() const;
   static StatusOr<PromiseReply> Decode(std::string_view body);
 };

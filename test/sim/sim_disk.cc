@@ -263,7 +263,8 @@ void SimDisk::Flush() {
     drives_.in_flight_.push_back(write);
     const uint64_t usual = world.Chance(200) ? world.Between(kWriteMaxNs, kSlowWriteNs)
                                              : world.Between(kWriteMinNs, kWriteMaxNs);
-    world.Schedule(nullptr, usual * drives_.MountOf(write->file->path).slow_factor,
+    const SimDrives::Mount& mount = drives_.MountOf(write->file->path);
+    world.Schedule(nullptr, usual * mount.slow_factor + mount.write_delay_ns,
                    [this, drives = &drives_, write, alive = alive_] {
                      // The write is gone if the power failed or its process died.
                      if (std::erase(drives->in_flight_, write) == 0) return;

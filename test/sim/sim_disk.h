@@ -40,6 +40,7 @@ class SimDrives {
     bool misdirects_read = false;   // The next read returns data from another offset of its file.
     /// The factor by which the disk's latencies are multiplied.
     uint64_t slow_factor = 1;
+    uint64_t write_delay_ns = 0;  // It is added to the latency of each asynchronous write.
   };
 
   explicit SimDrives(SimWorld& world) : world_(world) {}

@@ -46,6 +46,14 @@ void DaemonLink::OnConnected(std::unique_ptr<Connection> connection) {
   });
 }
 
+void DaemonLink::LimitWaitForPromise() {
+  greeting_timer_ = loop_.After(kGreetingTimeoutUs, [this] {
+    if (!awaits_promise()) return;
+    awaits_promise_ = false;
+    owner_.OnLinkChanged(*this);
+  });
+}
+
 void DaemonLink::SendProbe(const Probe& probe, uint64_t now_ms) {
   if (state_ < State::kGreeted || probe_sent_ms_.has_value()) return;
   probe_sent_ms_ = now_ms;
@@ -110,6 +118,8 @@ Status DaemonLink::Handle(MessageType type, std::string_view body) {
       if (reply.epoch != promise_.epoch) return OkStatus();  // It answers an earlier request.
       for (const CopyReport& report : reply.copies) copies_[report.copy] = Copy{report};
       state_ = State::kReady;
+      awaits_promise_ = reply.is_partial;
+      if (awaits_promise_) LimitWaitForPromise();
       owner_.OnLinkChanged(*this);
       return OkStatus();
     }

@@ -31,8 +31,8 @@ class DaemonLink {
   class Owner {
    public:
     virtual ~Owner() = default;
-    /// Called when the link enters kGreeted, kReady or kDown, and when it repeats its promise
-    /// request after a reconnection.
+    /// Called when the link enters kGreeted, kReady or kDown, when a slow copy has promised, and
+    /// when it repeats its promise request after a reconnection.
     virtual void OnLinkChanged(DaemonLink& link) = 0;
     virtual void OnAck(DaemonLink& link, const Ack& ack) = 0;
     virtual void OnFetchReply(DaemonLink& link, const FetchReply& reply) = 0;
@@ -80,6 +80,8 @@ class DaemonLink {
   State state() const { return state_; }
   /// Returns true once a connection attempt has succeeded, failed or timed out.
   bool tried() const { return tried_; }
+  /// Returns true if the link is ready, but one of the copies has not answered yet.
+  bool awaits_promise() const { return state_ == State::kReady && awaits_promise_; }
   const std::string& address() const { return address_; }
   /// Returns true if the daemon runs on this host. Other hosts are always reached through TLS.
   bool local() const { return !address_.starts_with("tls:"); }
@@ -99,6 +101,8 @@ class DaemonLink {
   void OnConnected(std::unique_ptr<Connection> connection);
   void OnMessage(uint16_t type, std::string_view body);
   Status Handle(MessageType type, std::string_view body);
+  /// Treats a copy that does not answer in time like one that is offline.
+  void LimitWaitForPromise();
   void Disconnect(const Status& why);
 
   TaskLoop& loop_;
@@ -110,6 +114,7 @@ class DaemonLink {
   State state_ = State::kDown;
   bool tried_ = false;
   bool connecting_ = false;
+  bool awaits_promise_ = false;
   Promise promise_;
   HelloReply hello_;
   std::optional<uint64_t> probe_sent_ms_;  // Set while a probe is unanswered.

@@ -57,7 +57,7 @@ Status PreVote::CheckRules(uint64_t now_ms) {
   if (condition_.is_writer_gone || !writer_runs) return OkStatus();
   RETURN_IF_ERROR(can_commit);
   if (now_ms - unable_ms_ < kWriterHeadStartMs)
-    return Aborted("the storage has only just recovered");
+    return Aborted("the copies accept writes again, so the writer may resume by itself");
   return OkStatus();
 }
 

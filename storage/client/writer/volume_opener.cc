@@ -42,9 +42,8 @@ void VolumeOpener::OnLinkChanged(DaemonLink& link) {
   if (link.state() >= DaemonLink::State::kGreeted && compared_.insert(&link).second)
     clocks_.Add(link.hello().clock_us, clock_, started_ms_);
   if (!session_.has_value()) return StartWhenGreeted();
-  if (link.state() == DaemonLink::State::kReady && counted_.insert(&link).second) {
-    for (const auto& [id, copy] : link.copies()) session_->OnPromise(copy.report);
-  }
+  for (const auto& [id, copy] : link.copies())
+    if (counted_.insert(id).second) session_->OnPromise(copy.report);
   if (link.state() == DaemonLink::State::kDown && shipping_)
     return StartOver();  // The lost daemon may have been the source of the log.
   Advance();
@@ -54,7 +53,7 @@ bool VolumeOpener::AllAnswered() const {
   for (const auto& link : links_) {
     if (!link->tried() || link->state() == DaemonLink::State::kGreeting) return false;
     if (link->state() == DaemonLink::State::kGreeted ||
-        link->state() == DaemonLink::State::kPromising)
+        link->state() == DaemonLink::State::kPromising || link->awaits_promise())
       return false;
   }
   return true;
@@ -110,8 +109,25 @@ void VolumeOpener::StartOver() {
   // The random delay keeps two candidates from outbidding each other forever.
   restart_ = loop_.After(kStartOverMinUs + random_.Uniform(kStartOverSpreadUs), [this, next] {
     restarting_ = false;
-    StartSession(next);
+    if (!yields_to_rivals_ || !HasLostToRival()) return StartSession(next);
+    Finish(Aborted("another instance is being promoted in epoch {}", session_->above_epoch()));
   });
+}
+
+/// Of two candidates with equally many promises, the one with that of the first copy continues.
+bool VolumeOpener::HasLostToRival() const {
+  std::vector<bool> taken;
+  for (const auto& link : links_) {
+    if (link->state() < DaemonLink::State::kGreeted) continue;
+    for (const CopyReport& greeting : link->hello().copies) {
+      // A refusal needs no write, so a copy that has not answered is likely to accept.
+      const auto copy = link->copies().find(greeting.copy);
+      taken.push_back(copy != link->copies().end() && !copy->second.report.accepted &&
+                      copy->second.report.promised >= session_->epoch());
+    }
+  }
+  const auto lead = 2 * std::ranges::count(taken, true) - std::ssize(taken);
+  return !taken.empty() && (lead == 0 ? taken.front() : lead > 0);
 }
 
 void VolumeOpener::ChooseLog() {

@@ -45,7 +45,8 @@ class VolumeOpener {
                std::vector<std::unique_ptr<DaemonLink>>& links, Epoch min_epoch, Done done);
 
   /// Keeps the opener from requesting promises until Proceed(). Call it before the links connect.
-  void Hold() { held_ = true; }
+  /// Such an opener fails with Aborted, rather than restart, if most copies prefer a rival.
+  void Hold() { held_ = yields_to_rivals_ = true; }
   void Proceed();
 
   void OnLinkChanged(DaemonLink& link);
@@ -60,6 +61,7 @@ class VolumeOpener {
   void StartWhenGreeted();
   void StartSession(Epoch epoch);
   void StartOver();
+  bool HasLostToRival() const;
   /// Lets the session choose, from the copies that have promised, the log to recover.
   void ChooseLog();
   void Advance();
@@ -84,8 +86,7 @@ class VolumeOpener {
   Uuid volume_;
   Membership membership_;
   std::optional<RecoverySession> session_;
-  /// The links whose promise replies the session has received.
-  std::set<const DaemonLink*> counted_;
+  std::set<CopyId> counted_;  // The copies whose promise replies the session has received.
   const uint64_t started_ms_ = clock_.MonotonicMillis();
   std::set<const DaemonLink*> compared_;  // The links whose clocks are in `clocks_`.
   ClockComparison clocks_;
@@ -94,6 +95,7 @@ class VolumeOpener {
   Lsn ship_position_;
   std::optional<SentBatch> opening_;
   bool held_ = false;
+  bool yields_to_rivals_ = false;
   bool finished_ = false;
   bool restarting_ = false;
   bool in_grace_period_ = true;  // True at first, while the opener waits for slow daemons to reply.

@@ -71,6 +71,8 @@ constexpr std::array kCases = {
     Case{"writer-lease", UseWriterLease, IsolateWriterWithLease},
     Case{"pre-vote", UseWriterLease, VoteOnStalledWriter},
     Case{"pre-vote-without-quorum", UseWriterLease, VoteWithoutWriteQuorum},
+    Case{"simultaneous-votes", UseWriterLease, VoteAtTheSameTime},
+    Case{"two-hung-disks", UseWriterLease, PromoteWithTwoHungDisks},
     Case{"three-survivors", UseLongTimeouts, RecoverFromThreeSurvivors, Canary::kVacanciesCount},
     Case{"log-only-survivor", UseLogOnlyCopies, LoseTheOnlyCurrentFullCopy,
          Canary::kLogOnlyRecyclesEarly},

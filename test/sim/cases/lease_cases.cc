@@ -116,4 +116,41 @@ void IsolateWriterWithLease(Harness& harness) {
     cluster.oracle().Fail("a writer renewed its lease with the copies of one AZ");
 }
 
+void PromoteWithTwoHungDisks(Harness& harness) {
+  SimCluster& cluster = harness.cluster();
+  SimInstance* const writer = AwaitIdleWriter(harness);
+  if (writer == nullptr) return;
+  const auto set_delay = [&](uint64_t delay_ns) {
+    for (const size_t host : {0u, 1u})
+      cluster.host(host).drives->mounts()[host].write_delay_ns = delay_ns;
+  };
+  cluster.KillInstance(*writer);
+  WaitForStall(harness);
+  set_delay(kLeaseWaitNs);
+  if (!WinsVote(harness, 2)) return cluster.oracle().Fail("four working copies were not enough");
+  set_delay(0);
+  harness.world().RunUntil(harness.world().now_ns() + kLeaseWaitNs, [] { return false; });
+}
+
+void VoteAtTheSameTime(Harness& harness) {
+  SimCluster& cluster = harness.cluster();
+  SimInstance* const writer = AwaitIdleWriter(harness);
+  if (writer == nullptr) return;
+  const Epoch epoch = writer->writer().epoch();
+  cluster.KillInstance(*writer);
+  WaitForStall(harness);
+  SimInstance* const candidates[] = {&cluster.StartInstance(0), &cluster.StartInstance(1)};
+  for (SimInstance* const candidate : candidates)
+    candidate->Promote({.condition = {{.stall_ms = kStallMs, .silence_ms = kStallMs}}});
+  std::set<SimInstance*> winners;
+  harness.world().RunUntil(harness.world().now_ns() + kSecond, [&] {
+    for (SimInstance* const candidate : candidates)
+      if (candidate->is_writer()) winners.insert(candidate);
+    return false;
+  });
+  if (winners.size() != 1 || !(*winners.begin())->is_writer() ||
+      (*winners.begin())->writer().epoch() > epoch + 2)
+    cluster.oracle().Fail("two candidates outbid each other");
+}
+
 }  // namespace sixfold::sim

@@ -17,4 +17,9 @@ void VoteOnStalledWriter(Harness& harness);
 /// Holds a pre-vote after the disks of two AZs have failed.
 void VoteWithoutWriteQuorum(Harness& harness);
 
+/// Promotes an instance while a disk hangs in each of two AZs.
+void PromoteWithTwoHungDisks(Harness& harness);
+/// Lets two candidates pass the pre-vote together. Exactly one of them must become the writer.
+void VoteAtTheSameTime(Harness& harness);
+
 }  // namespace sixfold::sim
