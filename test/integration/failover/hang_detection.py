@@ -6,7 +6,10 @@ import threading
 import time
 
 from lib.cluster import eventually
+from lib.encrypted_disk import EncryptedDisk, run_system_command
 from lib.test_case import IntegrationTest, check
+
+SORT_ON_DISK = ["SET tmp_table_size = 65536", "SELECT REPEAT(MD5(a.n * b.n), 20) FROM d.t a, d.t b ORDER BY 1"]
 
 
 def in_background(cluster, statements, port):
@@ -64,6 +67,25 @@ class HangDetection(IntegrationTest):
             cluster.query("INSERT INTO d.t (n) VALUES " + ",".join(f"({n})" for n in range(1500)))
             heavy = "SELECT COUNT(DISTINCT (a.n * b.n) % 1009) FROM d.t a, d.t b WHERE (a.n + b.n) % 3 = 1"
             self.assert_no_failover_or_restart(cluster, lambda port: [in_background(cluster, [heavy], port) for _ in range(3)])
+
+    def test_a_statement_that_waits_for_a_disk(self):
+        with EncryptedDisk(encrypt=False) as disk, self.cluster() as cluster:
+            cluster.query("CREATE DATABASE d")
+            cluster.query("CREATE TABLE d.t (n INT PRIMARY KEY)")
+            cluster.query("INSERT INTO d.t VALUES " + ",".join(f"({n})" for n in range(100)))
+            directory = cluster.query("SELECT @@tmpdir")[0][0]
+
+            def work(port):
+                with contextlib.ExitStack() as undo:
+                    run_system_command("mount", "--bind", disk.path, directory)
+                    undo.callback(run_system_command, "umount", "--lazy", directory)
+                    run_system_command("fsfreeze", "--freeze", disk.path)
+                    undo.callback(run_system_command, "fsfreeze", "--unfreeze", disk.path)
+                    thread, result = in_background(cluster, SORT_ON_DISK, port)
+                    thread.join(2.5)  # Deliberately wait for longer than hang_after_ms.
+                    self.assertTrue(thread.is_alive(), result)
+                return [(thread, result)]
+            self.assert_no_failover_or_restart(cluster, work)
 
     def test_commits_without_a_quorum(self):
         with self.cluster(settings={"hang_after_ms": 500}) as cluster:

@@ -2,8 +2,6 @@
 
 #include <unistd.h>
 
-#include <filesystem>
-
 #include "core/base/disk/text_file.h"
 #include "core/base/json_text.h"
 #include "core/base/log.h"
@@ -17,7 +15,9 @@ namespace {
 constexpr uint64_t kAsleepMs = 150;
 constexpr uint64_t kProbeEveryMs = 250;
 constexpr uint64_t kProbeIdleReaderEveryMs = 1'000;
-constexpr uint64_t kWorkingShare = 20;  // A process that uses 1/20 of a CPU is working.
+constexpr uint64_t kWorkingShare = 20;           // A process that uses 1/20 of a CPU is working.
+constexpr uint64_t kWorkingReadBytesPerMs = 64;  // So is one that reads 16 pages a second.
+constexpr uint64_t kDiskWaitFactor = 5;  // The longest wait for a disk, in units of hang_after_ms.
 
 }  // namespace
 
@@ -43,7 +43,7 @@ void LocalInstance::ForgetProcess(const ProcessEnd& end) {
   pending_reboot_.clear();
   if (const auto* now = config_.FindInstance(id())) SetAz(now->az);
   probe_ = {};
-  probed_ms_ = alive_ms_ = 0;
+  probed_ms_ = unanswered_ms_ = alive_ms_ = 0;
 }
 
 Call LocalInstance::SendRequest(std::string_view request, uint64_t timeout_ms, Call::Done done) {
@@ -72,22 +72,17 @@ void LocalInstance::Poll(uint64_t now_ms) {
   Probe(now_ms);
 }
 
-/// Returns true if the process has used enough CPU time to count as working. A statement may
-/// compute for a long time without reporting progress, whereas a process whose workers are stuck
-/// uses far less CPU time, only for its heartbeats.
-bool LocalInstance::UsedCpu(uint64_t since_cpu_ms, uint64_t elapsed_ms) const {
-  return CpuMillis() >= since_cpu_ms + std::max<uint64_t>(elapsed_ms / kWorkingShare, 10);
+/// A statement may compute or read for a long time without reporting progress, whereas a process
+/// whose workers are stuck uses far less CPU time, only for its heartbeats.
+bool LocalInstance::HasWorked(const Effort& before, uint64_t elapsed_ms) const {
+  const Effort now = MeasureEffort();
+  return now.read_bytes > before.read_bytes + elapsed_ms * kWorkingReadBytesPerMs ||
+         now.cpu_ms >= before.cpu_ms + std::max<uint64_t>(elapsed_ms / kWorkingShare, 10);
 }
 
-bool LocalInstance::Runnable() const {
-  std::error_code error;
-  const std::string directory = fmt::format("/proc/{}/task", process_.identity().pid);
-  for (const auto& task : std::filesystem::directory_iterator(directory, error)) {
-    const std::string text = ReadTextFile(task.path() / "stat").value_or("");
-    const size_t name_end = text.rfind(") ");
-    if (name_end != std::string::npos && text.compare(name_end + 2, 1, "R") == 0) return true;
-  }
-  return false;
+bool LocalInstance::IsWaitingForHost(uint64_t stalled_ms) const {
+  const bool may_await_disk = stalled_ms < kDiskWaitFactor * config_.settings.hang_after_ms;
+  return ThreadStatesOf(pid()).find_first_of(may_await_disk ? "RD" : "R") != std::string::npos;
 }
 
 std::optional<CpuTime> LocalInstance::cpu_time() const {
@@ -97,8 +92,8 @@ std::optional<CpuTime> LocalInstance::cpu_time() const {
                  static_cast<uint64_t>(std::max(1L, ::sysconf(_SC_NPROCESSORS_ONLN)))};
 }
 
-uint64_t LocalInstance::CpuMillis() const {
-  return UsageOf(process_.identity().pid).value_or(ProcessUsage()).cpu_ms;
+LocalInstance::Effort LocalInstance::MeasureEffort() const {
+  return {UsageOf(pid()).value_or(ProcessUsage()).cpu_ms, DiskBytesReadBy(pid())};
 }
 
 void LocalInstance::CheckStuckInExit(uint64_t now_ms) {
@@ -109,12 +104,12 @@ void LocalInstance::CheckStuckInExit(uint64_t now_ms) {
 
 void LocalInstance::CheckProgress(uint64_t now_ms, uint64_t asleep_ms) {
   bool progressed = page_->busy == 0 || page_->worker_progress != progress_ || progressed_ms_ == 0;
-  if (!progressed && !progressed_cpu_ms_) progressed_cpu_ms_ = CpuMillis();
+  if (!progressed && !progressed_effort_) progressed_effort_ = MeasureEffort();
   if (!progressed && now_ms - progressed_ms_ >= config_.settings.hang_after_ms / 2)
-    progressed = UsedCpu(*progressed_cpu_ms_, now_ms - progressed_ms_);
+    progressed = HasWorked(*progressed_effort_, now_ms - progressed_ms_);
   if (progressed) {
     progressed_ms_ = now_ms;
-    progressed_cpu_ms_.reset();
+    progressed_effort_.reset();
   }
   progressed_ms_ = std::min(now_ms, progressed_ms_ + asleep_ms);
   progress_ = page_->worker_progress;
@@ -123,7 +118,7 @@ void LocalInstance::CheckProgress(uint64_t now_ms, uint64_t asleep_ms) {
   // That does not count as progress, though: a heartbeat that happens to be running must not reset
   // the timer.
   const bool stalled = still_ms >= config_.settings.hang_after_ms;
-  const bool hung = probe_failed_ || (stalled && (hung_ || !Runnable()));
+  const bool hung = probe_failed_ || (stalled && (hung_ || !IsWaitingForHost(still_ms)));
   if (hung != hung_)
     log::Warning(
         "{} {}", id(),
@@ -145,14 +140,19 @@ void LocalInstance::Probe(uint64_t now_ms) {
       page_->state == topology::InstanceState::kStarting)
     return;
   probed_ms_ = now_ms;
-  const uint64_t sent_ms = now_ms, sent_cpu_ms = CpuMillis();
+  const uint64_t sent_ms = now_ms;
   probe_ = topology::ControlCallAsync(
       loop_, config_.ControlSocket(id()), EncodeCommand(messages::StatusCommand{}),
-      config_.settings.hang_after_ms, [this, sent_ms, sent_cpu_ms](StatusOr<std::string> reply) {
+      config_.settings.hang_after_ms,
+      [this, sent_ms, effort = MeasureEffort()](StatusOr<std::string> reply) {
         // A timeout proves nothing if sixfoldd itself was paused. The next probe decides.
         const bool slept = polled_ms_ - sent_ms > config_.settings.hang_after_ms + kAsleepMs;
-        probe_failed_ = reply.status().code() == StatusCode::kDeadlineExceeded && !slept &&
-                        !UsedCpu(sent_cpu_ms, config_.settings.hang_after_ms) && !Runnable();
+        unanswered_ms_ = absl::IsDeadlineExceeded(reply.status())
+                             ? unanswered_ms_ + config_.settings.hang_after_ms
+                             : 0;
+        probe_failed_ = unanswered_ms_ != 0 && !slept &&
+                        !HasWorked(effort, config_.settings.hang_after_ms) &&
+                        !IsWaitingForHost(unanswered_ms_);
         if (!reply.ok()) return;
         const auto status = TryParseJsonText(*reply).get<messages::InstanceStatusResult>();
         super_read_only_ = status.super_read_only;

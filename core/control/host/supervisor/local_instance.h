@@ -58,13 +58,17 @@ class LocalInstance final : public Instance {
   void CheckProgress(uint64_t now_ms, uint64_t asleep_ms);
   void CheckStuckInExit(uint64_t now_ms);
   void Probe(uint64_t now_ms);
-  /// Returns true if a thread of the process is running or waiting for a CPU, for example on an
-  /// overloaded host.
-  bool Runnable() const;
-  uint64_t CpuMillis() const;  // Returns the process's total user and system time.
-  /// Returns true if the process has used enough CPU time in the last `elapsed_ms` to count as
-  /// working. `since_cpu_ms` is the value of CpuMillis() at the start of that period.
-  bool UsedCpu(uint64_t since_cpu_ms, uint64_t elapsed_ms) const;
+  /// Returns true if a process that has made no progress for `stalled_ms` is only waiting for a CPU
+  /// or, within limits, for a disk.
+  bool IsWaitingForHost(uint64_t stalled_ms) const;
+
+  struct Effort {
+    uint64_t cpu_ms = 0;
+    uint64_t read_bytes = 0;
+  };
+  Effort MeasureEffort() const;
+  /// Returns true if the process has worked since `before`, which was measured `elapsed_ms` ago.
+  bool HasWorked(const Effort& before, uint64_t elapsed_ms) const;
 
   EventLoop& loop_;
   const ClusterConfig& config_;
@@ -75,10 +79,11 @@ class LocalInstance final : public Instance {
   uint64_t polled_ms_ = 0;
   uint64_t alive_ms_ = 0;
   uint64_t progress_ = 0;
-  std::optional<uint64_t> progressed_cpu_ms_;  // The CPU time used when progress stopped.
-  uint64_t progressed_ms_ = 0;                 // When it last made progress or was idle.
+  std::optional<Effort> progressed_effort_;  // Measured when progress stopped.
+  uint64_t progressed_ms_ = 0;               // When it last made progress or was idle.
   bool probe_failed_ = false;
   uint64_t probed_ms_ = 0;
+  uint64_t unanswered_ms_ = 0;  // The total timeout of the probes since the last answer.
   topology::PendingCall probe_;
 };
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <filesystem>
 #include <sstream>
 #include <string>
 
@@ -29,6 +30,26 @@ std::optional<ProcessUsage> UsageOf(uint64_t pid) {
   usage.cpu_ms = (user + system) * 1000 / static_cast<uint64_t>(::sysconf(_SC_CLK_TCK));
   usage.resident_bytes = pages * static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
   return usage;
+}
+
+std::string ThreadStatesOf(uint64_t pid) {
+  std::string states;
+  std::error_code error;
+  for (std::filesystem::directory_iterator task(fmt::format("/proc/{}/task", pid), error), end;
+       task != end; task.increment(error)) {
+    const std::string text = ReadTextFile(task->path() / "stat").value_or("");
+    if (const size_t name_end = text.rfind(") "); name_end != std::string::npos)
+      states += text.substr(name_end + 2, 1);
+  }
+  return states;
+}
+
+uint64_t DiskBytesReadBy(uint64_t pid) {
+  std::istringstream lines(ReadTextFile(fmt::format("/proc/{}/io", pid)).value_or(""));
+  std::string name;
+  for (uint64_t value = 0; lines >> name >> value;)
+    if (name == "read_bytes:") return value;
+  return 0;
 }
 
 }  // namespace sixfold::control

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 namespace sixfold::control {
 
@@ -14,5 +15,12 @@ struct ProcessUsage {
 };
 /// Returns the usage of a process, or nullopt if there is no such process.
 std::optional<ProcessUsage> UsageOf(uint64_t pid);
+
+/// Returns a letter for the state of each thread, such as R for runnable and D for disk wait.
+std::string ThreadStatesOf(uint64_t pid);
+
+/// Returns the bytes that a process has read from disks, including those for page faults. Returns 0
+/// if the kernel does not count them.
+uint64_t DiskBytesReadBy(uint64_t pid);
 
 }  // namespace sixfold::control
