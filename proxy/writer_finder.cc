@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/base/log.h"
 #include "core/cluster/topology/epoch_routing.h"
 
 namespace sixfold::proxy {
@@ -66,6 +67,8 @@ void WriterFinder::Update() {
     if (const auto& probe = prober_.result(member.id); probe.status)
       member.mysql_address = probe.address;
   changed_(routes);
+  if (const Status status = published_.Publish(topology::EncodeTopology(routes_)); !status.ok())
+    log::Warning("cannot tell the instances of this host about the writer: {}", MessageOf(status));
 }
 
 }  // namespace sixfold::proxy

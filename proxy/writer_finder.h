@@ -7,7 +7,9 @@
 #include <map>
 
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/epoch_routing.h"
 #include "core/cluster/topology/instance_prober.h"
+#include "core/cluster/topology/memory_file.h"
 
 namespace sixfold::proxy {
 
@@ -36,6 +38,8 @@ class WriterFinder {
   const Changed changed_;
   topology::Topology record_;
   topology::Topology routes_;
+  /// Lets the instances of this host find the writer too, for write forwarding and multi-master.
+  topology::LiveFile published_{topology::RoutesFile(config_.TopologyFile())};
   topology::InstanceProber prober_;
   std::map<std::string, topology::InstanceStatusReader> pages_;  // Those of the local instances.
   uint64_t contact_ms_ = 0;

@@ -39,4 +39,11 @@ Topology FollowEpoch(Topology record, const Topology& previous,
   return record;
 }
 
+StatusOr<Topology> ReadRoutes(const std::string& topology_file) {
+  ASSIGN_OR_RETURN(Topology record, ReadTopology(topology_file));
+  StatusOr<Topology> routes = ReadTopology(RoutesFile(topology_file));
+  if (routes.ok() && routes->epoch > record.epoch) return routes;
+  return record;
+}
+
 }  // namespace sixfold::topology

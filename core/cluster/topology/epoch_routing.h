@@ -19,4 +19,12 @@ MemberState MemberStateOf(const std::optional<InstanceStatus>& status);
 Topology FollowEpoch(Topology record, const Topology& previous,
                      const std::vector<std::optional<InstanceStatus>>& statuses);
 
+/// Returns the path of the LiveFile in which the proxy publishes the results of FollowEpoch().
+inline std::string RoutesFile(const std::string& topology_file) {
+  return topology_file + ".routes";
+}
+
+/// Returns the record of sixfoldd, or the routes of the proxy if they have a higher epoch.
+StatusOr<Topology> ReadRoutes(const std::string& topology_file);
+
 }  // namespace sixfold::topology

@@ -2,6 +2,7 @@
 
 #include "core/base/net/trusted_hosts.h"
 #include "core/cluster/topology/access_files.h"
+#include "core/cluster/topology/epoch_routing.h"
 #include "core/cluster/topology/global_status.h"
 #include "core/cluster/topology/topology.h"
 #include "core/engine/txn/transaction_manager.h"
@@ -76,7 +77,7 @@ ForwardingOrigin WriteForwarding::OriginOf(ConnectionId connection) const {
 
 StatusOr<WriterAddress> WriteForwarding::FindLocalWriter() const {
   const ClusterConfig& cluster = instance_.cluster();
-  ASSIGN_OR_RETURN(const topology::Topology record, topology::ReadTopology(cluster.TopologyFile()));
+  ASSIGN_OR_RETURN(const topology::Topology record, topology::ReadRoutes(cluster.TopologyFile()));
   const topology::Member* writer = record.Find(record.writer);
   if (writer == nullptr) return Unavailable("the cluster has no writer");
   if (writer->local) return WriterAddress{cluster.ForwardingSocket(writer->id), "", writer->id};
