@@ -11,6 +11,7 @@ import pymysql
 from lib import anomaly_checker
 from lib.cluster import eventually
 from lib.hosts import host_faults
+from lib.runtime_clusters import query_at
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import ThreeHosts
 
@@ -65,6 +66,12 @@ def writers_host(cluster, through=None):
     return cluster.host_of(eventually(lambda: cluster.query("SELECT @@aurora_server_id", through, timeout_s=5), 60, "a writer")[0][0])
 
 
+def use_up_log(cluster, host):
+    """Writes 1 MB, because a full disk goes unnoticed as long as its files have room."""
+    cluster.query("CREATE TABLE IF NOT EXISTS d.ballast (id SERIAL, bytes MEDIUMBLOB)", host)
+    cluster.query(f"INSERT INTO d.ballast (bytes) VALUES (x'{random.randbytes(1 << 20).hex()}')", host)
+
+
 def is_writable(host):
     return "NOT WRITABLE" not in host.ctl("status").stdout
 
@@ -83,8 +90,10 @@ class PartialFaults(IntegrationTest):
                     victim = writers_host(cluster)
                     healthy = cluster.others(victim)
                     with fault(cluster, victim):
-                        eventually(lambda: fault is host_faults.crash_without_etcd or writers_host(cluster, healthy[0]) is not victim,
-                                   90, f"a failover after {fault.__name__}")
+                        if fault is host_faults.full_disk:
+                            eventually(lambda: writers_host(cluster, healthy[0]) is not victim or use_up_log(cluster, healthy[0]), 120, "a failover")
+                        elif fault is not host_faults.crash_without_etcd:
+                            eventually(lambda: writers_host(cluster, healthy[0]) is not victim, 90, f"a failover after {fault.__name__}")
                         load.wait_for_commits(healthy)
                         eventually(lambda: all(map(is_writable, healthy)), 30, "the healthy hosts to be writable")
                     cluster.wait()
@@ -129,3 +138,18 @@ class PartialFaults(IntegrationTest):
                 eventually(lambda: not any(map(is_writable, cluster.others())), 60, "all hosts to report the stall")
             cluster.wait()
             session.cursor().execute("CREATE DATABASE d")
+
+    @slow
+    def test_forwarding_follows_a_failover_without_sixfoldd(self):
+        with ThreeHosts(self.build, change=lambda config: config.update(local_write_forwarding=True)) as cluster:
+            query_at((cluster.hosts["host-a"].address, 3306), "CREATE DATABASE d", "CREATE TABLE d.t (id SERIAL)", password=cluster.password)
+            writer = writers_host(cluster)
+            reader = next(name for name in cluster.instance_hosts if cluster.host_of(name) is not writer)
+            host = cluster.host_of(reader)
+            host.kill_daemon()
+            writer.kill()
+            self.assertEqual(query_at((host.address, 3310 + int(reader[-1])), "SET aurora_replica_read_consistency = 'SESSION'",
+                                      "INSERT INTO d.t VALUES (1)", "SELECT id, @@innodb_read_only FROM d.t", password=cluster.password), ((1, 1),))
+            host.start_daemon()
+            writer.start()
+            cluster.wait()

@@ -29,6 +29,7 @@ DEADLOCK = 1213
 # The anomalies that each level allows. Under REPEATABLE READ, InnoDB modifies the newest rows rather than those in the
 # snapshot, so only a read-only transaction sees a single point in time.
 ALLOWED = {"READ COMMITTED": {"G-single of a reader", "G-single", "G2"}, "REPEATABLE READ": {"G-single", "G2"}, "SERIALIZABLE": set()}
+ALLOWED["READ UNCOMMITTED"] = ALLOWED["READ COMMITTED"]  # Sixfold never shows uncommitted rows.
 
 
 @dataclasses.dataclass(eq=False)

@@ -41,7 +41,7 @@ def query_at(address, *statements, user="admin", password="secret"):
 def remains_of(directory, cluster_id):
     """Returns the directories, shared memory and processes that belong to a run-time cluster under `directory`."""
     found = [str(path) for path in directory.glob(f"**/clusters/{cluster_id}")]
-    for shared_memory in (pathlib.Path("/dev/shm"), *directory.glob("dev-shm"), *directory.glob("*/dev-shm")):  # See HostMachine.
+    for shared_memory in (pathlib.Path("/dev/shm"), pathlib.Path(f"{directory}.shm"), *directory.glob("*.shm")):  # See HostMachine.
         found += [str(path) for path in shared_memory.glob(f"sixfold-{cluster_id}-*")]
     return found + [f"process {pid}" for pid in processes_of(cluster_id)]
 

@@ -6,6 +6,7 @@ import contextlib
 import os
 import shutil
 import signal
+import tempfile
 import threading
 
 from lib.cluster import eventually
@@ -114,17 +115,13 @@ def hung_disk(_cluster, host):
 
 
 @contextlib.contextmanager
-def slow_disk(cluster, host):
-    """Lets the disk complete its pending writes only every five seconds."""
-    repaired = threading.Event()
-
-    def stall_repeatedly():
+def repeating(action):
+    """Calls `action` again and again in the background. Its argument is the event for the end of the block."""
+    def repeat():
         while not repaired.is_set():
-            with hung_disk(cluster, host):
-                repaired.wait(5)
+            action(repaired)
 
-    own_disk_of(host)
-    thread = threading.Thread(target=stall_repeatedly)
+    repaired, thread = threading.Event(), threading.Thread(target=repeat)
     thread.start()
     try:
         yield
@@ -133,6 +130,43 @@ def slow_disk(cluster, host):
         thread.join()
 
 
+def slow_disk(cluster, host):
+    """Lets the disk complete its pending writes only every five seconds."""
+    def stall(repaired):
+        with hung_disk(cluster, host):
+            repaired.wait(5)
+
+    own_disk_of(host)
+    return repeating(stall)
+
+
+@contextlib.contextmanager
+def full_disk(cluster, host):
+    """Takes all free space, including any that is freed later."""
+    def fill(repaired):
+        with contextlib.suppress(OSError):
+            os.posix_fallocate(filler.fileno(), os.fstat(filler.fileno()).st_size, max(shutil.disk_usage(host.directory).free // 2, 4096))
+            return
+        repaired.wait(0.02)
+
+    cluster.allow_error("No space left")
+    with tempfile.TemporaryFile(dir=own_disk_of(host)) as filler, repeating(fill):
+        yield
+
+
+@contextlib.contextmanager
+def failed_disk(_cluster, host):
+    """Makes all reads and writes fail. The repair restarts the host."""
+    own_disk_of(host)
+    host.machine.fail_disk()
+    try:
+        yield
+    finally:
+        host.kill()
+        host.machine.remount_disk()
+    host.start()
+
+
 NETWORK_FAULTS = (blocked_storage_ports, blocked_relay_ports, lost_large_packets, one_way_link)
 PROCESS_FAULTS = (hung_storage_daemon, crash_without_sixfoldd, crash_without_etcd)
-DISK_FAULTS = (hung_disk, slow_disk)
+DISK_FAULTS = (hung_disk, slow_disk, full_disk, failed_disk)

@@ -5,10 +5,12 @@ The system clock stays correct, so that logs are comparable, unless a test moves
 
 Only the network namespace is required. Whatever else this machine does not permit is shared with the other hosts.
 """
+import fcntl
 import functools
 import os
 import random
 import shutil
+import struct
 import subprocess
 import uuid
 
@@ -18,6 +20,8 @@ from lib.skips import MachineLimit
 from lib.test_case import enter_mount_namespace
 
 DISK_BYTES = 32 << 30  # The image is a sparse file.
+MOUNT_OPTIONS = "loop,noinit_itable,nobarrier"
+EXT4_IOC_SHUTDOWN, FLUSH_JOURNAL_ONLY = 0x8004587D, 1
 BOOT_ID = "/proc/sys/kernel/random/boot_id"
 
 
@@ -47,7 +51,7 @@ class HostMachine:
 
     def __init__(self, directory):
         self.directory, self.namespaces = directory, permitted_namespaces()
-        self.shared_memory = directory / "dev-shm"
+        self.shared_memory = directory.with_name(f"{directory.name}.shm")
         self.boot_id, self.image = (directory.with_name(f"{directory.name}.{suffix}") for suffix in ("boot-id", "disk"))
         directory.mkdir(parents=True)
         self.has_disk = "mount" in self.namespaces and self._mount_disk()
@@ -63,7 +67,7 @@ class HostMachine:
         # Without barriers, a flush on this disk does not wait for the disk that holds the image.
         return (succeeds("mkfs.ext4", "-q", "-m", "0", "-O", "encrypt,sparse_super2,^resize_inode",
                          "-E", "lazy_itable_init=1,lazy_journal_init=1", self.image) and
-                succeeds("mount", "--make-shared", "-o", "loop,noinit_itable,nobarrier", self.image, self.directory))
+                succeeds("mount", "--make-shared", "-o", MOUNT_OPTIONS, self.image, self.directory))
 
     def _start_holder(self):
         options, steps = ["--net", *(f"--{kind}" for kind in self.namespaces)], []
@@ -89,6 +93,20 @@ class HostMachine:
         kinds = self.namespaces | ({"net"} if network else set())
         enter = ["nsenter", *(f"--{kind}=/proc/{self.holder.pid}/ns/{files[kind]}" for kind in kinds)] if kinds else []
         return [*enter, "env", f"--chdir={self.directory}", *map(str, command)]
+
+    def fail_disk(self):
+        """Makes the file system return EIO and lose its cached data."""
+        descriptor = os.open(self.directory, os.O_RDONLY)
+        fcntl.ioctl(descriptor, EXT4_IOC_SHUTDOWN, struct.pack("I", FLUSH_JOURNAL_ONLY))
+        os.close(descriptor)
+
+    def remount_disk(self):
+        """Ends that failure. The host must have no processes."""
+        namespaces = ([], ["nsenter", f"--mount=/proc/{self.holder.pid}/ns/mnt"])
+        for enter in namespaces:
+            run_system_command(*enter, "umount", "--lazy", self.directory)
+        for enter in namespaces:
+            run_system_command(*enter, "mount", "-o", MOUNT_OPTIONS, self.image, self.directory)
 
     def lose_memory(self):
         """Empties /dev/shm and changes the boot ID, as a reboot does."""
