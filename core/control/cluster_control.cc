@@ -322,7 +322,7 @@ void ClusterControl::CreatePauseControl(const std::optional<PauseRecord>& record
   pause_ = std::make_unique<PauseController>(
       PauseController::Dependencies{loop_, clock_, config_, data_dir_->state(), *sockets_,
                                     *supervisor_, *storage_, failover_->election(),
-                                    *backup_monitor_, *operations_},
+                                    *backup_monitor_, *operations_, *peers_, topology_->store()},
       std::move(hooks), record);
   if (!accepts_clients()) closed_hold_ = pause_->KeepRunning();
   reconfigurer_->set_check_pause(std::bind_front(&PauseController::DefersChange, pause_.get()));
@@ -352,9 +352,9 @@ void ClusterControl::CreateServices(const HttpServers& http) {
                                                          [this] { return encryption_->Describe(); },
                                                          &nodes_->monitor(),
                                                          context_.etcd});
-  peer_requests_ = std::make_unique<PeerRequestHandler>(
-      PeerRequestHandler::Dependencies{clock_, config_, *supervisor_, *topology_, *failover_,
-                                       reconfigurer_->maintenance(), *backup_monitor_, *upgrade_});
+  peer_requests_ = std::make_unique<PeerRequestHandler>(PeerRequestHandler::Dependencies{
+      clock_, config_, *supervisor_, *topology_, *failover_, reconfigurer_->maintenance(),
+      *backup_monitor_, *upgrade_, *pause_});
   peer_requests_->AddCommandsTo(*peers_);
   peers_->AddCommand<messages::DrainNodeCommand>([this](const auto& command, const auto& answer) {
     nodes_->roster().SetDraining(command.node, command.draining);
@@ -416,24 +416,30 @@ uint64_t ClusterControl::Poll() {
   if (supervisor_->stopping()) return kPausedPollUs;
   follower_->Poll(clock_.MonotonicMillis());
   certificates_->Poll();
-  if (supervisor_->suspended()) {
-    reconfigurer_->parameters().Poll(clock_.MonotonicMillis());
-  } else {
-    PollProcesses();
-  }
+  supervisor_->suspended() ? PollDuringPause() : PollProcesses();
   // A cluster that was stopped during a pause starts paused, and may have a new password by then.
   if (pending_password_->pending() &&
       (pause_->state() == PauseState::kRunning || pause_->state() == PauseState::kPaused))
     pause_->WhenRunning("a new master password", [](const auto&) {});
   pause_->Poll(clock_.MonotonicMillis());
   publisher_->Poll(supervisor_->suspended() || pause_->state() == PauseState::kResuming);
-  if (supervisor_->suspended()) return kPausedPollUs;
+  if (supervisor_->suspended())  // The reports of the other hosts must not expire.
+    return std::min(kPausedPollUs, config_.settings.host_timeout_ms * 1000 / 3);
   if (pause_->state() == PauseState::kResuming && pause_->Describe().explains_missing_processes)
     return kResumingPollUs;
   // Other hosts report changes that only a poll discovers.
   const bool settled = failover_->election().settled() || config_.instances.empty();
   const bool idle = !config_.is_multi_host() && settled && !pause_->activity().working();
   return idle ? kIdlePollUs : PollTimer::kBusyPeriodUs;
+}
+
+void ClusterControl::PollDuringPause() {
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  peers_->Poll(/*is_leader=*/false);
+  for (const auto& instance : supervisor_->instances())
+    if (!config_.IsLocal(instance->config())) instance->Poll(now_ms);
+  reconfigurer_->parameters().Poll(now_ms);
+  if (health_events_->Due(now_ms)) health_events_->Record(view_->CheckHealth(), now_ms);
 }
 
 void ClusterControl::PollProcesses() {

@@ -129,6 +129,7 @@ class ClusterControl final : public ManagedCluster {
   /// Polls the parts, and returns the time until the next poll in microseconds.
   uint64_t Poll();
   void PollProcesses();
+  void PollDuringPause();
 
   const DeploymentContext& context_;
   const std::optional<RuntimeStart> start_;

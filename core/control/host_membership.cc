@@ -8,6 +8,7 @@
 #include "core/base/log.h"
 #include "core/cluster/messages/peer_commands.h"
 #include "core/control/cluster/failover/failover_coordinator.h"
+#include "core/control/cluster/pause/pause_controller.h"
 #include "core/control/fleet/lifecycle/cluster_modification.h"
 #include "core/control/host/enrollment/host_certificates.h"
 #include "core/control/host/supervisor/supervisor.h"
@@ -18,12 +19,9 @@ namespace {
 constexpr uint64_t kMembershipPollUs = 100'000;
 constexpr uint64_t kHostRemovalDrainMs = 5'000;
 
-/// Returns the instance that should replace a writer on the host, or an empty string if the
-/// writer is elsewhere.
+/// Returns the instance that should replace a writer on the host.
 StatusOr<std::string> SuccessorOfWriterOn(const std::string& host, ManagedCluster& cluster) {
   const ClusterConfig& config = cluster.config();
-  const InstanceConfig* const writer = config.FindInstance(cluster.election().topology().writer);
-  if (writer == nullptr || config.HostOf(*writer) != host) return std::string();
   const InstanceConfig* best = nullptr;
   for (const InstanceConfig& instance : config.instances)
     if (config.HostOf(instance) != host &&
@@ -87,9 +85,19 @@ void HostMembership::MoveWriters(std::vector<std::string> ids, const std::string
   const auto next = [=, this](const auto& result) {
     result.ok() ? MoveWriters(ids, host, done) : done(result.status());
   };
-  const auto successor = cluster != nullptr ? SuccessorOfWriterOn(host, *cluster) : std::string();
-  if (successor.value_or("").empty()) return next(successor);
-  cluster->failover().Failover(*successor, kHostRemovalDrainMs, next);
+  const InstanceConfig* const writer =
+      cluster != nullptr ? cluster->config().FindInstance(cluster->election().topology().writer)
+                         : nullptr;
+  if (writer == nullptr || cluster->config().HostOf(*writer) != host)
+    return MoveWriters(ids, host, done);
+  PauseController& pause = cluster->pause();
+  pause.WhenRunning(
+      "the removal of a host", [=, hold = pause.KeepRunning()](const Status& resumed) {
+        const auto successor = resumed.ok() ? SuccessorOfWriterOn(host, *cluster) : resumed;
+        if (!successor.ok()) return next(successor);
+        cluster->failover().Failover(*successor, kHostRemovalDrainMs,
+                                     [next, hold](const auto& result) { next(result); });
+      });
 }
 
 void HostMembership::Poll() {

@@ -10,8 +10,18 @@ constexpr FeatureConflict kFeatureConflicts[] = {
      "log-only copies need a backup, because the loss of an AZ and one disk can leave a single "
      "full copy",
      "Set `backup.url`"},
-    {Feature::kSeveralHosts, Feature::kPause, "clusters on several hosts do not pause",
+    {Feature::kGlobalMember, Feature::kPause,
+     "a member of a global database does not pause, because the other regions depend on it",
      "Use a small `serverless.min_acu` instead"},
+    {Feature::kExternalSource, Feature::kPause,
+     "a cluster that replicates from an external source does not pause, because it would fall "
+     "behind",
+     "Run `STOP REPLICA`"},
+    {Feature::kBinaryLog, Feature::kBacktrack,
+     "a cluster cannot be backtracked while the binary log is on, because its replicas cannot "
+     "follow",
+     "Set the parameter `binlog_format` to OFF and restart the writer, or restore to a new "
+     "cluster"},
 };
 
 }  // namespace
@@ -22,7 +32,6 @@ FeatureSet FeaturesOf(const ClusterConfig& cluster) {
   FeatureSet features;
   if (cluster.full_copies == 3) features.insert(Feature::kLogOnlyCopies);
   if (!cluster.backup.enabled()) features.insert(Feature::kNoBackup);
-  if (cluster.is_multi_host()) features.insert(Feature::kSeveralHosts);
   return features;
 }
 

@@ -10,7 +10,15 @@
 
 namespace sixfold {
 
-enum class Feature { kBacktrack, kGlobalMember, kLogOnlyCopies, kNoBackup, kPause, kSeveralHosts };
+enum class Feature {
+  kBacktrack,
+  kBinaryLog,
+  kExternalSource,
+  kGlobalMember,
+  kLogOnlyCopies,
+  kNoBackup,
+  kPause
+};
 
 using FeatureSet = std::set<Feature>;
 

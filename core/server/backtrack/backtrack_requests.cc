@@ -29,9 +29,7 @@ StatusOr<BacktrackThread*> ThreadForRequest(Instance& instance, const std::strin
 /// A backtrack would take back transactions that replicas have applied, and reuse their GTIDs.
 Status RequireBinaryLogOff(Instance& instance) {
   if (!instance.transactions()->binlog().captures()) return OkStatus();
-  return FailedPrecondition(
-      "cannot backtrack while the binary log is on, because its replicas cannot follow; set the "
-      "parameter binlog_format to OFF and restart the writer, or restore to a new cluster");
+  return CheckCompatible({Feature::kBinaryLog}, Feature::kBacktrack);
 }
 
 BacktrackThread::Done ReplyWithoutResult(BacktrackReply reply) {

@@ -25,6 +25,8 @@ enum class ControlCanary {
   kOperationsNotDurable,  // A crash loses the records of the operations.
   kLeftoversIgnored,      // A daemon does not stop the processes of its predecessor.
   kOtherVolumeIgnored,    // A data_dir is taken to belong to any volume with its cluster ID.
+  kHoldIgnoresClients,    // A proxy lets itself be held while it has a client.
+  kPauseReportsIgnored,   // A paused host does not read the reports of the others.
 };
 
 enum class Port { kControl, kStorage, kRelay, kEtcdRequests, kEtcdReplies };

@@ -93,9 +93,20 @@ Status BackupMonitor::CheckCoversTime(int64_t time_us) {
   return OkStatus();
 }
 
+JsonObject BackupMonitor::SaveReport() const { return JsonObject::Of(status_); }
+
+void BackupMonitor::RestoreReport(const JsonObject& report) {
+  if (auto status = report.As<BackupStatus>(""); status.ok() && status->url == status_.url) {
+    status_ = *std::move(status);
+  } else if (status_.enabled()) {
+    ReadLocalStatus(parts_.clock.MonotonicMillis());
+  }
+}
+
 void BackupMonitor::SetPaused(bool paused) {
-  if (paused && status_.enabled()) ReadLocalStatus(parts_.clock.MonotonicMillis());
-  unchanged_until_us_ = paused ? INT64_MAX : parts_.clock.WallMicros();
+  heard_ms_ = parts_.clock.MonotonicMillis();
+  unchanged_until_us_ =
+      paused ? INT64_MAX : std::min(unchanged_until_us_, parts_.clock.WallMicros());
 }
 
 void BackupMonitor::Refresh(uint64_t now_ms) {

@@ -65,8 +65,12 @@ class BackupMonitor {
   /// Reads the status that this host's backup process last wrote. Returns Unavailable unless the
   /// backup is disabled or has all commits up to `time_us`, a Unix time.
   Status CheckCoversTime(int64_t time_us);
-  /// Records the start or the end of a pause. The backup is complete when a pause starts, so it
-  /// covers the whole pause.
+  /// Adopts the last report of the host that ran the backup before a pause.
+  void RestoreReport(const JsonObject& report);
+  /// Returns the argument for that function, after CheckCoversTime() has succeeded.
+  JsonObject SaveReport() const;
+  /// Records whether all hosts are known to be paused. The backup is complete when a pause starts,
+  /// so it covers the whole pause.
   void SetPaused(bool paused);
 
  private:

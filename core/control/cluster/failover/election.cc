@@ -98,8 +98,9 @@ void Election::ClearWriter(bool is_starting) {
 }
 
 void Election::Resume() {
-  restarting_writer_ = topology().writer;
+  restarting_writer_ = std::exchange(topology_.writer, "");
   lost_ms_ = first_ready_ms_ = 0;
+  writer_since_ms_ = clock_.MonotonicMillis();
   Begin();
 }
 
@@ -258,8 +259,10 @@ std::string Election::WriterProblem() const {
     return "reaches too few copies to renew its lease";
   const uint64_t age_ms = clock_.MonotonicMillis() - confirmed_ms_;
   if (config_.is_multi_host() && age_ms >= config_.settings.host_timeout_ms)
-    return fmt::format("has completed no commit or probe within the last {} ms",
-                       config_.settings.host_timeout_ms);
+    return fmt::format(
+        "has been unable to commit for more than {} ms; check the disks and the storage ports of "
+        "all hosts",
+        config_.settings.host_timeout_ms);
   if (writer.page() && writer.page()->stalled_ms >= config_.settings.quorum_loss_timeout_ms)
     return "gets acknowledgements from fewer than 4 copies";
   if (writer.super_read_only()) return "refuses all changes because super_read_only is ON";
@@ -285,8 +288,8 @@ bool Election::AdoptNewerWriter() {
     const auto& status = instance->latest();
     if (!status || !status->serves_as_writer() || instance->hung()) continue;
     const Epoch epoch(status->epoch);
-    const bool has_returned =
-        epoch == topology_.epoch && phase_ == Phase::kNone && instance->latest_ms() > lost_ms_;
+    const bool has_returned = epoch == topology_.epoch && phase_ == Phase::kNone &&
+                              instance->latest_ms() > std::max(lost_ms_, writer_since_ms_);
     if (epoch <= topology_.epoch && !has_returned) continue;
     SetWriter(instance->id(), epoch, ConfirmedMsOf(*instance));
     return true;

@@ -132,8 +132,7 @@ class Election {
   void ClearWriter(bool is_starting);
   void LoseWriter(std::string_view why);
   /// Looks for an instance that serves as the writer of a higher epoch than the record's, or again
-  /// as
-  /// that of the same epoch, and makes it the writer. Returns true if there was one.
+  /// as that of the same epoch, and makes it the writer. Returns true if there was one.
   bool AdoptNewerWriter();
   void AdoptOrPromote();
   /// Returns the best ready reader other than `except`, or nullopt if there is none.

@@ -6,6 +6,7 @@
 #include "core/cluster/messages/instance_commands.h"
 #include "core/control/cluster/backup/backup_status.h"
 #include "core/control/cluster/health/health.h"
+#include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/supervisor/instance_list.h"
 #include "core/control/store/operations/operations.h"
 
@@ -33,7 +34,6 @@ Status CheckConfigAllowsPause(const ClusterConfig& config) {
   if (!config.serverless || !config.serverless->pauses())
     return FailedPrecondition(
         "serverless.min_acu is not 0; run `sixfoldctl serverless set --min-acu 0`");
-  RETURN_IF_ERROR(CheckCompatible(FeaturesOf(config), Feature::kPause));
   if (config.instances.empty()) return FailedPrecondition("it has no instances");
   for (const InstanceConfig& instance : config.instances)
     if (!config.CapacityRangeOf(instance))
@@ -60,12 +60,28 @@ StatusOr<int64_t> ResumeTimeForEvents(const StatusOr<std::string>& reply, int64_
   if (events->has_pending_calls)
     return FailedPrecondition("a durable Lambda call has not been delivered");
   if (events->is_replica)
-    return FailedPrecondition("it replicates from an external source; run STOP REPLICA");
+    RETURN_IF_ERROR(CheckCompatible({Feature::kExternalSource}, Feature::kPause));
   const int64_t next_us = events->next_us;
   if (next_us == 0) return 0;
   if (next_us - kResumeBeforeEventUs < now_us + kShortestPauseUs)
     return FailedPrecondition("a scheduled event is due");
   return next_us - kResumeBeforeEventUs;
+}
+
+void ReportPausedHosts(const ClusterConfig& config, const PeerHosts& peers, Health* health) {
+  std::set<std::string> absent;
+  for (const std::string& host : peers.Names()) {
+    if (peers.report(host) != nullptr) continue;
+    absent.insert(host);
+    health->AddMissing(
+        {ReasonKind::kControl, "host " + host, fmt::format("host {} is unreachable", host)});
+  }
+  const auto is_lost = [&](const AzConfig& az) { return absent.contains(az.host); };
+  const auto can_start = [&](const auto& instance) {
+    return !absent.contains(config.HostOf(instance));
+  };
+  health->writable = std::ranges::count_if(config.azs, is_lost) <= 1 &&
+                     std::ranges::any_of(config.instances, can_start);
 }
 
 bool ClientActivity::Observe(uint64_t now_ms) {

@@ -14,8 +14,9 @@ class Operations;
 struct BackupStatus;
 struct Health;
 class InstanceList;
+class PeerHosts;
 
-/// Checks that the cluster has `min_acu: 0`, only serverless instances and a single host.
+/// Checks that the cluster has `min_acu: 0` and only serverless instances.
 Status CheckConfigAllowsPause(const ClusterConfig& config);
 
 /// Checks that no repair, backup or operation of the cluster needs its processes. `started_us` is
@@ -28,6 +29,10 @@ Status CheckNoBackgroundWork(const std::string& cluster, const Health& health,
 /// cluster must resume to run its next event, or 0 if there is none. An event is an obstacle if it
 /// is running or due soon.
 StatusOr<int64_t> ResumeTimeForEvents(const StatusOr<std::string>& reply, int64_t now_us);
+
+/// Adds the hosts that do not report to the health of a paused cluster, which is writable only if
+/// the other hosts have two AZs and an instance.
+void ReportPausedHosts(const ClusterConfig& config, const PeerHosts& peers, Health* health);
 
 /// ClientActivity follows the instances' status pages to tell when clients last used a cluster. The
 /// pages count the work done, so even a connection that opens and closes between two polls is seen.

@@ -10,7 +10,8 @@
 // clang-format on
 //
 // The preparation (pause_preparation.h) belongs to the state running, and any use of the cluster
-// abandons it.
+// abandons it. Each host has a controller. That of the leader decides when to pause, and
+// pause_protocol.h keeps the hosts in step.
 //
 // Invariants
 // 1. Processes are stopped only while the proxy is held and no instance has a session, so a pause
@@ -34,7 +35,9 @@
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/cluster/health/health.h"
 #include "core/control/cluster/pause/pause_conditions.h"
+#include "core/control/cluster/pause/pause_protocol.h"
 #include "core/control/cluster/pause/pause_record.h"
+#include "core/control/host/peers/host_report.h"
 #include "core/control/host/supervisor/callbacks.h"
 
 namespace sixfold::control {
@@ -44,10 +47,12 @@ class Election;
 class EndpointSockets;
 class Operations;
 class PausePreparation;
+class PeerHosts;
 class StorageDaemons;
+class TopologyStore;
 class Supervisor;
 
-class PauseController {
+class PauseController final : private PausingHost {
  public:
   struct Dependencies {
     EventLoop& loop;
@@ -60,6 +65,8 @@ class PauseController {
     Election& election;
     BackupMonitor& backup;
     const Operations& operations;
+    PeerHosts& peers;
+    const TopologyStore& store;
   };
   struct Hooks {
     /// Evaluates the health of the processes, regardless of a pause.
@@ -76,7 +83,7 @@ class PauseController {
   /// the supervisor must be suspended.
   PauseController(const Dependencies& dependencies, Hooks hooks,
                   const std::optional<PauseRecord>& record);
-  ~PauseController();
+  ~PauseController() override;
 
   /// Advances the state machine. Call it after the instances have been polled.
   void Poll(uint64_t now_ms);
@@ -98,22 +105,40 @@ class PauseController {
   [[nodiscard]] Hold KeepRunning();
 
   PauseStatus Describe() const;
+  PauseReport Report() const;
   PauseState state() const { return status_.state; }
   const ClientActivity& activity() const { return activity_; }
 
  private:
+  void HoldProxy(StatusCallback done) override;
+  void Confirm(StatusCallback done) override;
+  void StopInstances(StatusCallback done) override;
+  void StopStorage(const std::optional<PauseRecord>& agreed,
+                   ResultCallback<PauseRecord> done) override;
+  void Run() override;
+  void Broadcast(const PauseStepCommand& command, StatusCallback done) override;
+  bool IsReachable(const std::string& host) const override;
+  bool AnotherHostRuns(uint64_t since_ms) const override;
+
   void PollRunning(uint64_t now_ms);
   void PollPaused();
   void PollResuming(uint64_t now_ms);
   /// Returns the obstacle that the configuration, a client or background work puts up.
   Status CheckCanPause() const;
-  void Prepare();
+  /// Returns true if no host has used the cluster for `pause_after_s`.
+  bool IsIdle(uint64_t now_ms) const;
+  void ForwardPause(const StatusCallback& done);
   void AbandonPreparation();
   /// Records an obstacle, and fails the requests for a pause if they have waited long enough.
   void Postpone(const Status& obstacle);
-  void OnPrepared(const StatusOr<int64_t>& resume_at_us);
-  void OnSuspended();
+  void OnPrepared(const Status& prepared);
+  void OnAttemptFinished(const Status& paused);
+  /// Returns this host's record, once its processes have exited.
+  StatusOr<PauseRecord> MakeRecord(const std::optional<PauseRecord>& agreed,
+                                   int64_t instances_stopped_us);
   void EnterPaused(const PauseRecord& record);
+  /// Updates the readiness checks and the end of the backup during a pause.
+  void CheckOtherHosts();
   void AwaitClient();
   /// Resumes the cluster now if it is paused, or as soon as its processes have exited.
   void RequestResume(std::string_view cause);
@@ -127,14 +152,15 @@ class PauseController {
   PauseStatus status_;
   uint64_t entered_ms_;               // When the current state began.
   int64_t started_us_;                // When the processes were last started, as a Unix time.
-  int64_t instances_stopped_us_ = 0;  // When the last instance exited, as a Unix time.
   uint64_t next_attempt_ms_ = 0;      // The earliest time for another attempt to pause.
   uint64_t request_deadline_ms_ = 0;  // An obstacle after this time fails `pause_requests_`.
   std::string resume_cause_;          // Set from the request for a resume until it has finished.
   std::unique_ptr<PausePreparation> preparation_;
   std::vector<StatusCallback> pause_requests_;  // Both are bounded by the number of API clients.
   std::vector<StatusCallback> resume_requests_;
-  Call release_;
+  PauseProtocol protocol_;
+  Call proxy_call_;
+  Call confirmation_;
 };
 
 }  // namespace sixfold::control

@@ -1,8 +1,8 @@
 #include "core/control/cluster/pause/pause_preparation.h"
 
 #include "core/cluster/messages/instance_commands.h"
-#include "core/cluster/messages/proxy_commands.h"
 #include "core/cluster/messages/storage_commands.h"
+#include "core/control/cluster/failover/election.h"
 #include "core/control/cluster/pause/pause_conditions.h"
 #include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/supervisor/instance_list.h"
@@ -17,23 +17,23 @@ constexpr uint64_t kPauseRequestTimeoutMs = 2'000;
 
 }  // namespace
 
-PausePreparation::PausePreparation(const Dependencies& dependencies, std::string writer,
-                                   ResultCallback<int64_t> done)
-    : parts_(dependencies), writer_(std::move(writer)), done_(std::move(done)) {
-  timer_ = parts_.loop.After(0, [this] { CheckEvents(&PausePreparation::Checkpoint); });
+Call RequestResumeTime(const PauseController::Dependencies& parts, ResultCallback<int64_t> done) {
+  const auto evaluate = [&clock = parts.clock,
+                         done = std::move(done)](const StatusOr<std::string>& reply) {
+    done(ResumeTimeForEvents(reply, clock.WallMicros()));
+  };
+  Instance* const writer = parts.supervisor.instances().Find(parts.election.topology().writer);
+  if (writer == nullptr)
+    return Call::Expiring(parts.loop, 0, Unavailable("there is no writer"), evaluate);
+  return writer->SendRequest(EncodeCommand(messages::ScheduledEventsCommand{}),
+                             kPauseRequestTimeoutMs, evaluate);
 }
 
-void PausePreparation::CheckEvents(void (PausePreparation::*next)()) {
-  Instance* const writer = parts_.supervisor.instances().Find(writer_);
-  if (writer == nullptr) return Finish(FailedPrecondition("it has no writer"));
-  call_ = writer->SendRequest(
-      EncodeCommand(messages::ScheduledEventsCommand{}), kPauseRequestTimeoutMs,
-      [this, next](const StatusOr<std::string>& reply) {
-        const auto resume_at_us = ResumeTimeForEvents(reply, parts_.clock.WallMicros());
-        if (!resume_at_us.ok()) return Finish(resume_at_us);
-        resume_at_us_ = *resume_at_us;
-        (this->*next)();
-      });
+PausePreparation::PausePreparation(const Dependencies& dependencies, StatusCallback done)
+    : parts_(dependencies), done_(std::move(done)) {
+  call_ = RequestResumeTime(parts_, [this](const StatusOr<int64_t>& resume_at_us) {
+    resume_at_us.ok() ? Checkpoint() : Finish(resume_at_us.status());
+  });
 }
 
 void PausePreparation::Checkpoint() {
@@ -41,7 +41,8 @@ void PausePreparation::Checkpoint() {
   for (size_t i = 0; i < parts_.config.azs.size(); ++i)
     parts_.storage.Send(i, EncodeCommand(command), [](const auto&) {});
   checkpoint_deadline_ms_ = parts_.clock.MonotonicMillis() + kPauseCheckpointTimeoutMs;
-  const Instance* const writer = parts_.supervisor.instances().Find(writer_);
+  const Instance* const writer =
+      parts_.supervisor.instances().Find(parts_.election.topology().writer);
   if (writer != nullptr && writer->page()) checkpoint_lsn_ = writer->page()->applied_lsn;
   timer_ = parts_.loop.Every(kPauseCheckpointPollUs, [this] { AwaitCheckpoint(); });
 }
@@ -61,24 +62,11 @@ void PausePreparation::AwaitCheckpoint() {
   if (NeedsCheckpoint() && parts_.clock.MonotonicMillis() < checkpoint_deadline_ms_)
     return parts_.storage.monitor().Refresh([] {});
   timer_.Cancel();
-  CheckEvents(&PausePreparation::HoldProxy);
+  Finish(OkStatus());
 }
 
-void PausePreparation::HoldProxy() {
-  holds_proxy_ = true;
-  call_ = Call::OnSocket(parts_.loop, parts_.config.ProxyControlSocket(),
-                         EncodeCommand(messages::HoldCommand{}), kPauseRequestTimeoutMs,
-                         [this](const StatusOr<std::string>& reply) {
-                           if (!reply.ok())
-                             return Finish(FailedPrecondition("the proxy is unreachable: {}",
-                                                              MessageOf(reply.status())));
-                           if (StatusOfReply(reply).ok()) return Finish(resume_at_us_);
-                           Finish(FailedPrecondition("the proxy is serving a client"));
-                         });
-}
-
-void PausePreparation::Finish(const StatusOr<int64_t>& result) {
-  const ResultCallback<int64_t> done = done_;  // The callback may destroy this object.
+void PausePreparation::Finish(const Status& result) {
+  const StatusCallback done = done_;  // The callback may destroy this object.
   done(result);
 }
 

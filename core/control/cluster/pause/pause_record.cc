@@ -5,11 +5,6 @@
 
 namespace sixfold::control {
 
-JSON_STRUCT(PauseRecord) {
-  JSON_REQUIRED(paused_us, resume_at_us);
-  json.Required("storage", value.storage_replies);
-}
-
 namespace {
 
 constexpr std::string_view kPauseRecordKey = "pause";

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/base/status.h"
+#include "core/cluster/messages/json_object.h"
 #include "core/cluster/messages/json_struct.h"
 
 namespace sixfold::control {
@@ -50,7 +51,13 @@ struct PauseRecord {
   int64_t paused_us = 0;     // Unix time.
   int64_t resume_at_us = 0;  // The Unix time at which a scheduled event needs the cluster, or 0.
   std::vector<std::string> storage_replies;  // The last status of each AZ, for descriptions.
+  JsonObject backup = {};  // The last BackupStatus. Older releases did not record it.
 };
+JSON_STRUCT(PauseRecord) {
+  JSON_REQUIRED(paused_us, resume_at_us);
+  json.Required("storage", value.storage_replies);
+  JSON_OPTIONAL(backup);
+}
 
 /// Returns the record, or nothing if there is none or it is unreadable. It is always safe to start
 /// a cluster that may have been paused.

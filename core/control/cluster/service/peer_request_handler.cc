@@ -3,6 +3,7 @@
 #include "core/cluster/messages/peer_commands.h"
 #include "core/control/cluster/backup/backup_monitor.h"
 #include "core/control/cluster/failover/failover_coordinator.h"
+#include "core/control/cluster/pause/pause_controller.h"
 #include "core/control/cluster/reconfigure/maintenance.h"
 #include "core/control/host/peers/topology_publisher.h"
 #include "core/control/host/supervisor/supervisor.h"
@@ -65,6 +66,7 @@ HostReport PeerRequestHandler::MakeReport() const {
   report.proxy = ReportOf(parts_.supervisor.proxy());
   report.backup = parts_.backup.EncodeReport();
   report.upgrade = parts_.upgrade.Report();
+  report.pause = parts_.pause.Report();
   report.resources = MeasureHostResources();
   return report;
 }

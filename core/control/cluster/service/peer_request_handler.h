@@ -18,6 +18,7 @@ class BackupMonitor;
 class ClusterUpgrade;
 class FailoverCoordinator;
 class Maintenance;
+class PauseController;
 class Supervisor;
 class TopologyPublisher;
 
@@ -32,6 +33,7 @@ class PeerRequestHandler {
     Maintenance& maintenance;
     const BackupMonitor& backup;
     const ClusterUpgrade& upgrade;
+    const PauseController& pause;
   };
 
   /// The dependencies must outlive the object.

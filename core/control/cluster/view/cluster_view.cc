@@ -11,6 +11,7 @@
 #include "core/control/cluster/backup/backup_monitor.h"
 #include "core/control/cluster/failover/election.h"
 #include "core/control/cluster/health/storage_health.h"
+#include "core/control/cluster/pause/pause_conditions.h"
 #include "core/control/cluster/reconfigure/maintenance.h"
 #include "core/control/cluster/scaling/reader_scaling.h"
 #include "core/control/host/certificates/certificate_keeper.h"
@@ -50,7 +51,8 @@ std::string InstanceStateName(const Instance& instance) {
 /// Gives the state "paused" to the parts that are not up.
 void MarkPaused(ClusterDescription* cluster) {
   for (InstanceDescription& instance : cluster->instances)
-    if (instance.state != ToString(topology::InstanceState::kReady)) instance.state = "paused";
+    if (instance.state != ToString(topology::InstanceState::kReady) && instance.state != "unknown")
+      instance.state = "paused";
   cluster->proxy.paused = !cluster->proxy.up;
   for (StorageDescription& storage : cluster->storage) {
     if (storage.daemon.up) continue;
@@ -175,7 +177,9 @@ const std::string& ClusterView::writer() const { return sources_.election.topolo
 
 Health ClusterView::CheckHealth() const {
   if (!DescribePause().explains_missing_processes) return CheckProcesses();
-  Health health{.writable = true, .paused = true};
+  Health health{.paused = true};
+  ReportPausedHosts(sources_.config, sources_.peers, &health);
+  if (sources_.etcd != nullptr) sources_.etcd->Describe().Report(&health);
   ReportHungDisk(sources_, &health);
   sources_.certificates.Report(&health);
   for (auto& [kind, text] : DescribeBackup().Warnings()) health.warnings.push_back(std::move(text));

@@ -8,6 +8,7 @@
 #include "core/control/cluster/view/feature_metrics.h"
 #include "core/control/host/certificates/certificate_keeper.h"
 #include "core/control/host/etcd/etcd_monitor.h"
+#include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/peers/storage_daemons.h"
 #include "core/control/host/supervisor/process_usage.h"
 #include "core/control/host/supervisor/supervisor.h"
@@ -232,7 +233,7 @@ void AddInstanceMetrics(const Sources& cluster, const MetricReplies& replies, Me
               "1 if the instance is ready to serve clients, otherwise 0.");
   for (const auto& instance : cluster.supervisor.instances())
     text->Add({{"instance", instance->id()}, {"az", instance->config().az}},
-              paused || instance->ready());
+              (paused && !instance->unknown()) || instance->ready());
   text->Begin("sixfold_instance_writer", "1 if the instance is the writer, otherwise 0.");
   for (const auto& instance : cluster.supervisor.instances())
     text->Add({{"instance", instance->id()}},
@@ -280,10 +281,13 @@ void AddVolumeMetrics(const Sources& cluster, MetricsText* text) {
   text->Begin("sixfold_copy_healthy", "1 if the copy can acknowledge commits, otherwise 0.");
   for (size_t i = 0; i < cluster.config.azs.size(); ++i) {
     const auto& last = cluster.storage.monitor().last(i);
+    const AzConfig& az = cluster.config.azs[i];
+    const bool is_reachable =
+        cluster.config.IsLocal(az) || cluster.peers.report(az.host) != nullptr;
     for (size_t slot = 0; last && slot < last->copies.size(); ++slot)
       text->Add(
           {{"az", cluster.config.azs[i].name}, {"copy", fmt::format("{}", last->copies[slot].id)}},
-          paused || cluster.storage.health().CanAcknowledge(i, slot));
+          paused ? is_reachable : cluster.storage.health().CanAcknowledge(i, slot));
   }
   std::vector<CopyStatus> copies;
   for (size_t i = 0; i < cluster.config.azs.size(); ++i)

@@ -22,9 +22,11 @@ JSON_STRUCT(InstanceReport) {
   json.Optional("processor_time", value.cpu_time);
 }
 
+JSON_STRUCT(PauseReport) { JSON_REQUIRED(is_running, idle_ms, obstacle); }
+
 JSON_STRUCT(HostReport) {
   JSON_REQUIRED(host, instances, storage, proxy);
-  JSON_OPTIONAL(reachable, backup, has_ca_key);
+  JSON_OPTIONAL(reachable, backup, pause, has_ca_key);
   json.Required("leads", value.is_leader);
   json.Optional("claims_upgrade_turn", value.upgrade.claims_turn);
   json.Optional("feature_level", value.upgrade.feature_level);

@@ -63,6 +63,13 @@ struct RevisionReport {
   std::string problem;   // Explains why a newer revision is not in effect.
 };
 
+/// Describes a host's part in the pause of a cluster (cluster/pause/pause_controller.h).
+struct PauseReport {
+  bool is_running = true;
+  uint64_t idle_ms = 0;
+  std::string obstacle = {};
+};
+
 /// Describes all processes of one host.
 struct HostReport {
   std::string host;
@@ -73,6 +80,7 @@ struct HostReport {
   std::vector<std::string> reachable;  // The instances that clients can reach through this host.
   JsonObject backup;                   // The result of BackupMonitor::EncodeReport().
   UpgradeReport upgrade;
+  PauseReport pause;
   HostResources resources;
   RevisionReport revision;
   bool has_ca_key = false;  // The host can issue certificates.

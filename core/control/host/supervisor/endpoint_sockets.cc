@@ -179,8 +179,7 @@ bool EndpointSockets::AcceptIfAllowed(const std::string& listener, const Endpoin
   if (!filters_[endpoint.name].Admit(endpoint, client.get(), peer, SystemClock().MonotonicMillis()))
     return false;
   if (CheckedEndpoint(config_, listener) != nullptr) {
-    readiness_.Answer(std::move(client),
-                      [] { return true; });  // A client would resume the cluster.
+    readiness_.Answer(std::move(client), [this] { return is_ready_; });
     return false;
   }
   clients_[listener] = std::move(client);

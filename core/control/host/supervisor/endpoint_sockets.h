@@ -47,9 +47,11 @@ class EndpointSockets {
   void PassTo(ProcessSpec* proxy) const;
 
   /// Calls `arrived` once, when a client connects that the endpoint's allow-list admits. That
-  /// client waits for the next proxy; the others are refused. Readiness checks succeed meanwhile. A
-  /// null function ends the wait. Use it only while no proxy accepts connections.
+  /// client waits for the next proxy; the others are refused. Readiness checks are answered
+  /// meanwhile. A null function ends the wait. Use it only while no proxy accepts connections.
   void AwaitClient(std::function<void(const std::string& endpoint)> arrived);
+  /// Sets the result of those readiness checks.
+  void set_ready(bool is_ready) { is_ready_ = is_ready; }
   /// Closes this process's descriptors of the waiting clients, once a proxy has inherited them.
   void ReleaseClients() { clients_.clear(); }
   /// Returns the number of clients that AwaitClient() has refused.
@@ -75,6 +77,7 @@ class EndpointSockets {
   std::function<void(const std::string& endpoint)> arrived_;
   std::vector<EventLoop::Watch> watches_;
   topology::ReadinessResponder readiness_{loop_};
+  bool is_ready_ = true;
   std::map<std::string, topology::AllowListFilter> filters_;  // By endpoint.
   std::map<std::string, UniqueFd> clients_;  // The clients accepted for the proxy, by endpoint.
 };

@@ -264,18 +264,24 @@ std::vector<std::pair<std::string, uint64_t>> Supervisor::LocalProcesses() const
 void Supervisor::Stop(std::function<void()> done) {
   BeginStop();
   log::Info("cluster {}: stopping", config_.id);
-  StopProcesses([] {},
-                [this, done = std::move(done)] {
-                  log::Info("cluster {}: stopped", config_.id);
-                  done();
-                });
+  StopProcesses([this, done = std::move(done)] {
+    log::Info("cluster {}: stopped", config_.id);
+    done();
+  });
 }
 
-void Supervisor::Suspend(std::function<void()> instances_stopped, std::function<void()> done) {
+void Supervisor::Suspend(std::function<void()> done) {
   CHECK(!suspended_ && !stopping_);
   suspended_ = true;
   instances_started_ = false;
-  StopProcesses(std::move(instances_stopped), std::move(done));
+  processes_.Stop({ProcessKind::kProxy, ProcessKind::kInstance}, [this, done = std::move(done)] {
+    if (!stopping_) done();
+  });
+}
+
+void Supervisor::SuspendStorage(std::function<void()> done) {
+  CHECK(suspended_ && !stopping_);
+  StopProcesses(std::move(done));
 }
 
 void Supervisor::Resume() {
@@ -286,15 +292,12 @@ void Supervisor::Resume() {
 }
 
 /// If the processes are already being stopped, `done` replaces the earlier callback.
-void Supervisor::StopProcesses(std::function<void()> instances_stopped,
-                               std::function<void()> done) {
+void Supervisor::StopProcesses(std::function<void()> done) {
   if (std::exchange(after_stop_, std::move(done))) return;
   using enum ProcessKind;
-  processes_.Stop({kProxy, kInstance}, [this, instances_stopped = std::move(instances_stopped)] {
-    instances_stopped();
-    // The backup still needs the storage daemons to upload the last commits.
-    processes_.Stop({kReplicator, kBackup, kReadServer}, [this] { StopStorage(); });
-  });
+  // The backup still needs the storage daemons to upload the last commits.
+  processes_.Stop({kProxy, kInstance, kReplicator, kBackup, kReadServer},
+                  [this] { StopStorage(); });
 }
 
 void Supervisor::StopStorage() {

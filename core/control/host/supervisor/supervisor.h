@@ -77,10 +77,12 @@ class Supervisor {
   /// restarted, which closes the connections that it relays.
   void ReloadProxy(std::function<void()> done);
 
-  /// Stops all processes as Stop() does, but only until Resume(). `instances_stopped` runs when no
-  /// instance is left that could commit. `done` does not run if Stop() is called meanwhile.
-  void Suspend(std::function<void()> instances_stopped, std::function<void()> done);
-  /// Starts the storage daemons and the proxy again after Suspend() has finished.
+  /// Stops the proxy and the instances until Resume(). `done` does not run if Stop() is called
+  /// meanwhile.
+  void Suspend(std::function<void()> done);
+  /// Does the same for all other processes, after Suspend() has finished.
+  void SuspendStorage(std::function<void()> done);
+  /// Starts the storage daemons and the proxy again, after either of those two has finished.
   void Resume();
 
   /// Makes stopping() true, so that no new work is accepted while the cluster prepares to stop.
@@ -123,7 +125,7 @@ class Supervisor {
   void MakeInstances();
   /// Adds an instance to the list without starting it. Returns null if it runs on another host.
   LocalInstance* MakeInstance(const InstanceConfig& config);
-  void StopProcesses(std::function<void()> instances_stopped, std::function<void()> done);
+  void StopProcesses(std::function<void()> done);
 
   EventLoop& loop_;
   const Clock& clock_;
