@@ -13,7 +13,7 @@ from lib.cluster import alive, eventually
 from lib.maintenance import current_maintenance_window, distant_maintenance_window, find_in_daemon_logs
 from lib.many_hosts_cluster import ManyHosts
 from lib.regions import NoteWriters, Regions
-from lib.releases import Releases
+from lib.releases import Releases, upgrade_status, wait_for_upgrade
 from lib.runtime_clusters import address_of, query_at
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
@@ -29,19 +29,6 @@ def query(connection, *statements):
         for statement in statements:
             cursor.execute(statement)
         return cursor.fetchall()
-
-
-def upgrade_status(manager, *options):
-    return json.loads(manager.ctl(*options, "upgrade", "status", "--json").stdout)
-
-
-def wait_for_upgrade(manager, release, *options):
-    """Waits until all processes run the release and the cluster has its highest feature level."""
-    def done():
-        status = upgrade_status(manager, *options)
-        versions = {process["version"] for process in status["processes"]}
-        return (status["state"], versions, status["feature_level"]) == ("current", {release.version}, release.max_level)
-    eventually(done, 180, f"release {release.version}")
 
 
 class UpgradeTest(IntegrationTest):

@@ -7,6 +7,13 @@ import signal
 from lib.cluster import Cluster, alive, eventually
 
 
+def move_to_disk(cluster, disk):
+    """Puts the directories of a cluster that has not been started on `disk`."""
+    for name in ("var", "az-a", "az-b", "az-c"):
+        (disk.path / name).mkdir(exist_ok=True)
+        (cluster.directory / name).symlink_to(disk.path / name)
+
+
 class ClusterOnDisk(Cluster):
     """A cluster with one instance. `encryption` is that section of its configuration: None omits it, and True selects the disk's key file."""
 
@@ -19,9 +26,7 @@ class ClusterOnDisk(Cluster):
                 change(cluster)
         super().__init__(build, change=configure, **options)
         self.disk = disk
-        for name in ("var", "az-a", "az-b", "az-c"):
-            (disk.path / name).mkdir(exist_ok=True)
-            (self.directory / name).symlink_to(disk.path / name)
+        move_to_disk(self, disk)
 
     def stop(self):
         self.check_logs()  # Most logs are locked afterwards.

@@ -4,6 +4,7 @@ A program has its version and feature levels in one ELF section (core/cluster/re
 which that section is changed therefore equals a build with other values in core/cluster/release/this_release.cc.
 """
 import collections
+import json
 import mmap
 import os
 import pathlib
@@ -11,7 +12,7 @@ import re
 import shutil
 import subprocess
 
-from lib.cluster import PROGRAMS
+from lib.cluster import PROGRAMS, eventually
 
 SECTION_BYTES = 64
 CLUSTER_PROGRAMS = ("sixfoldd", "sixfold-storage", "sixfold-read-server", "sixfold-backup", "sixfold-replicator", "sixfold-compute", "sixfold-proxy")
@@ -66,6 +67,20 @@ class Releases:
 
     def prepare(self, cluster, release):
         """Makes a Cluster or a Host, which has not started yet, run the release from a directory of its own."""
-        cluster.programs = cluster.directory / "bin"
+        # A host may have its own disk, which a hard link cannot reach.
+        cluster.programs = cluster.directory.with_suffix(".bin") if cluster.directory.is_mount() else cluster.directory / "bin"
         self.install(release, cluster.programs)
         return cluster
+
+
+def upgrade_status(manager, *options):
+    return json.loads(manager.ctl(*options, "upgrade", "status", "--json").stdout)
+
+
+def wait_for_upgrade(manager, release, *options):
+    """Waits until all processes run the release and the cluster has its highest feature level."""
+    def done():
+        status = upgrade_status(manager, *options)
+        versions = {process["version"] for process in status["processes"]}
+        return (status["state"], versions, status["feature_level"]) == ("current", {release.version}, release.max_level)
+    eventually(done, 180, f"release {release.version}")
