@@ -6,12 +6,16 @@
 #include "core/base/sim_hooks.h"
 #include "storage/copy/transfer/base_compare.h"
 #include "storage/copy/transfer/range_history.h"
+#include "storage/log/system_keys.h"
 #include "storage/placement/placement_messages.h"
 
 namespace sixfold::storage {
 namespace {
 
 constexpr uint64_t kImportReplyMs = 10'000;
+constexpr uint32_t kImportReplyDoublingsMax = 6;
+constexpr uint64_t kImportKeepOpenMs = 2'000;
+constexpr uint64_t kImportRefusedMs = 1'000;
 constexpr uint64_t kImportAlignMs = 100;    // The time between two attempts to align.
 constexpr uint64_t kImportRestartMs = 200;  // Checkpoints and splits run between two sessions.
 constexpr uint64_t kImportFullDiskMs = 5'000;
@@ -40,7 +44,9 @@ struct RangeImporter::Chunk {
   KeySpan keys;
   uint64_t hash = 0;
   std::string encoded_history;
-  bool may_shorten_window = false;  // Every other source has had its turn.
+  HistoryOffers::Offer offer;
+  HistoryOffers offers;              // A copy for the checkpoint thread.
+  std::optional<Status> shortening;  // The decision, if the chunk would shorten a window.
   std::string rows;
   std::vector<std::pair<CopySlot*, Status>> results;
 
@@ -52,15 +58,30 @@ struct RangeImporter::Chunk {
       result = history.ok() ? WriteTo(*slot->base, *history) : history.status();
   }
 
-  Status WriteTo(BaseStore& base, const RangeHistory& history) const {
+  /// Looks for a system row in `base`, or in this chunk if `base` does not hold its key yet.
+  StatusOr<bool> HasSystemRow(const BaseStore& base, std::string_view key) const {
+    std::string value;
+    if (base.map().held().keys().Contains(key)) return base.GetNewest(key, &value);
+    ASSIGN_OR_RETURN(const auto own, RowsOfChunk(rows));
+    return std::ranges::count(own, key, &BaseGroup::ImportedRow::key) > 0;
+  }
+
+  Status WriteTo(BaseStore& base, const RangeHistory& history) {
+    // An earlier release ignores the request for the history.
+    const bool shortened = encoded_history.empty()
+                               ? HasSystemRow(base, kWindowFloorKey).value_or(true)
+                               : history.shortened;
+    const Lsn floor = std::min(history.window.floor, base.applied_lsn());
     const Lsn own_floor = base.window_floor();  // It is kMaxLsn until the system rows have arrived.
-    if (history.shortened && (own_floor == kMaxLsn || own_floor < history.window.floor)) {
-      if (!may_shorten_window)
-        return Unavailable("their source cannot send their whole backtrack window");
+    if (shortened && (own_floor == kMaxLsn || own_floor < floor)) {
+      offer.floor = history.window.floor;
+      offer.backtracking = HasSystemRow(base, kBacktrackMarkerKey).value_or(true);
+      if (!shortening.has_value()) shortening = offers.Consider(offer);
+      RETURN_IF_ERROR(*shortening);
       log::Warning(
           "no storage node has sent the whole history of the keys {}; the backtrack window of {} "
           "now begins at LSN {}",
-          keys.ToString(), base.directory(), history.window.floor);
+          keys.ToString(), base.directory(), floor);
     }
     return base.ImportRange(keys, rows, history);
   }
@@ -81,9 +102,25 @@ RangeImporter::RangeImporter(const Clock& clock, const NodeOptions& options, con
 
 void RangeImporter::Tick() {
   if (stage_ == Stage::kReadyToWrite) return Write();
+  if (stage_ == Stage::kRequestingHash && session_.aligned) KeepExportOpen();
   if (stage_ == Stage::kWriting || clock_.MonotonicMillis() < next_ms_) return;
   if (stage_ == Stage::kIdle) return Begin();
-  stage_ == Stage::kPausing ? RequestHash() : End();
+  stage_ == Stage::kPausing ? RequestHash() : OnTimeout();
+}
+
+/// The source closes an idle export, which would refuse the rows after a slow transfer of their
+/// history. The reply to this request is ignored.
+void RangeImporter::KeepExportOpen() {
+  if (clock_.MonotonicMillis() < session_.sent_ms + kImportKeepOpenMs) return;
+  session_.sent_ms = clock_.MonotonicMillis();
+  PeerLinks::SendRequest(
+      *session_.source, MessageType::kCompare,
+      Compare{.tag = links_.NewTag(), .session = session_.id, .max_bytes = 1, .begin = position_});
+}
+
+void RangeImporter::OnTimeout() {
+  if (session_.aligned) timeouts_ = std::min(timeouts_ + 1, kImportReplyDoublingsMax);
+  End();
 }
 
 std::optional<RangeImporter::Gap> RangeImporter::FindGap(std::string_view from) const {
@@ -139,7 +176,8 @@ void RangeImporter::RequestHash() {
 
 void RangeImporter::Send(Stage stage, Compare request) {
   stage_ = stage;
-  next_ms_ = clock_.MonotonicMillis() + kImportReplyMs;
+  session_.sent_ms = clock_.MonotonicMillis();
+  next_ms_ = session_.sent_ms + (kImportReplyMs << (session_.aligned ? timeouts_ : 0));
   request.tag = tag_ = links_.NewTag();
   request.session = session_.id;
   PeerLinks::SendRequest(*session_.source, MessageType::kCompare, request);
@@ -187,8 +225,10 @@ void RangeImporter::OnHash(CompareReply reply) {
   if (!was_aligned) return Pause(IsAligned(*gap) ? 0 : kImportAlignMs);
   const ComparedCopy* const copy = UndisputedCopy(reply.copies);
   if (copy == nullptr) return End();
+  HistoryOffers::Offer offer{position_, session_.source->address, sources_.Addresses(position_),
+                             IsRepair(position_)};
   chunk_ = std::make_shared<Chunk>(
-      Chunk{{position_, reply.end}, copy->hash, std::move(reply.rows), failures_ >= kPlacementAzs});
+      Chunk{{position_, reply.end}, copy->hash, std::move(reply.rows), std::move(offer), offers_});
   Send(Stage::kRequestingRows, {.copy = copy->copy, .begin = position_, .end = reply.end});
 }
 
@@ -213,23 +253,30 @@ void RangeImporter::OnWritten(const Chunk& chunk) {
     status.Update(result);
     if (slot->base->has_new_map()) status.Update(slot->base->InstallMap());
   }
+  const size_t bytes = chunk.rows.size() + chunk.encoded_history.size();
+  const bool repair = IsRepair(chunk.keys.begin);
+  const uint64_t pause_ms =
+      repair ? 0 : bytes * 1'000 / std::max<uint64_t>(options_.move_bytes_per_s, 1);
   if (!status.ok()) {
+    offers_ = chunk.offers;
     log::Warning("cannot copy the keys {} to this node: {}; the copy will be retried",
                  chunk.keys.ToString(), ToString(status));
     End();
     if (absl::IsResourceExhausted(status)) next_ms_ += kImportFullDiskMs;
+    if (chunk.shortening.has_value() && !repair) next_ms_ += std::max(pause_ms, kImportRefusedMs);
     return;
   }
   session_.copied = true;
-  const size_t bytes = chunk.rows.size() + chunk.encoded_history.size();
+  offers_ = {};
+  timeouts_ = 0;
   copied_bytes_ += bytes;
-  const uint64_t bytes_per_s = std::max<uint64_t>(options_.move_bytes_per_s, 1);
-  Pause(IsRepair(chunk.keys.begin) ? 0 : bytes * 1'000 / bytes_per_s);
+  Pause(pause_ms);
 }
 
 bool RangeImporter::IsRepair(std::string_view key) const {
   const Placement& placement = watch_.placement();
   if (placement.version == 0) return true;
+  if (key < kSystemKeysEnd && !placement.OwnedBy(options_.az).empty()) return true;
   const PlacedNode& owner = *placement.Find(placement.RangeOf(options_.az_index, key).owner);
   return owner.lost || owner.id.name == options_.az;
 }

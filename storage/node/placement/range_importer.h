@@ -13,6 +13,7 @@
 #include <memory>
 #include <optional>
 
+#include "storage/node/placement/history_offers.h"
 #include "storage/node/placement/range_sources.h"
 
 namespace sixfold::storage {
@@ -48,6 +49,7 @@ class RangeImporter final : public PeerLinks::Client {
     uint64_t id = 0;  // It is 0 until the source has an export that is new enough.
     Lsn lsn;
     uint64_t until_ms = 0;
+    uint64_t sent_ms = 0;  // The time of the last request.
     bool aligned = false;  // The last request for a hash was made at the LSN of the export.
     bool copied = false;   // At least one chunk has been written.
   };
@@ -58,6 +60,8 @@ class RangeImporter final : public PeerLinks::Client {
   void Begin();
   void RequestHash();
   void Send(Stage stage, Compare request);
+  void KeepExportOpen();
+  void OnTimeout();
   void OnHash(CompareReply reply);
   void Write();
   void OnWritten(const Chunk& chunk);
@@ -76,8 +80,10 @@ class RangeImporter final : public PeerLinks::Client {
   Stage stage_ = Stage::kIdle;
   uint64_t next_ms_ = 0;  // The end of a pause, or the deadline of a request.
   std::string position_;
-  size_t turn_ = 0;      // See RangeSources::Next().
-  size_t failures_ = 0;  // Consecutive sessions that have copied nothing.
+  size_t turn_ = 0;        // See RangeSources::Next().
+  size_t failures_ = 0;    // Consecutive sessions that have copied nothing.
+  uint32_t timeouts_ = 0;  // Each doubles the time that the next chunk may take.
+  HistoryOffers offers_;   // Since the last chunk was written.
   Session session_;
   uint64_t tag_ = 0;
   std::shared_ptr<Chunk> chunk_;

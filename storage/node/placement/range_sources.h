@@ -16,10 +16,15 @@ class RangeSources {
   /// Returns a connected owner of `key`, or null if there is none. `turn` counts the caller's
   /// attempts: at 0 the owner in this AZ is preferred, and later calls cycle through the AZs.
   PeerLinks::Peer* Next(std::string_view key, size_t* turn);
+  /// Returns the addresses of all nodes among which Next() chooses, connected or not.
+  std::vector<std::string> Addresses(std::string_view key) const;
   /// Returns the first key after `key` at which the owner changes in any AZ, or an empty string.
   std::string NextBoundary(std::string_view key) const;
 
  private:
+  /// Returns the address of the owner of `key` in an AZ, or an empty string if it is no source.
+  std::string OwnerAddress(uint32_t az, std::string_view key) const;
+
   const NodeOptions& options_;
   const PlacementWatch& watch_;
   PeerLinks& links_;
