@@ -3407,11 +3407,11 @@ components:
       required: [window_s]
       properties:
         window_s: {type: integer, description: The value of `backtrack_window_s` that the writer uses. A change needs a reboot.}
-        earliest_time: {type: string, description: Present if the volume has a window.}
+        earliest_time: {type: string, description: Present if the volume has a window that can be read now.}
         bytes: {type: integer, description: The size of the window's row versions in one copy.}
         shortened: {type: boolean, description: True if the window was shortened for lack of space.}
         running: {$ref: "#/components/schemas/Backtrack"}
-        error: {type: string, description: The reason why the writer cannot maintain the window or continue a backtrack.}
+        error: {type: string, description: The reason why the writer cannot read or maintain the window or continue a backtrack.}
         history:
           type: array
           description: The oldest is first. Only `GET /v1/backtracks` returns it.

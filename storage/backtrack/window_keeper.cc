@@ -135,7 +135,10 @@ StatusOr<Lsn> WindowKeeper::Maintain(ReadView& view, const WindowFloor& stored,
 StatusOr<Lsn> WindowKeeper::AdvanceFloor(ReadView& view, const WindowFloor& stored,
                                          SystemCommit& commit) {
   // This is above the stored floor if this host has lost history that the others may still have.
-  ASSIGN_OR_RETURN(const CommitPoint earliest, history_->Earliest(view.lsn()));
+  const StatusOr<CommitPoint> readable = history_->Earliest(view.lsn());
+  // The floor must also advance while storage nodes are down, or the others would fill their disks.
+  if (!absl::IsUnavailable(readable.status())) RETURN_IF_ERROR(readable.status());
+  const CommitPoint earliest = readable.value_or(CommitPoint{stored.lsn, stored.time_us});
   ASSIGN_OR_RETURN(const int64_t newest_us, CommitTimeIndex(view).NewestTime());
   commit_clock_.Advance(newest_us);
   ASSIGN_OR_RETURN(const std::optional<Cutoff> due, DueCutoff(view, earliest));
@@ -146,7 +149,7 @@ StatusOr<Lsn> WindowKeeper::AdvanceFloor(ReadView& view, const WindowFloor& stor
   ASSIGN_OR_RETURN(const Lsn floor, history_->LsnAt(cutoff_us, view.lsn()));
   // A shortened window advances even through an idle period, so that the next step gets further.
   if (floor <= stored.lsn && !due->shortens) return stored.lsn;
-  if (earliest.lsn == stored.lsn) {
+  if (readable.ok() && earliest.lsn == stored.lsn) {
     ASSIGN_OR_RETURN(const bool changed, HaveRowsChanged(stored.lsn, view.lsn()));
     if (!changed) return stored.lsn;
   }
@@ -206,7 +209,8 @@ StatusOr<bool> WindowKeeper::HoldsNeededSpace(ReadView& view, uint64_t version_b
   const uint64_t useful_bytes = std::max(room_bytes(), kMinUsefulBytes);
   if (useful_bytes >= kLowRoomBytes) return false;
   if (version_bytes >= useful_bytes) return true;
-  return DroppedRowsReach(view, useful_bytes - version_bytes);
+  const StatusOr<bool> reach = DroppedRowsReach(view, useful_bytes - version_bytes);
+  return absl::IsUnavailable(reach.status()) ? false : reach;
 }
 
 StatusOr<double> WindowKeeper::ShareToRelease(ReadView& view) {

@@ -5,6 +5,7 @@
 #include "storage/client/volume_history.h"
 #include "storage/log/system_keys.h"
 #include "storage/log/window_rows.h"
+#include "storage/placement/placement.h"
 #include "storage/remote/server/snapshot_leases.h"
 #include "storage/remote/test_servers.h"
 
@@ -32,6 +33,32 @@ class RemoteServersTest : public testing::Test {
       servers_.Add(name, "a", {.evaluate = [name](const auto&) { return name; }, .locate = locate});
     }
     reader_ = servers_.Open(/*cache_bytes=*/0).value();
+  }
+  /// Commits a placement in which "a2", "b2" and "c2" own the keys from `split_` on, or nothing.
+  void Place(bool second_nodes_own) {
+    Placement placement{.volume = reader_->volume(), .version = 1};
+    for (uint32_t az = 0; az < kPlacementAzs; ++az) {
+      const std::string first(1, "abc"[az]), second = first + "2";
+      placement.nodes.push_back({{first, az, /*first=*/true}});
+      placement.nodes.push_back({{second, az}});
+      placement.ranges[az] = {{{"", split_}, first},
+                              {{split_, ""}, second_nodes_own ? second : first}};
+    }
+    servers_.Put(kPlacementKey, placement.Encode());
+  }
+  VolumeHistory& OpenWindowOnFourNodes() {
+    for (const std::string name : {"a", "a2", "b", "b2"}) servers_.Add(name, name.substr(0, 1));
+    servers_.Put(kWindowFloorKey, EncodeWindowStart(SystemClock().WallMicros()));
+    reader_ = servers_.Open().value();
+    Place(/*second_nodes_own=*/true);
+    return *reader_->history();
+  }
+  void Describe(const std::string& name, const DescribeReply& description) {
+    servers_.server(name).on_reply = [description](RequestType type, std::string* reply) {
+      if (type != RequestType::kDescribe) return;
+      reply->clear();
+      EncodeMessage(description, reply);
+    };
   }
   Lsn Follow() {
     EXPECT_EQ(reader_->FollowChanges(), OkStatus());
@@ -136,6 +163,7 @@ TEST_F(RemoteServersTest, EvaluatesARangeNodeByNode) {
 
 TEST_F(RemoteServersTest, ReadsTheBacktrackWindow) {
   OpenOnTwoNodes();
+  Place(/*second_nodes_own=*/true);
   const Lsn before_window = servers_.Put("row00010", "old");
   VolumeHistory& history = *reader_->history();
   EXPECT_TRUE(absl::IsFailedPrecondition(history.Earliest(Follow()).status()));
@@ -156,6 +184,38 @@ TEST_F(RemoteServersTest, ReadsTheBacktrackWindow) {
   const auto visit = [&](std::string_view key) { return !changed.emplace_back(key).empty(); };
   ASSERT_EQ(history.VisitChangedKeys(past, now, "", "", visit), OkStatus());
   EXPECT_THAT(changed, testing::IsSupersetOf({"row00010", "row00090"}));
+}
+
+TEST_F(RemoteServersTest, ReportsTheLongestWindowOfAWholeAz) {
+  VolumeHistory& history = OpenWindowOnFourNodes();
+  Describe("a", {Lsn(1)});
+  Describe("a2", {Lsn(4)});
+  Describe("b", {Lsn(3)});
+  Describe("b2", {Lsn(2)});
+  EXPECT_EQ(history.Earliest(Follow()).value().lsn, Lsn(3));
+  servers_.server("b2").down = true;
+  EXPECT_EQ(history.Earliest(Follow()).value().lsn, Lsn(4));
+}
+
+TEST_F(RemoteServersTest, WaitsOnlyOnceWhileEachAzHasAnOwnerDown) {
+  VolumeHistory& history = OpenWindowOnFourNodes();
+  servers_.server("a2").down = servers_.server("b2").down = true;
+  for (const uint64_t limit_ms : {3'100, 200, 200}) {
+    const uint64_t start_ms = servers_.MonotonicMillis();
+    EXPECT_THAT(ToString(history.Earliest(Follow()).status()), HasSubstr("no AZ has all"));
+    EXPECT_LT(servers_.MonotonicMillis() - start_ms, limit_ms);
+  }
+  Describe("a", {.bytes = 10});
+  Describe("b", {.bytes = 20});
+  EXPECT_EQ(history.Bytes().value(), 20u);
+}
+
+TEST_F(RemoteServersTest, DoesNotNeedNodesThatOwnNothing) {
+  VolumeHistory& history = OpenWindowOnFourNodes();
+  servers_.server("a2").down = servers_.server("b2").down = true;
+  Place(/*second_nodes_own=*/false);
+  EXPECT_EQ(history.Earliest(Follow()).status(), OkStatus());
+  EXPECT_EQ(reader_->Size().status(), OkStatus());
 }
 
 }  // namespace

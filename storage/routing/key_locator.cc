@@ -28,16 +28,6 @@ StatusOr<LoggedPlacement> ReadPlacementFor(ReadView& view, MappedVolumeReader& r
 
 }  // namespace
 
-StatusOr<LoggedPlacement> ReadLoggedPlacement(ReadView& view, const Uuid& volume) {
-  RowView row;
-  ASSIGN_OR_RETURN(const bool found, view.Get(kPlacementKey, &row));
-  StatusOr<Placement> placement = found ? Placement::Decode(row.value) : Placement();
-  RETURN_IF_ERROR(view.Verify());
-  RETURN_IF_ERROR(placement.status());
-  if (!found || placement->volume != volume) return LoggedPlacement();
-  return LoggedPlacement{*std::move(placement), row.lsn};
-}
-
 std::optional<KeyRange> HeldRangeAround(ReadView& view, const KeyPosition& position) {
   const auto* const mapped = dynamic_cast<const MappedReadView*>(&view);
   if (mapped == nullptr || mapped->state().base->whole()) return KeyRange();

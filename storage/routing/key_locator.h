@@ -4,22 +4,13 @@
 #include <optional>
 #include <string_view>
 
-#include "storage/placement/placement.h"
+#include "storage/client/logged_placement.h"
 #include "storage/remote/protocol/messages.h"
 #include "storage/routing/range_router.h"
 
 namespace sixfold::storage {
 
 class MappedVolumeReader;
-
-/// A placement and the LSN of its commit. The version is 0 if the volume has none.
-struct LoggedPlacement {
-  Placement placement;
-  Lsn lsn;
-};
-
-/// Reads the placement of `volume` at the LSN of `view`.
-StatusOr<LoggedPlacement> ReadLoggedPlacement(ReadView& view, const Uuid& volume);
 
 /// Returns the largest range around `position` that `view` can read, or nullopt if its node does
 /// not hold the position. A view that does not map the files of a node can read all keys.

@@ -2,16 +2,14 @@
 
 #include <unistd.h>
 
-#include "core/base/blocking.h"
+#include <algorithm>
+
 #include "storage/routing/routed_view.h"
 
 namespace sixfold::storage {
 namespace {
 
 constexpr size_t kRoutedKeysPerSlice = 16'384;
-// Nodes may be starting, or this process may not have connected to the read servers yet.
-constexpr uint64_t kWholeCopyTimeoutMs = 3'000;
-constexpr useconds_t kWholeCopyRetryUs = 10'000;
 
 }  // namespace
 
@@ -20,40 +18,31 @@ bool RoutedHistory::IsSpread() {
   return routes_.generation() != 0 && routes_.table()->spread;
 }
 
-Status RoutedHistory::VisitWholeCopies(CopyVisitor visit) {
-  const uint64_t deadline_ms = clock_.MonotonicMillis() + kWholeCopyTimeoutMs;
-  Status outcome = Unavailable("some nodes have not started");
-  while (clock_.MonotonicMillis() < deadline_ms) {
-    const std::shared_ptr<const RouteTable> table = routes_.table();
-    for (const ReadSources& copy : table->whole_copies) {
-      const StatusOr<bool> more = visit(copy);
-      if (!outcome.ok()) outcome = more.status();
-      if (!more.value_or(true)) break;
-    }
-    if (outcome.ok()) return outcome;
-    const BlockingScope blocking;
-    ::usleep(kWholeCopyRetryUs);
+StatusOr<CommitPoint> RoutedHistory::EarliestOfCopy(const ReadSources& copy, CommitPoint bound,
+                                                    Lsn now) {
+  for (const auto& source : copy) {
+    RETURN_IF_ERROR(source->AwaitApplied(now, clock_));
+    ASSIGN_OR_RETURN(const CommitPoint of_node, source->reader->history()->Earliest(now));
+    if (of_node.lsn > bound.lsn) bound = of_node;
   }
-  return Unavailable(
-      "cannot read the backtrack window, because no AZ has all of its storage nodes in service "
-      "({}); see `sixfoldctl node list`",
-      MessageOf(outcome));
+  return bound;
 }
 
 StatusOr<CommitPoint> RoutedHistory::Earliest(Lsn now) {
   ASSIGN_OR_RETURN(const CommitPoint of_firsts, firsts_.history()->Earliest(now));
   if (!IsSpread()) return of_firsts;
-  CommitPoint earliest{kMaxLsn};
-  RETURN_IF_ERROR(VisitWholeCopies([&](const ReadSources& copy) -> StatusOr<bool> {
-    CommitPoint of_copy = of_firsts;
-    for (const auto& source : copy) {
-      RETURN_IF_ERROR(source->AwaitApplied(now, clock_));
-      ASSIGN_OR_RETURN(const CommitPoint of_node, source->reader->history()->Earliest(now));
-      if (of_node.lsn > of_copy.lsn) of_copy = of_node;
-    }
-    if (of_copy.lsn < earliest.lsn) earliest = of_copy;
-    return earliest.lsn > of_firsts.lsn;
-  }));
+  StatusOr<CommitPoint> earliest = Unavailable("some nodes have not started");
+  RETURN_IF_ERROR(wait_.Run(
+      clock_, [](uint64_t us) { ::usleep(static_cast<useconds_t>(us)); },
+      [&] {
+        const std::shared_ptr<const RouteTable> table = routes_.table();
+        for (const ReadSources& copy : table->whole_copies) {
+          const StatusOr<CommitPoint> of_copy = EarliestOfCopy(copy, of_firsts, now);
+          if (!earliest.ok() || (of_copy.ok() && of_copy->lsn < earliest->lsn)) earliest = of_copy;
+          if (earliest.ok() && earliest->lsn == of_firsts.lsn) break;
+        }
+        return earliest.ok() ? OkStatus() : Unavailable("{}", MessageOf(earliest.status()));
+      }));
   return earliest;
 }
 
@@ -111,15 +100,19 @@ StatusOr<uint64_t> RoutedHistory::Bytes() {
   ASSIGN_OR_RETURN(uint64_t bytes, firsts_.history()->Bytes());
   if (!IsSpread()) return bytes;
   const Lsn now = firsts_.Progress().applied;
-  RETURN_IF_ERROR(VisitWholeCopies([&](const ReadSources& copy) -> StatusOr<bool> {
-    bytes = 0;
+  const std::shared_ptr<const RouteTable> table = routes_.table();
+  for (const ReadSources& copy : table->whole_copies) {
+    uint64_t sum = 0;
+    Status complete;
     for (const auto& source : copy) {
-      RETURN_IF_ERROR(source->AwaitApplied(now, clock_));
-      ASSIGN_OR_RETURN(const uint64_t more, source->reader->history()->Bytes());
-      bytes += more;
+      const Status applied = source->AwaitApplied(now, clock_);
+      const StatusOr<uint64_t> more = applied.ok() ? source->reader->history()->Bytes() : applied;
+      sum += more.value_or(0);
+      complete.Update(more.status());
     }
-    return false;
-  }));
+    if (complete.ok()) return sum;
+    bytes = std::max(bytes, sum);
+  }
   return bytes;
 }
 

@@ -3,9 +3,8 @@
 // every LSN. Thread-safe.
 #pragma once
 
-#include <absl/functional/function_ref.h>
-
 #include "storage/client/volume_history.h"
+#include "storage/client/whole_az_wait.h"
 #include "storage/copy/history/changed_keys.h"
 #include "storage/routing/node_routes.h"
 
@@ -25,21 +24,20 @@ class RoutedHistory final : public VolumeHistory {
   StatusOr<std::unique_ptr<ReadView>> OpenPastView(Lsn lsn) override;
   Status VisitChangedKeys(Lsn since, Lsn now, std::string_view begin, std::string_view end,
                           const KeyVisitor& visit) override;
-  /// Returns the sum over the nodes of one AZ.
+  /// Returns the sum over the nodes of one AZ. If each AZ has a node out of service, returns the
+  /// largest sum over the remaining nodes, which is a lower bound.
   StatusOr<uint64_t> Bytes() override;
 
  private:
-  /// Receives sources that together hold all keys, and returns false to stop.
-  using CopyVisitor = absl::FunctionRef<StatusOr<bool>(const ReadSources& copy)>;
-
   bool IsSpread();
-  /// Visits the whole copies of the route table. Fails if no visit succeeds within a short time.
-  Status VisitWholeCopies(CopyVisitor visit);
+  /// Returns the earliest point, from `bound` on, that all sources of `copy` can read.
+  StatusOr<CommitPoint> EarliestOfCopy(const ReadSources& copy, CommitPoint bound, Lsn now);
   StatusOr<ChangedKeySlice> ReadChangedSlice(Lsn since, Lsn now, const KeyRange& range);
 
   MappedVolumeReader& firsts_;
   NodeRoutes& routes_;
   const Clock& clock_;
+  WholeAzWait wait_;
 };
 
 }  // namespace sixfold::storage

@@ -102,12 +102,14 @@ StatusOr<std::string> DescribeBacktracks(Instance& instance, const Clock& clock,
                                   .clock_us = clock.WallMicros(),
                                   .serving = !guard.Poll().refuses_views()};
   if (marker.has_value()) reply.running = BacktrackEntryOf(*marker);
-  ASSIGN_OR_RETURN(reply.window,
-                   BacktrackWindowOf(reader.history(), *view, clock.WallMicros(), window_us));
+  const auto window = BacktrackWindowOf(reader.history(), *view, clock.WallMicros(), window_us);
+  reply.window = window.value_or(std::nullopt);
   for (const storage::BacktrackRecord& record : history.records)
     reply.history.push_back(BacktrackEntryOf(record));
   if (const BacktrackThread* const thread = instance.backtrack_thread())
     reply.error = MessageOf(thread->error());
+  // During a backtrack, an error means that it is stalled.
+  if (reply.error.empty() && !marker.has_value()) reply.error = MessageOf(window.status());
   return EncodeStruct(reply);
 }
 

@@ -1,5 +1,8 @@
 #include "storage/remote/client/reader_parts.h"
 
+#include "storage/client/logged_placement.h"
+#include "storage/remote/client/remote_read_view.h"
+
 namespace sixfold::storage::remote {
 namespace {
 
@@ -68,6 +71,14 @@ Status ReaderParts::RenewLease(ServerLink& link, KeepWaiting keep_waiting) {
   if (reply.progress.applied.value() > highest_applied_)
     highest_applied_ = reply.progress.applied.value();
   return OkStatus();
+}
+
+Status ReaderParts::DescribeAzs(const DescribeRequest& request,
+                                absl::FunctionRef<bool(const AzReplies&)> visit) {
+  RemoteReadView view(*this, /*in_window=*/false);
+  RETURN_IF_ERROR(view.Renew(progress.applied()));
+  ASSIGN_OR_RETURN(const LoggedPlacement logged, ReadLoggedPlacement(view, volume));
+  return router.DescribeAzs(request, logged.placement, visit);
 }
 
 }  // namespace sixfold::storage::remote

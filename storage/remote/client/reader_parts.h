@@ -20,6 +20,9 @@ struct ReaderParts {
 
   /// Renews the lease on one server. For each server, one thread at a time may call it.
   Status RenewLease(ServerLink& link, KeepWaiting keep_waiting);
+  /// Calls RequestRouter::DescribeAzs() with the current placement.
+  Status DescribeAzs(const DescribeRequest& request,
+                     absl::FunctionRef<bool(const AzReplies&)> visit);
 
   const std::unique_ptr<Transport> transport;
   const std::unique_ptr<ServerDirectory> servers;

@@ -1,16 +1,25 @@
 #include "storage/remote/client/remote_history.h"
 
+#include <algorithm>
+
 #include "storage/remote/client/remote_read_view.h"
 
 namespace sixfold::storage::remote {
 
 StatusOr<CommitPoint> RemoteHistory::Earliest(Lsn now) {
-  ASSIGN_OR_RETURN(const auto nodes,
-                   parts_.router.DescribeNodes({DescribeRequest::Subject::kWindowStart, now}));
-  CommitPoint earliest;
-  for (const DescribeReply& node : nodes) {
-    if (node.lsn >= earliest.lsn) earliest = {node.lsn, node.time_us};
-  }
+  CommitPoint earliest{kMaxLsn};
+  Status incomplete;
+  const auto visit = [&](const AzReplies& az) {
+    const DescribeReply shortest = std::ranges::max(az.nodes, {}, &DescribeReply::lsn);
+    if (az.status.ok() && shortest.lsn < earliest.lsn) earliest = {shortest.lsn, shortest.time_us};
+    incomplete.Update(az.status);
+    return true;
+  };
+  const auto sleep = [this](uint64_t us) { parts_.transport->Sleep(us); };
+  RETURN_IF_ERROR(wait_.Run(parts_.transport->clock(), sleep, [&]() -> Status {
+    RETURN_IF_ERROR(parts_.DescribeAzs({DescribeRequest::Subject::kWindowStart, now}, visit));
+    return earliest.lsn == kMaxLsn ? incomplete : OkStatus();
+  }));
   return earliest;
 }
 
@@ -43,10 +52,16 @@ Status RemoteHistory::VisitChangedKeys(Lsn since, Lsn now, std::string_view begi
 }
 
 StatusOr<uint64_t> RemoteHistory::Bytes() {
-  ASSIGN_OR_RETURN(const auto nodes,
-                   parts_.router.DescribeNodes({DescribeRequest::Subject::kWindowBytes}));
+  // A node that has fallen behind does not count, because its window no longer shrinks.
+  const DescribeRequest request = {DescribeRequest::Subject::kWindowBytes,
+                                   parts_.progress.applied()};
   uint64_t bytes = 0;
-  for (const DescribeReply& node : nodes) bytes += node.bytes;
+  RETURN_IF_ERROR(parts_.DescribeAzs(request, [&](const AzReplies& az) {
+    uint64_t sum = 0;
+    for (const DescribeReply& node : az.nodes) sum += node.bytes;
+    bytes = az.status.ok() ? sum : std::max(bytes, sum);
+    return !az.status.ok();
+  }));
   return bytes;
 }
 

@@ -37,10 +37,14 @@ StatusOr<std::unique_ptr<ReadView>> RemoteVolumeReader::OpenView(Lsn lsn) {
 }
 
 StatusOr<VolumeSize> RemoteVolumeReader::Size() {
-  ASSIGN_OR_RETURN(const auto nodes,
-                   parts_->router.DescribeNodes({DescribeRequest::Subject::kSize}));
+  AzReplies last;
+  RETURN_IF_ERROR(parts_->DescribeAzs({DescribeRequest::Subject::kSize}, [&](const AzReplies& az) {
+    last = az;
+    return !az.status.ok();
+  }));
+  RETURN_IF_ERROR(last.status);
   VolumeSize size;
-  for (const DescribeReply& node : nodes) {
+  for (const DescribeReply& node : last.nodes) {
     size.groups += node.groups;
     size.bytes += node.bytes;
   }

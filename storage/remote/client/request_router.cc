@@ -1,9 +1,10 @@
 #include "storage/remote/client/request_router.h"
 
+#include <algorithm>
+
 #include "core/base/blocking.h"
 #include "core/base/memory_account.h"
 #include "core/base/sim_hooks.h"
-#include "storage/copy/group/held_ranges.h"
 
 namespace sixfold::storage::remote {
 namespace {
@@ -107,21 +108,50 @@ StatusOr<std::string> RequestRouter::SendEncoded(RequestType type, std::string_v
   return body;
 }
 
-StatusOr<std::vector<DescribeReply>> RequestRouter::DescribeNodes(const DescribeRequest& request) {
+StatusOr<DescribeReply> RequestRouter::Describe(ServerLink& link, std::string_view request,
+                                                Wait& wait) {
+  ASSIGN_OR_RETURN(const ServerReply reply, Ask(link, RequestType::kDescribe, request, wait));
+  return DecodeMessage<DescribeReply>(reply.body);
+}
+
+StatusOr<AzReplies> RequestRouter::DescribeAz(ServerLink& first_node, std::string_view request,
+                                              const Placement& placement, Wait& wait) {
+  AzReplies az;
+  ASSIGN_OR_RETURN(az.nodes.emplace_back(), Describe(first_node, request, wait));
+  const PlacedNode* const first = placement.Find(first_node.address().name);
+  if (first == nullptr) return az;
+  const std::vector<ServerLinkPtr> links = servers_.links();
+  for (const PlacedNode& node : placement.nodes) {
+    const std::string& name = node.id.name;
+    if (node.id.az != first->id.az || node.id.first || placement.OwnedBy(name).empty()) continue;
+    const auto link =
+        std::ranges::find_if(links, [&](const auto& each) { return each->address().name == name; });
+    const bool responds = link != links.end() && !servers_.ShouldAbandon(**link);
+    const StatusOr<DescribeReply> reply = responds
+                                              ? Describe(**link, request, wait)
+                                              : Unavailable("its read server does not respond");
+    if (reply.ok()) {
+      az.nodes.push_back(*reply);
+    } else {
+      az.status = Unavailable("storage node {}: {}", name, MessageOf(reply.status()));
+    }
+  }
+  return az;
+}
+
+Status RequestRouter::DescribeAzs(const DescribeRequest& request, const Placement& placement,
+                                  absl::FunctionRef<bool(const AzReplies&)> visit) {
   const std::string encoded = EncodeRequest(volume_, request);
-  std::vector<DescribeReply> replies;
-  RETURN_IF_ERROR(TryAzs(std::nullopt, [&](const ServerLinkPtr& first_node, Wait& wait) -> Status {
-    replies.clear();
-    for (const ServerLinkPtr& link : servers_.links()) {
-      if (link->address().az != first_node->address().az) continue;
-      const StatusOr<ServerReply> reply = Ask(*link, request.kType, encoded, wait);
-      if (link != first_node && IsNotHeld(reply.status())) continue;  // It has no rows yet.
-      RETURN_IF_ERROR(reply.status());
-      ASSIGN_OR_RETURN(replies.emplace_back(), DecodeMessage<DescribeReply>(reply->body));
+  return TryAzs(std::nullopt, [&](const ServerLinkPtr& first_node, Wait& wait) -> Status {
+    ASSIGN_OR_RETURN(const AzReplies preferred, DescribeAz(*first_node, encoded, placement, wait));
+    if (!visit(preferred)) return OkStatus();
+    for (const auto& [link, health] : servers_.Rank(std::nullopt)) {
+      if (link == first_node || health == ServerLink::Health::kUnresponsive) continue;
+      const StatusOr<AzReplies> other = DescribeAz(*link, encoded, placement, wait);
+      if (other.ok() && !visit(*other)) break;
     }
     return OkStatus();
-  }));
-  return replies;
+  });
 }
 
 }  // namespace sixfold::storage::remote

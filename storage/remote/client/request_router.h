@@ -14,9 +14,16 @@
 #include <string>
 #include <vector>
 
+#include "storage/placement/placement.h"
 #include "storage/remote/client/server_directory.h"
 
 namespace sixfold::storage::remote {
+
+/// The replies of the nodes that own the keys of one AZ.
+struct AzReplies {
+  std::vector<DescribeReply> nodes;
+  Status status;  // It is Unavailable if some of them have not answered.
+};
 
 class RequestRouter {
  public:
@@ -31,8 +38,10 @@ class RequestRouter {
   StatusOr<std::string> Send(const Request& request, const std::optional<KeyPosition>& position) {
     return SendEncoded(Request::kType, EncodeRequest(volume_, request), position);
   }
-  /// Returns the replies of all nodes of one AZ.
-  StatusOr<std::vector<DescribeReply>> DescribeNodes(const DescribeRequest& request);
+  /// Asks the owners in one AZ after another, until `visit` returns false. `placement` names the
+  /// owners. Only first nodes are waited for: the call fails if none of them answers.
+  Status DescribeAzs(const DescribeRequest& request, const Placement& placement,
+                     absl::FunctionRef<bool(const AzReplies&)> visit);
 
  private:
   class Wait;
@@ -44,6 +53,10 @@ class RequestRouter {
   Status TryAzs(const std::optional<KeyPosition>& position, Attempt attempt);
   StatusOr<std::string> AskAz(ServerLinkPtr link, RequestType type, std::string_view request,
                               const std::optional<KeyPosition>& position, Wait& wait);
+  /// Fails if `first_node` does not answer.
+  StatusOr<AzReplies> DescribeAz(ServerLink& first_node, std::string_view request,
+                                 const Placement& placement, Wait& wait);
+  StatusOr<DescribeReply> Describe(ServerLink& link, std::string_view request, Wait& wait);
   StatusOr<ServerReply> Ask(ServerLink& link, RequestType type, std::string_view request,
                             Wait& wait);
 

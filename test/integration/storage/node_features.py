@@ -7,9 +7,11 @@ import signal
 import socketserver
 import threading
 import unittest
+from time import monotonic
 
 from lib.backups import one_instance
 from lib.cluster import apply_edited_export
+from lib.cluster import eventually
 from lib.many_hosts_cluster import ManyHosts
 from lib.runtime_clusters import address_of, ctl_json, query_at
 from lib.storage_nodes import CONTENTS, SETTINGS, add_node, await_state, contents, fill, new_mounts, nodes, spread_all_azs
@@ -106,6 +108,29 @@ class Window(FeatureTest):
                 await_state(cluster, "c2", "active")
                 self.check_past(cluster, times)
                 self.check_backtrack(cluster, times, 0)
+
+    def test_the_floor_advances_while_each_az_has_a_node_down(self):
+        with self.cluster(settings={**WINDOW, "backtrack_bytes_max": 4 << 20}, change=remote_reader) as cluster:
+            fill(cluster)
+            spread_all_azs(cluster)
+            with stopped(cluster, "a2", "b2", "c2"):
+                cluster.query("CREATE DATABASE newer")
+                for writer in ("db-2", "db-3"):  # They read through memory maps and through the read servers.
+                    cluster.ctl("failover", "--to", writer)
+                    eventually(lambda: "no AZ has all" in ctl_json(cluster, "backtrack")["backtrack"]["error"], 30, "the reason in the status")
+                    start = monotonic()
+                    self.assertNotIn("earliest_time", ctl_json(cluster, "backtrack")["backtrack"])
+                    self.assertLess(monotonic() - start, 2.9)
+                cluster.ctl("failover", "--to", "db-1")
+
+                def shortened():
+                    return any("shortening the backtrack window" in log.read_text(errors="replace") for log in cluster.logs())
+
+                self.assertFalse(shortened())
+                for _ in range(150):  # The catalog is on the first nodes.
+                    cluster.query(f"CREATE OR REPLACE VIEW newer.v AS SELECT '{os.urandom(30000).hex()}' AS text")
+                eventually(shortened, 45, "a higher floor")
+            eventually(lambda: ctl_json(cluster, "backtrack")["backtrack"]["shortened"], 60, "the window in the status")
 
 
 @slow

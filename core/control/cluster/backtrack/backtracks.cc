@@ -58,7 +58,8 @@ Backtracks::Backtracks(const Dependencies& dependencies) : parts_(dependencies) 
 void Backtracks::Remember(const BacktrackStatus& status) {
   latest_ = status;
   latest_ms_ = parts_.clock.MonotonicMillis();
-  const bool changes_soon = status.running.has_value() || !status.window.has_value();
+  const bool changes_soon =
+      status.running.has_value() || (!status.window.has_value() && status.error.empty());
   next_poll_ms_ = latest_ms_ + (changes_soon ? kBacktrackPollRetryMs : kBacktrackPollMs);
 }
 
