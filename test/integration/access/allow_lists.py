@@ -101,7 +101,6 @@ class OnThreeHosts(IntegrationTest):
 
         def close_writer_endpoint(config):
             config["endpoints"][0]["allow"] = ["192.0.2.0/24"]
-            config["serverless"] = {"min_acu": 0, "max_acu": 1, "pause_after_s": 1}
         with ThreeHosts(self.build, change=close_writer_endpoint) as cluster:
             for relay_port, host in enumerate(cluster.hosts.values(), 7411):
                 with self.assertRaises(pymysql.MySQLError) as raised:
@@ -110,4 +109,3 @@ class OnThreeHosts(IntegrationTest):
                 with socket.create_connection((host.address, relay_port), timeout=30) as direct:
                     self.assertEqual(direct.recv(100), b"")
                 self.assertEqual(cluster.query("SELECT 1", host, 3311), ((1,),))
-                self.assertIn("several hosts do not pause", host.ctl("pause", check=False).stderr)

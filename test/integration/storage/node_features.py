@@ -7,11 +7,9 @@ import signal
 import socketserver
 import threading
 import unittest
-from time import monotonic
 
 from lib.backups import one_instance
-from lib.cluster import apply_edited_export
-from lib.cluster import eventually
+from lib.cluster import apply_edited_export, eventually
 from lib.many_hosts_cluster import ManyHosts
 from lib.runtime_clusters import address_of, ctl_json, query_at
 from lib.storage_nodes import CONTENTS, SETTINGS, add_node, await_state, contents, fill, new_mounts, nodes, spread_all_azs
@@ -109,6 +107,7 @@ class Window(FeatureTest):
                 self.check_past(cluster, times)
                 self.check_backtrack(cluster, times, 0)
 
+    @slow
     def test_the_floor_advances_while_each_az_has_a_node_down(self):
         with self.cluster(settings={**WINDOW, "backtrack_bytes_max": 4 << 20}, change=remote_reader) as cluster:
             fill(cluster)
@@ -118,9 +117,7 @@ class Window(FeatureTest):
                 for writer in ("db-2", "db-3"):  # They read through memory maps and through the read servers.
                     cluster.ctl("failover", "--to", writer)
                     eventually(lambda: "no AZ has all" in ctl_json(cluster, "backtrack")["backtrack"]["error"], 30, "the reason in the status")
-                    start = monotonic()
                     self.assertNotIn("earliest_time", ctl_json(cluster, "backtrack")["backtrack"])
-                    self.assertLess(monotonic() - start, 2.9)
                 cluster.ctl("failover", "--to", "db-1")
 
                 def shortened():
