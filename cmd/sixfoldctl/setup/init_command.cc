@@ -71,12 +71,12 @@ StatusOr<std::string> StartGrowth(const ClusterConfig& cluster) {
 }  // namespace
 
 InitCommand::InitCommand(CLI::App& app)
-    : command_(app.add_subcommand("init", "Set up this host as the first of three")) {
+    : command_(app.add_subcommand("init", "Create a cluster on three hosts, or grow this host's cluster to three")) {
   command_->add_option("--hosts", hosts_, "Use these three hosts, of which this one is the first")
       ->type_name("NAME=ADDRESS")
       ->delimiter(',')
       ->required();
-  command_->add_option("--mounts", mounts_, "Store the copies in these directories on each host")
+  command_->add_option("--mounts", mounts_, "Store the copies in these directories on each new host")
       ->type_name("DIRECTORY")
       ->delimiter(',')
       ->required();
@@ -84,7 +84,7 @@ InitCommand::InitCommand(CLI::App& app)
                        "Back up to this S3 URL or shared directory (default: ask)");
   command_->add_option("--id", id_, "Give the cluster this ID (default: main)");
   command_->add_option("--key-file", key_file_,
-                       "Encrypt the cluster with this master key, and create it if it is missing");
+                       "Encrypt the cluster with the key in this file; create the file if needed");
   command_->add_option("--with", patch_file_,
                        "Add the configuration keys in this YAML file to the cluster");
   auto* const prepare =
@@ -96,7 +96,7 @@ InitCommand::InitCommand(CLI::App& app)
       ->type_name("DIRECTORY")
       ->excludes(prepare);
   command_->add_flag("--force", force_,
-                     "Replace a cluster that may hold data, instead of growing it");
+                     "Create an empty cluster, and move the existing one's files aside");
 }
 
 Status InitCommand::AddHosts(ClusterSpec& entry) const {
