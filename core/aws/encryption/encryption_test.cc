@@ -48,6 +48,15 @@ TEST(KeyFile, TheFirstKeyWrapsAndAllUnwrap) {
   EXPECT_TRUE(absl::IsFailedPrecondition(master->Unwrap(old, "other").status()));
 }
 
+TEST(KeyFile, AMergeDoesNotReturnToAnOlderKey) {
+  const TemporaryDirectory root("keys");
+  ASSERT_TRUE(GenerateKey(root / "key", /*add=*/false).ok());
+  const auto older = ReadKeyFile(root / "key").value();
+  ASSERT_TRUE(GenerateKey(root / "key", /*add=*/true).ok());
+  EXPECT_TRUE(absl::IsFailedPrecondition(MergeIntoKeyFile(root / "key", older)));
+  EXPECT_NE(ReadKeyFile(root / "key")->front(), older.front());
+}
+
 TEST(KeyFile, RefusesMissingMalformedAndPublicFiles) {
   const TemporaryDirectory root("keys");
   const auto refused = [&] { return absl::IsFailedPrecondition(OpenKeyFile(root / "k").status()); };

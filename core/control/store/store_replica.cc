@@ -151,6 +151,9 @@ Status StoreReplica::RetireOldKeys(StoreTransaction& transaction) const {
 
 Status StoreReplica::Absorb(const StoreContents& contents) {
   const uint64_t oldest_round = OldestKeyRoundWith(contents);
+  const auto round = contents.values.find(kKeyRoundKey);
+  is_locked_out_ = round != contents.values.end() &&
+                   absl::IsNotFound(OpenEntry(kKeyRoundKey, round->second, parts_.keys).status());
   Status readable;
   std::vector<std::string> keys;
   for (const auto& [key, sealed] : contents.values) {
@@ -163,6 +166,7 @@ Status StoreReplica::Absorb(const StoreContents& contents) {
     if (!entry.ok() || entry->key_round < oldest_round ||
         (has_own && own->second.generation > entry->generation))
       continue;
+    if (is_locked_out_ && !key.starts_with(kRemovalNoticePrefix)) continue;
     entries_[key] = *std::move(entry);
     if (&parts_.copy != &parts_.store) unsaved_.changes.values[key] = sealed;
     keys.push_back(key);

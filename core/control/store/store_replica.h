@@ -95,6 +95,10 @@ class StoreReplica {
   /// Runs `done` when the replica contains every change that any host has completed so far.
   void Refresh(StatusCallback done);
 
+  /// Returns true if the store has retired all keys that this host had at the last read. The
+  /// replica
+  /// then takes over nothing but the notices of removal.
+  bool is_locked_out() const { return is_locked_out_; }
   /// Returns the oldest round of the deployment keys that has not been retired.
   uint64_t oldest_key_round() const;
   /// Is a Change that encrypts some entries with the latest deployment key or, if all use that,
@@ -142,6 +146,7 @@ class StoreReplica {
   std::deque<Request> requests_;
   bool started_ = false;
   bool known_ = false;
+  bool is_locked_out_ = false;
   bool in_round_ = false;
   uint64_t poll_ms_ = 0;
   Status problem_;

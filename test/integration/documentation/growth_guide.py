@@ -1,7 +1,9 @@
 """Runs the commands of the guide to growing from one host to three, under a write load and with crashes."""
 import contextlib
 import json
+import os
 import re
+import signal
 
 import yaml
 
@@ -55,6 +57,13 @@ class GrowthGuide(IntegrationTest):
             a, b, c = cluster.hosts.values()
             start_single_host(a)
             a.ctl("failover", "--to", "db-2")
+            a.ctl("wait", "--healthy")
+            daemon = a.status()["storage"][2]["pid"]
+            os.kill(daemon, signal.SIGSTOP)
+            eventually(lambda: "unreachable" in a.ctl("status").stdout, 30, "the degraded health")
+            self.assertIn("must be healthy to grow", a.refusal(INIT))
+            os.kill(daemon, signal.SIGCONT)
+            a.ctl("wait", "--healthy")
             entry = a
             load = WriteLoad(lambda: cluster.connect(entry, database="d", timeout_s=30), threads=1)
             load.prepare()
@@ -112,6 +121,7 @@ class GrowthGuide(IntegrationTest):
             a.ctl("cluster", "stop", "staging")
             self.assertIn("cluster staging is not running", a.refusal(init))
             a.ctl("cluster", "start", "staging")
+            a.ctl("--cluster", "staging", "wait", "--healthy")
 
             a.shell(init.replace(c.address, "10.77.0.9"))
             a.kill()

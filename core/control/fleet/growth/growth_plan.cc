@@ -13,6 +13,23 @@
 namespace sixfold::control {
 namespace {
 
+void WarnOfDependenceOnOneHost(const ClusterConfig& cluster, const ClusterConfig& first,
+                               std::vector<std::string>* warnings) {
+  const std::string& az = cluster.instances.front().az;
+  if (std::ranges::count(cluster.instances, az, &InstanceConfig::az) ==
+      std::ssize(cluster.instances))
+    warnings->push_back(
+        fmt::format("all instances of cluster {} are in {}; to survive the loss of that host, add "
+                    "one in another AZ",
+                    cluster.id, az));
+  for (const auto member : {&EncryptionConfig::key_file, &EncryptionConfig::vault_token_file}) {
+    const std::string& path = cluster.encryption.*member;
+    if (!path.empty() && path != first.encryption.*member)
+      warnings->push_back(fmt::format("copy {} to the other hosts, or cluster {} cannot move there",
+                                      path, cluster.id));
+  }
+}
+
 Status CheckCanGrow(const ClusterConfig& cluster, const ClusterConfig& first,
                     std::vector<std::string>* warnings) {
   if (cluster.HasAdditionalNodes())
@@ -22,6 +39,7 @@ Status CheckCanGrow(const ClusterConfig& cluster, const ClusterConfig& first,
   if (cluster.id == kDefaultsId) return OkStatus();
   if (cluster.instances.empty())
     return FailedPrecondition("only a writer can admit new copies; add an instance first");
+  WarnOfDependenceOnOneHost(cluster, first, warnings);
   const bool uses_pool =
       cluster.storage_id() != first.storage_id() && IsRouted(first.runtime_clusters);
   for (const EndpointConfig& endpoint : cluster.endpoints) {

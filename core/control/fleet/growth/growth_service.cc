@@ -2,6 +2,7 @@
 
 #include "core/base/disk/file_system.h"
 #include "core/base/log.h"
+#include "core/control/cluster/view/cluster_view.h"
 #include "core/control/fleet/growth/growth_task.h"
 #include "core/control/host/upgrade/cluster_upgrade.h"
 
@@ -33,6 +34,9 @@ Status GrowthService::CheckClustersAreIdle() const {
     if (cluster == nullptr)
       return FailedPrecondition(
           "cluster {} is not running, so its copies cannot move; start or delete it first", id);
+    if (const Health health = cluster->view().CheckHealth(); health.degraded())
+      return FailedPrecondition("cluster {} is degraded, and must be healthy to grow: {}", id,
+                                health.reasons.front().text);
     if (cluster->upgrade().Describe().state != UpgradeState::kCurrent)
       return FailedPrecondition(
           "cluster {} does not run the installed programs; run `sixfoldctl upgrade start` first",

@@ -68,12 +68,14 @@ std::vector<SpecCatalog::Cluster> GrowingClusters(const RuntimeClusters& cluster
         cluster.ok() && (*cluster)->stored.growth.active() &&
         (*cluster)->stored.growth.host == clusters.host())
       growing.push_back(*cluster);
+  // The defaults come first, because they name the members of etcd for all clusters.
   // A stopped cluster must not hold up the others.
   std::ranges::stable_sort(growing, {}, [&](const SpecCatalog::Cluster& cluster) {
     const ClusterRecord* const record =
         clusters.catalog().Find(cluster->config.id, cluster->stored.volume);
-    return std::pair(record == nullptr || record->state != ClusterState::kAvailable,
-                     cluster->config.id != clusters.specs().first_id());
+    return std::tuple(cluster->config.id != kDefaultsId,
+                      record == nullptr || record->state != ClusterState::kAvailable,
+                      cluster->config.id != clusters.specs().first_id());
   });
   return growing;
 }

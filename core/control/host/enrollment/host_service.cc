@@ -103,6 +103,11 @@ void HostService::Add(const HostConfig& host, uint64_t valid_s, const std::strin
       change->warnings.push_back(
           "etcd.endpoints has only loopback addresses; unless the new host runs an etcd member, "
           "pass --etcd https://ADDRESS:PORT to `sixfoldctl join`");
+    const HostRecord known = ReadHostRecords(parts_.specs.store())[host.name];
+    if (known.token_expires_s == 0 && known.token_sha256 == signature::Sha256Hex(token->secret)) {
+      change->warnings.push_back("this token has been used, and remains invalid");
+      return done(AddedHost{*std::move(change), token->Encode(), 0});
+    }
     const AddedHost added{*std::move(change), token->Encode(),
                           parts_.clock.WallMicros() / 1'000'000 + static_cast<int64_t>(valid_s)};
     const auto edit = [=, this](StoreTransaction& transaction) {

@@ -27,6 +27,10 @@ void KeyExchange::Receive(const std::string& keys) {
 
 void KeyExchange::Exchange(const std::function<void()>& done) {
   auto records = ReadHostRecords(store_.replica());
+  if (store_.replica().is_locked_out()) {  // The records are older than the last removal.
+    for (const auto& [host, notice] : store_.replica().List(kRemovalNoticePrefix))
+      records[host].departed |= notice == "1";
+  }
   std::vector<std::string> hosts = peers_.Names();
   std::erase_if(hosts, [&](const std::string& host) { return records[host].departed; });
   if (hosts.empty()) return done();
@@ -42,7 +46,8 @@ void KeyExchange::Exchange(const std::function<void()>& done) {
 }
 
 void KeyExchange::Answer(const std::string& keys, const Call::Done& answer) {
-  if (TrustsDepartedHost()) return answer(Unavailable("a host is being removed"));
+  if (store_.replica().is_locked_out() || TrustsDepartedHost())
+    return answer(Unavailable("a host is being removed"));
   Receive(keys);
   answer(EncodeBase64(store_.keys().Encode()));
 }

@@ -66,6 +66,23 @@ TEST_F(ResourceStoreTest, ARetiredKeyCannotWrite) {
   EXPECT_TRUE(host_->replica().Matches("hosts/9"));
 }
 
+TEST_F(ResourceStoreTest, AHostWithoutTheLatestKeyIgnoresRetiredOnes) {
+  SystemRandom random;
+  DeploymentKeys later(
+      "", [](const std::string&) { return OkStatus(); }, random);
+  ASSERT_TRUE(later.BeginRound(1).ok());
+  const auto put = [this](const std::string& key, DeploymentKeys& keys) {
+    const std::string sealed = SealEntry(key, {1, "1"}, keys, keys.ChooseForWriting("").value());
+    EXPECT_TRUE(state_->Write({{"store/values/" + key, sealed}, {"store/version", key}}).ok());
+  };
+  put("key_round", later);
+  for (const char* key : {"hosts/forged", "removed/former"}) put(key, host_->keys());
+  host_->replica().Refresh([](const Status&) {});
+  while (host_->replica().problem().ok()) loop_.RunOnce();
+  EXPECT_EQ(host_->replica().Find("hosts/forged"), nullptr);
+  EXPECT_NE(host_->replica().Find("removed/former"), nullptr);
+}
+
 TEST_F(ResourceStoreTest, RecordsSurviveARestart) {
   EXPECT_EQ(Run(&ResourceStore::Create, "a", "1"), StatusCode::kOk);
   EXPECT_EQ(Run(&ResourceStore::Create, "a", "2"), StatusCode::kAlreadyExists);
