@@ -49,6 +49,13 @@ Status BacktrackInProgressError(const BacktrackRecord& marker) {
                             FormatUtcTime(marker.target_us));
 }
 
+bool NeedsOnlyWindowMaintenance(VolumeReader& reader) {
+  const auto view = reader.OpenView(reader.Progress().applied);
+  RowView row;
+  return view.ok() && (*view)->Get(kWindowFloorKey, &row).value_or(false) &&
+         !(*view)->Get(kBacktrackMarkerKey, &row).value_or(true) && (*view)->Verify().ok();
+}
+
 BacktrackDriver::BacktrackDriver(const Dependencies& dependencies, WindowOptions window,
                                  RewindLimits limits)
     : parts_(dependencies),

@@ -38,6 +38,9 @@ StatusOr<Lsn> ResolveBacktrackTarget(VolumeHistory* history, ReadView& now, int6
 /// Returns the FailedPrecondition with which a second backtrack is refused.
 Status BacktrackInProgressError(const BacktrackRecord& marker);
 
+/// Returns true if the volume has a window and no backtrack is in progress.
+bool NeedsOnlyWindowMaintenance(VolumeReader& reader);
+
 class BacktrackDriver {
  public:
   using Done = std::function<void(const Status&)>;

@@ -3,20 +3,8 @@
 #include <utility>
 
 #include "core/engine/txn/backtrack/catalog_rewind_rules.h"
-#include "storage/log/system_keys.h"
 
 namespace sixfold::server {
-namespace {
-
-/// Returns true if the volume has a window and no backtrack is in progress.
-bool NeedsOnlyWindowMaintenance(storage::VolumeReader& reader) {
-  const auto view = reader.OpenView(reader.Progress().applied);
-  storage::RowView row;
-  return view.ok() && (*view)->Get(storage::kWindowFloorKey, &row).value_or(false) &&
-         !(*view)->Get(storage::kBacktrackMarkerKey, &row).value_or(true) && (*view)->Verify().ok();
-}
-
-}  // namespace
 
 BacktrackThread::BacktrackThread(const Clock& clock, storage::VolumeReader& reader,
                                  storage::VolumeWriter& writer,
@@ -26,7 +14,7 @@ BacktrackThread::BacktrackThread(const Clock& clock, storage::VolumeReader& read
       driver_({clock, reader, writer, transactions, *rules_}, std::move(window)) {
   // This puts the start of a new window ahead of the first commit of a client. Maintenance may
   // wait for storage nodes, and must not delay a promotion.
-  if (!NeedsOnlyWindowMaintenance(reader)) driver_.Step();
+  if (!storage::NeedsOnlyWindowMaintenance(reader)) driver_.Step();
   thread_ = BackgroundThread([this] { Run(); });
 }
 
