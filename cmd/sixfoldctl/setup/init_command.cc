@@ -71,12 +71,14 @@ StatusOr<std::string> StartGrowth(const ClusterConfig& cluster) {
 }  // namespace
 
 InitCommand::InitCommand(CLI::App& app)
-    : command_(app.add_subcommand("init", "Create a cluster on three hosts, or grow this host's cluster to three")) {
+    : command_(app.add_subcommand(
+          "init", "Create a cluster on three hosts, or grow this host's cluster to three")) {
   command_->add_option("--hosts", hosts_, "Use these three hosts, of which this one is the first")
       ->type_name("NAME=ADDRESS")
       ->delimiter(',')
       ->required();
-  command_->add_option("--mounts", mounts_, "Store the copies in these directories on each new host")
+  command_
+      ->add_option("--mounts", mounts_, "Store the copies in these directories on each new host")
       ->type_name("DIRECTORY")
       ->delimiter(',')
       ->required();

@@ -129,6 +129,7 @@ void PromoteWithTwoHungDisks(Harness& harness) {
   set_delay(kLeaseWaitNs);
   if (!WinsVote(harness, 2)) return cluster.oracle().Fail("four working copies were not enough");
   set_delay(0);
+  if (AwaitIdleWriter(harness) == nullptr) return;
   harness.world().RunUntil(harness.world().now_ns() + kLeaseWaitNs, [] { return false; });
 }
 
