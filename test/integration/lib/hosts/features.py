@@ -159,7 +159,7 @@ def remote_instances(s):
     yield
     yield
     s.await_contents(lambda sql: s.sql(sql, port=3312), "the remote instance")
-    s.test.assertGreater(s.instances()[1]["remote_reads"]["cache_misses"], 0)
+    s.test.assertGreater(s.instances()[1]["cache_misses"], 0)
 
 
 def storage_nodes(s):
@@ -174,7 +174,7 @@ def log_only_copies(s):
     s.config["full_copies"] = 3
     yield
     yield
-    s.test.assertEqual(sum(copy.get("log_only", False) for copy in s.host().status()["copies"]), 3)
+    s.test.assertEqual(sum(copy["role"] == "log-only" for copy in s.host().status()["copies"]), 3)
 
 
 def encryption(s):
