@@ -129,7 +129,12 @@ void PromoteWithTwoHungDisks(Harness& harness) {
   set_delay(kLeaseWaitNs);
   if (!WinsVote(harness, 2)) return cluster.oracle().Fail("four working copies were not enough");
   set_delay(0);
-  if (AwaitIdleWriter(harness) == nullptr) return;
+  const auto has_committed = [&] {
+    SimInstance* const next = cluster.Writer();
+    return next != nullptr && next->workload() != nullptr && next->workload()->durable() >= 100;
+  };
+  if (!harness.WaitUntil(kLeaseWaitNs / 2, "no commits on four copies", has_committed)) return;
+  cluster.Writer()->workload()->Stop();
   harness.world().RunUntil(harness.world().now_ns() + kLeaseWaitNs, [] { return false; });
 }
 
