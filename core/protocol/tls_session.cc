@@ -7,6 +7,7 @@
 #include <openssl/x509v3.h>
 
 #include "core/base/check.h"
+#include "core/base/net/tls_output.h"
 #include "core/protocol/packet_stream.h"
 
 namespace sixfold::protocol {
@@ -47,14 +48,6 @@ TlsSession::~TlsSession() {
   if (ssl_ != nullptr) SSL_free(ssl_);
 }
 
-void TlsSession::TakeCiphertext(std::string* cipher_out) {
-  BIO* bio = SSL_get_wbio(ssl_);
-  char* bytes = nullptr;
-  const long size = BIO_get_mem_data(bio, &bytes);
-  if (size > 0) cipher_out->append(bytes, static_cast<size_t>(size));
-  (void)BIO_reset(bio);
-}
-
 Status TlsSession::Receive(std::string_view cipher_in, PacketStream* plain,
                            std::string* cipher_out) {
   ERR_clear_error();
@@ -65,7 +58,7 @@ Status TlsSession::Receive(std::string_view cipher_in, PacketStream* plain,
   }
   if (!established_) {
     const int done = SSL_do_handshake(ssl_);
-    TakeCiphertext(cipher_out);
+    TakeTlsOutput(ssl_, cipher_out);
     if (done != 1) {
       const int error = SSL_get_error(ssl_, done);
       if (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE) return OkStatus();
@@ -81,7 +74,7 @@ Status TlsSession::Receive(std::string_view cipher_in, PacketStream* plain,
       plain->CommitWrite(static_cast<size_t>(count));
       continue;
     }
-    TakeCiphertext(cipher_out);
+    TakeTlsOutput(ssl_, cipher_out);
     const int error = SSL_get_error(ssl_, count);
     if (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE) return OkStatus();
     return TlsError("TLS read");
@@ -108,7 +101,7 @@ Status TlsSession::Send(std::string_view plain, std::string* cipher_out) {
     const int count = SSL_write(ssl_, plain.data(), piece);
     if (count <= 0) return TlsError("TLS write");
     plain.remove_prefix(static_cast<size_t>(count));
-    TakeCiphertext(cipher_out);
+    TakeTlsOutput(ssl_, cipher_out);
   }
   return OkStatus();
 }

@@ -60,7 +60,6 @@ class TlsSession {
  private:
   TlsSession() = default;
   static std::unique_ptr<TlsSession> Make(ssl_ctx_st* context, bool server);
-  void TakeCiphertext(std::string* cipher_out);
 
   ssl_st* ssl_ = nullptr;
   bool established_ = false;

@@ -6,6 +6,7 @@
 #include <openssl/x509v3.h>
 
 #include "core/base/check.h"
+#include "core/base/net/tls_output.h"
 #include "core/base/net/tls_renewal.h"
 #include "core/base/net/trusted_hosts.h"
 
@@ -199,13 +200,7 @@ Status TlsStream::Write(std::string_view plain) {
   return OkStatus();
 }
 
-void TlsStream::TakeCiphertext(std::string* out) {
-  BIO* const bio = SSL_get_wbio(ssl_);
-  char* bytes = nullptr;
-  const long size = BIO_get_mem_data(bio, &bytes);
-  if (size > 0) out->append(bytes, static_cast<size_t>(size));
-  (void)BIO_reset(bio);
-}
+void TlsStream::TakeCiphertext(std::string* out) { TakeTlsOutput(ssl_, out); }
 
 Status TlsStream::Failure(std::string_view attempted) {
   return FailedPrecondition("{}: {}", attempted, LastTlsError());
