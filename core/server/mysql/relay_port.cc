@@ -23,7 +23,7 @@ RelayPort::RelayPort(EventLoop& loop, const Instance& instance, ServerState& sta
       instance_(instance),
       state_(state),
       adopt_(std::move(adopt)),
-      peers_(instance.cluster()) {}
+      peers_(loop, instance.cluster()) {}
 
 bool RelayPort::Admit(UniqueFd socket, const sockaddr_storage& peer) {
   if (!peers_.Contains(peer)) return false;

@@ -175,6 +175,25 @@ class ThreeHostsGuide(IntegrationTest):
         a.start()
         self.check_cluster(cluster)
 
+    def test_dns_outage(self):
+        with PackagedHosts(self.build) as cluster:
+            a, b, c = cluster.hosts.values()
+            add_name, remove_name = "echo 10.77.0.3 c.example.com >> /etc/hosts", "sed -i /c.example.com/d /etc/hosts"
+            for host in (a, b, c):
+                host.shell(add_name)
+            self.set_up(cluster, INIT.replace(c.address, "c.example.com"))
+            b.ctl("failover", "--to", "db-3")
+            self.check_cluster(cluster)
+            a.shell(remove_name)
+            self.assertEqual(cluster.query("SELECT @@aurora_server_id", a), (("db-3",),))
+
+            a.ctl("reboot", "db-1")
+            eventually(lambda: "cannot resolve c.example.com" in (a.directory / "log/sixfold/compute-db-1.log").read_text(), 60, "the lookup to fail")
+            a.shell(add_name)
+            cluster.wait_until_healthy()
+            b.ctl("failover", "--to", "db-1")
+            eventually(lambda: cluster.query("SELECT @@aurora_server_id", c) == (("db-1",),), 30, "the instance to accept the host")
+
     def test_removed_host(self):
         with PackagedHosts(self.build) as cluster:
             members = a, b, _ = list(cluster.hosts.values())
