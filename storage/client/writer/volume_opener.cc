@@ -114,7 +114,7 @@ void VolumeOpener::StartOver() {
   });
 }
 
-/// Of two candidates with equally many promises, the one with that of the first copy continues.
+/// Breaks a tie in favor of the candidate that the first copy has promised.
 bool VolumeOpener::HasLostToRival() const {
   std::vector<bool> taken;
   for (const auto& link : links_) {
