@@ -1,8 +1,6 @@
 #include "proxy/relay.h"
 
 #include <fcntl.h>
-#include <netdb.h>
-#include <netinet/in.h>
 #include <sys/socket.h>
 
 #include <cerrno>
@@ -10,6 +8,7 @@
 #include <cstring>
 
 #include "core/base/check.h"
+#include "core/base/net/socket_address.h"
 #include "core/base/net/tcp_options.h"
 #include "core/cluster/topology/unix_socket.h"
 #include "core/protocol/proxy_header.h"
@@ -22,25 +21,8 @@ constexpr size_t kSpliceBytes = 64 << 10;  // The default capacity of a pipe.
 constexpr uint64_t kGreetingTimeoutUs = 2'000'000;
 
 StatusOr<UniqueFd> ConnectTcp(const std::string& address) {
-  const size_t colon = address.rfind(':');
-  if (colon == std::string::npos)
-    return InvalidArgument("relay: address \"{}\" is not of the form host:port", address);
-  std::string host = address.substr(0, colon);
-  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  if (const int error = ::getaddrinfo(host.c_str(), address.c_str() + colon + 1, &hints, &found);
-      error != 0)
-    return Unavailable("relay: {}: {}", address, ::gai_strerror(error));
-  UniqueFd fd(::socket(found->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  if (fd.valid()) SetTcpPeerOptions(fd.get());
-  const int connected = fd.valid() ? ::connect(fd.get(), found->ai_addr, found->ai_addrlen) : -1;
-  const int error = errno;
-  ::freeaddrinfo(found);
-  if (connected != 0 && error != EINPROGRESS)
-    return Unavailable("relay: connect to {}: {}", address, std::strerror(error));
-  return fd;
+  ASSIGN_OR_RETURN(SocketAddress peer, ParseSocketAddress("tcp:" + address));
+  return BeginConnect(peer, address);
 }
 
 std::string RelayHeader(const std::string& client_address, bool expects_writer) {
@@ -71,12 +53,13 @@ StatusOr<std::unique_ptr<Relay>> Relay::Start(EventLoop& loop, Client* client,
   relay->events_ = std::move(events);
   relay->client_ = std::move(*client);
   relay->Watch();
+  if (address.starts_with("unix:")) return relay;
+  relay->slow_reader_check_ =
+      loop.Every(kSlowReaderCheckUs, std::bind_front(TolerateSlowReader, relay->backend_.get()));
   // An unreachable host sends no error, so time out and let the client try another instance.
-  if (!address.starts_with("unix:"))
-    relay->greeting_timeout_ = loop.After(kGreetingTimeoutUs, [raw = relay.get()] {
-      raw->Finish(
-          DeadlineExceeded("relay: no greeting within {} s", kGreetingTimeoutUs / 1'000'000));
-    });
+  relay->greeting_timeout_ = loop.After(kGreetingTimeoutUs, [raw = relay.get()] {
+    raw->Finish(DeadlineExceeded("relay: no greeting within {} s", kGreetingTimeoutUs / 1'000'000));
+  });
   return relay;
 }
 
@@ -186,6 +169,7 @@ void Relay::Finish(const Status& status) {
   client_watch_.Cancel();
   backend_watch_.Cancel();
   greeting_timeout_.Cancel();
+  slow_reader_check_.Cancel();
   backend_.Reset();
   const bool untouched = up_.passed + up_.waiting + down_.passed + down_.waiting == 0;
   // The handlers may destroy this object.

@@ -82,6 +82,7 @@ class Relay {
   EventLoop::Watch client_watch_;
   EventLoop::Watch backend_watch_;
   EventLoop::Watch greeting_timeout_;
+  EventLoop::Watch slow_reader_check_;
 };
 
 }  // namespace sixfold::proxy

@@ -10,6 +10,7 @@
 
 #include "core/base/disk/open_files.h"
 #include "core/base/log.h"
+#include "core/base/net/tcp_options.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/topology/control_socket.h"
 #include "core/cluster/topology/instance_status.h"
@@ -50,6 +51,7 @@ namespace {
 
 constexpr uint64_t kSampleUs = 1'000'000;  // The interval between load samples.
 constexpr uint64_t kIdleCheckUs = 1'000'000;
+static_assert(kIdleCheckUs <= kSlowReaderCheckUs);
 constexpr uint64_t kOpenReaderMs = 60'000;
 constexpr uint64_t kStopClientsMs = 3'000;
 

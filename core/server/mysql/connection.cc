@@ -6,6 +6,7 @@
 #include "core/base/clock.h"
 #include "core/base/log.h"
 #include "core/base/memory_account.h"
+#include "core/base/net/tcp_options.h"
 #include "core/base/net/trusted_hosts.h"
 #include "core/base/random.h"
 #include "core/base/version.h"
@@ -333,6 +334,7 @@ void Connection::Kill(KillKind kind) {
 }
 
 void Connection::CheckIdle(uint64_t now_ms) {
+  if (origin_.accepts_proxy) TolerateSlowReader(channel_.fd());
   // As in MySQL, a statement that is computing continues after its client has gone. Only long waits
   // are interrupted.
   if (!queued_ || !session_->activity().waiting() || !channel_.PeerClosed()) {

@@ -4,9 +4,9 @@
 #include <sys/socket.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <nlohmann/json.hpp>
 
+#include "core/base/net/socket_address.h"
 #include "core/base/net/tcp_options.h"
 #include "core/cluster/topology/unix_socket.h"
 #include "core/protocol/proxy_header.h"
@@ -24,9 +24,9 @@ std::pair<std::string, std::string> SplitTargetAddress(const std::string& addres
   return {address.substr(bracket, colon - 2 * bracket), address.substr(colon + 1)};
 }
 
-ResolvedAddress ResolveTargetAddress(const std::string& address, int flags) {
+ResolvedAddress ParseClientAddress(const std::string& address) {
   const auto [host, port] = SplitTargetAddress(address);
-  const addrinfo hints{.ai_flags = flags, .ai_socktype = SOCK_STREAM};
+  const addrinfo hints{.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_socktype = SOCK_STREAM};
   addrinfo* found = nullptr;
   if (::getaddrinfo(host.c_str(), port.c_str(), &hints, &found) != 0) found = nullptr;
   return {found, ::freeaddrinfo};
@@ -36,19 +36,13 @@ ResolvedAddress ResolveTargetAddress(const std::string& address, int flags) {
 UniqueFd ConnectToTarget(const std::string& address) {
   if (address.starts_with("unix:"))
     return topology::ConnectUnix(address.substr(5), SOCK_STREAM).value_or(UniqueFd());
-  const ResolvedAddress found = ResolveTargetAddress(address, 0);
-  if (found == nullptr) return {};
-  UniqueFd socket(::socket(found->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  if (!socket.valid()) return {};
-  SetTcpPeerOptions(socket.get());
-  if (::connect(socket.get(), found->ai_addr, found->ai_addrlen) != 0 && errno != EINPROGRESS)
-    return {};
-  return socket;
+  StatusOr<SocketAddress> peer = ParseSocketAddress("tcp:" + address);
+  return peer.ok() ? BeginConnect(*peer, address).value_or(UniqueFd()) : UniqueFd();
 }
 
 bool TargetAdmits(const TunnelTarget& target, const std::string& client) {
   if (!target.allow) return true;
-  const ResolvedAddress address = ResolveTargetAddress(client, AI_NUMERICHOST | AI_NUMERICSERV);
+  const ResolvedAddress address = ParseClientAddress(client);
   return address != nullptr && std::ranges::any_of(*target.allow, [&](const NetworkRange& range) {
            return range.Contains(*address->ai_addr);
          });
@@ -96,6 +90,8 @@ void TunnelTargets::Open(Incoming& incoming, std::string_view request) {
   UniqueFd socket = ConnectToTarget(target->second.address);
   if (!socket.valid()) return incoming.tunnel->Send(GatewayMessage::kNoTarget);
   incoming.target = target->first;
+  incoming.slow_reader_check =
+      loop_.Every(kSlowReaderCheckUs, std::bind_front(TolerateSlowReader, socket.get()));
   incoming.tunnel->Send(GatewayMessage::kOpened);
   incoming.tunnel->Attach(std::move(socket), ClientPreamble(client));
 }

@@ -29,6 +29,7 @@ class TunnelTargets {
   struct Incoming {
     std::unique_ptr<Tunnel> tunnel;
     std::string target;  // Empty unless the tunnel is open.
+    EventLoop::Watch slow_reader_check;
   };
 
   void Open(Incoming& incoming, std::string_view request);

@@ -1,13 +1,12 @@
 #include "core/server/replication/forwarding/writer_link.h"
 
-#include <netdb.h>
 #include <poll.h>
 #include <sys/socket.h>
 
 #include <cerrno>
 
 #include "core/base/blocking.h"
-#include "core/base/net/tcp_options.h"
+#include "core/base/net/socket_address.h"
 #include "core/cluster/topology/unix_socket.h"
 #include "core/protocol/proxy_header.h"
 #include "core/protocol/tls_session.h"
@@ -26,31 +25,18 @@ Status AwaitLinkEvent(int fd, short events, WriterLink::WaitCheck check) {
   return OkStatus();
 }
 
-using ResolvedAddress = std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)>;
-
-StatusOr<ResolvedAddress> ResolveWriter(const std::string& address) {
-  const size_t colon = address.rfind(':');
-  std::string host = address.substr(0, colon);
-  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-  const addrinfo hints{.ai_socktype = SOCK_STREAM};
-  addrinfo* found = nullptr;
+StatusOr<SocketAddress> ResolveWriter(const std::string& address) {
   const BlockingScope blocking;
-  const int error = ::getaddrinfo(host.c_str(), address.substr(colon + 1).c_str(), &hints, &found);
-  if (error != 0) return Unavailable("cannot resolve {}: {}", address, ::gai_strerror(error));
-  return ResolvedAddress(found, ::freeaddrinfo);
+  return ParseSocketAddress("tcp:" + address);
 }
 
 StatusOr<UniqueFd> ConnectToWriterHost(const std::string& address, WriterLink::WaitCheck check) {
-  ASSIGN_OR_RETURN(const ResolvedAddress peer, ResolveWriter(address));
-  UniqueFd socket(::socket(peer->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  if (!socket.valid()) return ErrnoStatus(errno, "create a socket");
-  SetTcpPeerOptions(socket.get());
-  int error = ::connect(socket.get(), peer->ai_addr, peer->ai_addrlen) == 0 ? 0 : errno;
-  if (error == EINPROGRESS) {
-    RETURN_IF_ERROR(AwaitLinkEvent(socket.get(), POLLOUT, check));
-    socklen_t length = sizeof(error);
-    ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &length);
-  }
+  ASSIGN_OR_RETURN(SocketAddress peer, ResolveWriter(address));
+  ASSIGN_OR_RETURN(UniqueFd socket, BeginConnect(peer, address));
+  RETURN_IF_ERROR(AwaitLinkEvent(socket.get(), POLLOUT, check));
+  int error = 0;
+  socklen_t length = sizeof(error);
+  ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &length);
   // The writer sends its greeting when it has seen a header, which fits into the empty buffer.
   const std::string header = protocol::EncodeProxyHeader("", 0);
   if (error == 0 && ::send(socket.get(), header.data(), header.size(), MSG_NOSIGNAL) < 0)
