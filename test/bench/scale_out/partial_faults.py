@@ -6,7 +6,7 @@ from lib.three_hosts_cluster import ThreeHosts
 from scale_out.host_loss import DEFAULT_TIMEOUTS, Clients, in_own_process
 
 TITLE = "partial faults of the writer's host"
-FAULT_S = 12
+OBSERVATION_S = 8  # The fault lasts this long after the failover, which would reveal a second one.
 
 
 def add_arguments(_parser):
@@ -17,7 +17,8 @@ def pause_s(cluster, fault):
     """Returns the longest time without a commit through either healthy host."""
     victim = cluster.host_of(cluster.hosts["host-a"].writer())
     with Clients(cluster, cluster.others(victim)) as clients, fault(cluster, victim):
-        time.sleep(FAULT_S)
+        host_faults.wait_for_failover(cluster, fault, victim)
+        time.sleep(OBSERVATION_S)
         return clients.longest_pause_s()
 
 

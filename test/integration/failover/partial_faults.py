@@ -11,6 +11,7 @@ import pymysql
 from lib import anomaly_checker
 from lib.cluster import eventually
 from lib.hosts import host_faults
+from lib.hosts.host_faults import writers_host
 from lib.runtime_clusters import query_at
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import ThreeHosts
@@ -62,16 +63,6 @@ class IsolationLoad:
         return anomaly_checker.anomalies(self.histories[level], final)
 
 
-def writers_host(cluster, through=None):
-    return cluster.host_of(eventually(lambda: cluster.query("SELECT @@aurora_server_id", through, timeout_s=5), 60, "a writer")[0][0])
-
-
-def use_up_log(cluster, host):
-    """Writes 1 MB, because a full disk goes unnoticed as long as its files have room."""
-    cluster.query("CREATE TABLE IF NOT EXISTS d.ballast (id SERIAL, bytes MEDIUMBLOB)", host)
-    cluster.query(f"INSERT INTO d.ballast (bytes) VALUES (x'{random.randbytes(1 << 20).hex()}')", host)
-
-
 def is_writable(host):
     return "NOT WRITABLE" not in host.ctl("status").stdout
 
@@ -90,10 +81,7 @@ class PartialFaults(IntegrationTest):
                     victim = writers_host(cluster)
                     healthy = cluster.others(victim)
                     with fault(cluster, victim):
-                        if fault is host_faults.full_disk:
-                            eventually(lambda: writers_host(cluster, healthy[0]) is not victim or use_up_log(cluster, healthy[0]), 120, "a failover")
-                        elif fault is not host_faults.crash_without_etcd:
-                            eventually(lambda: writers_host(cluster, healthy[0]) is not victim, 90, f"a failover after {fault.__name__}")
+                        host_faults.wait_for_failover(cluster, fault, victim)
                         load.wait_for_commits(healthy)
                         eventually(lambda: all(map(is_writable, healthy)), 30, "the healthy hosts to be writable")
                     cluster.wait()

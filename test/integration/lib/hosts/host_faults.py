@@ -4,6 +4,7 @@ Each fault is a context manager that takes the cluster and the faulty host, and 
 """
 import contextlib
 import os
+import random
 import shutil
 import signal
 import tempfile
@@ -165,6 +166,29 @@ def failed_disk(_cluster, host):
         host.kill()
         host.machine.remount_disk()
     host.start()
+
+
+def writers_host(cluster, through=None):
+    return cluster.host_of(eventually(lambda: cluster.query("SELECT @@aurora_server_id", through, timeout_s=5), 60, "a writer")[0][0])
+
+
+def use_up_log(cluster, host):
+    """Writes 1 MB, because a full disk goes unnoticed as long as its files have room."""
+    cluster.query("CREATE TABLE IF NOT EXISTS d.ballast (id SERIAL, bytes MEDIUMBLOB)", host)
+    cluster.query(f"INSERT INTO d.ballast (bytes) VALUES (x'{random.randbytes(1 << 20).hex()}')", host)
+
+
+def wait_for_failover(cluster, fault, victim):
+    """Waits until the writer has left the faulty host. After a crash without etcd, it may stay there."""
+    healthy = cluster.others(victim)[0]
+
+    def has_moved():
+        if fault is full_disk:
+            use_up_log(cluster, healthy)
+        return writers_host(cluster, healthy) is not victim
+
+    if fault is not crash_without_etcd:
+        eventually(has_moved, 120, f"a failover after {fault.__name__}")
 
 
 NETWORK_FAULTS = (blocked_storage_ports, blocked_relay_ports, lost_large_packets, one_way_link)
