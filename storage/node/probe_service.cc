@@ -11,9 +11,6 @@ constexpr uint64_t kDiskProbeValidMs = 2'000;
 constexpr uint64_t kReportedStallMs = 1'000;
 /// Allows for rounding, and for clocks that run at slightly different rates.
 constexpr uint64_t kLeaseMarginMs = 5;
-/// An AZ that lags but makes progress, as in a large transaction, gets this many times longer than
-/// one that stands still.
-constexpr uint64_t kLagPerStall = 10;
 
 }  // namespace
 
@@ -79,8 +76,7 @@ uint64_t ProbeService::ProbeDisk(CopySlot& slot, uint64_t now_ms) {
 /// An AZ applies only the log that one of its copies has stored.
 uint64_t ProbeService::ReadStallMs(uint64_t disk_overdue_ms) const {
   if (!serving_.readable()) return UINT64_MAX;
-  const ApplyStatus apply = serving_.apply_status();
-  return std::max({disk_overdue_ms, apply.stalled_ms, apply.lag_ms / kLagPerStall});
+  return std::max(disk_overdue_ms, serving_.apply_status().FailoverStallMs());
 }
 
 }  // namespace sixfold::storage

@@ -12,6 +12,11 @@ constexpr uint64_t kApplyErrorLogIntervalNs = 10'000'000'000;
 
 }  // namespace
 
+uint64_t ApplyStatus::FailoverStallMs() const {
+  constexpr uint64_t kLagPerStall = 10;
+  return std::max(backpressure_ms > 0 ? 0 : stalled_ms, lag_ms / kLagPerStall);
+}
+
 void ApplyMonitor::RecordWriter(Lsn vdl, uint64_t sent_ns) {
   const uint64_t now_ns = clock_.MonotonicNanos();
   unmeasured_sent_ns_ = std::min(sent_ns, now_ns);

@@ -24,6 +24,10 @@ struct ApplyStatus {
   /// The time for which a full recent layer has been delaying acknowledgements.
   uint64_t backpressure_ms = 0;
   std::string error;  // The error of the last attempt, or empty if it succeeded.
+
+  /// Returns the time that counts toward the failover timeout. An AZ that applies a large
+  /// transaction or waits for a checkpoint gets ten times longer than one that stands still.
+  uint64_t FailoverStallMs() const;
 };
 
 class ApplyMonitor {

@@ -70,6 +70,15 @@ TEST_F(ApplyMonitorTest, MeasuresEachBackpressurePeriodSeparately) {
   }
 }
 
+TEST_F(ApplyMonitorTest, WaitingForACheckpointPostponesAFailover) {
+  Hear(10);
+  monitor_.Update(Lsn(), /*held_back=*/true);
+  Sleep(5000);
+  EXPECT_EQ(monitor_.status().FailoverStallMs(), 500u);
+  monitor_.Update(Lsn(), /*held_back=*/false);
+  EXPECT_EQ(monitor_.status().FailoverStallMs(), 5000u);
+}
+
 TEST_F(ApplyMonitorTest, ReportsErrorsAndLogsThemRarely) {
   log::KeepRecent(100);
   Hear(10);
