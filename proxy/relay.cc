@@ -18,6 +18,7 @@ namespace sixfold::proxy {
 namespace {
 
 constexpr size_t kSpliceBytes = 64 << 10;  // The default capacity of a pipe.
+constexpr int kSplicesPerTurn = 16;        // After that many, the other connections get their turn.
 constexpr uint64_t kGreetingTimeoutUs = 2'000'000;
 
 StatusOr<UniqueFd> ConnectTcp(const std::string& address) {
@@ -108,7 +109,7 @@ Status Relay::SendHeader() {
 }
 
 Status Relay::Pump(Direction* direction) {
-  while (true) {
+  for (int round = 0; round < kSplicesPerTurn; ++round) {
     // Read only when the pipe is empty. Otherwise EAGAIN could mean either an idle socket or a pipe
     // that is full of small packets.
     if (direction->waiting == 0 && !direction->ended) {

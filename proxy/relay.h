@@ -62,7 +62,7 @@ class Relay {
   Status OpenPipe(Direction* direction, int from, int to);
   void OnReady();
   Status SendHeader();
-  /// Moves bytes in one direction until a socket would block or the stream ends.
+  /// Moves bytes in one direction until a socket would block, the stream ends or its turn is over.
   Status Pump(Direction* direction);
   void Watch();
   /// Watches `fd` for `interest`, unless `*watched`, the current interest, is the same.
