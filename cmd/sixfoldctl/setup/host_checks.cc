@@ -9,6 +9,7 @@
 #include "core/base/disk/text_file.h"
 #include "core/base/net/socket_address.h"
 #include "core/cluster/config/endpoints/endpoint_addresses.h"
+#include "core/cluster/config/network_range.h"
 #include "core/cluster/topology/listeners.h"
 #include "core/control/host/enrollment/host_ports.h"
 #include "core/control/host/peers/host_report.h"
@@ -24,6 +25,32 @@ std::string DiskHolding(const std::string& path) {
       fmt::format("/sys/dev/block/{}:{}", major(info.st_dev), minor(info.st_dev));
   if (!PathExists(device + "/partition").value_or(false)) return device;
   return ReadTextFile(device + "/../dev").value_or(device);
+}
+
+std::string IpAddressOf(const SocketAddress& address) {
+  const std::string text = NumericAddress(address.storage, address.length);
+  return text.substr(0, text.rfind(':'));
+}
+
+/// Instances accept relayed clients only from the configured addresses.
+Status CheckSourceAddress(const HostConfig& self, const HostConfig& other) {
+  ASSIGN_OR_RETURN(const SocketAddress own, ParseSocketAddress("tcp:" + HostAddress(self)));
+  ASSIGN_OR_RETURN(SocketAddress peer, ParseSocketAddress("tcp:" + HostAddress(other)));
+  const UniqueFd route(::socket(peer.family(), SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  SocketAddress source{.length = sizeof(sockaddr_storage)};
+  if (::connect(route.get(), peer.get(), peer.length) != 0 ||
+      ::getsockname(route.get(), source.get(), &source.length) != 0 ||
+      IpAddressOf(source) == IpAddressOf(own) || other.address.starts_with("127."))
+    return OkStatus();
+  const std::string problem = fmt::format("host {} connects to host {} from the address {}",
+                                          self.name, other.name, IpAddressOf(source));
+  if (!NetworkRange::Parse(self.address))
+    return FailedPrecondition("{}, but its name {} resolves to {} there. Correct /etc/hosts or DNS",
+                              problem, self.address, IpAddressOf(own));
+  return FailedPrecondition(
+      "{0} instead of {1}, so its clients would be refused. Use that address for the host, or add "
+      "a route with `src {1}`",
+      problem, self.address);
 }
 
 }  // namespace
@@ -56,6 +83,7 @@ Status CheckEndpointsAreFree(const ClusterConfig& cluster) {
 Status CheckReachesOtherHosts(const ClusterConfig& cluster, std::vector<std::string>* warnings) {
   for (const HostConfig& host : cluster.hosts) {
     if (host.name == cluster.this_host) continue;
+    RETURN_IF_ERROR(CheckSourceAddress(*cluster.FindHost(cluster.this_host), host));
     const std::vector<uint16_t> ports = InternalPortsOf(cluster, host);
     ASSIGN_OR_RETURN(const PortProbe probe, ProbePorts(host, ports));
     if (probe.silent.empty()) continue;

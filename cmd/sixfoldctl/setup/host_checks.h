@@ -18,7 +18,8 @@ StatusOr<std::vector<UniqueFd>> OccupyInternalPorts(const ClusterConfig& cluster
 Status CheckEndpointsAreFree(const ClusterConfig& cluster);
 
 /// Fails if another host responds on some of its ports and not on others. Adds a warning for a host
-/// that responds on none, because it may only be down.
+/// that responds on none, because it may only be down. Also fails if this host would connect from
+/// an address other than its configured one.
 Status CheckReachesOtherHosts(const ClusterConfig& cluster, std::vector<std::string>* warnings);
 
 /// Compares this host's clock with `time_us`, which `host` has just reported.

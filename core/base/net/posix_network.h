@@ -25,7 +25,7 @@ namespace sixfold {
 
 class TlsIdentity;
 
-/// Logs failed TLS handshakes, at most one per second.
+/// Logs refused connections, at most one per second.
 class RefusalLog {
  public:
   /// Logs a warning, or only counts the failure if the last warning was less than a second ago.

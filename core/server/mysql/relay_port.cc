@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/base/net/socket_address.h"
 #include "core/base/net/tcp_options.h"
 #include "core/cluster/topology/instance_prober.h"
 #include "core/protocol/proxy_header.h"
@@ -26,7 +27,11 @@ RelayPort::RelayPort(EventLoop& loop, const Instance& instance, ServerState& sta
       peers_(loop, instance.cluster()) {}
 
 bool RelayPort::Admit(UniqueFd socket, const sockaddr_storage& peer) {
-  if (!peers_.Contains(peer)) return false;
+  if (!peers_.Contains(peer)) {
+    refusals_.Record(NumericAddress(peer, sizeof(peer)),
+                     FailedPrecondition("it is not the address of a host of the cluster"));
+    return false;
+  }
   const auto arrival = arrivals_.insert(arrivals_.end(), {std::move(socket)});
   arrival->readable = loop_.WatchFd(arrival->socket.get(), EventLoop::kRead,
                                     [this, arrival](unsigned) { Classify(arrival); });

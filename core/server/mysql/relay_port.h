@@ -11,6 +11,7 @@
 #include <functional>
 #include <list>
 
+#include "core/base/net/posix_network.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/unique_fd.h"
 #include "core/server/mysql/relay_peers.h"
@@ -46,6 +47,7 @@ class RelayPort {
   ServerState& state_;
   const Adopt adopt_;
   RelayPeers peers_;
+  RefusalLog refusals_;
   std::list<Arrival> arrivals_;  // Bounded by the timeout and the open-file limit.
 };
 
