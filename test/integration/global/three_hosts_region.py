@@ -2,7 +2,7 @@
 import functools
 
 from lib.cluster import eventually
-from lib.regions import GLOBAL_ID, NoteWriters, Region, make_certificates
+from lib.regions import GLOBAL_ID, NoteWriters, Region, pair_with_hosts
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
 
@@ -14,14 +14,8 @@ class ThreeHostsRegion(IntegrationTest):
             self.skipTest(reason)
         east = ThreeHosts(self.build, settings={"hang_after_ms": 10_000})
         west = Region(self.build, "west")
-        certificates = east.directory / "regions"
-        make_certificates(certificates, "east", "west")
-        east.rewrite(lambda config: config.update(master_password="secret", region={
-            "name": "east", "listen": "0.0.0.0:7500", "peers": [{"name": "west", "addresses": [f"10.77.0.254:{west.gateway_port}"]}],
-            "tls": {"ca": f"{certificates}/ca.pem", "cert": f"{certificates}/east.pem", "key": f"{certificates}/east.key"}}))
+        east.rewrite(lambda config: config.update(master_password="secret", region=pair_with_hosts(west, east)))
         east.password = "secret"
-        west.join(certificates, {}, "10.77.0.254")
-        west.rewrite(lambda config: config["region"].update(peers=[{"name": "east", "addresses": [f"{host.address}:7500" for host in east.hosts.values()]}]))
         return self.enterContext(east), self.enterContext(west)
 
     def lose_the_leader(self, east, writers):

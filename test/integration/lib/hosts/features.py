@@ -20,7 +20,7 @@ from lib.cluster import Cluster, eventually
 from lib.encrypted_cluster import move_to_disk
 from lib.encrypted_disk import EncryptedDisk, write_key_file
 from lib.hosts.host_faults import own_disk_of
-from lib.regions import GLOBAL_ID, Region, make_certificates, run_statements
+from lib.regions import GLOBAL_ID, Region, pair_with_hosts, run_statements
 from lib.releases import Releases, wait_for_upgrade
 from lib.runtime_clusters import address_of, query_at
 from lib.services.scripted_service import ScriptedService
@@ -221,12 +221,8 @@ def external_source(s):
 
 
 def global_database(s):
-    west, certificates = Region(s.test.build, "west"), s.cluster.directory / "regions"
-    make_certificates(certificates, "east", "west")
-    s.config["region"] = {"name": "east", "listen": "0.0.0.0:7500", "peers": [{"name": "west", "addresses": [f"{BRIDGE}:{west.gateway_port}"]}],
-                          "tls": {"ca": f"{certificates}/ca.pem", "cert": f"{certificates}/east.pem", "key": f"{certificates}/east.key"}}
-    west.join(certificates, {}, BRIDGE)
-    west.rewrite(lambda config: config["region"].update(peers=[{"name": "east", "addresses": [f"{host.address}:7500" for host in s.hosts]}]))
+    west = Region(s.test.build, "west")
+    s.config["region"] = pair_with_hosts(west, s.cluster)
     yield
     if "encryption" in s.config:  # The secondary of an encrypted cluster must be encrypted too.
         disk = s.test.enterContext(EncryptedDisk())

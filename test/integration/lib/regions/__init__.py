@@ -32,6 +32,16 @@ def make_certificates(directory, *names):
     subprocess.run([ROOT / "packaging/make_certificates.sh", directory, *names], check=True)
 
 
+def pair_with_hosts(west, east):
+    """Makes the Region `west` a peer of the ThreeHosts cluster `east`. Returns the section `region` for the latter."""
+    certificates, bridge = east.directory / "regions", "10.77.0.254"
+    make_certificates(certificates, "east", "west")
+    west.join(certificates, {}, bridge)
+    west.rewrite(lambda config: config["region"].update(peers=[{"name": "east", "addresses": [f"{host.address}:7500" for host in east.others()]}]))
+    return {"name": "east", "listen": "0.0.0.0:7500", "peers": [{"name": "west", "addresses": [f"{bridge}:{west.gateway_port}"]}],
+            "tls": {"ca": f"{certificates}/ca.pem", "cert": f"{certificates}/east.pem", "key": f"{certificates}/east.key"}}
+
+
 class Region(Cluster):
     """A region whose first cluster has the instances db-1 to db-`instances`."""
 
