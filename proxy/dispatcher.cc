@@ -29,7 +29,6 @@ Dispatcher::Dispatcher(EventLoop& loop, const Clock& clock, const ClusterConfig&
       clock_(clock),
       config_(config),
       find_endpoint_(std::move(find_endpoint)),
-      view_(config, clock),
       open_file_limit_(OpenFileLimit()) {}
 Dispatcher::~Dispatcher() = default;
 
@@ -245,7 +244,10 @@ void Dispatcher::Refuse(const Client& client, std::string_view text) {
 }
 
 bool Dispatcher::NeedsOtherHost(const Client& client) const {
-  return finder_.is_cut_off() && client.endpoint->config.type == EndpointType::kCluster &&
+  // Without readers, a reader endpoint leads to the writer too.
+  const EndpointType type = client.endpoint->config.type;
+  return finder_.is_cut_off() &&
+         (type == EndpointType::kCluster || type == EndpointType::kReader) &&
          !client.session.valid();
 }
 

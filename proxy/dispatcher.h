@@ -98,8 +98,8 @@ class Dispatcher {
   const Clock& clock_;
   const ClusterConfig& config_;
   HandoffChannel::FindEndpoint find_endpoint_;
-  InstanceView view_;
   WriterFinder finder_{loop_, clock_, config_, [this](const auto& routes) { Reroute(routes); }};
+  InstanceView view_{config_, clock_, finder_.prober()};
   std::map<std::string, std::unique_ptr<Endpoint>> direct_endpoints_;  // By instance.
   std::map<std::string, std::unique_ptr<HandoffChannel>> channels_;
   bool retired_ = false;

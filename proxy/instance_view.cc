@@ -28,9 +28,11 @@ std::vector<InstanceView::Target> InstanceView::Targets(const EndpointConfig& en
           std::make_unique<topology::InstanceStatusReader>(config_.StatusPage(member.id));
     const auto status = tracked.page->Read();
     // sixfoldd maintains the page of an instance on another host. While that page is missing or
-    // stale, only the topology record counts.
+    // stale, the proxy's own probes, which are less frequent, supply the lag.
     if (!member.local && (!status.ok() || !status->RemoteAndFresh(clock_.MonotonicNanos()))) {
       health[i].ready = tracked.backoff_until_ms <= now_ms;
+      if (const auto& probed = prober_.result(member.id).status)
+        health[i].lag_ms = probed->replica_lag_us / 1000;
       continue;
     }
     if (!status.ok()) continue;

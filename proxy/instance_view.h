@@ -9,6 +9,7 @@
 #include "core/base/clock.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/topology/endpoint_rule.h"
+#include "core/cluster/topology/instance_prober.h"
 #include "core/cluster/topology/instance_status.h"
 #include "core/cluster/topology/topology.h"
 
@@ -17,7 +18,10 @@ namespace sixfold::proxy {
 /// Determines the eligible instances of an endpoint and their load. Not thread-safe.
 class InstanceView {
  public:
-  InstanceView(const ClusterConfig& config, const Clock& clock) : config_(config), clock_(clock) {}
+  /// The references must outlive the view.
+  InstanceView(const ClusterConfig& config, const Clock& clock,
+               const topology::InstanceProber& prober)
+      : config_(config), clock_(clock), prober_(prober) {}
 
   void SetTopology(const topology::Topology& topology) { topology_ = topology; }
   const topology::Topology& topology() const { return topology_; }
@@ -47,6 +51,7 @@ class InstanceView {
 
   const ClusterConfig& config_;
   const Clock& clock_;
+  const topology::InstanceProber& prober_;
   topology::Topology topology_;
   std::map<std::string, TrackedInstance> tracked_;
 };

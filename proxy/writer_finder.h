@@ -25,6 +25,7 @@ class WriterFinder {
   /// Returns true if there may be a writer, but this host has been unable to use it for
   /// `host_timeout_ms`. A client should then try another host rather than wait.
   bool is_cut_off() const { return is_cut_off_; }
+  const topology::InstanceProber& prober() const { return prober_; }
 
  private:
   void Poll();

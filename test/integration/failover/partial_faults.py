@@ -118,6 +118,18 @@ class PartialFaults(IntegrationTest):
             cluster.wait()
 
     @slow
+    def test_a_lagging_reader_is_skipped_without_a_report_from_its_host(self):
+        with ThreeHosts(self.build, settings={"max_replica_lag_ms": 5000}) as cluster:
+            writer = writers_host(cluster)
+            stale, _ = cluster.others(writer)
+            with host_faults.blocked_ports(cluster, stale, f"{{ {host_faults.CONTROL_PORT}, {host_faults.STORAGE_PORTS} }}"):
+                cluster.query("CREATE DATABASE d", writer)
+                eventually(lambda: all(cluster.query("SHOW DATABASES LIKE 'd'", writer, 3307) for _ in range(50)), 60, "only current readers")
+                instance = next(name for name in cluster.instance_hosts if cluster.host_of(name) is stale)
+                self.assertEqual(cluster.query("SHOW DATABASES LIKE 'd'", writer, 3310 + int(instance[-1])), ())
+            cluster.wait()
+
+    @slow
     def test_an_idle_writer_notices_that_no_quorum_of_disks_works_and_keeps_its_role(self):
         with ThreeHosts(self.build) as cluster:
             writer = writers_host(cluster)
