@@ -140,7 +140,7 @@ class PartialFaults(IntegrationTest):
             session.cursor().execute("CREATE DATABASE d")
 
     @slow
-    def test_forwarding_follows_a_failover_without_sixfoldd(self):
+    def test_forwarding_and_health_follow_a_failover_without_sixfoldd(self):
         with ThreeHosts(self.build, change=lambda config: config.update(local_write_forwarding=True)) as cluster:
             query_at((cluster.hosts["host-a"].address, 3306), "CREATE DATABASE d", "CREATE TABLE d.t (id SERIAL)", password=cluster.password)
             writer = writers_host(cluster)
@@ -150,6 +150,8 @@ class PartialFaults(IntegrationTest):
             writer.kill()
             self.assertEqual(query_at((host.address, 3310 + int(reader[-1])), "SET aurora_replica_read_consistency = 'SESSION'",
                                       "INSERT INTO d.t VALUES (1)", "SELECT id, @@innodb_read_only FROM d.t", password=cluster.password), ((1, 1),))
+            (third,) = cluster.others(host, writer)
+            eventually(lambda: third.ctl("status").stdout.count("the storage daemon of") == 2 and is_writable(third), 30, "the health to follow the commits")
             host.start_daemon()
             writer.start()
             cluster.wait()

@@ -101,7 +101,7 @@ void SimFailoverDaemon::Poll() {
 }
 
 bool SimFailoverDaemon::ReportsWritable() const {
-  return election_.steady() && election_.WriterProblem().empty() && storage_.HasWriteQuorum();
+  return election_.steady() && election_.WriterProblem().empty() && storage_.MayHaveWriteQuorum();
 }
 
 Call SimFailoverDaemon::Send(size_t az, uint64_t timeout_ms,

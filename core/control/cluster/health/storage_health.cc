@@ -99,6 +99,13 @@ size_t StorageHealth::WriteQuorum() const {
 
 bool StorageHealth::HasWriteQuorum() const { return CountAcknowledging() >= WriteQuorum(); }
 
+bool StorageHealth::MayHaveWriteQuorum() const {
+  size_t count = CountAcknowledging();
+  for (size_t i = 0; i < azs_.size(); ++i)
+    if (!azs_[i].reachable && !config_.IsLocal(config_.azs[i])) count += azs_[i].copy_lag.size();
+  return count >= WriteQuorum();
+}
+
 std::vector<const StorageHealth::Az*> StorageHealth::AzsReadBy(
     const InstanceConfig& instance) const {
   std::vector<const Az*> azs;

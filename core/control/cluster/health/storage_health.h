@@ -36,6 +36,9 @@ class StorageHealth {
   }
   /// Returns true if enough copies can acknowledge commits to form a write quorum.
   bool HasWriteQuorum() const;
+  /// Also counts the copies of other hosts whose status is unavailable. The writer may still reach
+  /// those, so only its progress tells whether commits succeed.
+  bool MayHaveWriteQuorum() const;
   /// Returns true if an AZ that the instance can read, that is, one on its host, applies the log.
   bool CanRead(const InstanceConfig& instance) const;
   /// Returns true if no AZ on the instance's host applies the log. A daemon that is unreachable or

@@ -195,8 +195,11 @@ Health ClusterView::CheckProcesses() const {
   if (!sources_.store.is_leader() && sources_.store.leader().empty())
     health.AddMissing({ReasonKind::kControl, "the control plane", "no host is the leader"});
   ReportEndpoints(sources_, &health);
-  health.writable = has_writer && sources_.storage.health().HasWriteQuorum() &&
+  health.writable = has_writer && sources_.storage.health().MayHaveWriteQuorum() &&
                     sources_.supervisor.proxy().running();
+  if (health.writable)
+    std::erase_if(health.reasons,
+                  [](const auto& reason) { return reason.kind == ReasonKind::kQuorum; });
   ReportHungDisk(sources_, &health);
   if (sources_.nodes != nullptr) sources_.nodes->Report(&health);
   if (sources_.etcd != nullptr) sources_.etcd->Describe().Report(&health);
