@@ -175,6 +175,27 @@ class ThreeHostsGuide(IntegrationTest):
         a.start()
         self.check_cluster(cluster)
 
+    def test_reboot_without_a_disk(self):
+        for encrypted in (False, True):
+            with self.subTest(encrypted=encrypted), PackagedHosts(self.build) as cluster:
+                a = cluster.hosts["host-a"]
+                if encrypted:
+                    a.require_encryption()
+                self.set_up(cluster, INIT + " --key-file /etc/sixfold/keys/master.key" * encrypted)
+                a.shell("sixfoldctl clone staging")
+                cluster.allow_error("/mnt/disk2")
+                a.kill()
+                a.shell("mount -t tmpfs -o mode=755 bare /mnt/disk2")
+                a.start()
+                for name in ("main", "staging"):
+                    eventually(lambda: [copy["state"] for copy in json.loads(a.ctl("--cluster", name, "status", "--json").stdout)["copies"]].count("ok") == 5,
+                               60, f"five copies of {name}")
+                self.assertEqual(cluster.query("SELECT id FROM d.t", a), ((7,),))
+                a.kill()
+                a.shell("umount /mnt/disk2")
+                a.start()
+                self.check_cluster(cluster)
+
     def test_dns_outage(self):
         with PackagedHosts(self.build) as cluster:
             a, b, c = cluster.hosts.values()

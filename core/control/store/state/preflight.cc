@@ -17,6 +17,7 @@
 #include "core/base/disk/file_system.h"
 #include "core/base/disk/private_files.h"
 #include "core/base/disk/replace_file.h"
+#include "core/base/log.h"
 #include "core/base/version.h"
 #include "core/cluster/release/feature_level.h"
 #include "core/cluster/topology/unix_socket.h"
@@ -200,12 +201,21 @@ Status CheckDataDir(const ClusterConfig& config) {
 }
 
 Status CheckMounts(const ClusterConfig& config) {
+  ASSIGN_OR_RETURN(const bool has_run_here, PathExists(DataFormatFile(config)));
   for (const AzConfig& az : config.azs) {
     if (!config.IsLocal(az)) continue;  // The AZ's own host checks its mounts.
-    for (const std::string& mount : az.mounts) RETURN_IF_ERROR(CheckMount(config, az.name, mount));
+    for (const std::string& mount : az.mounts) {
+      if (has_run_here && !MakeWritable(mount, "mount").ok()) {
+        log::Warning(
+            "cluster {}: mount {} is not writable by user {}; check that its disk is mounted and "
+            "works",
+            config.id, mount, ::geteuid());
+      } else {
+        RETURN_IF_ERROR(CheckMount(config, az.name, mount));
+      }
+    }
   }
   // Later on, the other nodes of its AZ replace a node whose mounts are unusable.
-  ASSIGN_OR_RETURN(const bool has_run_here, PathExists(DataFormatFile(config)));
   for (const AzConfig& az : config.azs)
     for (const StorageNodeConfig& node : az.nodes)
       if (!has_run_here && config.IsLocal(node)) RETURN_IF_ERROR(CheckNodeMounts(config, node));

@@ -17,7 +17,8 @@ namespace sixfold::control {
 Status CheckDataDir(const ClusterConfig& config);
 /// Creates the mount directories of this host's AZs if they are missing. Returns FailedPrecondition
 /// if one is not writable, is on a network file system without `allow_network_filesystem`, or
-/// contains another cluster's volume.
+/// contains another cluster's volume. After the first start, a mount that is not writable is only
+/// logged, so that a missing disk takes out nothing but its copy.
 Status CheckMounts(const ClusterConfig& config);
 /// Applies the checks of CheckMounts() to an additional storage node of this host.
 Status CheckNodeMounts(const ClusterConfig& config, const StorageNodeConfig& node);
