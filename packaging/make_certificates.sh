@@ -1,15 +1,15 @@
 #!/bin/sh
-# Usage: make_certificates.sh DIRECTORY HOST[=IP_ADDRESS]...
+# Usage: make_certificates.sh DIRECTORY HOST[=ADDRESS]...
 #
 # Creates the TLS certificates of a multi-host cluster in DIRECTORY: a CA (ca.pem and ca.key) unless one exists, and
 # HOST.pem and HOST.key for each HOST. Use the names listed under `hosts:` in the configuration file. If you add a
-# host's IP address, its etcd member can use the certificate too.
+# host's IP address or DNS name, as given there, its etcd member can use the certificate too.
 #
 # Copy ca.pem and the host's own two files to each host. Keep ca.key secret.
 #
 # The environment variable DAYS sets the validity of the host certificates (default: 825).
 set -eu
-[ "$#" -ge 2 ] || { echo "usage: $0 DIRECTORY HOST[=IP_ADDRESS]..." >&2; exit 2; }
+[ "$#" -ge 2 ] || { echo "usage: $0 DIRECTORY HOST[=ADDRESS]..." >&2; exit 2; }
 directory=$1
 shift
 umask 077
@@ -24,11 +24,16 @@ fi
 for argument in "$@"; do
   host=${argument%%=*}
   names="DNS:$host"
-  [ "$host" = "$argument" ] || names="$names,IP:${argument#*=}"
+  case $argument in
+    *=*:*) names="$names,IP:${argument#*=}" ;;
+    *=*[!0-9.]*) names="$names,DNS:${argument#*=}" ;;
+    *=*) names="$names,IP:${argument#*=}" ;;
+  esac
   new_key "$directory/$host.key"
   openssl req -new -key "$directory/$host.key" -subj "/CN=$host" -out "$directory/$host.csr"
   printf 'subjectAltName=%s\nextendedKeyUsage=serverAuth,clientAuth\n' "$names" >"$directory/$host.ext"
   openssl x509 -req -in "$directory/$host.csr" -CA "$directory/ca.pem" -CAkey "$directory/ca.key" -CAcreateserial \
-    -days "${DAYS:-825}" -extfile "$directory/$host.ext" -out "$directory/$host.pem" 2>/dev/null
+    -days "${DAYS:-825}" -extfile "$directory/$host.ext" -out "$directory/$host.pem" 2>/dev/null ||
+    { echo "$0: cannot issue a certificate for $argument; check the address and the files of the CA" >&2; exit 1; }
   rm -f "$directory/$host.csr" "$directory/$host.ext"
 done

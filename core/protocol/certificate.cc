@@ -190,6 +190,11 @@ bool Certificate::HasNames(const std::set<std::string>& names) const {
                                X509_EXTENSION_get_data(own)) == 0;
 }
 
+bool Certificate::IsValidFor(const std::string& address) const {
+  return X509_check_ip_asc(get(), address.c_str(), 0) == 1 ||
+         X509_check_host(get(), address.data(), address.size(), 0, nullptr) == 1;
+}
+
 bool Certificate::HasKey(const PrivateKey& key) const {
   return ClearingErrors(X509_check_private_key(x509_.get(), key.get())) == 1;
 }

@@ -70,6 +70,8 @@ class Certificate {
 
   /// Returns true if it is valid for exactly these DNS names and IP addresses, in this order.
   bool HasNames(const std::set<std::string>& names) const;
+  /// Returns true if a client that connects to this DNS name or IP address would accept its names.
+  bool IsValidFor(const std::string& address) const;
   bool HasKey(const PrivateKey& key) const;
   bool IsSignedBy(const Certificate& ca) const;
   x509_st* get() const { return x509_.get(); }

@@ -4,6 +4,10 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
 
 #include "core/base/check.h"
 #include "core/base/net/tls_output.h"
@@ -26,7 +30,9 @@ std::string LastTlsError() {
 }
 
 Status FileProblem(std::string_view what, const std::string& path) {
-  return FailedPrecondition("cannot load tls.{} {}: {}", what, path, LastTlsError());
+  std::string reason = LastTlsError();
+  if (::access(path.c_str(), R_OK) != 0) reason = std::strerror(errno);
+  return FailedPrecondition("cannot load tls.{} {}: {}", what, path, reason);
 }
 
 bool NamesHost(X509* certificate, const std::string& host) {
@@ -84,6 +90,9 @@ Status CheckCertificate(SSL_CTX* context, const std::string& file, const std::st
   SSL_CTX_get0_chain_certs(context, &chain);
   CHECK_EQ(X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context), own, chain), 1);
   if (X509_verify_cert(check.get()) == 1) return OkStatus();
+  if (X509_STORE_CTX_get_error(check.get()) == X509_V_ERR_CERT_NOT_YET_VALID)
+    return FailedPrecondition("tls.cert {}: it is not yet valid; check the clock of this host",
+                              file);
   return FailedPrecondition("tls.cert {}: other hosts will refuse it: {}", file,
                             X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get())));
 }

@@ -215,6 +215,36 @@ class ThreeHostsGuide(IntegrationTest):
             b.ctl("failover", "--to", "db-1")
             eventually(lambda: cluster.query("SELECT @@aurora_server_id", c) == (("db-1",),), 30, "the instance to accept the host")
 
+    def test_another_host_ca(self):
+        with PackagedHosts(self.build) as cluster:
+            a, b, c = hosts = cluster.others()
+            for host in hosts:
+                host.shell("echo 10.77.0.3 c.example.com >> /etc/hosts")
+            self.set_up(cluster, INIT.replace(c.address, "c.example.com"))
+            new = cluster.directory / "new"
+            issue = ("sh", str(ROOT / "packaging/make_certificates.sh"), str(new))
+            run(*issue, *(f"{host.name}={host.address}" for host in hosts))
+
+            def install_certificate(host):
+                for source, target in ((f"{host.name}.pem", "host.pem"), (f"{host.name}.key", "host.key"), ("ca.key", "ca.key")):
+                    host.shell(f"install -o sixfold -m 600 {new / source} /var/lib/sixfold/tls/{target}")
+
+            def trust(authorities):
+                for host in hosts:
+                    (host.data_dir / "tls/ca.pem").write_text(authorities)
+                    host.kill()
+                    host.start()
+                    self.check_cluster(cluster)
+
+            trust((a.data_dir / "tls/ca.pem").read_text() + (new / "ca.pem").read_text())
+            for host in hosts:
+                install_certificate(host)
+            eventually(lambda: "does not name the host's address c.example.com" in c.ctl("status").stdout, 60, "the mistake to be reported")
+            run(*issue, "host-c=c.example.com")
+            install_certificate(c)
+            trust((new / "ca.pem").read_text())
+            b.ctl("failover")
+
     def test_removed_host(self):
         with PackagedHosts(self.build) as cluster:
             members = a, b, _ = list(cluster.hosts.values())

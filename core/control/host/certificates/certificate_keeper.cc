@@ -1,6 +1,7 @@
 #include "core/control/host/certificates/certificate_keeper.h"
 
 #include "core/base/log.h"
+#include "core/cluster/config/services/managed_etcd.h"
 #include "core/control/host/certificates/server_names.h"
 #include "core/protocol/key_pair.h"
 
@@ -18,6 +19,7 @@ struct CertificateInspection {
   StatusOr<CertificateFindings> operator()() {
     InspectServer();
     InspectIdentity("host", config.tls);
+    InspectEtcdAddress();
     InspectIdentity("region", config.region.tls);
     if (!rds_api_certificate.empty()) InspectFile("rds_api", rds_api_certificate);
     return std::move(findings);
@@ -67,11 +69,23 @@ struct CertificateInspection {
     Add(name + "_ca", files.ca, {std::ranges::max(signers, {}, &Certificate::expires_s)});
   }
 
+  /// Open connections would hide such a mistake until the next restart.
+  void InspectEtcdAddress() {
+    if (!config.is_multi_host() || !RunsEtcdMember(config, config.this_host)) return;
+    const std::string& address = config.FindHost(config.this_host)->address;
+    const std::vector<Certificate> chain = ReadCertificates(config.tls.cert);
+    if (!chain.empty() && !chain[0].IsValidFor(address))
+      findings.problems.push_back(
+          fmt::format("{} does not name the host's address {}, so new connections to its etcd "
+                      "fail; replace the certificate",
+                      config.tls.cert, address));
+  }
+
   std::vector<Certificate> InspectFile(const std::string& name, const std::string& file) {
     std::vector<Certificate> chain = ReadCertificates(file);
     if (chain.empty()) {
-      findings.problems.push_back(
-          fmt::format("the {} certificate is unreadable; replace {}", name, file));
+      findings.problems.push_back(fmt::format(
+          "the {} certificate is unreadable; check the owner and the contents of {}", name, file));
     } else {
       Add(name, file, chain);
     }
