@@ -33,6 +33,12 @@ Status HostSetup::CheckConfigFile(bool force) {
   const bool is_single_host = cluster.ok() && !cluster->is_multi_host();
   if (is_single_host && PathExists(cluster->ControlDir()).value_or(true)) former_ = *cluster;
   if (force || (is_single_host && IsUnusedCluster(*cluster))) return OkStatus();
+  if (cluster.ok() && !is_single_host)
+    return AlreadyExists(
+        "this host is already set up for cluster {}, which may hold data; see `sixfoldctl status`. "
+        "To join that cluster again after a removal, add --force. To start over, stop sixfoldd, "
+        "and move {} and the contents of {} and of the mounts away",
+        cluster->id, path.string(), cluster->data_dir);
   return AlreadyExists(
       "{} describes a cluster that may hold data; use --force to replace it and keep its files, or "
       "choose another file with --config",

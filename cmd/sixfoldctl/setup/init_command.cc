@@ -23,12 +23,13 @@
 namespace sixfold::control {
 namespace {
 
-std::string AskForBackupLocation() {
+std::string AskForBackupLocation(std::string_view fallback = "none") {
   std::string answer;
   if (::isatty(STDIN_FILENO) == 0) return answer;
   fmt::print(stderr,
              "Backup location (s3://bucket/prefix, or a directory that all hosts share; empty for "
-             "none): ");
+             "{}): ",
+             fallback);
   std::getline(std::cin, answer);
   return answer;
 }
@@ -202,8 +203,11 @@ StatusOr<Json> InitCommand::MakeGrowthRequest(const HostSetup& setup) const {
         "the cluster keeps its configuration, so omit --id and --key-file, and set only `tls` and "
         "`etcd` with --with");
   const bool asks = backup_.empty() && !former.backup.url.starts_with("s3://");
-  SpecValue request =
-      GrowthRequest{entry["hosts"], mounts_, asks ? AskForBackupLocation() : backup_};
+  const bool keeps_backup =
+      former.backup.enabled() && !former.backup.url.ends_with(former.data_dir + "/backup");
+  SpecValue request = GrowthRequest{
+      entry["hosts"], mounts_,
+      asks ? AskForBackupLocation(keeps_backup ? former.backup.url : "none") : backup_};
   for (const char* key : {"tls", "etcd"}) request[key] = entry[key];
   return Json(request);
 }

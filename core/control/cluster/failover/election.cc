@@ -227,7 +227,10 @@ void Election::AwaitWriterSuccessor() {
 std::string Election::NoWriterReason() const {
   if (read_only()) return "the cluster is a secondary of a global cluster";
   if (policy_ == WriterPolicy::kHold) return "its role in the global cluster is being established";
-  if (!allowed_) return "the volume is being created";
+  if (!allowed_)
+    return config_.is_multi_host()
+               ? "the volume is being created, which needs all three hosts to have joined"
+               : "the volume is being created";
   if (phase_ == Phase::kReplacing) return "the writer is being upgraded";
   if (phase_ == Phase::kDemoting) return "a planned failover is in progress";
   if (std::ranges::none_of(instances_, &Instance::ready))

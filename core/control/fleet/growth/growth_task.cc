@@ -51,7 +51,9 @@ Status CheckReadyToGrow(const RuntimeClusters& clusters, const CheckGrowthComman
   if (cluster->upgrade().failed())
     return FailedPrecondition("a process was not replaced; see `sixfoldctl upgrade status`");
   const Health health = cluster->view().CheckProcesses();
-  if (health.degraded()) return FailedPrecondition("{}", health.reasons.front().text);
+  if (health.degraded())
+    return FailedPrecondition("the previous step has not settled yet: {}",
+                              health.reasons.front().text);
   if (cluster->upgrade().running() || cluster->upgrade().HasOutdatedAddresses())
     return FailedPrecondition("the processes are being replaced");
   const StorageMonitor& monitor = cluster->storage().monitor();

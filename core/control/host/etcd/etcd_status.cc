@@ -13,7 +13,8 @@ void EtcdStatus::Report(Health* health) const {
                  fmt::format("etcd has raised the alarm {}, {}", alarm, kConsequence)});
   for (const EtcdMemberStatus& member : members)
     if (!member.up())
-      health->Add({ReasonKind::kControl, "etcd at " + member.endpoint, member.problem});
+      health->Add({ReasonKind::kControl, "etcd at " + member.endpoint,
+                   member.problem + (managed ? "; if that host is up, read its etcd.log" : "")});
 }
 
 }  // namespace sixfold::control

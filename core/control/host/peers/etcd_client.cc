@@ -95,11 +95,13 @@ void EtcdClient::Post(const std::string& path, const std::string& json, Done don
 StatusOr<std::string> EtcdClient::Exchange(const cloud::HttpRequest& request) {
   if (UsesHttps(request.origin)) RETURN_IF_ERROR(tls_.status());
   auto response = http_.Send(request);
-  if (!response.ok())
-    return Unavailable("{}{}", MessageOf(response.status()),
-                       UsesHttps(request.origin) ? "; etcd must be running, with a certificate of "
-                                                   "the cluster's CA that names this address"
-                                                 : "");
+  if (!response.ok()) {
+    const std::string_view error = MessageOf(response.status());
+    return Unavailable("{}{}", error,
+                       error.find("peer certificate") == error.npos
+                           ? ""
+                           : "; etcd needs a certificate of the host CA that names this address");
+  }
   if (response->code != 200)
     return Unavailable("HTTP status {}: {}", response->code, response->body);
   return std::move(response->body);
