@@ -67,11 +67,21 @@ bool IsUnusedCluster(const ClusterConfig& cluster) {
   return list.ok() && list->at("clusters").size() == 1 && HasNoDatabases(cluster);
 }
 
+bool ReusesMounts(const ClusterConfig& former, const ClusterConfig& successor) {
+  const std::vector<std::string> used = encryption::LocalMounts(former);
+  return std::ranges::all_of(encryption::LocalMounts(successor), [&](const std::string& mount) {
+    return std::ranges::count(used, mount) != 0;
+  });
+}
+
 StatusOr<std::string> MoveClusterAside(const ClusterConfig& former,
                                        const ClusterConfig& successor) {
   const std::string target = fmt::format("{}/{}{}", former.data_dir, kFormerClusterPrefix,
                                          SystemClock().WallMicros() / 1'000'000);
   std::vector<std::string> kept = encryption::LocalMounts(successor);
+  if (ReusesMounts(former, successor))
+    for (const std::string& mount : kept)
+      RETURN_IF_ERROR(MoveEntries(mount, mount / std::filesystem::path(target).filename(), {}));
   kept.insert(kept.end(), {successor.tls.ca, successor.encryption.key_file});
   if (!former.log_dir.empty())
     RETURN_IF_ERROR(MoveEntries(former.log_dir, target + "/log_dir", kept));

@@ -13,6 +13,11 @@ namespace sixfold::control {
 /// run-time cluster.
 bool IsUnusedCluster(const ClusterConfig& cluster);
 
+/// Returns true if all local mounts of `successor` are mounts of `former`, as on the first host of
+/// a cluster that has grown. MoveClusterAside() then moves their contents into a subdirectory of
+/// each.
+bool ReusesMounts(const ClusterConfig& former, const ClusterConfig& successor);
+
 /// Moves the contents of the data_dir and log_dir of a stopped cluster into a new subdirectory of
 /// data_dir, and returns its path. Mount points and the mounts of `successor` stay in place.
 StatusOr<std::string> MoveClusterAside(const ClusterConfig& former, const ClusterConfig& successor);

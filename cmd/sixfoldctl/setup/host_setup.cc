@@ -51,6 +51,7 @@ Status HostSetup::Configure(const SpecValue& document, const std::string& host) 
 }
 
 Status HostSetup::CheckHasNoData() const {
+  if (SharesFormerDataDir() && ReusesMounts(*former_, cluster())) return OkStatus();
   ASSIGN_OR_RETURN(const bool has_copies, AnyCopyExists(cluster()));
   ASSIGN_OR_RETURN(const bool has_state, PathExists(cluster().ControlDir()));
   if (!has_copies && (!has_state || SharesFormerDataDir())) return OkStatus();
@@ -86,8 +87,9 @@ Status HostSetup::ReplaceFormerCluster() {
   if (SharesFormerDataDir()) {
     ASSIGN_OR_RETURN(directory, MoveClusterAside(*former_, cluster()));
   }
-  Warn(fmt::format("the single-host cluster {} was stopped; its files are kept in {}", former_->id,
-                   directory));
+  Warn(fmt::format(
+      "this host's former single-host cluster {} was replaced; its files are kept in {}",
+      former_->id, directory));
   return OkStatus();
 }
 

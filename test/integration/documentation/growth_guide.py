@@ -8,7 +8,7 @@ import signal
 import yaml
 
 from documentation.documented_commands import code_lines
-from lib.cluster import eventually
+from lib.cluster import ROOT, eventually
 from lib.hosts.packaged_hosts import PackagedHosts, tokens_in
 from lib.test_case import IntegrationTest, slow
 from lib.workload import WriteLoad
@@ -106,6 +106,21 @@ class GrowthGuide(IntegrationTest):
             cluster.wait_until_healthy()
             eventually(cluster.copies_equal, 60, "six equal copies")
             self.assertNotIn("store was lost", a.ctl("events").stdout)
+            self.replace_first_host(cluster)
+
+    def replace_first_host(self, cluster):
+        """The new machine's own cluster occupies the mounts of the first AZ."""
+        a, b, _ = cluster.hosts.values()
+        cluster.allow_error(r"mount \S+ is empty")
+        cluster.erase(a)
+        a.shell(f"install -m 644 {ROOT}/packaging/sixfold.yaml /etc/sixfold")
+        a.start()
+        a.ctl("wait")
+        a.shell(JOIN.replace("TOKEN", *tokens_in(b.shell(f"sixfoldctl host add {a.name} --address {a.address}"))))
+        for disk in ("disk1", "disk2"):
+            a.ctl("copy", "replace", "az-a", f"/var/lib/sixfold/az-a/{disk}")
+        cluster.wait_until_healthy()
+        self.check_moved(a)
 
     def test_encrypted_with_a_clone_and_a_backup(self):
         with PackagedHosts(self.build) as cluster:
