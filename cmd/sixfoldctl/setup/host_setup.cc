@@ -68,6 +68,17 @@ Status HostSetup::CheckNetwork() {
   return CheckReachesOtherHosts(cluster(), &warnings_);
 }
 
+Status HostSetup::CheckBackupDirectory() const {
+  constexpr std::string_view kScheme = "file://";
+  if (!cluster().backup.url.starts_with(kScheme)) return OkStatus();
+  const std::string directory = cluster().backup.url.substr(kScheme.size());
+  if (daemon_.CanWriteTo(encryption::NearestExisting(directory))) return OkStatus();
+  return FailedPrecondition(
+      "sixfoldd cannot write to the backup location {}; mount it, and make the user sixfold its "
+      "owner",
+      directory);
+}
+
 Status HostSetup::CheckHost(bool is_new) {
   if (is_new || former_) RETURN_IF_ERROR(CheckHasNoData());
   RETURN_IF_ERROR(CheckNetwork());

@@ -24,6 +24,8 @@ class HostSetup {
   Status CheckHost(bool is_new);
   /// Runs those of the checks that also apply to a host whose cluster keeps running.
   Status CheckNetwork();
+  /// Fails if the backup location is a directory to which sixfoldd cannot write.
+  Status CheckBackupDirectory() const;
   /// Stops a single-host cluster of the former file, and moves its files out of the way.
   Status ReplaceFormerCluster();
   /// Writes a file. Different contents, which may be the only copy of a key, are kept under a new

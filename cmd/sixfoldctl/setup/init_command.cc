@@ -183,6 +183,7 @@ Status InitCommand::Create(HostSetup& setup) const {
   RETURN_IF_ERROR(ConfigureNewCluster(setup));
   RETURN_IF_ERROR(ReadPreparedTokens(setup.cluster(), prepared_).status());
   RETURN_IF_ERROR(setup.CheckHost(/*is_new=*/true));
+  RETURN_IF_ERROR(setup.CheckBackupDirectory());
   RETURN_IF_ERROR(setup.ReplaceFormerCluster());
   RETURN_IF_ERROR(CreateHostFiles(setup));
   RETURN_IF_ERROR(CreateMissingMasterKey(setup));
@@ -204,7 +205,7 @@ StatusOr<Json> InitCommand::MakeGrowthRequest(const HostSetup& setup) const {
         "`etcd` with --with");
   const bool asks = backup_.empty() && !former.backup.url.starts_with("s3://");
   const bool keeps_backup =
-      former.backup.enabled() && !former.backup.url.ends_with(former.data_dir + "/backup");
+      former.backup.enabled() && !former.backup.url.starts_with("file://" + former.data_dir + "/");
   SpecValue request = GrowthRequest{
       entry["hosts"], mounts_,
       asks ? AskForBackupLocation(keeps_backup ? former.backup.url : "none") : backup_};
@@ -220,6 +221,7 @@ Status InitCommand::PrepareGrowth(HostSetup& setup) const {
   const ClusterConfig& cluster = setup.cluster();
   RETURN_IF_ERROR(ReadPreparedTokens(cluster, prepared_).status());
   RETURN_IF_ERROR(setup.CheckNetwork());
+  RETURN_IF_ERROR(setup.CheckBackupDirectory());
   for (const Json& warning : plan.at("warnings")) setup.Warn(warning);
   if (const AzConfig& az = cluster.azs.front(); az.mounts != mounts_)
     setup.Warn(fmt::format("the copies of AZ {} stay in {}", az.name, fmt::join(az.mounts, ", ")));

@@ -102,6 +102,9 @@ Status JoinCommand::Preflight(const JoinToken& token, HostSetup& setup) const {
   const StatusOr<std::string> former_ca = CaFingerprint(setup.cluster().tls);
   const bool is_new = former_ca.ok() && *former_ca != token.ca_fingerprint;
   RETURN_IF_ERROR(setup.CheckHost(is_new));
+  // The replacement of a host must not depend on the backup's disk.
+  if (const Status backup = setup.CheckBackupDirectory(); !backup.ok())
+    setup.Warn(std::string(MessageOf(backup)));
   ASSIGN_OR_RETURN(const auto listeners, OccupyInternalPorts(setup.cluster()));
   return RequestToJoin(token, JoinStep::kProbe).status();
 }

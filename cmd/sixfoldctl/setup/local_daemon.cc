@@ -101,6 +101,19 @@ Status LocalDaemon::WriteFile(const std::string& path, const std::string& text) 
   return SyncDirectory(std::filesystem::path(path).parent_path() / ".");
 }
 
+bool LocalDaemon::BecomeServiceUser() const {
+  return !user_ || (::initgroups("sixfold", user_->second) == 0 && ::setgid(user_->second) == 0 &&
+                    ::setuid(user_->first) == 0 && ::chdir("/") == 0);
+}
+
+bool LocalDaemon::CanWriteTo(const std::string& directory) const {
+  const pid_t pid = ForkChild();
+  if (pid == 0)
+    ::_exit(BecomeServiceUser() && ::access(directory.c_str(), W_OK | X_OK) == 0 ? 0 : 1);
+  int status = 0;
+  return pid > 0 && ::waitpid(pid, &status, 0) == pid && status == 0;
+}
+
 StatusOr<pid_t> LocalDaemon::StartInBackground(const std::string& log_file) const {
   std::string program =
       std::filesystem::read_symlink("/proc/self/exe").replace_filename("sixfoldd");
@@ -109,9 +122,7 @@ StatusOr<pid_t> LocalDaemon::StartInBackground(const std::string& log_file) cons
   if (pid < 0) return ErrnoStatus(errno, "start sixfoldd");
   if (pid > 0) return pid;
   ::setsid();
-  if (user_ && (::initgroups("sixfold", user_->second) != 0 || ::setgid(user_->second) != 0 ||
-                ::setuid(user_->first) != 0 || ::chdir("/") != 0))
-    ::_exit(127);
+  if (!BecomeServiceUser()) ::_exit(127);
   OpenLogInChild(log_file.c_str());
   ::dup2(STDERR_FILENO, STDOUT_FILENO);
   ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);

@@ -30,6 +30,8 @@ class LocalDaemon {
   Status CreateDirectory(const std::string& path) const;
   /// Creates a mount's directory, or takes over an empty one.
   Status PrepareMount(const std::string& path) const;
+  /// Returns true if sixfoldd could create files in the directory.
+  bool CanWriteTo(const std::string& directory) const;
   Status WriteFile(const std::string& path, const std::string& text) const;
 
   /// Makes systemd start sixfoldd after a reboot. Does nothing unless is_service().
@@ -40,6 +42,8 @@ class LocalDaemon {
   Status Stop(const ClusterConfig& cluster) const;
 
  private:
+  /// Call it only in a child process. Returns false if it fails.
+  bool BecomeServiceUser() const;
   /// Returns the process ID.
   StatusOr<pid_t> StartInBackground(const std::string& log_file) const;
 
