@@ -63,6 +63,24 @@ Status CheckHasNoData(Disk& disk, const std::string& directory) {
   return OkStatus();
 }
 
+/// Fails if the mount of the missing copy `directory` holds the AZ's other copy, which is missing
+/// too. New copies would replace the two intact ones in the membership.
+Status CheckMountsAreNotSwapped(Disk& disk, const NodeOptions& options,
+                                const std::string& directory) {
+  for (const std::string& other : options.copy_directories) {
+    const std::string misplaced =
+        ClusterDirectoryOf(directory) + other.substr(ClusterDirectoryOf(other).size());
+    if (misplaced == other || !CopyHost::Exists(disk, misplaced).value_or(false) ||
+        CopyHost::Exists(disk, other).value_or(true))
+      continue;
+    return FailedPrecondition(
+        "{} belongs on mount {}, so the disks of AZ {} seem to be swapped. Mount each disk at its "
+        "own path, or move that directory away",
+        misplaced, MountOf(options, other), options.az);
+  }
+  return OkStatus();
+}
+
 }  // namespace
 
 Status CheckMount(Disk& disk, const NodeOptions& options, const std::string& mount) {
@@ -136,6 +154,7 @@ StatusOr<std::optional<Superblock>> FindCopy(Disk& disk, const NodeOptions& opti
   ASSIGN_OR_RETURN(const bool exists, CopyHost::Exists(disk, directory));
   if (!exists) {
     RETURN_IF_ERROR(CheckHasNoData(disk, directory));
+    RETURN_IF_ERROR(CheckMountsAreNotSwapped(disk, options, directory));
     return std::optional<Superblock>();
   }
   ASSIGN_OR_RETURN(Superblock superblock, CopyHost::Peek(disk, directory));

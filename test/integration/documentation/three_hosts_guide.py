@@ -196,6 +196,24 @@ class ThreeHostsGuide(IntegrationTest):
                 a.start()
                 self.check_cluster(cluster)
 
+    def test_swapped_disks(self):
+        with PackagedHosts(self.build) as cluster:
+            a = cluster.hosts["host-a"]
+            self.set_up(cluster)
+            copies = [copy["id"] for copy in a.status()["copies"]]
+
+            def swap():
+                a.kill()
+                a.shell("cd /mnt; mv disk1 disk0; mv disk2 disk1; mv disk0 disk2")
+                a.start()
+
+            cluster.allow_error("seem to be swapped")
+            swap()
+            eventually(lambda: "seem to be swapped" in (a.directory / "log/sixfold/storage-az-a.log").read_text(), 60, "the refusal")
+            swap()
+            self.check_cluster(cluster)
+            self.assertEqual([copy["id"] for copy in a.status()["copies"]], copies)
+
     def test_dns_outage(self):
         with PackagedHosts(self.build) as cluster:
             a, b, c = cluster.hosts.values()
