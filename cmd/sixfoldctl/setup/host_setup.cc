@@ -15,6 +15,7 @@
 #include "core/cluster/config/services/managed_etcd.h"
 #include "core/control/host/etcd/etcd_member.h"
 #include "core/control/store/spec/host_file.h"
+#include "core/control/store/spec/mount_specs.h"
 #include "core/control/store/state/preflight.h"
 
 namespace sixfold::control {
@@ -79,8 +80,9 @@ Status HostSetup::CheckBackupDirectory() const {
       directory);
 }
 
-Status HostSetup::CheckHost(bool is_new) {
-  if (is_new || former_) RETURN_IF_ERROR(CheckHasNoData());
+Status HostSetup::CheckHost(bool is_new, const std::string& volume) {
+  if (is_new || (former_ && !FindSpecOnMounts(cluster(), volume, /*count=*/1)))
+    RETURN_IF_ERROR(CheckHasNoData());
   RETURN_IF_ERROR(CheckNetwork());
   for (const std::string& mount : encryption::LocalMounts(cluster()))
     RETURN_IF_ERROR(daemon_.PrepareMount(mount));

@@ -21,7 +21,8 @@ class HostSetup {
   /// Validates the new configuration, in which this host has the name `host`.
   Status Configure(const SpecValue& document, const std::string& host);
   /// Runs the preflight checks. If `is_new` is set, the host must have no data of a cluster.
-  Status CheckHost(bool is_new);
+  /// Otherwise its disks may hold copies of `volume`, as after the loss of its system disk.
+  Status CheckHost(bool is_new, const std::string& volume = "");
   /// Runs those of the checks that also apply to a host whose cluster keeps running.
   Status CheckNetwork();
   /// Fails if the backup location is a directory to which sixfoldd cannot write.

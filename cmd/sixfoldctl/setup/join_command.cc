@@ -101,7 +101,7 @@ Status JoinCommand::Preflight(const JoinToken& token, HostSetup& setup) const {
   // The state and the copies of a cluster with another CA must not mix with those of this one.
   const StatusOr<std::string> former_ca = CaFingerprint(setup.cluster().tls);
   const bool is_new = former_ca.ok() && *former_ca != token.ca_fingerprint;
-  RETURN_IF_ERROR(setup.CheckHost(is_new));
+  RETURN_IF_ERROR(setup.CheckHost(is_new, reply.volume));
   // The replacement of a host must not depend on the backup's disk.
   if (const Status backup = setup.CheckBackupDirectory(); !backup.ok())
     setup.Warn(std::string(MessageOf(backup)));

@@ -8,7 +8,7 @@ import signal
 import yaml
 
 from documentation.documented_commands import code_lines
-from lib.cluster import ROOT, eventually
+from lib.cluster import eventually
 from lib.hosts.packaged_hosts import PackagedHosts, tokens_in
 from lib.test_case import IntegrationTest, slow
 from lib.workload import WriteLoad
@@ -113,7 +113,6 @@ class GrowthGuide(IntegrationTest):
         a, b, _ = cluster.hosts.values()
         cluster.allow_error(r"mount \S+ is empty")
         cluster.erase(a)
-        a.shell(f"install -m 644 {ROOT}/packaging/sixfold.yaml /etc/sixfold")
         a.start()
         a.ctl("wait")
         a.shell(JOIN.replace("TOKEN", *tokens_in(b.shell(f"sixfoldctl host add {a.name} --address {a.address}"))))

@@ -214,6 +214,20 @@ class ThreeHostsGuide(IntegrationTest):
             self.check_cluster(cluster)
             self.assertEqual([copy["id"] for copy in a.status()["copies"]], copies)
 
+    def test_lost_system_disk(self):
+        with PackagedHosts(self.build) as cluster:
+            a, _, c = cluster.hosts.values()
+            self.set_up(cluster)
+            a.shell("sixfoldctl clone staging")
+            copies = [copy["id"] for copy in a.status()["copies"]]
+            cluster.erase(c, disks=False)
+            c.start()
+            c.ctl("wait")
+            c.shell(JOIN.replace("TOKEN", *tokens_in(a.shell(INVITE))))
+            self.check_cluster(cluster)
+            self.assertEqual([copy["id"] for copy in a.status()["copies"]], copies)
+            c.shell("sixfoldctl --cluster staging wait --healthy")
+
     def test_dns_outage(self):
         with PackagedHosts(self.build) as cluster:
             a, b, c = cluster.hosts.values()

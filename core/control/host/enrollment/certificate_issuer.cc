@@ -79,7 +79,8 @@ StatusOr<JoinReply> CertificateIssuer::Describe() const {
   file.erase("rds_api");  // Its address, certificate and keys belong to this host.
   return JoinReply{.configuration = FormatYaml(file),
                    .time_us = clock_.WallMicros(),
-                   .growth = cluster->stored.growth};
+                   .growth = cluster->stored.growth,
+                   .volume = cluster->stored.volume};
 }
 
 void CertificateIssuer::Answer(const JoinRequest& request, const ResultCallback<JoinReply>& reply) {

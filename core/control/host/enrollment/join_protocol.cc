@@ -145,7 +145,8 @@ std::string JoinReply::Encode(const StatusOr<JoinReply>& reply) {
                      {"ca", reply->ca},
                      {"certificate", reply->certificate},
                      {"secrets", secrets},
-                     {"growth", reply->growth}});
+                     {"growth", reply->growth},
+                     {"volume", reply->volume}});
 }
 
 StatusOr<JoinReply> JoinReply::Parse(const std::string& text) try {
@@ -158,7 +159,8 @@ StatusOr<JoinReply> JoinReply::Parse(const std::string& text) try {
     ASSIGN_OR_RETURN(bytes, DecodeBase64(bytes));
   }
   return JoinReply{std::move(configuration), json.at("time_us"), json.at("ca"),
-                   json.at("certificate"),   std::move(secrets), json.value("growth", Growth())};
+                   json.at("certificate"),   std::move(secrets), json.value("growth", Growth()),
+                   json.value("volume", "")};
 } catch (const nlohmann::json::exception&) {
   return Unavailable("the reply is incomplete; get a new token with `sixfoldctl host add`");
 }

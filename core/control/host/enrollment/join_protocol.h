@@ -60,8 +60,9 @@ struct JoinReply {
   int64_t time_us = 0;        // The issuer's clock, as Unix time.
   std::string ca;
   std::string certificate;
-  TextMap secrets;  // The contents of SharedSecretFiles().
-  Growth growth;    // That of the first cluster.
+  TextMap secrets;     // The contents of SharedSecretFiles().
+  Growth growth;       // That of the first cluster.
+  std::string volume;  // The ID of the first cluster's volume.
 
   static std::string Encode(const StatusOr<JoinReply>& reply);
   /// Returns FailedPrecondition with the issuer's reason if it has refused the request.

@@ -10,6 +10,7 @@ import os
 import pathlib
 import re
 import shlex
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -124,10 +125,11 @@ class PackagedHosts(ThreeHosts):
         host.install()
         return host
 
-    def erase(self, host):
+    def erase(self, host, disks=True):
         """Turns a host into a new machine with the same address."""
         host.kill()
-        host.shell("rm -rf /var/lib/sixfold/* /var/log/sixfold/* /mnt/*/* /etc/sixfold/*")
+        host.shell("rm -rf /var/lib/sixfold/* /var/log/sixfold/* /etc/sixfold/*" + " /mnt/*/*" * disks)
+        shutil.copy(ROOT / "packaging/sixfold.yaml", host.directory / "etc/sixfold")
 
     def wait_until_healthy(self):
         for host in self.hosts.values():
