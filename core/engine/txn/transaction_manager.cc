@@ -27,6 +27,7 @@ constexpr uint64_t kWaitSliceUs = 20'000;
 /// The timeout must allow for the largest transaction, which becomes readable all at once.
 constexpr uint64_t kApplyStallTimeoutMs = 60'000;
 constexpr uint64_t kRowCountAgeMs = 1000;
+constexpr int64_t kLargeRowDelta = 100;
 
 }  // namespace
 
@@ -264,11 +265,13 @@ TransactionManager::RowCount& TransactionManager::LoadRows(TableId table) {
   const bool old =
       writer() == nullptr && it != rows_.end() && now_ms - it->second.read_ms > kRowCountAgeMs;
   if (it != rows_.end() && !old) return it->second;
+  const bool on_peer = is_writer() && writer() == nullptr;
+  const int64_t before = on_peer ? rows_[table].rows : 0;
   int64_t stored = 0;
   {
     const MutexUnlock unlock(rows_mutex_);
     // A count that a peer's own commit has stored is not added to the cache in any other way.
-    if (is_writer() && writer() == nullptr) WaitApplied(last_commit(), nullptr);
+    if (on_peer) WaitApplied(last_commit(), nullptr);
     auto view = reader_.OpenView(reader_.Progress().applied);
     if (!view.ok()) ThrowStorageError(view.status());
     stored = static_cast<int64_t>(CatalogReader(**view, nullptr).TableRows(table));
@@ -276,7 +279,12 @@ TransactionManager::RowCount& TransactionManager::LoadRows(TableId table) {
   RowCount& count = rows_[table];
   // A peer keeps a count that includes its own commits while the stored one confirms it roughly.
   const bool is_confirmed = old && is_writer() && std::abs(count.rows - stored) < stored / 16;
-  if (count.read_ms == 0 || old) count = {is_confirmed ? count.rows : stored, stored, now_ms};
+  // The stored count may lack a large commit that has finished meanwhile, so it is then used only
+  // once.
+  const bool is_overtaken =
+      on_peer && std::abs(count.rows - before) > std::max(kLargeRowDelta, stored / 16);
+  if (count.read_ms == 0 || old)
+    count = {is_confirmed ? count.rows : stored, stored, is_overtaken ? 0 : now_ms};
   return count;
 }
 
