@@ -11,8 +11,9 @@ struct x509_st;
 
 namespace sixfold::control {
 
-/// A certificate is backdated by this much, for hosts whose clocks are behind.
-inline constexpr int64_t kCertificateBackdatingS = 3'600;
+/// A certificate is backdated by this much, for hosts whose clocks are behind. That covers a
+/// hardware clock in any local time zone.
+inline constexpr int64_t kCertificateBackdatingS = 86'400;
 
 /// Returns the path of the CA's private key: the file `ca.key` next to `tls.ca`.
 std::string CaKeyFile(const TlsFiles& files);
