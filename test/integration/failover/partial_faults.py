@@ -130,6 +130,14 @@ class PartialFaults(IntegrationTest):
             cluster.wait()
 
     @slow
+    def test_a_leader_whose_disk_hangs_steps_down(self):
+        with ThreeHosts(self.build) as cluster:
+            leader = cluster.hosts[cluster.hosts["host-a"].leader()]
+            with host_faults.hung_disk(cluster, leader):
+                eventually(lambda: any(host.leader() == host.name for host in cluster.others(leader)), 60, "another leader")
+            cluster.wait()
+
+    @slow
     def test_an_idle_writer_notices_that_no_quorum_of_disks_works_and_keeps_its_role(self):
         with ThreeHosts(self.build) as cluster:
             writer = writers_host(cluster)

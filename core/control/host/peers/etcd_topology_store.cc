@@ -6,6 +6,7 @@
 #include "core/base/check.h"
 #include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/control/store/state/data_directory.h"
 
 namespace sixfold::control {
 
@@ -16,8 +17,9 @@ namespace {
 constexpr uint64_t kTickUs = 50'000;
 
 /// Returns true unless this host lacks the local copies from which the leader's backup and
-/// replication processes read.
+/// replication processes read, or cannot run those processes because a disk hangs.
 bool IsEligibleAsLeader(const ClusterConfig& config) {
+  if (!CheckProcessesCanStart(config).ok()) return false;
   return config.azs.empty() ||
          std::ranges::any_of(config.azs, [&](const AzConfig& az) { return config.IsLocal(az); });
 }
@@ -162,8 +164,9 @@ void EtcdTopologyStore::OnRead(const Json& json, uint64_t) {
   created_ = created;
   leader_ = leader.substr(0, leader.find(' '));
   known_ = keys_are_current_ = true;
-  SetLeader(!lease_.empty() && leader == LeaderValue(),
-            leader.empty() ? "" : "the leader key in etcd belongs to " + leader_);
+  SetLeader(
+      !lease_.empty() && leader == LeaderValue() && clock_.MonotonicMillis() < lease_until_ms_,
+      leader.empty() ? "" : "the leader key in etcd belongs to " + leader_);
 }
 
 void EtcdTopologyStore::CreateKey(const std::string& name, const std::string& value,
