@@ -90,9 +90,14 @@ bool FailoverCoordinator::AwaitsReport(const PlannedFailover& failover) const {
 
 void FailoverCoordinator::StartOrDefer(PlannedFailover failover) {
   if (AwaitsReport(failover)) return deferred_.push_back(std::move(failover));
-  const auto finish = [this, done = std::move(failover.done)](const Status& status) {
+  const auto finish = [this, target = failover.target,
+                       done = std::move(failover.done)](const Status& status) {
     if (!status.ok()) return done(status);
     const auto& topology = election_.topology();
+    if (!target.empty() && topology.writer != target)
+      return done(FailedPrecondition(
+          "{} could not be promoted, so the writer is {}; see `sixfoldctl status`", target,
+          topology.writer));
     done(FailoverResult{topology.writer, topology.epoch.value()});
   };
   election_.Failover(failover.target, failover.drain_timeout_ms, finish);
