@@ -151,6 +151,7 @@ def full_disk(cluster, host):
         repaired.wait(0.02)
 
     cluster.allow_error("No space left")
+    cluster.allow_error(r" error .*\d{4}-\d\d-\d\dT[\d:.]+ \w+ \[")  # The full disk has cut off this line, so the next one continues it.
     with tempfile.TemporaryFile(dir=own_disk_of(host)) as filler, repeating(fill):
         yield
 
