@@ -68,6 +68,9 @@ void LocalInstance::Poll(uint64_t now_ms) {
   if (!page.ok() || page->pid != process_.identity().pid) return CheckStuckInExit(now_ms);
   alive_ms_ = now_ms;
   page_ = std::move(*page);
+  // The thread that answers probes also updates the page. If it has done so since the probe began,
+  // sixfoldd itself was too slow to send the probe or to read the answer.
+  if (page_->updated_ns / 1'000'000 > probed_ms_) probe_failed_ = false;
   CheckProgress(now_ms, gap_ms > kAsleepMs ? gap_ms : 0);
   Probe(now_ms);
 }
