@@ -17,6 +17,16 @@ constexpr uint64_t kNsPerMs = 1'000'000;
 
 bool IsInService(const CopyStatus& copy) { return copy.state == "ok" || copy.state == "behind"; }
 
+/// Returns true if a working AZ has not completed the membership change that adds `copy`. Until
+/// then, a quorum of the former members is needed too, so the copy adds no fault tolerance.
+bool IsBeingAdmitted(const CopyStatus& copy, const auto& azs) {
+  return std::ranges::any_of(azs, [&](const auto& az) {
+    if (!az.reachable || std::ranges::none_of(az.status->copies, IsInService)) return false;
+    const std::vector<uint64_t>& members = az.status->membership.members;
+    return !members.empty() && std::ranges::count(members, copy.id) == 0;
+  });
+}
+
 std::string DurationText(uint64_t ms) {
   return fmt::format("{:.1f} s", static_cast<double>(ms) / 1000);
 }
@@ -150,6 +160,7 @@ void StorageHealth::ReportAz(const std::string& name, const Az& az, Health* heal
   for (size_t slot = 0; slot < az.status->copies.size(); ++slot) {
     const CopyStatus& copy = az.status->copies[slot];
     std::string problem = CopyProblem(az, slot);
+    if (problem.empty() && IsBeingAdmitted(copy, azs_)) problem = "is being admitted to the volume";
     if (problem.empty() && copy.reason.empty()) continue;
     if (problem.empty()) problem = "has a problem";
     // A rebuilt copy has a new id, so the path identifies it in the events.

@@ -46,6 +46,19 @@ class StorageHealthTest : public testing::Test {
   uint64_t now_ms_ = 0;
 };
 
+TEST_F(StorageHealthTest, ANewCopyIsHealthyOnlyWhenAllAzsHaveCompletedItsAdmission) {
+  Copy(6).id = 7;
+  for (StorageStatus& az : azs_)
+    az.membership = {.members = {1, 2, 3, 4, 5, 6}, .next = {1, 2, 3, 4, 5, 7}};
+  for (StorageStatus& az : azs_) {
+    Observe();
+    EXPECT_THAT(Reasons(), testing::ElementsAre("copy 7 in az-c is being admitted to the volume"));
+    az.membership = {.members = {1, 2, 3, 4, 5, 7}};
+  }
+  Observe();
+  EXPECT_THAT(Reasons(), testing::IsEmpty());
+}
+
 TEST_F(StorageHealthTest, EachFaultTakesACopyOutOfTheQuorum) {
   Copy(1).state = Copy(2).state = "detached";
   const CopyStatus healthy = Copy(3);
