@@ -275,7 +275,7 @@ class ThreeHostsGuide(IntegrationTest):
             run(*issue, "host-c=c.example.com")
             install_certificate(c)
             trust((new / "ca.pem").read_text())
-            b.ctl("failover")
+            c.ctl("failover")
 
     def test_removed_host(self):
         with PackagedHosts(self.build) as cluster:

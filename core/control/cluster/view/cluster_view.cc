@@ -194,6 +194,9 @@ Health ClusterView::CheckProcesses() const {
   const bool has_writer = ReportWriter(sources_, &health);
   if (!sources_.store.is_leader() && sources_.store.leader().empty())
     health.AddMissing({ReasonKind::kControl, "the control plane", "no host is the leader"});
+  else if (!sources_.store.is_leader() && sources_.store.leader() == sources_.config.this_host)
+    health.Add({ReasonKind::kControl, "the control plane",
+                "this host is no longer the leader, and knows of no successor yet"});
   ReportEndpoints(sources_, &health);
   health.writable = has_writer && sources_.storage.health().MayHaveWriteQuorum() &&
                     sources_.supervisor.proxy().running();
