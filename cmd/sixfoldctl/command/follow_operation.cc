@@ -15,6 +15,7 @@ namespace {
 
 constexpr uint64_t kOperationRequestTimeoutMs = 120'000;  // Validation may read a backup location.
 constexpr uint64_t kRestartWaitMs = 60'000;
+constexpr uint64_t kFirstAnswerWaitMs = 15'000;
 constexpr uint64_t kProgressLineIntervalMs = 5'000;
 constexpr unsigned kFollowIntervalUs = 25'000;
 
@@ -46,6 +47,19 @@ class ProgressDisplay {
   std::string phase_;
   uint64_t shown_ms_ = 0;
 };
+
+/// Repeats a request that only reads, because the operation itself may be restarting sixfoldd.
+StatusOr<OperationRecord> StartOrFindOperation(const ClusterConfig& cluster,
+                                               const ApiRequest& request) {
+  const SystemClock clock;
+  const uint64_t deadline_ms = clock.MonotonicMillis() + kFirstAnswerWaitMs;
+  for (;; ::usleep(kFollowIntervalUs)) {
+    StatusOr<OperationRecord> found = RequestOperation(cluster, request);
+    if (request.method != "GET" || !absl::IsUnavailable(found.status()) ||
+        clock.MonotonicMillis() >= deadline_ms)
+      return found;
+  }
+}
 
 }  // namespace
 
@@ -100,7 +114,7 @@ int ReportOperation(const OperationRecord& operation, bool as_json,
 
 int RunOperation(const ClusterConfig& cluster, const ApiRequest& request,
                  const FollowOptions& options, const DescribeResult& describe) {
-  const auto started = RequestOperation(cluster, request);
+  const auto started = StartOrFindOperation(cluster, request);
   if (!started.ok()) return ReportFailure(MessageOf(started.status()));
   if (options.no_wait)
     return ReportSuccess(options.as_json, nlohmann::ordered_json(*started), started->id);
