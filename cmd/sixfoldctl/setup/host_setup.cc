@@ -37,7 +37,7 @@ Status HostSetup::CheckConfigFile(bool force) {
   if (cluster.ok() && !is_single_host)
     return AlreadyExists(
         "this host is already set up for cluster {}, which may hold data; see `sixfoldctl status`. "
-        "To join that cluster again after a removal, add --force. To start over, stop sixfoldd, "
+        "To join that cluster again after a removal, use --force. To start over, stop sixfoldd, "
         "and move {} and the contents of {} and of the mounts away",
         cluster->id, path.string(), cluster->data_dir);
   return AlreadyExists(
