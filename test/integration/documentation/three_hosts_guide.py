@@ -271,7 +271,7 @@ class ThreeHostsGuide(IntegrationTest):
             trust((a.data_dir / "tls/ca.pem").read_text() + (new / "ca.pem").read_text())
             for host in hosts:
                 install_certificate(host)
-            eventually(lambda: "does not name the host's address c.example.com" in c.ctl("status").stdout, 60, "the mistake to be reported")
+            eventually(lambda: "does not name the host's address c.example.com" in c.ctl("status").stdout, 60, "the error to be reported")
             run(*issue, "host-c=c.example.com")
             install_certificate(c)
             trust((new / "ca.pem").read_text())

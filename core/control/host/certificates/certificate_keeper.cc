@@ -69,7 +69,7 @@ struct CertificateInspection {
     Add(name + "_ca", files.ca, {std::ranges::max(signers, {}, &Certificate::expires_s)});
   }
 
-  /// Open connections would hide such a mistake until the next restart.
+  /// Open connections would hide such an error until the next restart.
   void InspectEtcdAddress() {
     if (!config.is_multi_host() || !RunsEtcdMember(config, config.this_host)) return;
     const std::string& address = config.FindHost(config.this_host)->address;
