@@ -47,7 +47,8 @@ StatusOr<std::unique_ptr<HostLinks>> HostLinks::Open(EventLoop& loop, const Cloc
   RETURN_IF_ERROR(links->Listen());
   links->SyncHosts();
   links->tick_ = loop.Every(kKeepConnectedUs, [raw = links.get()] {
-    for (const auto& peer : raw->peers_) raw->KeepConnected(*peer);
+    // The callback of a failed request may change the list of hosts.
+    for (const auto& peer : std::vector(raw->peers_)) raw->KeepConnected(*peer);
   });
   return links;
 }
@@ -112,8 +113,9 @@ void HostLinks::Drop(Peer& peer, const Status& why) {
   peer.last_error = why;
   peer.retry_ms = clock_.MonotonicMillis() + kReconnectMs * (1 + peers_.size() / 8);
   peer.sent_ms = 0;
-  for (const auto& [tag, pending] : std::exchange(peer.pending, {}))
-    Call::Finish(pending, Unavailable("host {}: {}", peer.host.name, MessageOf(why)));
+  // A callback may destroy `peer`.
+  const Status error = Unavailable("host {}: {}", peer.host.name, MessageOf(why));
+  for (const auto& [tag, pending] : std::exchange(peer.pending, {})) Call::Finish(pending, error);
 }
 
 Call HostLinks::SendRequest(const std::string& channel, const std::string& host,
