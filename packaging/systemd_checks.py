@@ -231,7 +231,8 @@ def the_journal_has_no_errors_or_passwords():
     assert not any(password() in entry["MESSAGE"] for entry in journal("--unit=sixfold"))
     errors = [entry["MESSAGE"] for entry in journal("_SYSTEMD_UNIT=sixfold.service", "--priority=err")]
     assert errors == [], errors
-    assert run("systemctl", "--failed", "--quiet", "--no-legend") == ""
+    failed_units = run("systemctl", "--failed", "--quiet", "--no-legend")
+    assert failed_units == "", failed_units
 
 
 FIRST_BOOT = (
