@@ -1,5 +1,6 @@
 #include "storage/node/state/mounts.h"
 
+#include <algorithm>
 #include <set>
 
 #include "core/base/disk/fscrypt.h"
@@ -70,7 +71,8 @@ Status CheckMountsAreNotSwapped(Disk& disk, const NodeOptions& options,
   for (const std::string& other : options.copy_directories) {
     const std::string misplaced =
         ClusterDirectoryOf(directory) + other.substr(ClusterDirectoryOf(other).size());
-    if (misplaced == other || !CopyHost::Exists(disk, misplaced).value_or(false) ||
+    if (std::ranges::count(options.copy_directories, misplaced) != 0 ||
+        !CopyHost::Exists(disk, misplaced).value_or(false) ||
         CopyHost::Exists(disk, other).value_or(true))
       continue;
     return FailedPrecondition(
