@@ -41,7 +41,7 @@ void WriterProber::Finish(Status status) {
 void WriterProber::AcquireLease(Epoch epoch, Done done) {
   const uint64_t started_ms = clock_.MonotonicMillis();
   epoch_ = epoch;
-  progress_.OnReadStall(0, started_ms);
+  progress_.AssumeReadable(started_ms);
   if (lease_.exclusive()) return done(OkStatus());
   done_ = std::move(done);
   SendProbes();

@@ -38,6 +38,21 @@ class FailoverHistory final : public SimDeployment {
     return violations_;
   }
 
+  /// Promotes a reader whose disk began to hang shortly before.
+  Violations RunPromotionOnHungDisk() {
+    EndFaults();
+    Expect(WaitFor(kResumptionLimitNs, [this] { return HasConverged(); }), kCommitsResume);
+    const size_t az = (WriterAz(0).value() + 1) % kAzs;
+    HangDisk(az);
+    Wait(kHealthAgeNs / 2);
+    for (auto& daemon : daemons_)  // Only the leader accepts the request.
+      daemon->election().Failover(fmt::format("db-{}", az), 100, [](const Status&) {});
+    Wait(kHealthAgeNs / 2);
+    Expect(WriterAz(0) == az, "the reader is promoted");
+    for (auto& daemon : daemons_) Expect(!daemon->ReportsWritable(), kWritableIsTrue);
+    return violations_;
+  }
+
  private:
   void StartDaemon(size_t host, sim::SimProcess& process) override {
     daemons_[host].emplace(*this, data_, host, process, records_[host]);
@@ -187,6 +202,10 @@ class FailoverHistory final : public SimDeployment {
 TEST(SimulatedFailover, KeepsItsPropertiesUnderFaults) {
   for (const HistoryOptions& options : SelectHistories(100))
     EXPECT_THAT(FailoverHistory(options).Run(), testing::IsEmpty()) << "seed " << options.seed;
+}
+
+TEST(SimulatedFailover, PromotionDoesNotHideAHungDisk) {
+  EXPECT_THAT(FailoverHistory(HistoryOptions()).RunPromotionOnHungDisk(), testing::IsEmpty());
 }
 
 TEST(SimulatedFailover, DetectsItsCanaries) {

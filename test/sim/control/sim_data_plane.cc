@@ -96,6 +96,7 @@ void SimDataPlane::AdvancePromotion(size_t az) {
   if (!HasQuorum(az) || !deployment_.world().Chance(3)) return;
   own.instance.page.role = InstanceRole::kWriter;
   own.instance.page.epoch = ++epoch_;
+  if (deployment_.hosts() > 1) own.instance.page.stalled_ms = own.stalled_ms;
   log::Info("db-{} opens epoch {}", az, epoch_);
   std::exchange(own.promotion, nullptr)(EncodeSuccess(messages::PromoteResult{epoch_}));
 }
@@ -108,6 +109,7 @@ void SimDataPlane::AdvanceStorage(size_t az) {
     if (page.role == InstanceRole::kWriter && page.state != InstanceState::kFenced && !hung &&
         page.epoch >= own.epoch && Connects(other, az)) {
       own.heard_ms = now_ms();
+      if (page.epoch > own.epoch) own.progress_ms = now_ms();
       own.progress_ms = std::max(own.progress_ms, now_ms() - page.stalled_ms);
       own.epoch = page.epoch;
     }

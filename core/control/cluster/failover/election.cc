@@ -260,7 +260,9 @@ std::string Election::WriterProblem() const {
     return "cannot run statements: no AZ on its host applies the log";
   if (writer.latest() && writer.latest()->isolated)
     return "reaches too few copies to renew its lease";
-  const uint64_t age_ms = clock_.MonotonicMillis() - confirmed_ms_;
+  // A promotion counts as a confirmation, but the new writer may report an older stall of its AZ.
+  const uint64_t age_ms = std::max(clock_.MonotonicMillis() - confirmed_ms_,
+                                   writer.latest() ? writer.latest()->stalled_ms : 0);
   if (config_.is_multi_host() && age_ms >= config_.settings.host_timeout_ms)
     return fmt::format(
         "has been unable to commit for more than {} ms; check the disks and the storage ports of "
