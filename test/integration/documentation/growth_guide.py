@@ -84,7 +84,7 @@ class GrowthGuide(IntegrationTest):
                     await_phase(a, operation, phase)
                     a.kill_daemon()
                     a.start()
-                await_phase(a, operation, "moving az-c (the previous step has not settled yet: copy")
+                await_phase(a, operation, "moving az-c (waiting until the cluster is healthy: copy")
                 load.wait_for_progress(200)
                 self.assertEqual(azs_with_copies(a), ["az-a", "az-a", "az-c", "az-c"])
                 c.kill()

@@ -200,6 +200,7 @@ Health ClusterView::CheckProcesses() const {
   ReportEndpoints(sources_, &health);
   health.writable = has_writer && sources_.storage.health().MayHaveWriteQuorum() &&
                     sources_.supervisor.proxy().running();
+  // The writer's commits prove a quorum, even if this host cannot observe enough copies.
   if (health.writable)
     std::erase_if(health.reasons,
                   [](const auto& reason) { return reason.kind == ReasonKind::kQuorum; });

@@ -52,7 +52,7 @@ Status CheckReadyToGrow(const RuntimeClusters& clusters, const CheckGrowthComman
     return FailedPrecondition("a process was not replaced; see `sixfoldctl upgrade status`");
   const Health health = cluster->view().CheckProcesses();
   if (health.degraded())
-    return FailedPrecondition("the previous step has not settled yet: {}",
+    return FailedPrecondition("waiting until the cluster is healthy: {}",
                               health.reasons.front().text);
   if (cluster->upgrade().running() || cluster->upgrade().HasOutdatedAddresses())
     return FailedPrecondition("the processes are being replaced");
