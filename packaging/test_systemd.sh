@@ -10,6 +10,7 @@ here="$(dirname "$(realpath "$0")")"
 . "$here/test_root.sh"
 timeout_s=1200
 new_debian
+echo "127.0.0.1 localhost" >"$root/etc/hosts" # debootstrap omits this file, which Debian's own etcd.service needs.
 cp "$packages"/sixfold-server_*.deb "$packages"/sixfold-client_*.deb "$here/systemd_checks.py" "$root/packages"
 apt_install $(cd "$root" && printf '/%s ' packages/*.deb) systemd-sysv python3-pymysql etcd-server
 
