@@ -211,7 +211,7 @@ test-deb: deb ## Install, upgrade, remove and purge the packages on a fresh Debi
 	@SIXFOLD_PACKAGES=build/deb test/integration/run_file.py --build $(RELEASE) \
 	  test/integration/documentation/three_hosts_guide.py --filter test_setup
 
-test-systemd: deb ## Boot a machine and test the packaged service and its resource limits (needs root, 5 minutes)
+test-systemd: deb ## Boot a machine and test the packaged service and its resource limits (needs root, 10 minutes)
 	@packaging/install_packages.sh machine
 	@packaging/test_systemd.sh build/deb
 

@@ -196,6 +196,7 @@ def an_upgrade_replaces_the_processes():
 def run_init():
     """The other two hosts do not exist, so the service waits for them with a single member of etcd."""
     run("systemctl", "disable", "sixfold")
+    run("sixfoldctl", "wait", "--healthy", "--timeout", str(TIMEOUT_S))
     output = run("sixfoldctl", "init", "--hosts", "a=127.0.0.1,b=127.0.0.2,c=127.0.0.3", "--mounts", "/mnt/disk1,/mnt/disk2")
     assert output.count("sixfoldctl join ") == 2, output
     return output
