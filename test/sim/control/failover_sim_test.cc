@@ -89,21 +89,27 @@ class FailoverHistory final : public SimDeployment {
     committed_ns_.fill(world_.now_ns());
 
     const auto has_resumed = [&] {
-      CheckHealth();
       if (is_single)
         return CommitsThrough(HostOfAz(first + 1)) && CommitsThrough(HostOfAz(first + 2));
       return CommitsThrough(0) || CommitsThrough(HostOfAz(1)) || CommitsThrough(HostOfAz(2));
     };
-    const bool resumed = WaitFor(is_single ? kFailoverLimitNs : kResumptionLimitNs, has_resumed);
+    const bool resumed =
+        CheckHealthUntil(is_single ? kFailoverLimitNs : kResumptionLimitNs, has_resumed);
     Expect(resumed || (!is_single && !HasCandidate()), kCommitsResume);
     // The role may still move to an instance that more hosts reach, or to a slower candidate.
     const uint64_t highest_epoch = data_.epoch() + (is_single ? 1 : 2);
-    WaitFor(15 * kSecond, [&] {
-      CheckHealth();
-      return false;
-    });
+    CheckHealthUntil(15 * kSecond, [] { return false; });
     Expect(data_.epoch() <= highest_epoch, kRoleIsStable);
     EndFaults();
+  }
+
+  /// Works like WaitFor(). It checks every step, because a writer may last for only one.
+  bool CheckHealthUntil(uint64_t limit_ns, const std::function<bool()>& condition) {
+    const auto check = [&] {
+      CheckHealth();
+      return condition();
+    };
+    return WaitFor(limit_ns, check, SimDataPlane::kStepMs);
   }
 
   void CheckHealth() {

@@ -10,8 +10,6 @@ namespace {
 using topology::InstanceRole;
 using topology::InstanceState;
 
-constexpr uint64_t kDataPlaneStepMs = 50;
-
 }  // namespace
 
 bool SimDataPlane::Connects(size_t from_az, size_t to_az) const {
@@ -44,7 +42,7 @@ bool SimDataPlane::WritesLog(size_t az) const {
 void SimDataPlane::Advance() {
   for (size_t az = 0; az < kAzs; ++az) AdvanceInstance(az);
   for (size_t az = 0; az < kAzs; ++az) AdvanceStorage(az);
-  deployment_.world().Schedule(nullptr, kDataPlaneStepMs * kMs, [this] { Advance(); });
+  deployment_.world().Schedule(nullptr, kStepMs * kMs, [this] { Advance(); });
 }
 
 void SimDataPlane::AdvanceInstance(size_t az) {
@@ -54,7 +52,7 @@ void SimDataPlane::AdvanceInstance(size_t az) {
     page.state = InstanceState::kReady;
   if (page.role == InstanceRole::kWriter) {
     const bool stalls = !CanCommit(az) && !deployment_.Has(ControlCanary::kStallNotReported);
-    page.stalled_ms = stalls ? page.stalled_ms + kDataPlaneStepMs : 0;
+    page.stalled_ms = stalls ? page.stalled_ms + kStepMs : 0;
     page.isolated = deployment_.hosts() > 1 && page.stalled_ms >= 1'000 &&
                     Connects(az, 0) + Connects(az, 1) + Connects(az, 2) < 2;
     for (size_t other = 0; other < kAzs; ++other)
@@ -103,7 +101,7 @@ void SimDataPlane::AdvancePromotion(size_t az) {
 
 void SimDataPlane::AdvanceStorage(size_t az) {
   Az& own = azs_[az];
-  own.stalled_ms = deployment_.DiskHangs(az) ? own.stalled_ms + kDataPlaneStepMs : 0;
+  own.stalled_ms = deployment_.DiskHangs(az) ? own.stalled_ms + kStepMs : 0;
   for (size_t other = 0; other < kAzs; ++other) {
     const auto& [pid, page, hung] = instance(other);
     if (page.role == InstanceRole::kWriter && page.state != InstanceState::kFenced && !hung &&

@@ -22,6 +22,7 @@ struct SimInstanceState {
 class SimDataPlane {
  public:
   static constexpr size_t kAzs = SimDeployment::kAzs;
+  static constexpr uint64_t kStepMs = 50;
 
   explicit SimDataPlane(SimDeployment& deployment) : deployment_(deployment) { Advance(); }
 

@@ -191,8 +191,9 @@ void SimDeployment::Isolate(size_t host, Port port) {
   }
 }
 
-bool SimDeployment::WaitFor(uint64_t limit_ns, const std::function<bool()>& condition) {
-  for (const uint64_t end_ns = world_.now_ns() + limit_ns; !condition(); Wait(200 * kMs))
+bool SimDeployment::WaitFor(uint64_t limit_ns, const std::function<bool()>& condition,
+                            uint64_t poll_ms) {
+  for (const uint64_t end_ns = world_.now_ns() + limit_ns; !condition(); Wait(poll_ms * kMs))
     if (world_.now_ns() >= end_ns) return false;
   return true;
 }

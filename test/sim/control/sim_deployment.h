@@ -98,8 +98,8 @@ class SimDeployment {
   void Wait(uint64_t ns) {
     world_.RunUntil(world_.now_ns() + ns, [] { return false; });
   }
-  /// Returns true as soon as the condition holds, or false after `limit_ns`.
-  bool WaitFor(uint64_t limit_ns, const std::function<bool()>& condition);
+  /// Polls the condition. Returns true as soon as it holds, or false after `limit_ns`.
+  bool WaitFor(uint64_t limit_ns, const std::function<bool()>& condition, uint64_t poll_ms = 200);
 
   sim::SimWorld world_;
   Violations violations_;
