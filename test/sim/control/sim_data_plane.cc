@@ -92,6 +92,8 @@ void SimDataPlane::AdvancePromotion(size_t az) {
   if (now_ms() >= own.recovery_end_ms)
     return std::exchange(own.promotion, nullptr)(EncodeRefusal("recovery has timed out"));
   if (!HasQuorum(az) || !deployment_.world().Chance(3)) return;
+  // Fencing takes time, so an epoch cannot end in the instant in which it begins.
+  if (std::exchange(epoch_opened_ms_, now_ms()) == now_ms()) return;
   own.instance.page.role = InstanceRole::kWriter;
   own.instance.page.epoch = ++epoch_;
   if (deployment_.hosts() > 1) own.instance.page.stalled_ms = own.stalled_ms;

@@ -76,6 +76,7 @@ class SimDataPlane {
   SimDeployment& deployment_;
   std::array<Az, kAzs> azs_;
   uint64_t epoch_ = 0;
+  uint64_t epoch_opened_ms_ = 0;
   uint64_t last_pid_ = 0;
 };
 
