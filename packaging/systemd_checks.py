@@ -268,7 +268,8 @@ def main():
             check()
         except Exception:
             traceback.print_exc()
-            print(subprocess.run(["journalctl", "--no-pager", "--lines=60"], capture_output=True, text=True).stdout)
+            for selection in ("UNIT=sixfold.service", "--lines=60"):  # The first has systemd's reasons for restarts.
+                print(subprocess.run(["journalctl", "--no-pager", selection], capture_output=True, text=True).stdout)
             return
         print(f"{check.__name__.replace('_', ' ')}: {time.monotonic() - begun:.0f} s")
     print("all checks passed" if boot + 1 == len(BOOTS) else "reboot requested")
