@@ -88,6 +88,8 @@ class Daemon {
       watchdog = loop_.Every(us / 2, [this] {
         if (notified_ready_) service_manager_.PingWatchdog();
       });
+    // The service manager's timer keeps running during an upgrade, but ours has started over.
+    if (restarted_) service_manager_.PingWatchdog();
     if (clusters_.empty()) return status_;
     if (status_ != 0) Stop();
     loop_.Run();
@@ -125,6 +127,7 @@ class Daemon {
   void StopForSuccessor() {
     if (stopping_) return;
     log::Info("upgrade: replacing sixfoldd");
+    service_manager_.PingWatchdog();  // The successor gets a full timeout to start.
     successor_sockets_.emplace();
     for (const ClusterUpgrade* const cluster : upgrade_.clusters())
       cluster->sockets().Export(&*successor_sockets_);

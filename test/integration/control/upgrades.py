@@ -4,6 +4,7 @@ import functools
 import json
 import pathlib
 import signal
+import socket
 import subprocess
 import tempfile
 
@@ -105,6 +106,22 @@ class OneHost(UpgradeTest):
             self.assertTrue(alive(old_pids["proxy"]))
             sessions["relay"].close()
             eventually(lambda: not alive(old_pids["proxy"]), 30, "the old proxy to exit")
+
+    def test_the_watchdog_is_reset_around_the_replacement_of_sixfoldd(self):
+        cluster = self.cluster(change=lambda config: config.update(upgrade="manual"))
+        manager = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
+        manager.bind(str(cluster.directory / "notify"))
+        manager.settimeout(60)
+        cluster.environment = {"NOTIFY_SOCKET": manager.getsockname(), "WATCHDOG_USEC": str(10 ** 10)}  # No periodic reset is due.
+
+        def messages_until_ready():
+            return list(iter(lambda: manager.recv(4096).decode().split("\n")[0], "READY=1"))
+
+        with self.releases.prepare(cluster, self.releases.current):
+            self.assertNotIn("WATCHDOG=1", messages_until_ready())
+            self.releases.install(self.releases.next, cluster.programs)
+            cluster.ctl("upgrade", "start", timeout_s=180)
+            self.assertEqual(messages_until_ready(), ["WATCHDOG=1", "WATCHDOG=1"])
 
     def test_previous_feature_level_and_refusals(self):
         with self.running(self.releases.previous, policy="immediate", upgrade_session_timeout_ms=200) as cluster:
