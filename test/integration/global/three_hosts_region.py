@@ -51,3 +51,5 @@ class ThreeHostsRegion(IntegrationTest):
         west.manage("detach", east.id)
         eventually(lambda: east.query("INSERT INTO app.notes VALUES (1)") == (), 30, "the detached cluster to be writable")
         eventually(lambda: not list(east.directory.glob("host-*/var/replicator.json")), 30, "every host to leave")
+        for host in east.hosts.values():
+            eventually(lambda: host.status()["health"]["writable"], 30, f"{host.name} to report the cluster as writable")

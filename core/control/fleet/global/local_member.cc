@@ -8,6 +8,7 @@
 #include "core/base/disk/disk_guard.h"
 #include "core/base/status.h"
 #include "core/control/cluster/backup/backup_service.h"
+#include "core/control/cluster/failover/failover_target.h"
 #include "core/control/cluster/pause/pause_controller.h"
 #include "core/control/fleet/global/member_step.h"
 #include "core/control/fleet/global/primary_change.h"
@@ -44,6 +45,17 @@ bool ConfiguresBinaryLog(ManagedCluster& cluster) {
             .parameters);
   const auto format = parameters.find("binlog_format");
   return format != parameters.end() && !absl::EqualsIgnoreCase(format->second, "OFF");
+}
+
+/// Returns true if an instance serves as the writer of the newest epoch. The election cannot tell,
+/// because it follows no writer while this host regards the cluster as a secondary.
+bool HasCurrentWriter(ManagedCluster& cluster) {
+  const std::vector<Instance*> instances = cluster.supervisor().instances().Pointers();
+  const Epoch newest = NewestEpoch(cluster.election().topology(), instances);
+  return std::ranges::any_of(instances, [newest](const Instance* instance) {
+    const auto& status = instance->latest();
+    return status && status->serves_as_writer() && Epoch(status->epoch) == newest;
+  });
 }
 
 std::string DivergenceEventText(const DivergentCommits& saved) {
@@ -131,7 +143,7 @@ Status LocalMember::Configure(const GlobalRecord& record, ManagedCluster& cluste
 Status LocalMember::TakeStep(const GlobalRecord& record, ManagedCluster& cluster) {
   ReplicatorProcess& replicator = cluster.supervisor().replicator();
   // On several hosts, a writer shows that the host of the replicator has promoted the cluster.
-  if (!record.members.at(key_).live() && !replicator.wanted() && cluster.election().steady())
+  if (!record.members.at(key_).live() && !replicator.wanted() && HasCurrentWriter(cluster))
     return Leave(record, cluster);
   if (!replicator.status()) return OkStatus();
   if (replicator.status()->role == "secondary")
