@@ -303,6 +303,16 @@ class Cluster:
         os.kill(pid, number)
         return pid
 
+    @contextlib.contextmanager
+    def stalled(self, name):
+        """Suspends the named child of sixfoldd for the duration of the block."""
+        pid = self.kill(name, signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            with contextlib.suppress(ProcessLookupError):  # sixfoldd may have replaced it.
+                os.kill(pid, signal.SIGCONT)
+
     def kill_daemon(self):
         self.daemon.kill()
         self.daemon.wait()

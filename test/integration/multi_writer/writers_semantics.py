@@ -23,6 +23,12 @@ class AcrossWriters(SharedClusterTest):
             run(writing, "UPDATE t SET n = n + 1")
             self.assertEqual(value(reading, "SELECT n FROM t"), n)
 
+    def test_a_peer_counts_its_new_rows_while_its_az_lags(self):
+        run(self.peer, TABLE)
+        with self.server.stalled(self.server.instance(self.names[1])["az"]):
+            run(self.peer, "INSERT INTO t VALUES (1, 0), (2, 0), (3, 0)")
+            self.assertEqual(value(self.peer, "SELECT table_rows FROM information_schema.tables WHERE table_schema = 'd'"), 3)
+
     def test_select_for_update_waits_and_reads_the_newest_row(self):
         run(self.peer, TABLE, "INSERT INTO t VALUES (1, 0), (2, 0)")
         for n, (holder, waiter) in enumerate(self.pairs(), 1):
