@@ -49,6 +49,11 @@ class Serving(BinlogTest):
         self.assertEqual(run(self.sql, f"SHOW BINLOG EVENTS IN '{self.file}' FROM {listed[3][1]} LIMIT 1, 2"), listed[4:6])
         self.assertEqual(dump(self.server.connect(), self.file, listed[5][1])[2:], events[6:])
 
+    def test_a_listing_has_the_last_commit_while_an_az_lags(self):
+        with self.server.stalled(self.server.instance(self.server.writer())["az"]):
+            run(self.sql, "INSERT INTO d.t VALUES ('a')")
+            self.assertEqual(run(self.sql, f"SHOW BINLOG EVENTS IN '{self.file}'")[-1][2], "Xid")
+
     def test_a_dump_by_gtid_leaves_out_what_the_client_has(self):
         run(self.sql, "INSERT INTO d.t VALUES ('a')", "INSERT INTO d.t VALUES ('b')", "INSERT INTO d.t VALUES ('c')")
         last = int(re.split("[-:]", self.gtids)[-1])
