@@ -71,6 +71,7 @@ class EqualClusters(IntegrationTest):
         b.ctl("host", "remove", new.name)
         new.wait_for_exit()
         self.first.forget_host(new)
+        self.ctl(c, "wait")
         self.ctl(c, "failover")
 
     @slow
