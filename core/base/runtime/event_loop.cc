@@ -53,6 +53,8 @@ EventLoop::Watch MakeWatch(event_base* base, int fd, short what, const timeval* 
   state->callback = std::move(callback);
   state->handle = event_new(base, fd, what, Dispatch, state.get());
   CHECK(state->handle != nullptr);
+  // libevent would count from the start of the loop's iteration, which may have blocked since.
+  if (timeout != nullptr) CHECK_EQ(event_base_update_cache_time(base), 0);
   CHECK_EQ(event_add(state->handle, timeout), 0);
   return EventLoop::Watch(std::move(state));
 }

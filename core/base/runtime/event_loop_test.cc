@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <thread>
 #include <vector>
 
@@ -32,6 +33,20 @@ TEST(EventLoop, AWatchMayDestroyItselfInItsCallback) {
   });
   loop.Run();
   EXPECT_EQ(calls, 1);
+}
+
+TEST(EventLoop, ATimerDoesNotExpireEarlyAfterACallbackHasBlocked) {
+  using std::chrono::milliseconds;
+  EventLoop loop;
+  EventLoop::Watch timer;
+  std::chrono::steady_clock::time_point start;
+  loop.Post([&] {
+    std::this_thread::sleep_for(milliseconds(100));
+    start = std::chrono::steady_clock::now();
+    timer = loop.After(100'000, [&] { loop.Stop(); });
+  });
+  loop.Run();
+  EXPECT_GE(std::chrono::steady_clock::now() - start, milliseconds(50));
 }
 
 }  // namespace
