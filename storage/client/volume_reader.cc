@@ -44,9 +44,8 @@ bool HasCaughtUpWith(const ProgressPage& to, const ProgressPage& from) {
 /// shared memory or a disk restarts at a lower LSN. Progress that was reported earlier remains
 /// true, and readers wait until the AZ has caught up again.
 Lsn AdvanceReported(std::atomic<uint64_t>& reported, uint64_t now) {
-  uint64_t highest = reported.load(std::memory_order_relaxed);
-  while (now > highest &&
-         !reported.compare_exchange_weak(highest, now, std::memory_order_relaxed)) {
+  uint64_t highest = reported.load();
+  while (now > highest && !reported.compare_exchange_weak(highest, now)) {
   }
   return Lsn(std::max(now, highest));
 }
@@ -267,7 +266,12 @@ bool MappedVolumeReader::WaitApplied(Lsn lsn, uint64_t timeout_us) {
   while (true) {
     uint64_t slice_us = std::min(timeout_us, kWaitSliceUs);
     if (current().WaitApplied(lsn, slice_us)) return true;
-    if (AzFor(lsn) != nullptr) return true;  // Views at `lsn` will use that AZ.
+    if (AzFor(lsn) != nullptr) {
+      // Views at `lsn` will use that AZ. Progress() must not lead the caller to an older view.
+      AdvanceReported(reported_durable_, lsn.value());
+      AdvanceReported(reported_applied_, lsn.value());
+      return true;
+    }
     timeout_us -= slice_us;
     if (timeout_us == 0) return false;
     ReselectAz();

@@ -179,6 +179,7 @@ TEST_F(TwoAzTest, AWaitEndsWhenAnotherAzHasAppliedTheLsn) {
   Put(1, Lsn(20), "2");
   OpenReader();
   EXPECT_TRUE(reader_->WaitApplied(Lsn(20), 1'000'000));
+  EXPECT_EQ(reader_->Progress().applied, Lsn(20));
   EXPECT_EQ(Get(Lsn(20)), "2");
   EXPECT_FALSE(reader_->WaitApplied(Lsn(21), 30'000));
 }

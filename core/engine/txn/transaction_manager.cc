@@ -271,10 +271,8 @@ TransactionManager::RowCount& TransactionManager::LoadRows(TableId table) {
   {
     const MutexUnlock unlock(rows_mutex_);
     // A count that a peer's own commit has stored is not added to the cache in any other way.
-    const Lsn own_commit = on_peer ? last_commit() : Lsn();
-    WaitApplied(own_commit, nullptr);
-    // The wait ends when any local AZ has applied the commit, while the progress is that of one AZ.
-    auto view = reader_.OpenView(std::max(own_commit, reader_.Progress().applied));
+    if (on_peer) WaitApplied(last_commit(), nullptr);
+    auto view = reader_.OpenView(reader_.Progress().applied);
     if (!view.ok()) ThrowStorageError(view.status());
     stored = static_cast<int64_t>(CatalogReader(**view, nullptr).TableRows(table));
   }

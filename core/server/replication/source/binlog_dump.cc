@@ -157,7 +157,7 @@ BinlogDump::Progress BinlogDump::ReadPortion(OutputBuffer* out) {
   if (session_.activity().killed() != 0) throw MakeError(ErrorCode::kQueryInterrupted);
   const size_t start = out->position();
   Progress progress = Progress::kAtEnd;
-  if (!cursor_ || session_.server().instance().Progress().applied > read_to_) {
+  if (!cursor_ || session_.server().instance().Progress().applied != read_to_) {
     txn::BinaryLog& log = source_.log();
     const auto view =
         cursor_ ? log.OpenApplied() : log.OpenLatest(session_.activity().killed_flag());

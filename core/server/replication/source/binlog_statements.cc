@@ -151,7 +151,7 @@ exec::StatementResult ListBinlogEvents(StatementContext& context, const sql::Sho
                                  {"Info", 20}});
   for (bool more = cursor.has_value(); more && remaining > 0;) {
     context.session.CheckKilledOrTimedOut();
-    auto read = ReadEventRows(*log.OpenLatest(), *cursor);  // Sending may wait for the client.
+    auto read = ReadEventRows(*log.OpenApplied(), *cursor);  // Sending may wait for the client.
     more = read.size() == kListedEventsPerView;
     for (std::vector<ResultCell>& row : read) {
       if (skipped > 0) {
