@@ -54,7 +54,7 @@ bool HasCurrentWriter(ManagedCluster& cluster) {
   const Epoch newest = NewestEpoch(cluster.election().topology(), instances);
   return std::ranges::any_of(instances, [newest](const Instance* instance) {
     const auto& status = instance->latest();
-    return status && status->serves_as_writer() && Epoch(status->epoch) == newest;
+    return status && status->serves_as_writer() && Epoch(status->epoch) >= newest;
   });
 }
 
