@@ -378,7 +378,8 @@ class ThreeHosts:
                     elif "this host is now the leader" in line:
                         began = log_timestamp(line)
                     elif began is not None and ("this host is no longer the leader" in line or "upgrade: replacing sixfoldd" in line):
-                        found.append((began, log_timestamp(line), host.name))
+                        expired = re.search(r"lease expired (\d+) ms ago", line)
+                        found.append((began, log_timestamp(line) - (int(expired[1]) / 1000 if expired else 0), host.name))
                         began = None
                     elif "] promoting " in line and began is None and not leads_others:
                         raise Failure(f"{host.name} promoted an instance without being the leader: {line}")

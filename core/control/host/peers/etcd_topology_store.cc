@@ -35,7 +35,7 @@ EtcdTopologyStore::EtcdTopologyStore(TaskLoop& loop, const Clock& clock,
       config_(config),
       client_(std::move(client)) {
   tick_ = loop_.Every(kTickUs, [this] {
-    if (holds_leader_key_ && !is_leader()) SetLeader(false, "its etcd lease expired");
+    if (holds_leader_key_ && !is_leader()) SetLeader(false, /*why=*/"");
     if (clock_.MonotonicMillis() - read_ms_ >= EtcdReadIntervalMs(config_)) read_due_ = true;
     SendNextRequest();
   });
@@ -59,9 +59,15 @@ bool EtcdTopologyStore::has_leader() const {
 void EtcdTopologyStore::SetLeader(bool is_leader, std::string_view why) {
   if (holds_leader_key_ == is_leader) return;
   holds_leader_key_ = is_leader;
-  log::Info("cluster {}: this host {}{}{}", config_.id,
-            is_leader ? "is now the leader" : "is no longer the leader",
-            is_leader || why.empty() ? "" : ": ", is_leader ? "" : why);
+  if (is_leader) return log::Info("cluster {}: this host is now the leader", config_.id);
+  // is_leader() follows the clock, so the term can have ended while the loop was blocked.
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  const std::string reason =
+      now_ms < lease_until_ms_
+          ? std::string(why)
+          : fmt::format("its etcd lease expired {} ms ago", now_ms - lease_until_ms_);
+  log::Info("cluster {}: this host is no longer the leader{}{}", config_.id,
+            reason.empty() ? "" : ": ", reason);
 }
 
 void EtcdTopologyStore::RecordError(const std::string& last_error) {
