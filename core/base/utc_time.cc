@@ -2,8 +2,7 @@
 
 #include <absl/time/time.h>
 
-#include <charconv>
-#include <optional>
+#include "core/base/input/units.h"
 
 namespace sixfold {
 namespace {
@@ -20,42 +19,6 @@ bool StartsWithDateAndTime(std::string_view text) {
     if (!matches) return false;
   }
   return true;
-}
-
-/// Removes the characters of `set` from the start of `*text`, and returns them.
-std::string_view TakeLeading(std::string_view* text, std::string_view set) {
-  const std::string_view taken = text->substr(0, text->find_first_not_of(set));
-  text->remove_prefix(taken.size());
-  return taken;
-}
-
-/// Returns the length of a unit, which may be abbreviated, or nullopt if it is unknown.
-std::optional<int64_t> SecondsOfUnit(std::string_view unit) {
-  constexpr std::pair<std::string_view, int64_t> kUnits[] = {{"seconds", 1},   {"secs", 1},
-                                                             {"minutes", 60},  {"mins", 60},
-                                                             {"hours", 3'600}, {"days", 86'400}};
-  for (const auto& [name, seconds] : kUnits) {
-    if (!unit.empty() && name.starts_with(unit)) return seconds;
-  }
-  return std::nullopt;
-}
-
-/// Parses whole numbers with units, such as "1 hour 30 minutes". Returns nullopt for other text,
-/// and if the period is longer than `max_s`.
-std::optional<int64_t> ParsePeriodSeconds(std::string_view text, int64_t max_s) {
-  int64_t total_s = 0;
-  do {
-    const std::string_view digits = TakeLeading(&text, "0123456789");
-    TakeLeading(&text, " ");
-    const auto unit_s = SecondsOfUnit(TakeLeading(&text, "abcdefghijklmnopqrstuvwxyz"));
-    TakeLeading(&text, " ");
-    uint32_t count = 0;
-    if (!unit_s || std::from_chars(digits.begin(), digits.end(), count).ec != std::errc())
-      return std::nullopt;
-    total_s += count * *unit_s;
-    if (total_s > max_s) return std::nullopt;
-  } while (!text.empty());
-  return total_s;
 }
 
 }  // namespace
@@ -82,8 +45,9 @@ StatusOr<int64_t> ParseAbsoluteOrRelativeTime(std::string_view text, int64_t now
   if (text == "now") return now_us;
   if (text.ends_with(kAgo)) {
     const std::string_view period = text.substr(0, text.size() - kAgo.size());
-    if (const auto seconds = ParsePeriodSeconds(period, now_us / 1'000'000))
-      return now_us - *seconds * 1'000'000;
+    const auto seconds = ParseQuantity(period, units::kSeconds);
+    if (seconds && *seconds <= static_cast<uint64_t>(now_us / 1'000'000))
+      return now_us - static_cast<int64_t>(*seconds) * 1'000'000;
   }
   StatusOr<int64_t> time_us = ParseUtcTime(text);
   if (time_us.ok()) return time_us;
