@@ -227,6 +227,16 @@ TEST(ClusterConfig, RejectsInvalidAutoScalingAndMaintenanceWindow) {
   EXPECT_THAT(error("maintenance_window: [sun]"), HasSubstr("found a list"));
 }
 
+TEST(ClusterConfig, AcceptsUnitsAndSuggestsKeys) {
+  const auto parse = [](const char* setting) {
+    return ParseConfig(With("kill_old_writer: false", setting), "c.yaml", "/base");
+  };
+  EXPECT_EQ(parse("backtrack_window_s: 2h").value().clusters[0].settings.backtrack_window_s, 7200u);
+  for (const char* setting : {"backtrack_window_s: 4d", "backtrack_window_s: 1KiB", "workers: 1s"})
+    EXPECT_FALSE(parse(setting).ok()) << setting;
+  EXPECT_THAT(parse("wokers: 1").status().ToString(), HasSubstr("Did you mean workers?"));
+}
+
 TEST(ClusterConfig, HistorySecondsIsADeprecatedNameOfTheBacktrackWindow) {
   const auto config =
       ParseConfig(With("kill_old_writer: false", "history_seconds: 60"), "c.yaml", "/base");

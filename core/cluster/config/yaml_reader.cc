@@ -5,6 +5,9 @@
 #include <charconv>
 #include <set>
 
+#include "core/base/input/spelling.h"
+#include "core/base/input/units.h"
+
 namespace sixfold {
 
 namespace {
@@ -31,7 +34,8 @@ Status YamlReader::CheckMap(const Location& location,
     const Location at{entry.first, PathOf(location, key.substr(0, end))};
     if (end != std::string::npos) return Error(at, "expected a colon and a space after the key");
     if (std::find(known.begin(), known.end(), key) == known.end())
-      return Error(at, "unknown key; expected one of {}", fmt::join(known, ", "));
+      return Error(at, "unknown key; expected one of {}{}", fmt::join(known, ", "),
+                   DidYouMean(ClosestName(key, {known.begin(), known.end()})));
     if (!seen.insert(key).second) return Error(at, "duplicate key; specify it only once");
   }
   return OkStatus();
@@ -58,11 +62,13 @@ StatusOr<std::string> YamlReader::Id(const Location& parent, const char* key,
 
 StatusOr<uint64_t> YamlReader::Number(const Location& location, uint64_t min_value,
                                       uint64_t max_value) const {
-  const std::string what = max_value == UINT64_MAX
-                               ? fmt::format("a whole number of at least {}", min_value)
-                               : fmt::format("a whole number from {} to {}", min_value, max_value);
+  std::string what = max_value == UINT64_MAX
+                         ? fmt::format("a whole number of at least {}", min_value)
+                         : fmt::format("a whole number from {} to {}", min_value, max_value);
+  const auto unit = UnitOfKey(location.path);
+  if (unit) what += fmt::format(" (in {}, or with a unit as in {})", unit->name, unit->example);
   if (!location.node.IsScalar()) return Expected(location, what);
-  const std::string text = location.node.Scalar();
+  const std::string text = WithoutUnit(location.path, location.node.Scalar());
   uint64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (error != std::errc() || end != text.data() + text.size() || value < min_value ||

@@ -62,6 +62,7 @@ class YamlReader {
   /// letters, digits, hyphens or underscores, at most 63 characters in all.
   StatusOr<std::string> Id(const Location& parent, const char* key, std::string_view what) const;
   /// Returns the node's value, which must be a decimal integer from `min_value` to `max_value`.
+  /// If the key names a unit, the value may have another one (core/base/input/units.h).
   StatusOr<uint64_t> Number(const Location& location, uint64_t min_value, uint64_t max_value) const;
   StatusOr<bool> Bool(const Location& location) const;
   /// Returns the elements of a required key, whose value must be a list.

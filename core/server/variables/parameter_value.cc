@@ -5,6 +5,7 @@
 #include <cmath>
 #include <optional>
 
+#include "core/base/input/spelling.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/sql_mode.h"
 #include "core/server/variables/persisted_variables.h"
@@ -182,8 +183,12 @@ std::string AllowedValues(const VariableDef& def) {
 StatusOr<ParameterValue> ParseParameter(std::string_view name, std::string_view text) {
   ParameterValue parameter;
   parameter.index = FindVariable(name);
-  if (parameter.index == kNoVariable)
-    return InvalidArgument("parameter {}: there is no system variable of that name", name);
+  if (parameter.index == kNoVariable) {
+    std::vector<std::string> names;
+    for (const VariableDef& each : AllVariables()) names.emplace_back(each.name);
+    return InvalidArgument("parameter {}: there is no system variable of that name{}", name,
+                           DidYouMean(ClosestName(name, names)));
+  }
   const VariableDef& def = AllVariables()[parameter.index];
   if (const VariableIndex canonical = CanonicalVariable(parameter.index);
       canonical != parameter.index)

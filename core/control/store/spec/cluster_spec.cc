@@ -6,12 +6,20 @@
 
 #include <algorithm>
 
+#include "core/base/input/units.h"
 #include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
 
-void PatchSpecValue(SpecValue& target, const SpecValue& patch);
+/// Returns true if users choose the keys of this mapping, which then do not name units.
+bool HasUserKeys(std::string_view name) {
+  return name == "tags" || name == "annotations" || name == "parameters";
+}
+
+/// Stores sizes and durations without their units, so that equal values compare equal and an older
+/// release can read them.
+void PatchSpecValue(SpecValue& target, const SpecValue& patch, bool user_keys = false);
 
 void PatchListEntry(SpecValue& list, const std::string& name, const SpecValue& patch) {
   for (size_t i = 0; i < list.size(); ++i) {
@@ -20,10 +28,11 @@ void PatchListEntry(SpecValue& list, const std::string& name, const SpecValue& p
   }
 }
 
-void PatchSpecValue(SpecValue& target, const SpecValue& patch) {
+void PatchSpecValue(SpecValue& target, const SpecValue& patch, bool user_keys) {
   if (patch.is_array()) {
     target = SpecValue::array();
-    for (const SpecValue& element : patch) PatchSpecValue(target.emplace_back(), element);
+    for (const SpecValue& element : patch)
+      PatchSpecValue(target.emplace_back(), element, user_keys);
   } else if (!patch.is_object()) {
     target = patch.is_string() ? patch : SpecValue(FormatJson(patch));
   } else if (target.is_array() && !target.empty() && target[0].is_object()) {
@@ -33,8 +42,10 @@ void PatchSpecValue(SpecValue& target, const SpecValue& patch) {
     for (const auto& [key, value] : patch.items()) {
       if (value.is_null()) {
         target.erase(key);
+      } else if (value.is_string() && !user_keys) {
+        target[key] = WithoutUnit(key, value.get<std::string>());
       } else {
-        PatchSpecValue(target[key], value);
+        PatchSpecValue(target[key], value, user_keys || HasUserKeys(key));
       }
     }
   }
