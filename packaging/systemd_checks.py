@@ -109,7 +109,7 @@ def a_reload_applies_the_configuration():
 def size_class_limits_are_enforced():
     assert status()["class_limits"] == {"memory": True, "cpu": True, "reason": ""}, status()["class_limits"]
     for size_class, gib in ("db.t.medium", 4), ("db.t.small", 2):
-        run("sixfoldctl", "instance", "change", "db-2", "--class", size_class)
+        run("sixfoldctl", "instance", "modify", "db-2", "--class", size_class)
         expected = {"memory.max": str((gib + 1) << 30), "cpu.max": "300000 100000", "cgroup.procs": str(children()["db-2"])}
         eventually(lambda: (GROUP / "db-2@main").exists() and limits("db-2") == expected, f"the limits of {size_class}")
     assert not (GROUP / "db-1@main").exists()
@@ -164,7 +164,7 @@ def journal_entries_name_their_source():
 
 def log_files_are_private():
     for log in ("compute-db-1", "storage-az-a", "proxy"):
-        assert f"{log}.log" in run("sixfoldctl", "logs")
+        assert f"{log}.log" in run("sixfoldctl", "log", "list")
         assert run("stat", "--format=%a %U", f"/var/log/sixfold/{log}.log") == "600 sixfold"
 
 
@@ -180,7 +180,7 @@ def data_survives_a_restart():
 
 
 def upgrade_status():
-    return json.loads(run("sixfoldctl", "upgrade", "status", "--json"))
+    return json.loads(run("sixfoldctl", "upgrade", "show", "--json"))
 
 
 def an_upgrade_replaces_the_processes():

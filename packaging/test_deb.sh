@@ -38,7 +38,7 @@ start
 [ "$(query 'SELECT id FROM kept.t')" = 42 ] || fail "rows are missing after an upgrade"
 # This system has no systemd, so the package cannot announce the new programs to the running cluster.
 inside sh -c 'dpkg -i /packages/*.deb' >/dev/null || fail "reinstalling while the cluster runs"
-inside sixfoldctl upgrade status | grep -q '^state: pending' || fail "the new programs are not reported"
+inside sixfoldctl upgrade show | grep -q '^state: pending' || fail "the new programs are not reported"
 inside sixfoldctl upgrade start || fail "upgrading the running cluster"
 [ "$(query 'SELECT id FROM kept.t')" = 42 ] || fail "rows are missing after an upgrade of the running cluster"
 stop

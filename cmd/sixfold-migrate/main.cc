@@ -1,6 +1,6 @@
-// sixfold-migrate carries out `sixfoldctl migrate`, `sixfoldctl replica verify`, and the jobs with
-// which sixfoldd restores a table. It reads a request from standard input. It is a separate program
-// so that those two need no MySQL client library.
+// sixfold-migrate carries out `sixfoldctl migration`, `sixfoldctl replica verify`, and the jobs
+// with which sixfoldd restores a table. It reads a request from standard input. It is a separate
+// program so that those two need no MySQL client library.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -41,16 +41,16 @@ std::string RunMigration(const Request& request) {
 }  // namespace sixfold::migrate
 
 int main(int argc, char** argv) {
-  CLI::App app("Migrate a MySQL or MariaDB server to Sixfold, on behalf of `sixfoldctl migrate`");
+  CLI::App app("Migrate a MySQL or MariaDB server to Sixfold, on behalf of `sixfoldctl migration`");
   app.set_version_flag("--version", sixfold::ThisRelease().ToString());
   CLI11_PARSE(app, argc, argv);
   std::signal(SIGPIPE, SIG_IGN);
   std::string failure;
-  const char* command = "migrate";
+  const char* command = "migration";
   try {
     const std::string text(std::istreambuf_iterator<char>(std::cin), {});
     const auto request = sixfold::migrate::ParseRequest(text);
-    if (request.restore) command = "restore-table";
+    if (request.restore) command = "table restore";
     if (request.verify_replica) command = "replica verify";
     failure = sixfold::migrate::RunMigration(request);
   } catch (const std::exception& error) {

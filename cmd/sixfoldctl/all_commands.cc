@@ -16,10 +16,10 @@
 #include "cmd/sixfoldctl/cluster/maintenance_commands.h"
 #include "cmd/sixfoldctl/cluster/migrate_command.h"
 #include "cmd/sixfoldctl/cluster/parameter_commands.h"
-#include "cmd/sixfoldctl/cluster/pause_commands.h"
 #include "cmd/sixfoldctl/cluster/scaling_commands.h"
 #include "cmd/sixfoldctl/cluster/status_commands.h"
 #include "cmd/sixfoldctl/cluster/upgrade_commands.h"
+#include "cmd/sixfoldctl/doctor/doctor_command.h"
 #include "cmd/sixfoldctl/global/global_commands.h"
 #include "cmd/sixfoldctl/groups/parameter_group_commands.h"
 #include "cmd/sixfoldctl/groups/subnet_group_commands.h"
@@ -41,49 +41,40 @@
 #include "cmd/sixfoldctl/storage/node_commands.h"
 
 namespace sixfold::control {
+namespace {
 
-std::vector<std::unique_ptr<Command>> AddAllCommands(CLI::App& app) {
-  std::vector<std::unique_ptr<Command>> commands;
-  commands.push_back(std::make_unique<StatusCommands>(app));
-  commands.push_back(std::make_unique<ClusterCommands>(app));
-  commands.push_back(std::make_unique<ConfigCommands>(app));
-  commands.push_back(std::make_unique<ChangeCommands>(app));
-  commands.push_back(std::make_unique<InitCommand>(app));
-  commands.push_back(std::make_unique<JoinCommand>(app));
-  commands.push_back(std::make_unique<HostCommands>(app));
-  commands.push_back(std::make_unique<FailoverCommand>(app));
-  commands.push_back(std::make_unique<GlobalCommands>(app));
-  commands.push_back(std::make_unique<PauseCommands>(app));
-  commands.push_back(std::make_unique<ParameterCommands>(app));
-  commands.push_back(std::make_unique<ParameterGroupCommands>(app));
-  commands.push_back(std::make_unique<SubnetGroupCommands>(app));
-  commands.push_back(std::make_unique<ScalingCommands>(app));
-  commands.push_back(std::make_unique<ServerlessCommands>(app));
-  commands.push_back(std::make_unique<UsageCommand>(app));
-  commands.push_back(std::make_unique<MaintenanceCommands>(app));
-  commands.push_back(std::make_unique<UpgradeCommands>(app));
-  commands.push_back(std::make_unique<MigrateCommand>(app, MigrateCommand::Kind::kMigrate));
-  commands.push_back(std::make_unique<MigrateCommand>(app, MigrateCommand::Kind::kVerifyReplica));
-  commands.push_back(std::make_unique<SqlCommand>(app));
-  commands.push_back(std::make_unique<ConsoleCommand>(app));
-  commands.push_back(std::make_unique<CertificateCommands>(app));
-  commands.push_back(std::make_unique<SessionCommands>(app));
-  commands.push_back(std::make_unique<AccessCommands>(app));
-  commands.push_back(std::make_unique<KeyCommands>(app));
-  commands.push_back(std::make_unique<SecretCommands>(app));
-  commands.push_back(std::make_unique<LogFileCommands>(app));
-  commands.push_back(std::make_unique<EventCommands>(app));
-  commands.push_back(std::make_unique<LoadCommand>(app));
-  commands.push_back(std::make_unique<OsMetricsCommand>(app));
-  commands.push_back(std::make_unique<PublishingCommand>(app));
-  commands.push_back(std::make_unique<BackupCommands>(app));
-  commands.push_back(std::make_unique<BacktrackCommand>(app));
-  commands.push_back(std::make_unique<RestoreTableCommand>(app));
-  commands.push_back(std::make_unique<OperationCommands>(app));
-  commands.push_back(std::make_unique<DiskCommands>(app));
-  commands.push_back(std::make_unique<NodeCommands>(app));
-  commands.push_back(std::make_unique<CopyCommands>(app));
-  commands.push_back(std::make_unique<EncryptionCommands>(app));
+using CommandList = std::vector<std::unique_ptr<Command>>;
+
+/// Adds commands, and lists all that have no heading yet under `heading` in the help text.
+template <typename... Commands>
+void AddTask(CLI::App& app, const char* heading, CommandList& commands) {
+  (commands.push_back(std::make_unique<Commands>(app)), ...);
+  for (CLI::App* const command : app.get_subcommands({}))
+    if (command->get_group() == app.get_group()) command->group(heading);
+}
+
+}  // namespace
+
+CommandList AddAllCommands(CLI::App& app) {
+  CommandList commands;
+  AddTask<StatusCommands, DoctorCommand, SqlCommand, ConsoleCommand>(app, "Check and connect",
+                                                                     commands);
+  AddTask<ClusterCommands, ChangeCommands, FailoverCommand, GlobalCommands, OperationCommands>(
+      app, "Manage clusters", commands);
+  AddTask<ConfigCommands, ParameterCommands, ParameterGroupCommands, SubnetGroupCommands>(
+      app, "Configure", commands);
+  AddTask<ScalingCommands, ServerlessCommands, MaintenanceCommands, UpgradeCommands>(
+      app, "Scale and upgrade", commands);
+  AddTask<SessionCommands, LoadCommand, EventCommands, LogFileCommands, OsMetricsCommand,
+          UsageCommand, PublishingCommand>(app, "Monitor", commands);
+  AddTask<BackupCommands, BacktrackCommand, RestoreTableCommand>(
+      app, "Back up and recover (see also `cluster restore`)", commands);
+  AddMigrateCommands(app, commands);
+  AddTask<>(app, "Migrate", commands);
+  AddTask<AccessCommands, KeyCommands, SecretCommands, CertificateCommands, EncryptionCommands>(
+      app, "Secure", commands);
+  AddTask<InitCommand, JoinCommand, HostCommands, DiskCommands, NodeCommands, CopyCommands>(
+      app, "Manage hosts and storage", commands);
   return commands;
 }
 

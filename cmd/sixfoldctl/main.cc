@@ -1,17 +1,25 @@
 // sixfoldctl is the command-line client of sixfoldd's API.
 #include <CLI/CLI.hpp>
+#include <cstdlib>
 
 #include "cmd/sixfoldctl/all_commands.h"
 #include "cmd/sixfoldctl/command/help.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/base/disk/private_files.h"
+#include "core/base/os/shell_quote.h"
 #include "core/cluster/release/release.h"
 
 namespace sixfold::control {
 namespace {
 
+std::string DefaultConfigPath() {
+  const char* const path = std::getenv("SIXFOLD_CONFIG");
+  return path != nullptr && *path != 0 ? path : kInstalledConfig;
+}
+
 struct GlobalOptions {
-  std::string config_path = kInstalledConfig;
+  std::string program;  // The name by which sixfoldctl was called.
+  std::string config_path = DefaultConfigPath();
   std::string cluster_id;
   bool as_json = false;
 };
@@ -31,6 +39,10 @@ void AddGlobalOptions(CLI::App& app, GlobalOptions& options) {
 
 int RunParsedCommand(const std::vector<std::unique_ptr<Command>>& commands,
                      const GlobalOptions& options) {
+  std::string program = ShellQuote(options.program);
+  if (options.config_path != DefaultConfigPath())
+    program += " --config " + ShellQuote(options.config_path);
+  SetHintContext({program, ""});
   for (const auto& command : commands)
     if (command->parsed() && !command->needs_config())
       return command->Run({{.config_path = options.config_path}, options.as_json});
@@ -38,6 +50,7 @@ int RunParsedCommand(const std::vector<std::unique_ptr<Command>>& commands,
   if (!config.ok()) return ReportFailure(config.status());
   const auto selected = SelectCluster(*config, options.cluster_id);
   if (!selected.ok()) return ReportFailure(selected.status());
+  SetHintContext({program, options.cluster_id});
   for (const auto& command : commands)
     if (command->parsed())
       return command->Run({*selected, options.as_json, !options.cluster_id.empty()});
@@ -45,14 +58,14 @@ int RunParsedCommand(const std::vector<std::unique_ptr<Command>>& commands,
 }
 
 int RunCommandLine(int argc, char** argv) {
-  CLI::App app("Monitor and manage a Sixfold cluster");
+  CLI::App app("Monitor and manage a Sixfold cluster. Most commands have the form NOUN VERB.");
   SetHelpFormat(app);
-  GlobalOptions options;
+  GlobalOptions options{.program = argv[0]};
   AddGlobalOptions(app, options);
   const auto commands = AddAllCommands(app);
-  AddSynonyms(app);
   std::vector<std::string> help_words;
   auto* const help = app.add_subcommand("help", "Show the commands, or the options of one command");
+  help->group("Get help");
   help->add_option("command", help_words, "Command to describe, such as `snapshot copy`");
   app.failure_message(UsageError);
   try {

@@ -275,7 +275,8 @@ void ClusterControl::CreateBackupControl() {
 void ClusterControl::CreateNodeService() {
   const auto check_can_grow = [this]() -> Status {
     if (upgrade_->Describe().CountOutdated() > 0)
-      return FailedPrecondition("some processes run an older release; run `sixfoldctl upgrade`");
+      return FailedPrecondition(
+          "some processes run an older release; run `sixfoldctl upgrade start`");
     return OkStatus();
   };
   nodes_ = std::make_unique<NodeService>(

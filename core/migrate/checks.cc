@@ -167,8 +167,8 @@ void CheckSettings(const SourceServer& server, Connection& target, Report& repor
   if (!differences.empty()) {
     report.Warning(fmt::format(
         "parameters are not copied. If the application depends on these values of the "
-        "source, set them with `sixfoldctl parameter {}`: {}",
-        server.version < 80000 ? "preset mysql-5.7` or `sixfoldctl parameter set" : "set",
+        "source, set them with `sixfoldctl parameter set{}`: {}",
+        server.version < 80000 ? " --preset mysql-5.7` or `sixfoldctl parameter set" : "",
         fmt::join(differences, " ")));
   }
   if (server.Variable("lower_case_table_names") != cluster.Variable("lower_case_table_names"))

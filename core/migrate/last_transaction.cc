@@ -73,7 +73,8 @@ void RequireIdleSource(Connection& source, const SourceServer& server,
       (!position.file.empty() && BinlogPosition::Current(source) != position))
     throw MigrationError(
         "the cutover was canceled: the source has newer or uncommitted changes, and the cluster "
-        "does not replicate from it. Stop the application's writes, and use --resync");
+        "does not replicate from it. Stop the application's writes, and use `migration start "
+        "--resync`");
   WarnOfLaterWrites(source, server, report);
 }
 

@@ -33,7 +33,7 @@ const char* RemedyForDifference(const std::string& phase) {
   if (phase == kComplete)
     return ". An earlier cutover has ended replication. To start again, drop the migrated "
            "databases in the cluster, which discards the changes that were made there";
-  return phase.empty() ? "" : ". Use --resync to copy the data again";
+  return phase.empty() ? "" : ". Use `migration start --resync` to copy the data again";
 }
 
 }  // namespace
@@ -69,12 +69,13 @@ void Migration::Run() {
     return report_.Step("The source can be migrated.");
   }
   if (phase() == kCutover && !request_.resync)
-    throw MigrationError("the cutover was interrupted. Finish it with --cutover");
+    throw MigrationError("the cutover was interrupted. Finish it with `migration cutover`");
   if (phase().empty() || phase() == kCopying || request_.resync) Copy();
   if (phase() == kFollowing) return Follow();
   report_.Step(
-      "The copy is finished, and the cluster does not replicate from the source. Use --resync to "
-      "update it, and --cutover to enable its events and complete the migration.");
+      "The copy is finished, and the cluster does not replicate from the source. Use `migration "
+      "start --resync` to update it, and `migration cutover` to enable its events and complete the "
+      "migration.");
 }
 
 bool Migration::RepeatsCompletedMigration() {
@@ -258,13 +259,14 @@ BinlogPosition Migration::CopyRows(const Definitions& definitions, uint64_t fing
 void Migration::Follow() {
   if (!replication_.IsConfigured())
     throw MigrationError(
-        "replication from the source was removed. Use --resync to continue from a new snapshot");
+        "replication from the source was removed. Use `migration start --resync` to continue from "
+        "a new snapshot");
   replication_.Start();
   const bool caught_up = replication_.WaitFor(BinlogPosition::Current(source_), request_.timeout_s);
   report_.Step(
       fmt::format("The cluster {} and continues to replicate. To compare the cluster with the "
-                  "source, use --verify. To finish the migration, use --cutover --set-read-only "
-                  "while the application is running.",
+                  "source, use `migration verify`. To finish the migration, use `migration cutover "
+                  "--set-read-only` while the application is running.",
                   caught_up ? "has caught up" : "is still behind"));
 }
 
@@ -285,7 +287,7 @@ Definitions Migration::MigratedDefinitions() {
 }
 
 BinlogPosition Migration::Verify(const std::optional<BinlogPosition>& since) {
-  if (phase() == kCopying) RequirePhase("--verify");
+  if (phase() == kCopying) RequirePhase("a verification");
   request_.follow = phase() == kFollowing;
   CheckSourcePrivileges(source_, request_, report_);
   if (report_.error_count() != 0)
@@ -319,7 +321,7 @@ BinlogPosition Migration::VerifyWhileWritable() {
 }
 
 void Migration::Cutover() try {
-  RequirePhase("--cutover");
+  RequirePhase("a cutover");
   if (request_.set_read_only) RequireEffectiveReadOnly(source_, server_);
   if (phase() == kComplete) return RepeatCutover();
   if (request_.no_verify)
@@ -389,7 +391,8 @@ BinlogPosition Migration::AwaitLastTransaction(std::optional<BinlogPosition> ver
     }
     if (report_.error_count() != 0)
       throw MigrationError(
-          "the cutover was canceled: the cluster lacks objects of the source. Use --resync");
+          "the cutover was canceled: the cluster lacks objects of the source. Use `migration start "
+          "--resync`");
     CopyCountersAndAccounts();
   } while (BinlogPosition::Current(source_) != last);
   return last;

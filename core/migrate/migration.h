@@ -1,4 +1,4 @@
-// Carries out one `sixfoldctl migrate` command. A migration passes through these phases:
+// Carries out one `sixfoldctl migration` command. A migration passes through these phases:
 //
 //   (none) -> copying -> following -> cutover -> complete
 //                ^    \> copied    /

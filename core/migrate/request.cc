@@ -137,7 +137,7 @@ Request ParseRequest(const std::string& text) {
             .as_json = json.at("json")};
   } catch (const nlohmann::json::exception&) {
     // The library's message could quote a password.
-    throw MigrationError("the request is malformed; run this program with `sixfoldctl migrate`");
+    throw MigrationError("the request is malformed; run this program with `sixfoldctl migration`");
   }
 }
 

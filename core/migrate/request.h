@@ -1,4 +1,4 @@
-// Defines what `sixfoldctl migrate` and the restore of a table ask of sixfold-migrate. The
+// Defines what `sixfoldctl migration` and the restore of a table ask of sixfold-migrate. The
 // request arrives as JSON on standard input, so that the passwords are never on a command line, in
 // the environment or on a disk.
 #pragma once

@@ -37,7 +37,8 @@ void TableRestore::Run() {
 
 void TableRestore::CheckTarget() {
   if (IsSystemDatabase(names_.schema) || IsSystemDatabase(names_.new_schema))
-    throw MigrationError("the system databases cannot be restored; use `sixfoldctl restore`");
+    throw MigrationError(
+        "the system databases cannot be restored; use `sixfoldctl cluster restore`");
   if (const auto object = FindObjectWithNewName()) {
     throw MigrationError(object->Title() +
                          " exists, and nothing is ever replaced; choose a new name (--as)");

@@ -74,7 +74,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "cluster {{ $labels.cluster }}: a disk that holds a copy is nearly full or will be full within two days"
-          description: "Commits fail if fewer than 4 copies have free space. Run `sixfoldctl os-metrics` to see the usage of each disk."
+          description: "Commits fail if fewer than 4 copies have free space. Run `sixfoldctl os-metrics show` to see the usage of each disk."
 
       - alert: SixfoldBackupFailing
         expr: sixfold_backup_failing == 1
@@ -82,7 +82,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "cluster {{ $labels.cluster }}: the backup is not advancing"
-          description: "Run `sixfoldctl backup status` to see the cause. The backup gets a gap if it falls behind by more than retain_log_bytes."
+          description: "Run `sixfoldctl backup show` to see the cause. The backup gets a gap if it falls behind by more than retain_log_bytes."
 
       - alert: SixfoldBackupLag
         expr: sixfold_backup_lag_seconds > 600
@@ -90,7 +90,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "cluster {{ $labels.cluster }}: the latest restorable time is {{ $value | humanizeDuration }} old"
-          description: "Later commits cannot be restored. Run `sixfoldctl backup status` to see the cause."
+          description: "Later commits cannot be restored. Run `sixfoldctl backup show` to see the cause."
 
       - alert: SixfoldBackupNotRestorable
         expr: sixfold_backup_restorable == 0
@@ -98,14 +98,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "cluster {{ $labels.cluster }}: the backup has no restorable time"
-          description: "The first export has not finished. Run `sixfoldctl backup status` to see the cause."
+          description: "The first export has not finished. Run `sixfoldctl backup show` to see the cause."
 
       - alert: SixfoldBackupVerificationFailed
         expr: sixfold_backup_verification_failed == 1
         labels: {severity: critical}
         annotations:
           summary: "cluster {{ $labels.cluster }}: the verification of the backup failed"
-          description: "The backup may not be restorable. Run `sixfoldctl backup status` to see the cause."
+          description: "The backup may not be restorable. Run `sixfoldctl backup show` to see the cause."
 
       - alert: SixfoldBackupVerificationOverdue
         expr: time() - sixfold_backup_verification_timestamp_seconds > 2 * sixfold_backup_verify_interval_seconds
@@ -127,7 +127,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "cluster {{ $labels.cluster }}: the backup has a gap"
-          description: "Some times in the retention period cannot be restored. Run `sixfoldctl backup status` to see the restorable periods."
+          description: "Some times in the retention period cannot be restored. Run `sixfoldctl backup show` to see the restorable periods."
 
       - alert: SixfoldBackupWindowShortened
         expr: sixfold_backup_window_shortened == 1
@@ -155,7 +155,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "cluster {{ $labels.cluster }}: the backup is damaged"
-          description: "Run `sixfoldctl backup status` to see the object and the restorable periods."
+          description: "Run `sixfoldctl backup show` to see the object and the restorable periods."
 
       - alert: SixfoldNoBackup
         expr: sixfold_backup_enabled == 0
@@ -227,7 +227,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "global cluster {{ $labels.global_cluster }}: {{ $labels.member }} is {{ $value | humanizeDuration }} behind the primary"
-          description: "A failover would lose the commits of that period. See `sixfoldctl global status`."
+          description: "A failover would lose the commits of that period. See `sixfoldctl global show`."
 
       - alert: SixfoldEndpointConnectionFailures
         expr: rate(sixfold_endpoint_failed_total[5m]) > 0
@@ -241,7 +241,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "cluster {{ $labels.cluster }}: instance {{ $labels.instance }} restarted {{ $value }} times in 15 minutes"
-          description: "Look for the cause in compute-{{ $labels.instance }}.log and in `sixfoldctl events --log`."
+          description: "Look for the cause in compute-{{ $labels.instance }}.log and in `sixfoldctl event list --log`."
 
       - alert: SixfoldUnreachable
         expr: up{job="sixfold"} == 0

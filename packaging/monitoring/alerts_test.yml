@@ -163,7 +163,7 @@ tests:
           - exp_labels: {severity: warning, cluster: demo}
             exp_annotations:
               summary: "cluster demo: a disk that holds a copy is nearly full or will be full within two days"
-              description: "Commits fail if fewer than 4 copies have free space. Run `sixfoldctl os-metrics` to see the usage of each disk."
+              description: "Commits fail if fewer than 4 copies have free space. Run `sixfoldctl os-metrics show` to see the usage of each disk."
 
   - name: transactions that stay blocked
     interval: 10s
@@ -235,28 +235,28 @@ tests:
           - exp_labels: {severity: warning, cluster: demo}
             exp_annotations:
               summary: "cluster demo: the backup is not advancing"
-              description: "Run `sixfoldctl backup status` to see the cause. The backup gets a gap if it falls behind by more than retain_log_bytes."
+              description: "Run `sixfoldctl backup show` to see the cause. The backup gets a gap if it falls behind by more than retain_log_bytes."
       - eval_time: 2h
         alertname: SixfoldBackupLag
         exp_alerts:
           - exp_labels: {severity: critical, cluster: demo}
             exp_annotations:
               summary: "cluster demo: the latest restorable time is 2h 0m 0s old"
-              description: "Later commits cannot be restored. Run `sixfoldctl backup status` to see the cause."
+              description: "Later commits cannot be restored. Run `sixfoldctl backup show` to see the cause."
       - eval_time: 2h
         alertname: SixfoldBackupNotRestorable
         exp_alerts:
           - exp_labels: {severity: critical, cluster: demo}
             exp_annotations:
               summary: "cluster demo: the backup has no restorable time"
-              description: "The first export has not finished. Run `sixfoldctl backup status` to see the cause."
+              description: "The first export has not finished. Run `sixfoldctl backup show` to see the cause."
       - eval_time: 2h
         alertname: SixfoldBackupVerificationFailed
         exp_alerts:
           - exp_labels: {severity: critical, cluster: demo}
             exp_annotations:
               summary: "cluster demo: the verification of the backup failed"
-              description: "The backup may not be restorable. Run `sixfoldctl backup status` to see the cause."
+              description: "The backup may not be restorable. Run `sixfoldctl backup show` to see the cause."
       - eval_time: 2h
         alertname: SixfoldBackupVerificationOverdue
         exp_alerts:
@@ -277,7 +277,7 @@ tests:
           - exp_labels: {severity: warning, cluster: demo}
             exp_annotations:
               summary: "cluster demo: the backup has a gap"
-              description: "Some times in the retention period cannot be restored. Run `sixfoldctl backup status` to see the restorable periods."
+              description: "Some times in the retention period cannot be restored. Run `sixfoldctl backup show` to see the restorable periods."
       - eval_time: 2h
         alertname: SixfoldBackupWindowShortened
         exp_alerts:
@@ -305,7 +305,7 @@ tests:
           - exp_labels: {severity: critical, cluster: demo}
             exp_annotations:
               summary: "cluster demo: the backup is damaged"
-              description: "Run `sixfoldctl backup status` to see the object and the restorable periods."
+              description: "Run `sixfoldctl backup show` to see the object and the restorable periods."
       - eval_time: 2h
         alertname: SixfoldNoBackup
         exp_alerts:

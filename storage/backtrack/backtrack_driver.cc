@@ -20,8 +20,8 @@ constexpr uint64_t kSpaceCheckNs = 4'000'000'000;  // It is below the timeout of
 
 Status NoWindowError() {
   return FailedPrecondition(
-      "the cluster has no backtrack window. Set backtrack_window_s and run `sixfoldctl reboot "
-      "--all` to enable backtracks to any later time, or use `sixfoldctl restore`");
+      "the cluster has no backtrack window. Set backtrack_window_s and run `sixfoldctl instance "
+      "reboot --all` to enable backtracks to any later time, or use `sixfoldctl cluster restore`");
 }
 
 }  // namespace
@@ -39,8 +39,9 @@ StatusOr<Lsn> ResolveBacktrackTarget(VolumeHistory* history, ReadView& now, int6
       "cannot backtrack to {}: that time is {}. The earliest time is {}, and the current time is "
       "{}",
       FormatUtcTime(target_us),
-      target_us > now_us ? "in the future"
-                         : "before the backtrack window, so it requires `sixfoldctl restore`",
+      target_us > now_us
+          ? "in the future"
+          : "before the backtrack window, so it requires `sixfoldctl cluster restore`",
       FormatUtcTime(earliest_us), FormatUtcTime(now_us));
 }
 

@@ -48,7 +48,7 @@ def report_usage(title, pids, seconds):
 
 
 def pause(cluster, name):
-    eventually(lambda: cluster.ctl("--cluster", name, "pause", timeout_s=200), 600, f"the pause of {name}")
+    eventually(lambda: cluster.ctl("--cluster", name, "cluster", "pause", timeout_s=200), 600, f"the pause of {name}")
 
 
 def measure_idle(options):

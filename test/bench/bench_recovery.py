@@ -43,7 +43,7 @@ class Cluster(Sixfold):
 
     def create(self, *arguments):
         """Runs a command that creates a cluster, and returns the address of that cluster's writer."""
-        endpoints = self.ctl(*arguments)["result"]["cluster"]["endpoints"]
+        endpoints = self.ctl("cluster", *arguments)["result"]["cluster"]["endpoints"]
         return next(each["address"] for each in endpoints if each["type"] == "cluster")
 
 
@@ -160,7 +160,7 @@ def measure_large(options):
 
         before = datetime.datetime.now(datetime.timezone.utc).isoformat()
         query(address, "DROP TABLE sbtest1")
-        seconds, _ = timed(lambda: (cluster.ctl("backtrack", "--to", before, "--yes"), first_query(address)))
+        seconds, _ = timed(lambda: (cluster.ctl("backtrack", "start", "--to", before, "--yes"), first_query(address)))
         print(f"undoing the DROP of one table: {seconds:.2f} s", flush=True)
 
         restore_seconds, restored = timed(lambda: first_query(cluster.create("restore", "restored", "--snapshot", "loaded")))

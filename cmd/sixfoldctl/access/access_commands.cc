@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/password_prompt.h"
 #include "cmd/sixfoldctl/command/table.h"
@@ -66,30 +67,47 @@ int ListTokens(const ClusterConfig& cluster, bool as_json) {
 }  // namespace
 
 AccessCommands::AccessCommands(CLI::App& app)
-    : reset_password_(app.add_subcommand(
-          "reset-password", "Set the master password, read from the terminal or standard input")),
-      token_(app.add_subcommand("token", "List, show or revoke API tokens")),
+    : password_(
+          app.add_subcommand("password", "Reset the master password")
+              ->require_subcommand(1)
+              ->add_subcommand(
+                  "set", "Set the master password, read from the terminal or standard input")),
+      token_(app.add_subcommand("token", "Manage the tokens of the HTTP API and the console")),
       list_(token_->add_subcommand("list", "List the valid tokens")),
       show_(*token_, {"token", "/v1/tokens", "/tokens", "id"}),
-      revoke_(token_->add_subcommand("revoke", "Revoke one token or all of them")) {
+      create_(token_->add_subcommand("create", "Create a token and print it")),
+      delete_(token_->add_subcommand("delete", "Revoke one token or all of them")) {
   token_->require_subcommand(1);
-  auto* const id = revoke_->add_option("id", token_id_, "Token id, as shown by `token list`");
+  create_->add_option("--role", role_, "viewer, operator or admin (default: admin)");
+  AcceptUnits(create_->add_option(
+                  "--valid-for", valid_hours_,
+                  "Expire the token after this many hours, or a time such as 30d (default: 24h)"),
+              units::kHours);
+  auto* const id = delete_->add_option("id", token_id_, "Token id, as shown by `token list`");
   id->check(CheckIdentifier);
-  revoke_->add_flag("--all", all_tokens_, "Revoke every token")->excludes(id);
+  delete_->add_flag("--all", all_tokens_, "Revoke every token")->excludes(id);
 }
 
-bool AccessCommands::parsed() const { return reset_password_->parsed() || token_->parsed(); }
+bool AccessCommands::parsed() const { return password_->parsed() || token_->parsed(); }
 
 int AccessCommands::Run(const Invocation& call) {
   if (show_.parsed()) return show_.RunIn(call.owner, call.as_json);
-  if (reset_password_->parsed()) return ResetPassword(call.cluster, call.as_json);
+  if (create_->parsed()) return CreateToken(call);
+  if (password_->parsed()) return ResetPassword(call.cluster, call.as_json);
   return list_->parsed() ? ListTokens(call.owner, call.as_json)
                          : RevokeTokens(call.owner, call.as_json);
 }
 
+int AccessCommands::CreateToken(const Invocation& call) const {
+  const auto token =
+      RequestJson(call.owner, "POST", "/v1/tokens", {{"role", role_}, {"hours", valid_hours_}});
+  if (!token.ok()) return ReportFailure(token.status());
+  return ReportSuccess(call.as_json, *token, token->value("token", ""));
+}
+
 int AccessCommands::RevokeTokens(const ClusterConfig& cluster, bool as_json) const {
   if (!all_tokens_ && token_id_.empty())
-    return ReportFailure("token revoke: specify a token id or --all");
+    return ReportFailure("token delete: specify a token id or --all");
   const std::string path = all_tokens_ ? "/v1/tokens" : "/v1/tokens/" + token_id_;
   const auto response = SendApiRequest(cluster, "DELETE", path, "", kAccessTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));

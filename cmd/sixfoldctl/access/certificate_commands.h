@@ -18,7 +18,7 @@ class CertificateCommands final : public Command {
  private:
   CLI::App* const group_;
   CLI::App* const list_;
-  CLI::App* const ca_;
+  CLI::App* const export_;
   bool new_key_ = false;
 };
 

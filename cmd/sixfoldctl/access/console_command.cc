@@ -3,16 +3,18 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 
 namespace sixfold::control {
 
 ConsoleCommand::ConsoleCommand(CLI::App& app)
-    : command_(app.add_subcommand(
-          "console", "Print a login link for the web console; the API token follows the #")) {
+    : command_(app.add_subcommand("console", "Print a login link for the web console")) {
   command_->add_option("--role", role_,
                        "Set the token's role: viewer, operator or admin (default: admin)");
-  command_->add_option("--hours", hours_, "Expire the token after this many hours (default: 24)");
+  AcceptUnits(command_->add_option("--hours", hours_,
+                                   "Expire the token after this many hours (default: 24)"),
+              units::kHours);
 }
 
 int ConsoleCommand::Run(const Invocation& call) {

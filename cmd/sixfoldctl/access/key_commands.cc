@@ -39,9 +39,9 @@ KeyCommands::KeyCommands(CLI::App& app)
       list_(key_->add_subcommand("list", "List the access keys")),
       show_(key_->add_subcommand("show", "Show an access key, without its secret")),
       create_(key_->add_subcommand("create", "Create an access key and print its secret")),
-      revoke_(key_->add_subcommand("revoke", "Revoke an access key and its IAM tokens")) {
+      delete_(key_->add_subcommand("delete", "Revoke an access key and its IAM tokens")) {
   key_->require_subcommand(1);
-  for (CLI::App* const command : {show_, revoke_})
+  for (CLI::App* const command : {show_, delete_})
     command->add_option("id", id_, "Access key ID, as shown by `key list`")->required();
   create_->add_option("--role", role_, "viewer, operator or admin (default: viewer)");
   auto* const users = create_->add_option(
@@ -53,10 +53,10 @@ KeyCommands::KeyCommands(CLI::App& app)
 int KeyCommands::Run(const Invocation& call) {
   if (create_->parsed()) return Create(call);
   const auto response =
-      RequestJson(call.cluster, revoke_->parsed() ? "DELETE" : "GET",
+      RequestJson(call.cluster, delete_->parsed() ? "DELETE" : "GET",
                   list_->parsed() ? "/v1/keys" : "/v1/keys/" + PercentEncode(id_));
   if (!response.ok()) return ReportFailure(response.status());
-  if (call.as_json || revoke_->parsed())
+  if (call.as_json || delete_->parsed())
     return ReportSuccess(call.as_json, *response,
                          fmt::format("Revoked access key {}. Open sessions continue.", id_));
   if (list_->parsed()) PrintKeys(response->at("keys"));

@@ -24,7 +24,7 @@ class KeyCommands final : public Command {
   CLI::App* const list_;
   CLI::App* const show_;
   CLI::App* const create_;
-  CLI::App* const revoke_;
+  CLI::App* const delete_;
   std::string id_;
   std::string role_ = "viewer";
   std::vector<std::string> db_users_;

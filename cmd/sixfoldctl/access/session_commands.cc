@@ -83,8 +83,6 @@ SessionCommands::SessionCommands(CLI::App& app) {
   AddAction(session, "list", "List the sessions", Action::kList);
   AddAction(session, "show", "Show the details of one session", Action::kShow);
   AddAction(session, "kill", "End a session or its current statement", Action::kKill);
-  AddAction(app, "sessions", "Short for `session list`", Action::kList);
-  AddAction(app, "kill", "Short for `session kill`", Action::kKill);
 }
 
 void SessionCommands::AddAction(CLI::App& parent, const char* name, const char* help,

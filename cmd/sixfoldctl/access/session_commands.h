@@ -1,6 +1,5 @@
-// `sixfoldctl session` lists, shows and ends the sessions of an instance; `sessions` and `kill` are
-// short forms. They go through sixfoldd and need no MySQL login, so they work even if all
-// connections are in use.
+// `sixfoldctl session` lists, shows and ends the sessions of an instance. The commands go through
+// sixfoldd and need no MySQL login, so they work even if all connections are in use.
 #pragma once
 
 #include <CLI/CLI.hpp>

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/change_request.h"
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
 #include "core/base/json_text.h"
@@ -61,12 +62,13 @@ ServerlessCommands::ServerlessCommands(CLI::App& app)
       set_(serverless_->add_subcommand(
           "set", "Set the capacity range, which makes instances without a class serverless")) {
   serverless_->require_subcommand(1);
-  serverless_->add_subcommand("off", "Remove the capacity range");
+  serverless_->add_subcommand("unset", "Remove the capacity range");
   set_->add_option("--min-acu", values_["min_acu"],
                    "Keep at least this capacity; 0 lets an idle cluster pause (default: 0.5)");
   set_->add_option("--max-acu", values_["max_acu"], "Allow at most this capacity (default: 8)");
-  set_->add_option("--pause-after", values_["pause_after_s"],
-                   "Pause after this many seconds without connections (default: 300)");
+  AcceptUnits(set_->add_option("--pause-after", values_["pause_after_s"],
+                               "Pause after this time without connections (default: 5m)"),
+              units::kSeconds);
 }
 
 int ServerlessCommands::Run(const Invocation& call) {

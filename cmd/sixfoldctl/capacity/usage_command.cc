@@ -7,26 +7,11 @@
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
-#include "core/base/clock.h"
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 
 namespace sixfold::control {
 namespace {
-
-constexpr size_t kDateLength = std::string_view("2026-03-01").size();
-
-/// Adds a time to the parameters of a query, unless it is empty. A date stands for its midnight.
-Status AddTimeParameter(std::string_view name, const std::string& text,
-                        std::vector<std::string>* parameters) {
-  if (text.empty()) return OkStatus();
-  auto time_us = ParseAbsoluteOrRelativeTime(text, SystemClock().WallMicros());
-  if (text.size() == kDateLength)
-    if (const auto midnight = ParseUtcTime(text + " 00:00:00"); midnight.ok()) time_us = midnight;
-  if (!time_us.ok()) return WithContext(time_us.status(), fmt::format("--{}", name));
-  parameters->push_back(fmt::format("{}={}", name, *time_us / 1'000'000));
-  return OkStatus();
-}
 
 std::string InstanceSecondsText(const Json& by_class) {
   std::vector<std::string> parts;
@@ -54,20 +39,19 @@ void PrintUsageReport(const Json& report) {
 }  // namespace
 
 UsageCommand::UsageCommand(CLI::App& app)
-    : usage_(app.add_subcommand("usage", "Report the capacity, storage and I/O of each cluster")) {
+    : usage_(app.add_subcommand("usage", "Report the resources that the clusters have used")
+                 ->require_subcommand(1)
+                 ->add_subcommand("show", "Report the capacity, storage and I/O of each cluster")) {
   usage_->add_option("id", id_, "Report only this cluster, which may be deleted (default: all)");
-  usage_->add_option("--from", from_, "Start at this date or time (default: start of the month)")
-      ->type_name("TIME");
-  usage_->add_option("--to", to_, "End before this date or time (default: now)")->type_name("TIME");
+  period_.AddTo(*usage_, "start of the month");
 }
 
 int UsageCommand::Run(const Invocation& call) {
   std::vector<std::string> parameters;
   const std::string id = id_.empty() && call.cluster.id != call.owner.id ? call.cluster.id : id_;
   if (!id.empty()) parameters.push_back("cluster_id=" + PercentEncode(id));
-  Status parsed = AddTimeParameter("from", from_, &parameters);
-  parsed.Update(AddTimeParameter("to", to_, &parameters));
-  if (!parsed.ok()) return ReportFailure(parsed);
+  if (period_.since_us) parameters.push_back(fmt::format("from={}", *period_.since_us / 1'000'000));
+  if (period_.until_us) parameters.push_back(fmt::format("to={}", *period_.until_us / 1'000'000));
   const auto report = RequestJson(
       call.owner, "GET",
       fmt::format("/v1/usage{}{}", parameters.empty() ? "" : "?", fmt::join(parameters, "&")));

@@ -1,11 +1,12 @@
-// `sixfoldctl usage`: reports the capacity, instances, storage, I/O and backups that the clusters
-// have used in a period.
+// `sixfoldctl usage show`: reports the capacity, instances, storage, I/O and backups that the
+// clusters have used in a period.
 #pragma once
 
 #include <CLI/CLI.hpp>
 #include <string>
 
 #include "cmd/sixfoldctl/command/command.h"
+#include "cmd/sixfoldctl/command/options.h"
 
 namespace sixfold::control {
 
@@ -18,7 +19,8 @@ class UsageCommand final : public Command {
 
  private:
   CLI::App* const usage_;
-  std::string id_, from_, to_;
+  std::string id_;
+  PeriodOptions period_;
 };
 
 }  // namespace sixfold::control

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/change_request.h"
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/progress.h"
 #include "core/base/json_text.h"
@@ -49,8 +50,7 @@ constexpr Option kOptions[] = {
      "Add these DNS names and IP addresses to the server certificate, or `none`", Option::kNames},
     {"endpoints", "--readiness-port", "readiness_port",
      "Answer the HTTP checks of load balancers on this port, or on `none`"},
-    {"endpoints", "--max-lag-ms", "max_lag_ms",
-     "Skip readers whose replica lag exceeds this many milliseconds"},
+    {"endpoints", "--max-lag-ms", "max_lag_ms", "Skip readers whose replica lag exceeds this time"},
 };
 
 /// Returns the value of a scalar option. Null removes the key.
@@ -81,12 +81,13 @@ ChangeCommands::ChangeCommands(CLI::App& app) {
       {"ENDPOINT", "name"}, {"TYPE", "type"}, {"ADDRESS", "address"}, {"TARGETS", "targets"}};
   AddListCommand(app, {"endpoint", "/v1/status", "/endpoints", "name", endpoint_columns},
                  "endpoints");
-  reboot_ = app.add_subcommand("reboot", "Restart an instance; a writer fails over first");
+  reboot_ = app.get_subcommand("instance")
+                ->add_subcommand("reboot", "Restart an instance; a writer fails over first");
   reboot_->add_option("id", name_, "Instance id");
   reboot_->add_flag("--all", all_, "Restart all instances one at a time, the writer last");
-  reboot_
-      ->add_option("--drain-timeout", drain_timeout_s_,
-                   "Wait this many seconds for open transactions to finish (default: 5)")
+  AcceptUnits(reboot_->add_option("--drain-timeout", drain_timeout_s_,
+                                  "Wait this long for open transactions to finish (default: 5s)"),
+              units::kSeconds)
       ->check(CLI::Range(0, 600));
 }
 
@@ -94,14 +95,14 @@ void ChangeCommands::AddListCommand(CLI::App& app, const ResourceKind& kind,
                                     const std::string& list) {
   const std::string& command = kind.noun;
   CLI::App* const group =
-      app.add_subcommand(command, fmt::format("List, show, add, change or remove {}", list));
+      app.add_subcommand(command, fmt::format("Manage the {} of the cluster", list));
   views_.emplace_back(*group, kind);
   group->require_subcommand(1);
   lists_.push_back(group);
   const std::tuple<const char*, std::string_view, const char*> actions[] = {
-      {"add", "POST", "Add one to the cluster"},
-      {"change", "PUT", "Change the given options and keep the others"},
-      {"remove", "DELETE", "Remove one from the cluster"}};
+      {"create", "POST", "Add one to the cluster"},
+      {"modify", "PUT", "Change the given options and keep the others"},
+      {"delete", "DELETE", "Remove one from the cluster"}};
   for (const auto& [verb, method, help] : actions) {
     CLI::App* const sub = group->add_subcommand(verb, help);
     sub->callback([this, list, method = method] {
@@ -118,6 +119,7 @@ void ChangeCommands::AddListCommand(CLI::App& app, const ResourceKind& kind,
         sub->add_option(option.flag, list_values_[option.key], option.help)->delimiter(',');
       else
         sub->add_option(option.flag, scalar_values_[option.key], option.help);
+      if (const auto unit = UnitOfKey(option.key)) AcceptUnits(sub->get_option(option.flag), *unit);
     }
   }
 }
@@ -131,9 +133,7 @@ void ChangeCommands::AddEndpointOptions(CLI::App& command, std::string_view meth
                      "Also remove its instance endpoints, and remove it from custom endpoints");
 }
 
-bool ChangeCommands::parsed() const {
-  return reboot_->parsed() || lists_[0]->parsed() || lists_[1]->parsed();
-}
+bool ChangeCommands::parsed() const { return lists_[0]->parsed() || lists_[1]->parsed(); }
 
 int ChangeCommands::Run(const Invocation& call) {
   for (ResourceCommands& view : views_)
@@ -171,7 +171,8 @@ int ChangeCommands::Edit(const Invocation& call) const {
 }
 
 int ChangeCommands::Reboot(const ClusterConfig& cluster, bool as_json) {
-  if (all_ != name_.empty()) return ReportFailure("reboot: specify either an instance id or --all");
+  if (all_ != name_.empty())
+    return ReportFailure("instance reboot: specify either an instance id or --all");
   std::vector<std::string> ids = {name_};
   if (all_) {
     const auto status = SendApiRequest(cluster, "GET", "/v1/status", "", kStatusTimeoutMs);

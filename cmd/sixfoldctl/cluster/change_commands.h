@@ -1,5 +1,5 @@
 // The commands that change a running cluster. `instance` and `endpoint` change one entry of its
-// spec, and `reboot` restarts instances.
+// spec, and `instance reboot` restarts instances.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -24,8 +24,8 @@ class ChangeCommands final : public Command {
   int Run(const Invocation& call) override;
 
  private:
-  /// Adds a command whose subcommands list, show, add, change and remove entries of a list in the
-  /// spec. `list` is the key of that list: "instances" or "endpoints".
+  /// Adds a command whose subcommands list, show, create, modify and delete entries of a list in
+  /// the spec. `list` is the key of that list: "instances" or "endpoints".
   void AddListCommand(CLI::App& app, const ResourceKind& kind, const std::string& list);
   /// Adds the options with which a command for an instance also changes its endpoints.
   void AddEndpointOptions(CLI::App& command, std::string_view method);

@@ -29,7 +29,7 @@ std::string ClusterEndpointOf(const Json& cluster) {
 void PrintClusterNotes(const Json& cluster) {
   const std::string id = cluster.at("id"), problem = cluster.value("problem", "");
   const auto pending = cluster.value("pending_hosts", std::vector<std::string>());
-  if (!problem.empty()) fmt::print("cluster {}: {}\n", id, problem);
+  if (!problem.empty()) fmt::print("cluster {}: {}\n", id, CompleteHints(problem));
   if (!pending.empty()) fmt::print("cluster {}: waiting for {}\n", id, fmt::join(pending, ", "));
 }
 
@@ -100,7 +100,7 @@ std::string AvailableClusterText(const JsonObject& result) {
   for (const Json& endpoint : cluster.at("endpoints"))
     text += fmt::format("  {:<{}}  {:<8}  {}\n", endpoint.value("name", ""), width,
                         endpoint.value("type", ""), endpoint.value("address", ""));
-  return fmt::format("{}\nmanage it with `sixfoldctl --cluster {}`{}", text,
+  return fmt::format("{}\nmanage it with --cluster, as in `sixfoldctl --cluster {} status`{}", text,
                      cluster.value("id", ""), PendingHostsText(cluster));
 }
 
@@ -115,8 +115,7 @@ void AddDeletionProtectionFlags(CLI::App& command, std::optional<bool>& enabled)
 }
 
 ClusterCommands::ClusterCommands(CLI::App& app)
-    : cluster_(app.add_subcommand("cluster",
-                                  "List, show, create, stop, start, modify or delete clusters")),
+    : cluster_(app.add_subcommand("cluster", "Create, clone, restore and manage clusters")),
       list_(cluster_->add_subcommand("list", "List the clusters")),
       show_(*cluster_, {"cluster", "/v1/clusters", "/clusters", "id"}),
       create_(cluster_->add_subcommand("create",
@@ -125,9 +124,10 @@ ClusterCommands::ClusterCommands(CLI::App& app)
       start_(cluster_->add_subcommand("start", "Start a stopped cluster")),
       modify_(cluster_->add_subcommand("modify", "Change the configuration of a cluster")),
       delete_(cluster_->add_subcommand("delete", "Delete a cluster and its data")),
-      restore_(app.add_subcommand("restore", "Create a new cluster from a backup")),
-      clone_(app.add_subcommand("clone", "Create a copy-on-write clone of the cluster")),
-      takeover_(*cluster_) {
+      restore_(cluster_->add_subcommand("restore", "Create a new cluster from a backup")),
+      clone_(cluster_->add_subcommand("clone", "Create a copy-on-write clone of the cluster")),
+      takeover_(*cluster_),
+      pause_(*cluster_) {
   cluster_->require_subcommand(1);
   for (CLI::App* const command : {create_, restore_, clone_})
     command->add_option("NEW_ID", id_, "ID of the new cluster")->required();
@@ -173,6 +173,7 @@ void ClusterCommands::AddRestoreOptions() {
 
 int ClusterCommands::Run(const Invocation& call) {
   const ClusterConfig& owner = call.owner;
+  if (pause_.parsed()) return pause_.Run(call);
   if (takeover_.parsed()) return takeover_.Run(call);
   if (show_.parsed()) return show_.RunIn(owner, call.as_json);
   if (list_->parsed()) return PrintClusters(owner, call.as_json);

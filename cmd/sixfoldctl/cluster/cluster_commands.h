@@ -1,4 +1,4 @@
-// `sixfoldctl cluster`, `restore` and `clone`: manage the clusters that are created at run time.
+// `sixfoldctl cluster`: manages the clusters that are created at run time.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -6,6 +6,7 @@
 #include <string>
 
 #include "cmd/sixfoldctl/cluster/cluster_options.h"
+#include "cmd/sixfoldctl/cluster/pause_commands.h"
 #include "cmd/sixfoldctl/cluster/takeover_commands.h"
 #include "cmd/sixfoldctl/command/resource_commands.h"
 #include "core/cluster/messages/json_object.h"
@@ -22,9 +23,7 @@ class ClusterCommands final : public Command {
  public:
   explicit ClusterCommands(CLI::App& app);
 
-  bool parsed() const override {
-    return cluster_->parsed() || restore_->parsed() || clone_->parsed();
-  }
+  bool parsed() const override { return cluster_->parsed(); }
   int Run(const Invocation& call) override;
 
  private:
@@ -44,6 +43,7 @@ class ClusterCommands final : public Command {
   CLI::App* const restore_;
   CLI::App* const clone_;
   TakeoverCommands takeover_;
+  PauseCommands pause_;
   std::string id_;
   std::optional<bool> deletion_protection_;
   ClusterOptions options_;

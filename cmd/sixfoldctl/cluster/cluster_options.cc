@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/password_prompt.h"
 #include "core/base/json_text.h"
 #include "core/cluster/config/cluster_config.h"
@@ -35,7 +36,9 @@ CLI::Option* ClusterOptions::AddKey(CLI::App& command, const char* name, const c
   const auto set = [this, pointer](const Value& value) {
     (*config_)[OptionsJson::json_pointer(pointer)] = value;
   };
-  return command.add_option_function<Value>(name, set, help)->type_name(type);
+  CLI::Option* const option = command.add_option_function<Value>(name, set, help)->type_name(type);
+  const auto unit = UnitOfKey(pointer);
+  return unit ? AcceptUnits(option, *unit) : option;
 }
 
 void ClusterOptions::AddSwitch(CLI::App& command, const std::string& name, const char* key,
@@ -74,7 +77,7 @@ void ClusterOptions::AddCommon(CLI::App& command) {
   AddAssignments(command, "--tag", "tags", "Set a tag");
   AddKey<double>(command, "--min-acu", "/serverless/min_acu", "ACU", "Lowest serverless capacity");
   AddKey<double>(command, "--max-acu", "/serverless/max_acu", "ACU", "Highest serverless capacity");
-  AddKey<uint64_t>(command, "--pause-after", "/serverless/pause_after_s", "SECONDS",
+  AddKey<uint64_t>(command, "--pause-after", "/serverless/pause_after_s", "DURATION",
                    "Pause after this idle time, if the lowest capacity is 0");
   AddSwitch(command, "iam-authentication", "iam_authentication", "IAM authentication");
   AddSwitch(command, "data-api", "data_api", "the Data API");
@@ -90,9 +93,9 @@ void ClusterOptions::AddCommon(CLI::App& command) {
                "When to upgrade: immediate, maintenance_window or manual");
   AddKey<Text>(command, "--maintenance-window", "/maintenance_window", "WINDOW",
                "Weekly window in UTC, such as sun:03:00-sun:04:00");
-  AddKey<uint64_t>(command, "--retention-days", "/backup/retention_days", "DAYS",
+  AddKey<uint64_t>(command, "--retention-days", "/backup/retention_days", "DURATION",
                    "Retention period of the continuous backup");
-  AddKey<uint64_t>(command, "--backtrack-window", "/settings/backtrack_window_s", "SECONDS",
+  AddKey<uint64_t>(command, "--backtrack-window", "/settings/backtrack_window_s", "DURATION",
                    "Backtrack window; 0 disables backtracking");
 }
 

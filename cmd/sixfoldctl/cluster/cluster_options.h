@@ -1,4 +1,4 @@
-// The options with which `sixfoldctl cluster create`, `cluster modify`, `restore` and `clone` set
+// The options with which `sixfoldctl cluster create`, `modify`, `restore` and `clone` set
 // the configuration of a cluster. They become the member `config` of the request, which sixfoldd
 // validates.
 #pragma once

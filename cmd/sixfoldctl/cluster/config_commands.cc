@@ -25,11 +25,15 @@ StatusOr<Json> RequestExport(const Invocation& call, const std::string& id) {
   return response;
 }
 
+int PrintYaml(const Invocation& call, const Json& result) {
+  call.as_json ? PrintJson(result) : fmt::print("{}", result.value("yaml", ""));
+  return 0;
+}
+
 int PrintExport(const Invocation& call) {
   const auto response = RequestExport(call, call.cluster.id);
   if (!response.ok()) return ReportFailure(response.status());
-  const std::string yaml = response->at("yaml");
-  return ReportSuccess(call.as_json, *response, yaml.substr(0, yaml.size() - 1));
+  return PrintYaml(call, *response);
 }
 
 std::string DifferenceText(const std::string& path, const SpecValue& value) {
@@ -159,9 +163,7 @@ int ConfigCommands::ExportFromBackup(const Invocation& call) const {
                   PercentEncode(source_), PercentEncode(snapshot_));
   const auto response = RequestJson(call.cluster, "GET", path, nullptr, kChangeTimeoutMs);
   if (!response.ok()) return ReportFailure(response.status());
-  const std::string yaml = response->at("configuration").at("yaml");
-  return ReportSuccess(call.as_json, Json{{"ok", true}, {"yaml", yaml}},
-                       yaml.substr(0, yaml.size() - 1));
+  return PrintYaml(call, {{"ok", true}, {"yaml", response->at("configuration").at("yaml")}});
 }
 
 }  // namespace sixfold::control

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/progress.h"
 #include "cmd/sixfoldctl/command/table.h"
@@ -17,9 +18,9 @@ constexpr uint64_t kFailoverTimeoutMs = 60'000;  // In addition to the drain tim
 FailoverCommand::FailoverCommand(CLI::App& app)
     : command_(app.add_subcommand("failover", "Promote a reader to be the writer")) {
   command_->add_option("--to", to_, "Promote this instance (default: the best reader)");
-  command_
-      ->add_option("--drain-timeout", drain_timeout_s_,
-                   "Wait this many seconds for open transactions to finish (default: 5)")
+  AcceptUnits(command_->add_option("--drain-timeout", drain_timeout_s_,
+                                   "Wait this long for open transactions to finish (default: 5s)"),
+              units::kSeconds)
       ->check(CLI::Range(0, 600));
 }
 

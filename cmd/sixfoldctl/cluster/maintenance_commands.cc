@@ -32,7 +32,7 @@ MaintenanceCommands::MaintenanceCommands(CLI::App& app)
       show_(maintenance_->add_subcommand("show", "Show the maintenance window")),
       set_(maintenance_->add_subcommand("set", "Set the maintenance window")) {
   maintenance_->require_subcommand(1);
-  maintenance_->add_subcommand("off", "Remove the maintenance window");
+  maintenance_->add_subcommand("unset", "Remove the maintenance window");
   set_->add_option("window", window_, "Start and end in UTC, such as sun:03:00-sun:04:00")
       ->required();
 }

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/base/json_text.h"
 #include "core/cluster/config/password_file.h"
@@ -20,7 +21,7 @@ StatusOr<std::string> ClusterEndpointAddress(const ClusterConfig& cluster) {
   ASSIGN_OR_RETURN(const Json status, RequestJson(cluster, "GET", "/v1/status"));
   for (const Json& endpoint : status.at("endpoints"))
     if (endpoint.at("type") == "cluster") return endpoint.value("address", "");
-  return NotFound("cluster {} has no cluster endpoint; add one with `sixfoldctl endpoint add`",
+  return NotFound("cluster {} has no cluster endpoint; add one with `sixfoldctl endpoint create`",
                   cluster.id);
 }
 
@@ -33,21 +34,34 @@ Status ReplaceStandardInput(const std::string& text) {
   return OkStatus();
 }
 
-CLI::App* AddMigrateSubcommand(CLI::App& app, MigrateCommand::Kind kind) {
-  if (kind == MigrateCommand::Kind::kMigrate)
-    return app.add_subcommand(
-        "migrate", "Copy a MySQL or MariaDB server into the cluster and replicate its changes");
-  return app.add_subcommand("replica", "Examine replication from a MySQL or MariaDB server")
-      ->require_subcommand(1)
-      ->add_subcommand("verify",
-                       "Compare the replicated tables with the source while replication runs");
+CLI::App* AddMigrateSubcommand(CLI::App& noun, MigrateCommand::Kind kind) {
+  // The entries are in the order of Kind.
+  constexpr std::pair<const char*, const char*> kVerbs[] = {
+      {"check", "Report what cannot be migrated"},
+      {"start", "Copy the source into the cluster and replicate its changes, or resume doing so"},
+      {"verify", "Compare the definitions and rows of all tables with the source"},
+      {"cutover", "Verify, wait for the last transaction and stop replication"},
+      {"verify", "Compare the replicated tables with the source while replication runs"}};
+  const auto& [verb, help] = kVerbs[static_cast<size_t>(kind)];
+  return noun.require_subcommand(1)->add_subcommand(verb, help);
 }
 
 }  // namespace
 
-MigrateCommand::MigrateCommand(CLI::App& app, Kind kind)
-    : command_(AddMigrateSubcommand(app, kind)) {
-  const bool migrates = kind == Kind::kMigrate;
+void AddMigrateCommands(CLI::App& app, std::vector<std::unique_ptr<Command>>& commands) {
+  using Kind = MigrateCommand::Kind;
+  CLI::App& migration =
+      *app.add_subcommand("migration", "Move a MySQL or MariaDB server into the cluster");
+  for (const Kind kind : {Kind::kCheck, Kind::kStart, Kind::kVerify, Kind::kCutover})
+    commands.push_back(std::make_unique<MigrateCommand>(migration, kind));
+  CLI::App& replica =
+      *app.add_subcommand("replica", "Examine replication from a MySQL or MariaDB server");
+  commands.push_back(std::make_unique<MigrateCommand>(replica, Kind::kVerifyReplica));
+}
+
+MigrateCommand::MigrateCommand(CLI::App& noun, Kind kind)
+    : command_(AddMigrateSubcommand(noun, kind)) {
+  const bool migrates = kind != Kind::kVerifyReplica;
   command_
       ->add_option(
           "--from", from_,
@@ -70,13 +84,13 @@ MigrateCommand::MigrateCommand(CLI::App& app, Kind kind)
       ->add_option("--chunk-rows", chunk_rows_,
                    "Read this many rows with one query (default: about 8 MiB)")
       ->type_name("COUNT");
-  command_
-      ->add_option(
+  AcceptUnits(
+      command_->add_option(
           "--timeout", timeout_s_,
-          "Wait this long for the cluster to catch up, or the source to answer (default: 600)")
-      ->type_name("SECONDS");
+          "Wait this long for the cluster to catch up, or the source to answer (default: 10m)"),
+      units::kSeconds);
   if (migrates) {
-    AddFlags();
+    AddFlags(kind);
   } else {
     flags_["verify_replica"] = true;
   }
@@ -100,28 +114,26 @@ void MigrateCommand::AddConnectionOptions() {
       ->type_name("FILE");
 }
 
-void MigrateCommand::AddFlags() {
+void MigrateCommand::AddFlags(Kind kind) {
   const auto add = [&](std::string name, const char* help) {
     const std::string option = "--" + name;
     std::ranges::replace(name, '-', '_');
-    return command_->add_flag(option, flags_[name], help);
+    command_->add_flag(option, flags_[name], help);
   };
-  auto* const verify =
-      add("verify", "Compare the definitions and rows of all tables with the source");
-  auto* const cutover =
-      add("cutover",
-          "Finish the migration: verify, wait for the last transaction and stop replication");
-  auto* const check =
-      add("check", "Only report what cannot be migrated")->excludes(verify)->excludes(cutover);
-  add("resync", "Copy again from a new snapshot, discarding changes made in the cluster")
-      ->excludes(verify)
-      ->excludes(cutover)
-      ->excludes(check);
-  add("set-read-only", "Make the source read-only for the cutover")->needs(cutover);
-  add("no-verify", "Cut over without comparing the tables")->needs(cutover)->excludes(verify);
+  if (kind == Kind::kStart) {
+    add("resync", "Copy again from a new snapshot, discarding changes made in the cluster");
+  } else {
+    flags_[command_->get_name()] = true;
+  }
+  if (kind == Kind::kCutover) {
+    add("set-read-only", "Make the source read-only for the cutover");
+    add("no-verify", "Cut over without comparing the tables");
+  }
   add("allow-outside-cascades", "Accept cascading foreign keys to tables that are not migrated");
-  add("no-follow", "Copy the data, but do not replicate later changes");
+
   add("no-accounts", "Do not copy accounts and privileges");
+  if (kind != Kind::kCheck && kind != Kind::kStart) return;
+  add("no-follow", "Copy the data, but do not replicate later changes");
   add("skip-unsupported", "Leave out the objects that Sixfold cannot create");
 }
 

@@ -1,10 +1,11 @@
-// `sixfoldctl migrate` and `sixfoldctl replica verify`: replaces sixfoldctl with sixfold-migrate,
+// `sixfoldctl migration` and `sixfoldctl replica verify`: replaces sixfoldctl with sixfold-migrate,
 // which does the work. The request and its passwords reach that program in a file that exists only
 // in memory.
 #pragma once
 
 #include <CLI/CLI.hpp>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -14,9 +15,10 @@ namespace sixfold::control {
 
 class MigrateCommand final : public Command {
  public:
-  enum class Kind { kMigrate, kVerifyReplica };
+  enum class Kind { kCheck, kStart, kVerify, kCutover, kVerifyReplica };
 
-  MigrateCommand(CLI::App& app, Kind kind);
+  /// Adds the verb of this kind to `noun`.
+  MigrateCommand(CLI::App& noun, Kind kind);
 
   bool parsed() const override { return command_->parsed(); }
   /// Returns only if sixfold-migrate cannot be started.
@@ -24,7 +26,7 @@ class MigrateCommand final : public Command {
 
  private:
   void AddConnectionOptions();
-  void AddFlags();
+  void AddFlags(Kind kind);
   StatusOr<std::string> SourcePassword() const;
   /// Returns the JSON text that core/migrate/request.h describes.
   StatusOr<std::string> BuildRequest(const Invocation& call) const;
@@ -41,5 +43,8 @@ class MigrateCommand final : public Command {
   uint64_t timeout_s_ = 600;
   std::map<std::string, bool> flags_;  // By their names in the request.
 };
+
+/// Adds the nouns `migration` and `replica` to `app`, and appends their commands.
+void AddMigrateCommands(CLI::App& app, std::vector<std::unique_ptr<Command>>& commands);
 
 }  // namespace sixfold::control

@@ -55,21 +55,15 @@ ParameterCommands::ParameterCommands(CLI::App& app)
           "list", "List the configured parameters, or the values in effect on an instance")),
       show_(parameters_->add_subcommand("show",
                                         "Show one parameter of the writer or of an instance")),
-      set_(parameters_->add_subcommand("set",
-                                       "Set parameters in the configuration file and apply them")),
-      set_tags_(tags_->add_subcommand("set", "Set tags in the configuration file")) {
+      set_(parameters_->add_subcommand("set", "Set parameters")),
+      set_tags_(tags_->add_subcommand("set", "Set tags")) {
   parameters_->require_subcommand(1);
   tags_->require_subcommand(1);
-  auto* const unset = parameters_->add_subcommand(
-      "unset", "Remove parameters from the configuration file and apply it");
-  parameters_
-      ->add_subcommand("preset",
-                       "Set the parameters that give applications the defaults of MySQL 5.6 or 5.7")
-      ->add_option("NAME", name_, "mysql-5.6 or mysql-5.7")
-      ->required()
+  auto* const unset = parameters_->add_subcommand("unset", "Return parameters to their defaults");
+  set_->add_option("--preset", preset_, "Give applications the defaults of mysql-5.6 or mysql-5.7")
+      ->type_name("NAME")
       ->check(CLI::IsMember(ParameterPresets()).description(""));
-  auto* const unset_tags =
-      tags_->add_subcommand("unset", "Remove tags from the configuration file");
+  auto* const unset_tags = tags_->add_subcommand("unset", "Remove tags");
   tags_->add_subcommand("list", "List the tags");
   for (auto* const each : {show_, tags_->add_subcommand("show", "Show one tag")})
     each->add_option("name", name_, "The name, as shown by `list`")->required();
@@ -78,7 +72,6 @@ ParameterCommands::ParameterCommands(CLI::App& app)
                      "Select one instance; its parameters override those of the cluster");
   list_->add_flag("--all", all_, "List all parameters of the instance (default: the writer)");
   set_->add_option("variables", arguments_, "Assignments as in my.cnf, such as long_query_time=0.5")
-      ->required()
       ->type_name("NAME=VALUE");
   set_tags_->add_option("tags", arguments_, "Assignments such as team=shop")
       ->required()
@@ -91,9 +84,12 @@ int ParameterCommands::Run(const Invocation& call) {
   if (list_->parsed()) return List(call);
   if (show_->parsed()) return Show(call);
   if (tags_->got_subcommand("list") || tags_->got_subcommand("show")) return ListOrShowTags(call);
-  const bool preset = parameters_->got_subcommand("preset");
-  if (preset) arguments_ = ParameterPresets().at(name_);
-  const bool sets = preset || set_->parsed() || set_tags_->parsed();
+  if (!preset_.empty()) {
+    const std::vector<std::string> preset = ParameterPresets().at(preset_);
+    arguments_.insert(arguments_.begin(), preset.begin(), preset.end());
+  }
+  if (arguments_.empty()) return ReportFailure("parameter set: specify NAME=VALUE or --preset");
+  const bool sets = set_->parsed() || set_tags_->parsed();
   Json values = Json::object();
   for (const std::string& argument : arguments_) {
     const size_t equals = argument.find('=');

@@ -31,6 +31,7 @@ class ParameterCommands final : public Command {
   std::string instance_;                // Empty for all instances.
   std::vector<std::string> arguments_;  // NAME=VALUE for `set`, NAME for `unset`.
   std::string name_;                    // The argument of `show`.
+  std::string preset_;
   /// Also lists the parameters that have their default values.
   bool all_ = false;
 };

@@ -12,17 +12,22 @@ constexpr uint64_t kPauseTimeoutMs = 180'000;
 
 }  // namespace
 
-PauseCommands::PauseCommands(CLI::App& app)
-    : pause_(app.add_subcommand("pause", "Pause an idle serverless cluster now")),
-      resume_(app.add_subcommand("resume", "Resume a paused cluster without connecting to it")) {}
+PauseCommands::PauseCommands(CLI::App& cluster)
+    : pause_(cluster.add_subcommand("pause", "Pause an idle serverless cluster now")),
+      resume_(
+          cluster.add_subcommand("resume", "Resume a paused cluster without connecting to it")) {
+  for (CLI::App* const command : {pause_, resume_})
+    command->add_option("ID", id_, "Cluster ID (default: the selected cluster)");
+}
 
 int PauseCommands::Run(const Invocation& call) {
-  const auto response = RequestJson(
-      call.cluster, "POST", pause_->parsed() ? "/v1/pause" : "/v1/resume", Json(), kPauseTimeoutMs);
+  const ClusterConfig cluster =
+      id_.empty() ? call.cluster : ClusterConfig{.id = id_, .data_dir = call.owner.data_dir};
+  const auto response = RequestJson(cluster, "POST", pause_->parsed() ? "/v1/pause" : "/v1/resume",
+                                    Json(), kPauseTimeoutMs);
   if (!response.ok()) return ReportFailure(response.status());
-  return ReportSuccess(
-      call.as_json, *response,
-      fmt::format("cluster {} is {}", call.cluster.id, response->value("state", "")));
+  return ReportSuccess(call.as_json, *response,
+                       fmt::format("cluster {} is {}", cluster.id, response->value("state", "")));
 }
 
 std::string PauseText(const Json& status) {

@@ -1,4 +1,5 @@
-// `sixfoldctl pause` and `sixfoldctl resume`: pause and resume a serverless cluster by hand.
+// `sixfoldctl cluster pause` and `sixfoldctl cluster resume`: pause and resume a serverless cluster
+// by hand.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -11,7 +12,7 @@ namespace sixfold::control {
 
 class PauseCommands final : public Command {
  public:
-  explicit PauseCommands(CLI::App& app);
+  explicit PauseCommands(CLI::App& cluster);
 
   bool parsed() const override { return pause_->parsed() || resume_->parsed(); }
   int Run(const Invocation& call) override;
@@ -19,6 +20,7 @@ class PauseCommands final : public Command {
  private:
   CLI::App* const pause_;
   CLI::App* const resume_;
+  std::string id_;
 };
 
 /// Returns the line of `sixfoldctl status` about pausing, or an empty string if there is nothing to

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/change_request.h"
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/base/json_text.h"
 #include "core/control/cluster/reconfigure/config_change.h"
@@ -23,9 +24,9 @@ constexpr ScalingOption kScalingOptions[] = {
     {"--metric", "metric", "Track this metric: cpu or connections"},
     {"--target", "target", "Aim for this average per reader, in percent CPU or connections"},
     {"--out-cooldown", "scale_out_cooldown_s",
-     "Wait this many seconds after adding readers before adding more (default: 300)"},
+     "Wait this long after adding readers before adding more (default: 5m)"},
     {"--in-cooldown", "scale_in_cooldown_s",
-     "Remove a reader after this many seconds of low load (default: 300)"},
+     "Remove a reader after this period of low load (default: 5m)"},
     {"--class", "class", "Set the size class of added readers, or remove it with `none`"},
 };
 
@@ -52,9 +53,11 @@ ScalingCommands::ScalingCommands(CLI::App& app)
       show_(scaling_->add_subcommand("show", "Show the policy and the current average load")),
       set_(scaling_->add_subcommand("set", "Enable auto scaling or change its policy")) {
   scaling_->require_subcommand(1);
-  scaling_->add_subcommand("off", "Disable auto scaling and remove the readers that it added");
-  for (const ScalingOption& option : kScalingOptions)
-    set_->add_option(option.flag, values_[option.key], option.help);
+  scaling_->add_subcommand("unset", "Disable auto scaling and remove the readers that it added");
+  for (const ScalingOption& option : kScalingOptions) {
+    CLI::Option* const added = set_->add_option(option.flag, values_[option.key], option.help);
+    if (const auto unit = UnitOfKey(option.key)) AcceptUnits(added, *unit);
+  }
 }
 
 int ScalingCommands::Run(const Invocation& call) {

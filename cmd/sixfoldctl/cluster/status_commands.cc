@@ -10,6 +10,7 @@
 #include "cmd/sixfoldctl/cluster/pause_commands.h"
 #include "cmd/sixfoldctl/cluster/scaling_commands.h"
 #include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
 #include "cmd/sixfoldctl/recovery/backtrack_command.h"
@@ -57,8 +58,9 @@ void PrintInstances(Json instances, bool is_multimaster, bool verbose) {
     if (is_multimaster && instance.value("coordinator", false))
       instance["role"] = "writer (coordinator)";
     if (!instance.at("pending_reboot").empty())
-      pending += fmt::format("{0}: changes pending a restart (sixfoldctl reboot {0}): {1}\n",
-                             Cell(instance, "id"), Cell(instance, "pending_reboot"));
+      pending +=
+          fmt::format("{0}: changes pending a restart (sixfoldctl instance reboot {0}): {1}\n",
+                      Cell(instance, "id"), Cell(instance, "pending_reboot"));
   }
   Columns columns = InstanceColumns();
   if (any_remote)
@@ -67,7 +69,7 @@ void PrintInstances(Json instances, bool is_multimaster, bool verbose) {
                                    {"CACHE HITS", "cache_hit_ratio"}});
   if (verbose) columns.insert(columns.end(), {{"PID", "pid"}, {"ADDRESS", "address"}});
   PrintList(instances, columns);
-  if (!pending.empty()) fmt::print("{}\n", pending);
+  if (!pending.empty()) PrintMessage(pending);
 }
 
 void PrintEtcdMembers(Json members) {
@@ -89,7 +91,7 @@ void PrintCopies(const Json& copies, bool verbose) {
   for (const Json& copy : copies) {
     if (copy.value("reason", "").empty()) continue;
     const std::string id = copy.at("id") == 0 ? "with an unknown ID" : Cell(copy, "id");
-    fmt::print("copy {} at {}: {}\n", id, Cell(copy, "path"), Cell(copy, "reason"));
+    fmt::print("copy {} at {}: {}\n", id, Cell(copy, "path"), CompleteHints(Cell(copy, "reason")));
   }
 }
 
@@ -98,7 +100,7 @@ int ShowStatus(const ClusterConfig& cluster, bool verbose, bool as_json) {
   if (!response.ok()) return ReportFailure(response.status());
   const Json& json = *response;
   if (as_json) return ReportSuccess(as_json, json, "");
-  if (json.contains("health")) fmt::print("{}\n\n", HealthText(FormatJson(json["health"])));
+  if (json.contains("health")) PrintMessage(HealthText(FormatJson(json["health"])) + "\n");
   PrintVolume(json, verbose);
   PrintEndpoints(json.at("endpoints"));
   PrintInstances(json.at("instances"), json.value("engine_mode", "") == "multimaster", verbose);
@@ -106,7 +108,7 @@ int ShowStatus(const ClusterConfig& cluster, bool verbose, bool as_json) {
        {PauseText(json), BackupSummaryText(FormatJson(json)), EncryptionText(json),
         ServerlessText(json), ScalingText(FormatJson(json)),
         MaintenanceWindowText(FormatJson(json)), BacktrackText(FormatJson(json))})
-    if (!text.empty()) fmt::print("{}\n\n", text);
+    if (!text.empty()) PrintMessage(text + "\n");
   if (json.contains("hosts"))
     PrintList(json.at("hosts"),
               {{"HOST", "name"}, {"ADDRESS", "address"}, {"STATE", "state"}, {"LEADER", "leader"}});
@@ -127,8 +129,8 @@ StatusCommands::StatusCommands(CLI::App& app)
   status_->add_flag("--verbose", verbose_,
                     "Also show process IDs, sockets, certificates and log positions");
   wait_->add_flag("--healthy", healthy_, "Also wait until the cluster is not degraded");
-  wait_->add_option("--timeout", timeout_s_, "Fail after this many seconds (default: 60)")
-      ->check(CLI::NonNegativeNumber);
+  AcceptUnits(wait_->add_option("--timeout", timeout_s_, "Fail after this time (default: 60s)"),
+              units::kSeconds);
 }
 
 int StatusCommands::Run(const Invocation& call) {

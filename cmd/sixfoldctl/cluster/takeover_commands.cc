@@ -41,10 +41,10 @@ int TakeoverCommands::Adopt(const Invocation& call) const {
   };
   // Without a quorum, the cluster gets no writer until the operator has done the next step.
   if (without_quorum_ && !call.as_json)
-    fmt::print(
-        stderr,
-        "note: the cluster gets a writer only after `sixfoldctl --cluster {} copy declare-lost`\n",
-        id_);
+    fmt::print(stderr, "{}",
+               CompleteHints(fmt::format("note: the cluster gets a writer only after `sixfoldctl "
+                                         "--cluster {} copy declare-lost`\n",
+                                         id_)));
   return RunOperation(
       call.owner, {"POST", "/v1/clusters/" + PercentEncode(id_) + "/adopt", SerializeJson(body)},
       {call.as_json, no_wait_ || without_quorum_}, describe);

@@ -86,22 +86,21 @@ int ReportUpgradeOutcome(const Json& status, bool all, bool as_json) {
         Cell(status, "problem")));
   if (const std::string other = OtherClusterIn(status, "failed"); all && !other.empty())
     return ReportFailure(fmt::format(
-        "the upgrade of cluster {0} has stopped; see `sixfoldctl --cluster {0} upgrade status`",
+        "the upgrade of cluster {0} has stopped; see `sixfoldctl --cluster {0} upgrade show`",
         other));
   return ReportSuccess(
       as_json, status,
       status.at("state") == "current"
           ? fmt::format("all processes run Sixfold {}; the feature level is {}",
                         ReleaseText(status.at("installed")), Cell(status, "feature_level"))
-          : fmt::format("the upgrade is {}; see `sixfoldctl upgrade status`",
-                        Cell(status, "state")));
+          : fmt::format("the upgrade is {}; see `sixfoldctl upgrade show`", Cell(status, "state")));
 }
 
 }  // namespace
 
 UpgradeCommands::UpgradeCommands(CLI::App& app)
     : upgrade_(app.add_subcommand("upgrade", "Switch the processes to newly installed programs")),
-      status_(upgrade_->add_subcommand("status", "Show the release that each process runs")),
+      show_(upgrade_->add_subcommand("show", "Show the release that each process runs")),
       start_(upgrade_->add_subcommand("start", "Replace the outdated processes one at a time")) {
   upgrade_->require_subcommand(1);
   start_->add_flag("--all", all_, "Upgrade all clusters of this host, whatever their policies");
@@ -109,7 +108,7 @@ UpgradeCommands::UpgradeCommands(CLI::App& app)
 }
 
 int UpgradeCommands::Run(const Invocation& call) {
-  auto status = status_->parsed()
+  auto status = show_->parsed()
                     ? RequestJson(call.cluster, "GET", "/v1/upgrade")
                     : RequestJson(call.cluster, "POST", "/v1/upgrade", Json{{"all", all_}});
   if (status.ok() && start_->parsed() && !no_wait_)

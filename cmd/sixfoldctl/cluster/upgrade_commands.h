@@ -17,7 +17,7 @@ class UpgradeCommands final : public Command {
 
  private:
   CLI::App* const upgrade_;
-  CLI::App* const status_;
+  CLI::App* const show_;
   CLI::App* const start_;
   bool all_ = false;
   bool no_wait_ = false;

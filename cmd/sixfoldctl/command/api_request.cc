@@ -21,8 +21,8 @@ StatusOr<std::string> SendApiRequest(const ClusterConfig& cluster, const std::st
         ApiSocketOf(cluster));
   if (!response.ok())
     return Unavailable(
-        "cannot reach sixfoldd of cluster {}: {}. Is it running? Start it with `sixfoldd --config "
-        "FILE`",
+        "cannot reach sixfoldd of cluster {}: {}. Is it running? Start it with the same "
+        "configuration file",
         cluster.id, MessageOf(response.status()));
   const Json json = TryParseJsonText<Json>(response->body);
   if (!json.is_object())

@@ -108,7 +108,7 @@ int ReportOperation(const OperationRecord& operation, bool as_json,
                     const DescribeResult& describe) {
   if (as_json) PrintJson(nlohmann::ordered_json(operation));
   if (!operation.error.ok()) return ReportFailure(MessageOf(operation.error));
-  if (!as_json) fmt::print("{}\n", describe(operation.result));
+  if (!as_json) PrintMessage(describe(operation.result));
   return 0;
 }
 

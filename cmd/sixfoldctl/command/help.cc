@@ -4,26 +4,40 @@
 
 #include <CLI/CLI.hpp>
 
+#include "cmd/sixfoldctl/command/suggestions.h"
+#include "core/base/input/spelling.h"
+
 namespace sixfold::control {
 namespace {
 
-/// Returns the message for a command whose required subcommand is missing or unknown.
-std::string MissingCommandMessage(const CLI::App& command,
-                                  const std::vector<std::string>& unknown) {
-  if (!unknown.empty()) return fmt::format("unknown command {}", unknown.front());
-  std::vector<std::string> names;
-  for (const CLI::App* each : command.get_subcommands([](const CLI::App*) { return true; }))
-    names.push_back(each->get_name());
-  return fmt::format("specify a command: {}", fmt::join(names, ", "));
+/// Explains an error in the use of `command`. `unknown` has the words that were not recognized.
+std::string UsageProblem(const CLI::App& command, const std::vector<std::string>& unknown,
+                         const CLI::Error& error) {
+  if (command.get_require_subcommand_min() > 0) {
+    if (!unknown.empty() && !unknown[0].starts_with('-'))
+      return "unknown command " + unknown[0] + DidYouMean(SuggestCommand(command, unknown[0]));
+    if (command.get_parent() == nullptr) return "specify a command, such as `status`";
+    return fmt::format("specify a command: {}", fmt::join(SubcommandNames(command), ", "));
+  }
+  for (const std::string& word : unknown) {
+    const std::string name = word.substr(0, word.find('='));
+    if (name.starts_with("--") && name != "--")
+      return "unknown option " + name + DidYouMean(SuggestOption(command, name));
+  }
+  return error.what();
 }
 
-/// Omits the relations between options, and the type of arguments that accept any text.
+/// Omits the relations between options, the ranges of quantities, and the type of arguments that
+/// accept any text.
 class HelpFormatter final : public CLI::Formatter {
  public:
   HelpFormatter() { label("Positionals", "Arguments"); }
 
   std::string make_option_opts(const CLI::Option* option) const override {
     if (option->get_positional() && option->get_type_name() == "TEXT") return "";
+    if (const std::string type = option->get_type_name();
+        type.starts_with("DURATION:") || type.starts_with("SIZE:"))
+      return " " + type.substr(0, type.find(':'));
     const std::string text = Formatter::make_option_opts(option);
     return text.substr(0, std::min(text.find(" Needs:"), text.find(" Excludes:")));
   }
@@ -38,30 +52,11 @@ std::string UsageError(const CLI::App* app, const CLI::Error& error) {
     command = command->get_subcommands().back();
     words += " " + command->get_name();
   }
-  const bool no_command =
-      command->get_require_subcommand_min() > 0 && command->get_subcommands().empty();
   return fmt::format("{}: {}\nRun `{} --help` for more information.\n", words,
-                     no_command ? MissingCommandMessage(*command, app->remaining(/*recurse=*/true))
-                                : std::string(error.what()),
-                     words);
+                     UsageProblem(*command, app->remaining(/*recurse=*/true), error), words);
 }
 
 void SetHelpFormat(CLI::App& app) { app.formatter(std::make_shared<HelpFormatter>()); }
-
-void AddSynonyms(CLI::App& app) {
-  constexpr std::pair<const char*, const char*> kSynonyms[] = {
-      {"add", "create"}, {"change", "modify"}, {"remove", "delete"}};
-  for (CLI::App* const command : app.get_subcommands([](CLI::App*) { return true; })) {
-    for (const auto& [first, second] : kSynonyms) {
-      const std::vector<CLI::App*> verbs =
-          command->get_subcommands([one = first, other = second](CLI::App* verb) {
-            return verb->check_name(one) || verb->check_name(other);
-          });
-      if (verbs.size() == 1 && verbs[0]->get_aliases().empty())
-        verbs[0]->alias(verbs[0]->get_name() == first ? second : first);
-    }
-  }
-}
 
 int PrintHelp(const CLI::App& app, const std::vector<std::string>& words) {
   const CLI::App* command = &app;
@@ -72,8 +67,8 @@ int PrintHelp(const CLI::App& app, const std::vector<std::string>& words) {
     if (found.empty()) {
       fmt::print(
           stderr,
-          "sixfoldctl help: unknown command {}\nRun `sixfoldctl --help` for more information.\n",
-          fmt::join(words, " "));
+          "sixfoldctl help: unknown command {}{}\nRun `sixfoldctl --help` for more information.\n",
+          fmt::join(words, " "), DidYouMean(SuggestCommand(*command, word)));
       return 1;
     }
     command = found.front();

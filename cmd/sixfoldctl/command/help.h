@@ -17,10 +17,6 @@ std::string UsageError(const CLI::App* app, const CLI::Error& error);
 /// Sets the layout of the help texts. Must be called before any subcommand is added.
 void SetHelpFormat(CLI::App& app);
 
-/// Makes add and create, change and modify, and remove and delete interchangeable in every command
-/// that has only one of a pair. Must be called after all subcommands are added.
-void AddSynonyms(CLI::App& app);
-
 /// Prints the same text as --help for the command that `words` name, or for the program if there
 /// are none. Returns the exit status.
 int PrintHelp(const CLI::App& app, const std::vector<std::string>& words);

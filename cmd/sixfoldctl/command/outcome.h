@@ -8,14 +8,18 @@
 #include <string>
 #include <string_view>
 
+#include "cmd/sixfoldctl/command/hints.h"
 #include "core/base/json_text.h"
 #include "core/base/status.h"
 
 namespace sixfold::control {
 
+/// Prints a message that may suggest commands, followed by a line break.
+inline void PrintMessage(std::string_view text) { fmt::print("{}\n", CompleteHints(text)); }
+
 /// Prints an error message and returns the exit status 1.
 inline int ReportFailure(std::string_view text) {
-  fmt::print(stderr, "sixfoldctl: {}\n", text);
+  fmt::print(stderr, "sixfoldctl: {}\n", CompleteHints(text));
   return 1;
 }
 
@@ -44,7 +48,7 @@ int ReportSuccess(bool as_json, const Json& json, std::string_view text) {
   if (as_json) {
     PrintJson(json);
   } else if (!text.empty()) {
-    fmt::print("{}\n", text);
+    PrintMessage(text);
   }
   return 0;
 }

@@ -3,18 +3,21 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/outcome.h"
+#include "core/base/input/spelling.h"
 
 namespace sixfold::control {
 
 int ShowResource(const ResourceKind& kind, const Json& list, const std::string& name,
                  bool as_json) {
+  std::vector<std::string> names;
   for (const Json& resource : list) {
-    if (Cell(resource, kind.key) != name) continue;
+    if (names.emplace_back(Cell(resource, kind.key)) != name) continue;
     as_json ? PrintJson(resource) : PrintFields(resource);
     return 0;
   }
-  return ReportFailure(fmt::format(
-      "{0} {1} does not exist; `sixfoldctl {0} list` shows those that do", kind.noun, name));
+  return ReportFailure(
+      fmt::format("{0} {1} does not exist; `sixfoldctl {0} list` shows those that do{2}", kind.noun,
+                  name, DidYouMean(ClosestName(name, names))));
 }
 
 ResourceCommands::ResourceCommands(CLI::App& parent, ResourceKind kind)

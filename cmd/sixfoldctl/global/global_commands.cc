@@ -25,20 +25,20 @@ Json MemberBody(const std::string& member) {
 GlobalCommands::GlobalCommands(CLI::App& app)
     : global_(app.add_subcommand("global", "Replicate clusters to other regions")),
       list_(global_->add_subcommand("list", "List the global clusters and the other regions")),
-      status_(global_->add_subcommand("status", "Show the members of a global cluster")),
+      show_(global_->add_subcommand("show", "Show the members of a global cluster")),
       create_(global_->add_subcommand("create",
                                       "Create a global cluster with this cluster as its primary")),
       modify_(global_->add_subcommand("modify", "Change the settings of a global cluster")),
       delete_(global_->add_subcommand("delete", "Delete a global cluster that has no members")),
       add_(global_->add_subcommand("add", "Add a secondary cluster in this region")),
-      detach_(global_->add_subcommand("detach", "Make a member a standalone, writable cluster")),
+      remove_(global_->add_subcommand("remove", "Make a member a standalone, writable cluster")),
       switchover_(global_->add_subcommand("switchover",
                                           "Make a secondary the primary without losing data")),
       failover_(global_->add_subcommand("failover",
                                         "Make a secondary the primary after the primary is lost")) {
   global_->require_subcommand(1);
   for (CLI::App* const command :
-       {status_, create_, modify_, delete_, add_, detach_, switchover_, failover_})
+       {show_, create_, modify_, delete_, add_, remove_, switchover_, failover_})
     command->add_option("GLOBAL_ID", id_, "ID of the global cluster")->required();
   AddSettingsOptions();
   AddMemberOptions();
@@ -67,8 +67,8 @@ void GlobalCommands::AddMemberOptions() {
   options_.AddForNewCluster(*add_);
   options_.AddMasterKey(*add_);
   options_.AddCommon(*add_);
-  detach_->add_option("MEMBER", member_, "Cluster ID, or REGION/ID")->required();
-  detach_->add_flag("--force", confirmed_, "Detach the member even if its region is unreachable");
+  remove_->add_option("MEMBER", member_, "Cluster ID, or REGION/ID")->required();
+  remove_->add_flag("--force", confirmed_, "Remove the member even if its region is unreachable");
   switchover_->add_option("--to", member_, "New primary: a cluster ID, or REGION/ID")
       ->type_name("MEMBER")
       ->required();
@@ -77,7 +77,7 @@ void GlobalCommands::AddMemberOptions() {
       ->type_name("MEMBER");
   failover_->add_flag("--allow-data-loss", confirmed_,
                       "Confirm that the primary is down and that its last commits may be lost");
-  for (CLI::App* const command : {add_, detach_, switchover_, failover_})
+  for (CLI::App* const command : {add_, remove_, switchover_, failover_})
     AddNoWaitFlag(*command, no_wait_);
 }
 
@@ -86,7 +86,7 @@ std::string GlobalCommands::Path() const {
 }
 
 int GlobalCommands::Run(const Invocation& call) {
-  if (list_->parsed() || status_->parsed()) return Show(call);
+  if (list_->parsed() || show_->parsed()) return Show(call);
   if (create_->parsed() || modify_->parsed()) return CreateOrModify(call);
   if (delete_->parsed()) return Delete(call);
   return add_->parsed() ? Add(call) : ChangeMember(call);
@@ -152,12 +152,13 @@ int GlobalCommands::ChangeMember(const Invocation& call) const {
         "is cut off keeps accepting writes. If the primary is reachable, use `sixfoldctl global "
         "switchover`. Otherwise add --allow-data-loss");
   Json body = MemberBody(member_);
-  if (detach_->parsed()) body["force"] = confirmed_;
-  const std::string action = global_->get_subcommands().front()->get_name();
+  if (remove_->parsed()) body["force"] = confirmed_;
+  const std::string action =
+      remove_->parsed() ? "detach" : global_->get_subcommands().front()->get_name();
   return RunOperation(call.owner, {"POST", Path() + "/" + action, SerializeJson(body)},
                       {call.as_json, no_wait_}, [this](const JsonObject& outcome) {
                         const auto& result = outcome.json();
-                        if (!detach_->parsed())
+                        if (!remove_->parsed())
                           return PrimaryChangeText(result.at("global_cluster"));
                         return fmt::format("cluster {} has left global cluster {}{}", member_, id_,
                                            WarningLines(result));

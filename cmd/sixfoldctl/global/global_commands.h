@@ -29,12 +29,12 @@ class GlobalCommands final : public Command {
 
   CLI::App* const global_;
   CLI::App* const list_;
-  CLI::App* const status_;
+  CLI::App* const show_;
   CLI::App* const create_;
   CLI::App* const modify_;
   CLI::App* const delete_;
   CLI::App* const add_;
-  CLI::App* const detach_;
+  CLI::App* const remove_;
   CLI::App* const switchover_;
   CLI::App* const failover_;
   std::string id_;

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
@@ -50,7 +51,7 @@ std::string UnsavedLossText(const std::string& state) {
     return "lost: any later commits of the old primary. It has been detached, so they are not "
            "counted";
   return "lost: any later commits of the old primary. When it returns, it saves them in a snapshot "
-         "and rejoins; `sixfoldctl global status` then counts them";
+         "and rejoins; `sixfoldctl global show` then counts them";
 }
 
 /// Describes what is known about the commits that the last failover has lost.
@@ -110,7 +111,7 @@ void PrintGlobalCluster(const Json& cluster) {
   for (const Json& member : cluster.at("members"))
     if (const std::string problem = member.at("problem"); !problem.empty())
       fmt::print("{}: {}\n", MemberName(member), problem);
-  if (cluster.at("last_change").is_object()) fmt::print("{}\n", PrimaryChangeText(cluster));
+  if (cluster.at("last_change").is_object()) PrintMessage(PrimaryChangeText(cluster));
 }
 
 void PrintGlobalClusters(const Json& response) {

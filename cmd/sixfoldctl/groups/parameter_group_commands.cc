@@ -20,7 +20,7 @@ ParameterGroupCommands::ParameterGroupCommands(CLI::App& app)
       show_(command_->add_subcommand("show", "Show a parameter group")),
       create_(command_->add_subcommand("create", "Create a parameter group")),
       set_(command_->add_subcommand("set", "Set parameters in a group and in all its users")),
-      reset_(command_->add_subcommand("reset", "Remove parameters from a group")),
+      unset_(command_->add_subcommand("unset", "Remove parameters from a group")),
       delete_(command_->add_subcommand("delete", "Delete a parameter group that is not in use")),
       assign_(
           command_->add_subcommand("assign", "Make the cluster or an instance follow a group")) {
@@ -29,9 +29,9 @@ ParameterGroupCommands::ParameterGroupCommands(CLI::App& app)
 }
 
 void ParameterGroupCommands::AddOptions() {
-  for (auto* const each : {show_, create_, set_, reset_, delete_, assign_})
+  for (auto* const each : {show_, create_, set_, unset_, delete_, assign_})
     each->add_option("name", name_, "Name of the parameter group")->required();
-  for (auto* const each : {show_, create_, set_, reset_, delete_})
+  for (auto* const each : {show_, create_, set_, unset_, delete_})
     each->add_option("--type", type_, "Type of the group: cluster or instance (default: cluster)")
         ->check(CLI::IsMember({"cluster", "instance"}));
   for (auto* const each : {create_, set_})
@@ -41,8 +41,8 @@ void ParameterGroupCommands::AddOptions() {
         ->type_name("NAME=VALUE");
   create_->add_option("--description", description_, "Describe the group with this text");
   create_->add_option("--copy", source_, "Start with the parameters of this group");
-  auto* const names = reset_->add_option("names", arguments_, "Names of the parameters to remove");
-  reset_->add_flag("--all", all_, "Remove all parameters")->excludes(names);
+  auto* const names = unset_->add_option("names", arguments_, "Names of the parameters to remove");
+  unset_->add_flag("--all", all_, "Remove all parameters")->excludes(names);
   assign_->add_option("--instance", instance_,
                       "Assign an instance parameter group to this instance");
 }
@@ -79,16 +79,16 @@ int ParameterGroupCommands::Show(const Invocation& call) const {
 }
 
 int ParameterGroupCommands::Change(const Invocation& call) const {
-  if (reset_->parsed() && !all_ && arguments_.empty())
+  if (unset_->parsed() && !all_ && arguments_.empty())
     return ReportFailure("name the parameters to remove, or use --all");
   Json body{{"type", type_}, {"reset_all", all_}, {"parameters", Json::object()}};
   for (const std::string& argument : arguments_) {
     const size_t equals = argument.find('=');
-    if (reset_->parsed() != (equals == argument.npos))
+    if (unset_->parsed() != (equals == argument.npos))
       return ReportFailure(fmt::format("expected {}, found {}",
-                                       reset_->parsed() ? "a name" : "NAME=VALUE", argument));
+                                       unset_->parsed() ? "a name" : "NAME=VALUE", argument));
     body["parameters"][argument.substr(0, equals)] =
-        reset_->parsed() ? Json() : Json(argument.substr(equals + 1));
+        unset_->parsed() ? Json() : Json(argument.substr(equals + 1));
   }
   const bool is_new = create_->parsed();
   if (is_new) body.update({{"name", name_}, {"description", description_}, {"source", source_}});

@@ -33,7 +33,7 @@ class ParameterGroupCommands final : public Command {
   CLI::App* const show_;
   CLI::App* const create_;
   CLI::App* const set_;
-  CLI::App* const reset_;
+  CLI::App* const unset_;
   CLI::App* const delete_;
   CLI::App* const assign_;
   std::string name_;

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/change_request.h"
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 
 namespace sixfold::control {
@@ -61,8 +62,9 @@ HostCommands::HostCommands(CLI::App& app)
       ->required();
   add_->add_option("--az", entry_.az, "Place the host in this AZ");
   add_->add_option("--port", entry_.port, "Reach its sixfoldd at this port (default: 7400)");
-  add_->add_option("--valid-for", valid_s_,
-                   "Accept the token for this many seconds (default: 3600)");
+  AcceptUnits(
+      add_->add_option("--valid-for", valid_s_, "Accept the token for this long (default: 1h)"),
+      units::kSeconds);
 }
 
 int HostCommands::Add(const Invocation& call) const {

@@ -20,11 +20,9 @@ std::string EventTime(int64_t unix_ms) {
 }  // namespace
 
 EventCommands::EventCommands(CLI::App& app)
-    : events_(app.add_subcommand("events", "List the events of the last 14 days")),
-      list_(app.add_subcommand("event", "Show the event history")
+    : list_(app.add_subcommand("event", "Show the event history")
                 ->require_subcommand(1)
                 ->add_subcommand("list", "List the events of the last 14 days")) {
-  AddOptions(*events_);
   AddOptions(*list_);
 }
 
@@ -36,11 +34,12 @@ void EventCommands::AddOptions(CLI::App& command) {
   auto* const limit =
       command.add_option("--limit", limit_, "List this many of the latest events (default: 200)");
   command.add_option("--on", host_, "List only what this host has recorded");
+  period_.AddTo(command, "14 days ago");
   all->excludes(of);
   category->check(CLI::IsMember(
       std::vector<std::string>(kEventCategoryNames.begin(), kEventCategoryNames.end())));
   command.add_flag("--log", log_, "Print the latest lines of sixfoldd's log instead")
-      ->excludes(of, all, category, limit);
+      ->excludes(of, all, category, limit, "--since", "--until");
 }
 
 int EventCommands::Run(const Invocation& call) {
@@ -54,7 +53,10 @@ int EventCommands::PrintHistory(const Invocation& call) const {
   if (!response.ok()) return ReportFailure(response.status());
   auto events = response->at("events").get<std::vector<Json>>();
   std::erase_if(events, [this](const Json& event) {
-    return !category_.empty() && event.at("category") != category_;
+    const int64_t time_us = event.at("time_us");
+    return (!category_.empty() && event.at("category") != category_) ||
+           time_us < period_.since_us.value_or(0) ||
+           time_us >= period_.until_us.value_or(INT64_MAX);
   });
   events.erase(events.begin(), events.end() - std::min<ptrdiff_t>(std::ssize(events), limit_));
   if (call.as_json) return ReportSuccess(call.as_json, Json{{"ok", true}, {"events", events}}, "");

@@ -1,11 +1,11 @@
-// `sixfoldctl event list`, or `sixfoldctl events`: prints the event history, or the most recent
-// lines of sixfoldd's log.
+// `sixfoldctl event list`: prints the event history, or the most recent lines of sixfoldd's log.
 #pragma once
 
 #include <CLI/CLI.hpp>
 #include <string>
 
 #include "cmd/sixfoldctl/command/command.h"
+#include "cmd/sixfoldctl/command/options.h"
 
 namespace sixfold::control {
 
@@ -13,7 +13,7 @@ class EventCommands final : public Command {
  public:
   explicit EventCommands(CLI::App& app);
 
-  bool parsed() const override { return events_->parsed() || list_->parsed(); }
+  bool parsed() const override { return list_->parsed(); }
   int Run(const Invocation& call) override;
 
  private:
@@ -21,11 +21,11 @@ class EventCommands final : public Command {
   int PrintHistory(const Invocation& call) const;
   int PrintLog(const Invocation& call) const;
 
-  CLI::App* const events_;
   CLI::App* const list_;
   std::string of_;  // The cluster, which may have been deleted. Default: the selected one.
   std::string category_;
   std::string host_;
+  PeriodOptions period_;
   uint32_t limit_ = 200;
   bool all_ = false;
   bool log_ = false;

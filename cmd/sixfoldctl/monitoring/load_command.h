@@ -1,4 +1,5 @@
-// `sixfoldctl load`: shows the database load of an instance, like Aurora's Performance Insights.
+// `sixfoldctl load show`: shows the database load of an instance, like Aurora's Performance
+// Insights.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -6,6 +7,7 @@
 #include <string>
 
 #include "cmd/sixfoldctl/command/command.h"
+#include "cmd/sixfoldctl/command/options.h"
 
 namespace sixfold::control {
 
@@ -20,8 +22,8 @@ class LoadCommand final : public Command {
   /// `by_` is the dimension by which the load is grouped, such as the statement or the user.
   std::string by_ = "statement", instance_;
   std::array<std::string, 5> filters_;  // One per dimension; empty matches everything.
-  /// The length of the period, the minutes since it ended, and the maximum number of rows.
-  uint64_t minutes_ = 60, ago_ = 0, limit_ = 10;
+  PeriodOptions period_;
+  uint64_t limit_ = 10;  // The maximum number of rows.
 };
 
 }  // namespace sixfold::control

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
 #include "cmd/sixfoldctl/monitoring/log_follower.h"
@@ -133,22 +134,18 @@ int PrintLog(const ClusterConfig& cluster, const HostLog& log, uint64_t offset, 
 }  // namespace
 
 LogFileCommands::LogFileCommands(CLI::App& app)
-    : log_(app.add_subcommand("log", "List, print or follow the log files")),
-      logs_(app.add_subcommand("logs", "Short for `log list`, or with a name for `log show`")) {
-  constexpr char kNameHelp[] = "Name of a log file, an instance or an AZ";
+    : log_(app.add_subcommand("log", "List, print or follow the log files")) {
   log_->require_subcommand(1);
   CLI::App* const list = log_->add_subcommand("list", "List the log files");
   CLI::App* const show = log_->add_subcommand("show", "Print the end of a log file");
-  show->add_option("name", name_, kNameHelp)->required();
-  logs_->add_option("name", name_, kNameHelp);
-  for (CLI::App* const command : {list, show, logs_})
+  show->add_option("name", name_, "Name of a log file, an instance or an AZ")->required();
+  for (CLI::App* const command : {list, show})
     command->add_option("--on", host_, "Use the log files of this host");
-  for (CLI::App* const command : {show, logs_}) {
-    command->add_option("--bytes", bytes_, "Print this many bytes from the end (default: 16384)")
-        ->check(CLI::Range(uint64_t{1}, kLogChunkBytes));
-    command->add_flag("--all", all_, "Print the whole log file");
-    command->add_flag("-f,--follow", follow_, "Keep printing new lines, also after a rotation");
-  }
+  AcceptUnits(show->add_option("--bytes", bytes_, "Print this much from the end (default: 16KiB)"),
+              units::kBytes)
+      ->check(CLI::Range(uint64_t{1}, kLogChunkBytes));
+  show->add_flag("--all", all_, "Print the whole log file");
+  show->add_flag("-f,--follow", follow_, "Keep printing new lines, also after a rotation");
 }
 
 int LogFileCommands::Run(const Invocation& call) {
@@ -162,12 +159,9 @@ int LogFileCommands::Run(const Invocation& call) {
     return ReportFailure(
         "the logs are encrypted, and locked while sixfoldd is stopped. Run `sixfoldctl encryption "
         "unlock` first");
-  if (follow_ && name_.empty())
-    return ReportFailure(
-        "--follow requires the name of a log; `sixfoldctl log list` shows the logs");
   if (follow_ && call.as_json) return ReportFailure("--follow cannot be combined with --json");
   if (name_.starts_with(kAdminAuditProgram)) return Show({{call.owner}, call.as_json});
-  return name_.empty() ? ListLogs(call, host_) : Show(call);
+  return log_->got_subcommand("list") ? ListLogs(call, host_) : Show(call);
 }
 
 int LogFileCommands::Show(const Invocation& call) const {

@@ -1,4 +1,4 @@
-// `sixfoldctl log` lists, prints and follows log files; `logs` is its short form. The commands
+// `sixfoldctl log` lists, prints and follows log files. The commands
 // read the files of this host themselves, so they also work while sixfoldd is not running.
 #pragma once
 
@@ -13,14 +13,13 @@ class LogFileCommands final : public Command {
  public:
   explicit LogFileCommands(CLI::App& app);
 
-  bool parsed() const override { return log_->parsed() || logs_->parsed(); }
+  bool parsed() const override { return log_->parsed(); }
   int Run(const Invocation& call) override;
 
  private:
   int Show(const Invocation& call) const;
 
   CLI::App* const log_;
-  CLI::App* const logs_;
   std::string name_;
   std::string host_;
   /// The number of bytes to print from the end of the log.

@@ -50,7 +50,9 @@ void PrintOsSummary(const Json& document) {
 
 OsMetricsCommand::OsMetricsCommand(CLI::App& app)
     : command_(
-          app.add_subcommand("os-metrics", "Show a host's CPU, memory, disk and network metrics")) {
+          app.add_subcommand("os-metrics", "Show the metrics of the operating system")
+              ->require_subcommand(1)
+              ->add_subcommand("show", "Show a host's CPU, memory, disk and network metrics")) {
   command_->add_option("--on", host_, "Show this host (default: the local one)");
 }
 

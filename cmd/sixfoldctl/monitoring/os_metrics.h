@@ -1,4 +1,4 @@
-// `sixfoldctl os-metrics`: shows operating system metrics, like Aurora's Enhanced Monitoring.
+// `sixfoldctl os-metrics show`: shows operating system metrics, like Aurora's Enhanced Monitoring.
 #pragma once
 
 #include <CLI/CLI.hpp>

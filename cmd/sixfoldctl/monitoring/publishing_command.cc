@@ -30,8 +30,11 @@ void PrintChannelProblems(const Json& channel) {
 }  // namespace
 
 PublishingCommand::PublishingCommand(CLI::App& app)
-    : command_(app.add_subcommand("publishing",
-                                  "Show the progress of CloudWatch exports and subscriptions")) {}
+    : command_(
+          app.add_subcommand("publishing", "Monitor CloudWatch exports and event subscriptions")
+              ->require_subcommand(1)
+              ->add_subcommand("show",
+                               "Show the progress of CloudWatch exports and subscriptions")) {}
 
 int PublishingCommand::Run(const Invocation& call) {
   const auto response = RequestJson(call.cluster, "GET", "/v1/publishing");

@@ -1,5 +1,5 @@
-// `sixfoldctl publishing`: prints the progress of this host's channels to CloudWatch, functions and
-// webhooks.
+// `sixfoldctl publishing show`: prints the progress of this host's channels to CloudWatch,
+// functions and webhooks.
 #pragma once
 
 #include <CLI/CLI.hpp>

@@ -61,7 +61,7 @@ std::string DescribeBacktrackResult(const JsonObject& result) {
   const auto& json = result.json();
   return fmt::format(
       "backtracked to {} ({} rows and index entries changed)\nTo undo this, run: sixfoldctl "
-      "backtrack --to {}",
+      "backtrack start --to {}",
       json.value("to", ""), json.value("keys", uint64_t{0}), json.value("undo_time", ""));
 }
 
@@ -85,19 +85,19 @@ BacktrackCommand::BacktrackCommand(CLI::App& app)
     : command_(app.add_subcommand(
           "backtrack", "Rewind the cluster in place, or show the window and past backtracks")),
       list_(command_->add_subcommand("list", "Show the window and list the past backtracks")),
-      show_(*command_, {"backtrack", "/v1/backtracks", "/backtrack/history", "id"}) {
-  CLI::Option* const to = command_->add_option(
+      show_(*command_, {"backtrack", "/v1/backtracks", "/backtrack/history", "id"}),
+      start_(command_->add_subcommand("start", "Rewind the cluster to an earlier time")) {
+  command_->require_subcommand(1);
+  CLI::Option* const to = start_->add_option(
       "--to", to_, R"(Rewind to this time, such as "10 minutes ago" or 2026-03-01T14:30:00Z)");
-  to->type_name("TIMESTAMP");
-  command_->add_flag("--yes", confirmed_, "Do not ask for confirmation")->needs(to);
-  AddNoWaitFlag(*command_, no_wait_);
+  to->type_name("TIMESTAMP")->required();
+  start_->add_flag("--yes", confirmed_, "Do not ask for confirmation");
+  AddNoWaitFlag(*start_, no_wait_);
 }
 
 int BacktrackCommand::Run(const Invocation& call) {
-  if (command_->count("--to") != 0 && (list_->parsed() || show_.parsed()))
-    return ReportFailure("backtrack: --to cannot be combined with list or show");
   if (show_.parsed()) return show_.Run(call);
-  if (command_->count("--to") == 0) return ShowBacktracks(call.cluster, call.as_json);
+  if (list_->parsed()) return ShowBacktracks(call.cluster, call.as_json);
   const StatusOr<int64_t> target_us = ParseAbsoluteOrRelativeTime(to_, SystemClock().WallMicros());
   if (!target_us.ok()) return ReportFailure(MessageOf(target_us.status()));
   const std::string to = FormatUtcTime(*target_us);

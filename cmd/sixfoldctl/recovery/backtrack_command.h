@@ -19,6 +19,7 @@ class BacktrackCommand final : public Command {
   CLI::App* const command_;
   CLI::App* const list_;
   ResourceCommands show_;
+  CLI::App* const start_;
   std::string to_;
   bool confirmed_ = false;
   bool no_wait_ = false;

@@ -4,6 +4,7 @@
 
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/follow_operation.h"
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/resource_commands.h"
 #include "cmd/sixfoldctl/recovery/backup_report.h"
@@ -81,8 +82,7 @@ BackupCommands::BackupCommands(CLI::App& app)
       snapshot_(app.add_subcommand("snapshot",
                                    "Create, list, show, copy, export, tag or delete snapshots")) {
   backup_->require_subcommand(1);
-  backup_->add_subcommand("show", "Show the backup's state and the restorable times")
-      ->alias("status");
+  backup_->add_subcommand("show", "Show the backup's state and the restorable times");
   auto* const contents = backup_->add_subcommand("list", "List all backups in a backup location");
   auto* const verify = backup_->add_subcommand(
       "verify", "Restore the backup into scratch space and compare it with the volume");
@@ -125,8 +125,9 @@ CLI::App* BackupCommands::AddExportCommand() {
   command->add_option("--compression", export_.compression, "none (default), gzip or zstd")
       ->type_name("METHOD");
   command->add_option("--null", export_.null_text, "Text for NULL (default: an empty field)");
-  command->add_option("--file-size", export_.file_mib, "Size of each file in MiB (default: 64)")
-      ->type_name("MIB");
+  AcceptUnits(
+      command->add_option("--file-size", export_.file_mib, "Size of each file (default: 64MiB)"),
+      units::kMebibytes);
   return command;
 }
 

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
 #include "core/base/json_text.h"
 #include "core/base/utc_time.h"
@@ -86,11 +87,12 @@ std::string BackupSummaryText(const std::string& response) {
 
 void PrintBackupDetails(const std::string& response) {
   const StatusOr<BackupStatus> status = BackupStatusIn(response);
-  if (!status.ok()) return fmt::print("{}\n", MessageOf(status.status()));
-  fmt::print("{}\n", SummarizeBackup(*status));
+  if (!status.ok()) return PrintMessage(MessageOf(status.status()));
+  PrintMessage(SummarizeBackup(*status));
   if (status->scrubbed_us != 0)
     fmt::print("  all objects were last checked at {}\n", FormatUtcSeconds(status->scrubbed_us));
-  for (const auto& [kind, text] : status->Warnings()) fmt::print("warning: {}\n", text);
+  for (const auto& [kind, text] : status->Warnings())
+    fmt::print("warning: {}\n", CompleteHints(text));
   if (status->intervals.size() < 2) return;
   ReportRows rows{{"EARLIEST RESTORABLE", "LATEST RESTORABLE"}};
   for (const RestorableInterval& interval : status->intervals)

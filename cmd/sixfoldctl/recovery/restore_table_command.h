@@ -1,4 +1,4 @@
-// `sixfoldctl restore-table`: brings back a table or a database while the cluster runs.
+// `sixfoldctl table restore`: brings back a table or a database while the cluster runs.
 #pragma once
 
 #include <CLI/CLI.hpp>

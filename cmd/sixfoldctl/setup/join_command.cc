@@ -5,6 +5,7 @@
 #include <csignal>
 #include <iostream>
 
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/setup/host_checks.h"
 #include "core/aws/encryption/cluster_layout.h"
@@ -62,7 +63,8 @@ Status AwaitEtcdMember(const ClusterConfig& cluster) {
     return serves.ok();
   });
   return WithContext(
-      serves, "sixfoldd has started, but has not joined etcd yet; see `sixfoldctl events --log`");
+      serves,
+      "sixfoldd has started, but has not joined etcd yet; see `sixfoldctl event list --log`");
 }
 
 }  // namespace
@@ -79,9 +81,10 @@ JoinCommand::JoinCommand(CLI::App& app)
       ->delimiter(',');
   command_->add_flag("--force", force_,
                      "Replace the configuration file even if its cluster may hold data");
-  command_->add_option(
-      "--wait", wait_s_,
-      "Wait this many seconds for the first host to accept the token (default: 0)");
+  AcceptUnits(
+      command_->add_option("--wait", wait_s_,
+                           "Wait this long for the first host to accept the token (default: 0)"),
+      units::kSeconds);
   command_->add_flag("--no-start", no_start_, "Write the files, but do not start sixfoldd");
 }
 

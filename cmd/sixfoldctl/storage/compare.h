@@ -1,5 +1,5 @@
-// `sixfoldctl compare`: checks that all six copies of the volume have the same contents at one log
-// sequence number (LSN). A volume with additional storage nodes is compared range by range.
+// `sixfoldctl copy verify`: checks that all six copies of the volume have the same contents at one
+// log sequence number (LSN). A volume with additional storage nodes is compared range by range.
 #pragma once
 
 #include <string>

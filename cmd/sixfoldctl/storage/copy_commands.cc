@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
 #include "cmd/sixfoldctl/storage/compare.h"
@@ -78,10 +79,7 @@ int Replace(const ClusterConfig& cluster, const std::string& az, const std::stri
 }  // namespace
 
 CopyCommands::CopyCommands(CLI::App& app)
-    : compare_(app.add_subcommand("compare",
-                                  "Checkpoint all six copies and check that they are identical")),
-      copy_(app.add_subcommand(
-          "copy", "List, show, detach, attach or replace copies, or declare them lost")),
+    : copy_(app.add_subcommand("copy", "Manage and verify the six copies of the volume")),
       view_(*copy_, {"copy",
                      "/v1/status",
                      "/copies",
@@ -92,6 +90,8 @@ CopyCommands::CopyCommands(CLI::App& app)
                       {"DURABLE LSN", "durable_lsn"},
                       {"APPLIED LSN", "applied_lsn"},
                       {"PATH", "path"}}}),
+      verify_(copy_->add_subcommand("verify",
+                                    "Checkpoint all six copies and check that they are identical")),
       detach_(copy_->add_subcommand(
           "detach", "Take a copy offline so that its disk can be unmounted or replaced")),
       attach_(
@@ -99,8 +99,8 @@ CopyCommands::CopyCommands(CLI::App& app)
       replace_(copy_->add_subcommand(
           "replace", "Build a new copy on a disk that was replaced by an empty one")),
       declare_lost_(*copy_) {
-  compare_->add_option("--timeout", timeout_s_, "Fail after this many seconds (default: 60)")
-      ->check(CLI::NonNegativeNumber);
+  AcceptUnits(verify_->add_option("--timeout", timeout_s_, "Fail after this time (default: 60s)"),
+              units::kSeconds);
   copy_->require_subcommand(1);
   detach_->add_flag("--force", force_, "Detach the copy even if that breaks the write quorum");
   for (CLI::App* const command : {detach_, attach_})
@@ -110,7 +110,7 @@ CopyCommands::CopyCommands(CLI::App& app)
 }
 
 int CopyCommands::Run(const Invocation& call) {
-  if (compare_->parsed()) return Compare(call.cluster, timeout_s_, call.as_json);
+  if (verify_->parsed()) return Compare(call.cluster, timeout_s_, call.as_json);
   if (view_.parsed()) return view_.Run(call);
   if (declare_lost_.parsed()) return declare_lost_.Run(call);
   if (replace_->parsed()) return Replace(call.cluster, az_, mount_, call.as_json);

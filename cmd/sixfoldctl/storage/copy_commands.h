@@ -1,5 +1,4 @@
-// `sixfoldctl copy` manages the six copies of the volume, and `sixfoldctl compare` checks that they
-// are identical.
+// `sixfoldctl copy` manages the six copies of the volume, and checks that they are identical.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -14,13 +13,13 @@ class CopyCommands final : public Command {
  public:
   explicit CopyCommands(CLI::App& app);
 
-  bool parsed() const override { return compare_->parsed() || copy_->parsed(); }
+  bool parsed() const override { return copy_->parsed(); }
   int Run(const Invocation& call) override;
 
  private:
-  CLI::App* const compare_;
   CLI::App* const copy_;
   ResourceCommands view_;
+  CLI::App* const verify_;
   CLI::App* const detach_;
   CLI::App* const attach_;
   CLI::App* const replace_;

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/storage/storage_call.h"
 #include "core/base/clock.h"
@@ -178,9 +179,9 @@ DeclareLostCommand::DeclareLostCommand(CLI::App& copy)
   command_->add_option("id", copies_,
                        "Ids of all missing copies; omit them to list the missing copies");
   command_->add_flag("--confirm", confirmed_, "Make the declaration instead of only checking it");
-  command_
-      ->add_option("--timeout", timeout_s_,
-                   "Follow the recovery for this many seconds (default: 600)")
+  AcceptUnits(command_->add_option("--timeout", timeout_s_,
+                                   "Follow the recovery for this long (default: 10m)"),
+              units::kSeconds)
       ->check(CLI::Range(0, 30 * 86'400));
 }
 

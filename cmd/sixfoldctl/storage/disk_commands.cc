@@ -33,7 +33,7 @@ int PrintDisks(const ClusterConfig& cluster, bool as_json) {
     if (!reason.empty()) reasons += fmt::format("{}: {}\n", rows.back()[1], reason);
   }
   PrintTable(rows);
-  fmt::print("{}", reasons);
+  fmt::print("{}", CompleteHints(reasons));
   return 0;
 }
 

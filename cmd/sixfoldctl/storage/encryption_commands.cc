@@ -121,7 +121,7 @@ Status UnlockStoppedCluster(ClusterConfig cluster, const std::string& host) {
 
 EncryptionCommands::EncryptionCommands(CLI::App& app)
     : encryption_(app.add_subcommand("encryption", "Show the encryption at rest, and manage keys")),
-      status_(encryption_->add_subcommand("status", "Show the keys that protect the cluster")),
+      show_(encryption_->add_subcommand("show", "Show the keys that protect the cluster")),
       rotate_(
           encryption_->add_subcommand("rotate", "Wrap the data keys with the current master key")),
       generate_(encryption_->add_subcommand("generate-key", "Create a key file")),
@@ -136,7 +136,7 @@ EncryptionCommands::EncryptionCommands(CLI::App& app)
 }
 
 int EncryptionCommands::Run(const Invocation& call) {
-  if (status_->parsed()) return ShowEncryption(call);
+  if (show_->parsed()) return ShowEncryption(call);
   if (rotate_->parsed()) return RotateMasterKeys(call, all_);
   if (generate_->parsed()) return GenerateMasterKey(call, path_, add_);
   const ClusterConfig& cluster = call.owner.encryption.enabled() ? call.owner : call.cluster;

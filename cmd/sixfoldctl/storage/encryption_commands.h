@@ -20,7 +20,7 @@ class EncryptionCommands final : public Command {
 
  private:
   CLI::App* const encryption_;
-  CLI::App* const status_;
+  CLI::App* const show_;
   CLI::App* const rotate_;
   CLI::App* const generate_;
   CLI::App* const unlock_;

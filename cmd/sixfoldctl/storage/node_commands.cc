@@ -56,7 +56,7 @@ void PrintNodes(const Json& nodes) {
                      {"SHARES A DEVICE WITH", "shares_device_with"}};
   if (rows.at(0).at("host") != "") columns.insert(columns.begin() + 2, {"HOST", "host"});
   PrintList(rows, columns);
-  if (!reasons.empty()) fmt::print("{}\n", reasons);
+  if (!reasons.empty()) PrintMessage(reasons);
 }
 
 NodeCommands::NodeCommands(CLI::App& app)

@@ -116,7 +116,7 @@ Status CheckCanBeEncrypted(const ClusterConfig& cluster) {
     return FailedPrecondition(
         "{} already holds unencrypted files, and an existing cluster cannot be encrypted in place. "
         "Remove the section `encryption`, and restore a backup into a new, encrypted cluster with "
-        "`sixfoldctl restore`. A new cluster needs empty directories",
+        "`sixfoldctl cluster restore`. A new cluster needs empty directories",
         directory);
   }
   for (const std::string& directory : ConfiguredDirectories(cluster))

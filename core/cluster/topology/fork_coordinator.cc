@@ -79,7 +79,7 @@ void ForkCoordinator::OnPrepared() {
       result_.point.lsn = std::max(result_.point.lsn, node.reply->point.lsn);
       if (node.reply->owners.empty() && !std::ranges::all_of(participants_, &Node::first))
         refusal.Update(FailedPrecondition(
-            "storage node {} runs an older release; run `sixfoldctl upgrade`", node.name));
+            "storage node {} runs an older release; run `sixfoldctl upgrade start`", node.name));
     } else if (node.reached || node.may_hold_copy) {
       refusal.Update(node.reply.status());
     } else {
@@ -137,7 +137,7 @@ Status ForkCoordinator::CountCopies() {
   if (result_.copies >= kCopiesToOpenClone) return OkStatus();
   const std::string warnings = absl::StrJoin(result_.warnings, "; ");
   return Unavailable(
-      "a clone needs {} healthy copies, but only {} are available{}; see sixfoldctl status",
+      "a clone needs {} healthy copies, but only {} are available{}; see `sixfoldctl status`",
       kCopiesToOpenClone, result_.copies, warnings.empty() ? "" : " (" + warnings + ")");
 }
 

@@ -88,7 +88,7 @@ StatusOr<ApiTokens::Issued> ApiTokens::Issue(ApiRole role, int64_t until_s, int6
   std::vector<Entry> entries = List(now_s);
   if (entries.size() >= kMaxValidTokens)
     return FailedPrecondition(
-        "{} tokens are valid, which is the limit. Revoke some with `sixfoldctl token revoke`",
+        "{} tokens are valid, which is the limit. Revoke some with `sixfoldctl token delete`",
         entries.size());
   const std::string id = ToHex(encryption::RandomBytes(kTokenIdBytes));
   entries.push_back({id, role, until_s});

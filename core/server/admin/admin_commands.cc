@@ -125,7 +125,7 @@ StatusOr<std::string> KillSession(ConnectionRegistry& connections, uint64_t sess
                                   bool query_only) {
   if (!connections.Kill(ConnectionId(session),
                         query_only ? KillKind::kQuery : KillKind::kConnection))
-    return NotFound("there is no session {}; `sixfoldctl sessions` lists them", session);
+    return NotFound("there is no session {}; `sixfoldctl session list` lists them", session);
   return FormatJsonLossy(
       nlohmann::ordered_json{{"ok", true}, {"session", session}, {"query_only", query_only}});
 }
@@ -148,7 +148,7 @@ StatusOr<std::string> ResetMasterPassword(Server& server, std::string_view passw
     if (error.code() == ErrorCode::kLockWaitTimeout)
       return Unavailable(
           "the password was not changed: a session has locked the account tables or the instance. "
-          "Find it with `sixfoldctl sessions` and end it with `sixfoldctl kill`");
+          "Find it with `sixfoldctl session list` and end it with `sixfoldctl session kill`");
     return Unavailable("the password was not changed: {} ({})", error.message(), error.number());
   }
 }

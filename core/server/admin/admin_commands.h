@@ -1,4 +1,4 @@
-// Implements the control requests behind `sixfoldctl sessions`, `kill` and `reset-password`
+// Implements the control requests behind `sixfoldctl session list`, `kill` and `password set`
 // (docs/internals/formats/control-api.md). They use no client connection and no worker thread, so
 // they work at max_connections and while every worker is busy. The file permissions of the control
 // socket are their only authentication.

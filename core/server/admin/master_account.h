@@ -1,4 +1,4 @@
-// Computes the master account as `sixfoldctl reset-password` leaves it: able to log in with the new
+// Computes the master account as `sixfoldctl password set` leaves it: able to log in with the new
 // password and to administer the cluster, whatever was done to it before. As in Amazon RDS, a reset
 // also restores the account's privileges.
 #pragma once

@@ -70,7 +70,7 @@ bool SkipDumpedSystemStatement(Session& session, const sql::Statement& tree) {
   session.diagnostics().Add(
       types::Severity::kWarning, ErrorCode::kWarnOptionIgnored,
       fmt::format("Statement skipped: a dump cannot change the {} schema. Copy accounts with "
-                  "CREATE USER and GRANT, or with sixfoldctl migrate",
+                  "CREATE USER and GRANT, or with `sixfoldctl migration start`",
                   schema));
   return true;
 }

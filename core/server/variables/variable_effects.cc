@@ -163,8 +163,8 @@ bool IsInFamily(std::span<const VariableDef> family, const VariableDef& def) {
 
 std::string_view NoEffectReason(const VariableDef& def) {
   if (def.name == "init_file")
-    return "the file is never read; run its statements from a client, or use sixfoldctl "
-           "reset-password to set the master password";
+    return "the file is never read; run its statements from a client, or use `sixfoldctl "
+           "password set` to set the master password";
   if (def.name == "unique_checks") return "unique keys are always checked";
   if (def.name == "innodb_buffer_pool_size")
     return "there is no buffer pool; an instance's memory is set by its class";

@@ -146,7 +146,7 @@ Status ReportIfDamaged(ObjectStore& store, const Head& head, const Status& statu
   intact.SetDamage(FindDamage(*index, head).value_or(TimelineDamage()).gaps);
   return Corrupt(
       "{}. The times that are not known to be affected are: {}. If the cluster is running, it now "
-      "takes a new export; see `sixfoldctl backup status`",
+      "takes a new export; see `sixfoldctl backup show`",
       MessageOf(status), DescribePeriods({intact}));
 }
 

@@ -146,7 +146,7 @@ StatusOr<Head> LiveVolume::WaitForBackup(ObjectStore& store,
     Sleep(kPollIntervalUs);
   }
   return Unavailable(
-      "the continuous backup in {} has not advanced for {} s; `sixfoldctl backup status` shows why",
+      "the continuous backup in {} has not advanced for {} s; `sixfoldctl backup show` shows why",
       store.url(), stall_ms / 1000);
 }
 

@@ -78,7 +78,7 @@ StatusOr<Head> WaitForCompleteState(const JobContext& job, int64_t* survey_us) {
     if (gap->cause != Gap::Cause::kBacktrack) {
       return FailedPrecondition(
           "the current state could not be restored, because {}; try again when `sixfoldctl backup "
-          "status` shows that the present is restorable",
+          "show` shows that the present is restorable",
           DescribeCause(gap->cause));
     }
     // The wait ends with the backtrack, or when the operation is cancelled.

@@ -49,8 +49,8 @@ uint64_t SpaceLeftToOwner(uint64_t segment_bytes) {
 std::string DescribeFullDisk(const CopySlot& slot) {
   if (slot.space.data_available_bytes != UINT64_MAX) {
     return fmt::format(
-        "No space left on one of the disks of {} (see sixfoldctl disk list). Free some space, add "
-        "a disk, or drop or truncate a table; the copy resumes by itself",
+        "No space left on one of the disks of {} (see `sixfoldctl disk list`). Free some space, "
+        "add a disk, or drop or truncate a table; the copy resumes by itself",
         slot.directory);
   }
   return fmt::format(

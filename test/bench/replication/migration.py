@@ -1,4 +1,4 @@
-"""Compares `sixfoldctl migrate` with mysqldump piped into a MySQL 8.0 that has no binary log. Both read the same idle source."""
+"""Compares `sixfoldctl migration start` with mysqldump piped into a MySQL 8.0 that has no binary log. Both read the same idle source."""
 import contextlib
 import os
 import subprocess
@@ -53,7 +53,7 @@ def cutover_pause(command, source, rows):
         cursor.execute("BEGIN")  # The cutover waits for this transaction.
         for n in range(TABLES):
             require(cursor.execute(f"UPDATE sbtest.sbtest{n + 1} SET k = k + 1 WHERE id % 100 = 0"), rows // 100, "the changed rows")
-        with subprocess.Popen([*command, "--cutover"], env=ENVIRONMENT, stdout=subprocess.PIPE, text=True) as cutover:
+        with subprocess.Popen(command("cutover"), env=ENVIRONMENT, stdout=subprocess.PIPE, text=True) as cutover:
             require(any("Stop the application's writes" in line for line in cutover.stdout), True, "the end of the first verification")
             cursor.execute("COMMIT")
             start = time.monotonic()
@@ -71,10 +71,11 @@ def measure(options):
         with running(MySql(directory / "mysql", installation)) as mysql:
             dump_s = timed_copy(source, mysql, lambda: pipe_dump(installation.program().parent, source, mysql), rows)
         with running_cluster(options, directory / "sixfold") as cluster:
-            command = [options.bin / "sixfoldctl", "--config", cluster.config, "migrate", "--from", f"mysql://{USER}@{HOST}:{source.port}"]
-            migrate_s = timed_copy(source, cluster, lambda: subprocess.run(command, env=ENVIRONMENT, stdout=subprocess.DEVNULL, check=True), rows)
+            def command(verb):
+                return [options.bin / "sixfoldctl", "--config", cluster.config, "migration", verb, "--from", f"mysql://{USER}@{HOST}:{source.port}"]
+            migrate_s = timed_copy(source, cluster, lambda: subprocess.run(command("start"), env=ENVIRONMENT, stdout=subprocess.DEVNULL, check=True), rows)
             start = time.monotonic()
-            subprocess.run([*command, "--verify"], env=ENVIRONMENT, stdout=subprocess.DEVNULL, check=True)
+            subprocess.run(command("verify"), env=ENVIRONMENT, stdout=subprocess.DEVNULL, check=True)
             verify_s = time.monotonic() - start
             pause_s = cutover_pause(command, source, rows)
     return (f"{dump_s / migrate_s:.2f} ({options.migration_megabytes:,} MB in {migrate_s:.1f} s, against {dump_s:.1f} s); "

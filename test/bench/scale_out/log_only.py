@@ -25,7 +25,7 @@ def costs(options, full_copies):
         create_filler_table(cluster)
         write_filler(cluster, options.log_only_mb)
         before = bytes_written_by_storage(cluster)
-        cluster.ctl("compare")  # It checkpoints every copy.
+        cluster.ctl("copy", "verify")  # It checkpoints every copy.
         written = bytes_written_by_storage(cluster) - before
         files = [file for copy in cluster.status()["copies"] for file in pathlib.Path(copy["path"]).glob("base/**/*")]
         return sum(file.stat().st_blocks * 512 for file in files), written

@@ -37,7 +37,7 @@ def error_of(function, *arguments, **options):
 
 
 def sessions(cluster, *options):
-    return {session["id"]: session for session in json.loads(cluster.ctl("sessions", "--json", *options).stdout)["sessions"]}
+    return {session["id"]: session for session in json.loads(cluster.ctl("session", "list", "--json", *options).stdout)["sessions"]}
 
 
 @check
@@ -59,22 +59,22 @@ class Sessions(IntegrationTest):
             self.assertEqual({number: (session["user"], session["statement"]) for number, session in listed.items()},
                              {admin.thread_id(): ("admin", "ALTER USER app IDENTIFIED BY <secret>"),
                               busy.thread_id(): ("app", ENDLESS), last.thread_id(): ("admin", "")})
-            self.assertRegex(cluster.ctl("sessions").stdout, rf"\n{busy.thread_id()} +app +localhost:.*BENCHMARK")
+            self.assertRegex(cluster.ctl("session", "list").stdout, rf"\n{busy.thread_id()} +app +localhost:.*BENCHMARK")
 
-            cluster.ctl("kill", str(busy.thread_id()), "--query")
+            cluster.ctl("session", "kill", str(busy.thread_id()), "--query")
             self.assertIn(computing.result(60), (None, ER_QUERY_INTERRUPTED))
             self.assertEqual(run(busy, "SELECT 1"), ((1,),))
-            cluster.ctl("kill", str(last.thread_id()))
+            cluster.ctl("session", "kill", str(last.thread_id()))
             self.assertIsNone(waiting.result(60))
             eventually(lambda: last.thread_id() not in sessions(cluster), what="the end of the session")
             cluster.connect().close()
             self.assertEqual(cluster.api("POST", f"/v1/sessions/{last.thread_id()}/kill")[0], 404)
-            self.assertIn("no instance db-9", cluster.ctl("sessions", "--instance", "db-9", check=False).stderr)
+            self.assertIn("no instance db-9", cluster.ctl("session", "list", "--instance", "db-9", check=False).stderr)
 
             reader = cluster.connect("db-2")
             run(reader, "BEGIN", "SELECT COUNT(*) FROM mysql.user")
             self.assertIsNotNone(sessions(cluster, "--instance", "db-2")[reader.thread_id()]["transaction_s"])
-            cluster.ctl("kill", str(reader.thread_id()), "--instance", "db-2")
+            cluster.ctl("session", "kill", str(reader.thread_id()), "--instance", "db-2")
             self.assertIsNotNone(error_of(run, reader, "SELECT 1"))
 
     def test_a_running_event_is_listed_and_killed(self):
@@ -84,7 +84,7 @@ class Sessions(IntegrationTest):
 
             def holders():
                 return run(admin, "SELECT trx_mysql_thread_id FROM information_schema.innodb_trx WHERE trx_lock_structs > 0")
-            for number, kill in enumerate((lambda thread: cluster.ctl("kill", str(thread)),
+            for number, kill in enumerate((lambda thread: cluster.ctl("session", "kill", str(thread)),
                                            lambda thread: run(admin, f"KILL QUERY {thread}"))):
                 run(admin, f"CREATE EVENT d.e{number} ON SCHEDULE AT NOW() DO "
                            "BEGIN START TRANSACTION; DELETE FROM d.t; LOOP DO SLEEP(1000); END LOOP; END")
@@ -147,13 +147,13 @@ class Sessions(IntegrationTest):
                 client._execute_command(pymysql.constants.COMMAND.COM_QUERY, f"DO SLEEP(600), '{chr(1) * 1000}', 'cut off here'")
             eventually(lambda: cluster.api("GET", "/v1/sessions")[1]["more"], what="a list of several pages")
             self.assertEqual(list(sessions(cluster)), [client.thread_id() for client in clients])
-            self.assertNotIn(chr(1), cluster.ctl("sessions").stdout)
+            self.assertNotIn(chr(1), cluster.ctl("session", "list").stdout)
 
 
 @check
 class ResetPassword(IntegrationTest):
     def command(self, cluster):
-        return [cluster.programs / "sixfoldctl", "--config", cluster.config_path, "reset-password"]
+        return [cluster.programs / "sixfoldctl", "--config", cluster.config_path, "password", "set"]
 
     def reset(self, cluster, password):
         return subprocess.run(self.command(cluster), input=password + "\n", capture_output=True, text=True, timeout=90)
@@ -202,10 +202,10 @@ class ResetPassword(IntegrationTest):
 
             self.assertEqual(self.reset(cluster, "").returncode, 1)
             self.assertEqual(cluster.api("PUT", "/v1/master_password", {"password": "hush" * 100})[0], 400)
-            self.assertEqual(cluster.ctl("reset-password", "argument", check=False).returncode, 1)
+            self.assertEqual(cluster.ctl("password", "set", "argument", check=False).returncode, 1)
             self.assertNotIn("hush", self.type_at_terminal(cluster, "hush-typed"))
             eventually(lambda: cluster.connect("db-2", password="hush-typed"), what="the password on a reader").close()
-            self.assertIn("master password was reset", cluster.ctl("events").stdout)
+            self.assertIn("master password was reset", cluster.ctl("event", "list").stdout)
             cluster.stop()
             for log in cluster.logs():
                 self.assertNotIn("hush", log.read_text(), log.name)

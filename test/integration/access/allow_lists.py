@@ -64,20 +64,20 @@ class AllowLists(IntegrationTest):
     def check_changes(self, cluster):
         pids = cluster.pids()
         with contextlib.closing(cluster.connect("main", bind_address=INSIDE)) as established:
-            cluster.ctl("endpoint", "change", "main", "--allow", f"{OUTSIDE},10.0.0.0/8")
+            cluster.ctl("endpoint", "modify", "main", "--allow", f"{OUTSIDE},10.0.0.0/8")
             self.assertEqual(cluster.status()["endpoints"][0]["allow"], [OUTSIDE, "10.0.0.0/8"])
             self.assert_admitted(cluster, "main", OUTSIDE)
             self.assert_denied(cluster, "main", INSIDE)
             self.assert_denied(cluster, "relay", OUTSIDE)
             self.assertEqual(select_one(established), 1)
 
-        cluster.ctl("endpoint", "change", "main", "--allow", "none")
+        cluster.ctl("endpoint", "modify", "main", "--allow", "none")
         self.assert_denied(cluster, "main", OUTSIDE)
         with contextlib.closing(pymysql.connect(unix_socket=str(cluster.run / "writer.sock"), user="admin", password="secret")) as internal:
             self.assertEqual(select_one(internal), 1)
         self.assertEqual((cluster.run / "writer.sock").stat().st_mode & 0o777, 0o600)
 
-        cluster.ctl("endpoint", "change", "main", "--allow", "any")
+        cluster.ctl("endpoint", "modify", "main", "--allow", "any")
         self.assertNotIn("allow", cluster.status()["endpoints"][0])
         self.assert_admitted(cluster, "main", INSIDE)
         self.assertEqual(cluster.api("PUT", "/v1/endpoints/relay", {"allow": ["127.0.2.0/24"]})[0], 200)

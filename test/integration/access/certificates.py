@@ -36,9 +36,9 @@ class Certificates(IntegrationTest):
         cluster = self.cluster()
         ca = install_own_ca(cluster.directory / "var/control-tls")
         with cluster:
-            self.assertEqual(cluster.ctl("certificate", "ca").stdout, ca)
+            self.assertEqual(cluster.ctl("certificate", "export").stdout, ca)
             other = cluster.id + "-b"
-            cluster.ctl("restore", other, "--latest")
+            cluster.ctl("cluster", "restore", other, "--latest")
             for cluster_id in (cluster.id, other):
                 verified_query(address_of(cluster, cluster_id), ca)
 
@@ -54,19 +54,19 @@ class Certificates(IntegrationTest):
 
     def test_aliases_and_the_ca_change_without_a_restart(self):
         with self.cluster() as cluster, cluster.connect(ssl={"ca": str(cluster.directory / "var/control-tls/ca.pem")}) as session:
-            ca, address, pids = cluster.ctl("certificate", "ca").stdout, ("127.0.0.1", cluster.port()), cluster.pids()
+            ca, address, pids = cluster.ctl("certificate", "export").stdout, ("127.0.0.1", cluster.port()), cluster.pids()
             with self.assertSqlError(2003, "Hostname mismatch"):
                 verified_query(address, ca, name="db.example.com")
-            self.assertIn("without a port", cluster.ctl("endpoint", "change", "main", "--aliases", "db:3306", check=False).stderr)
-            cluster.ctl("endpoint", "change", "main", "--aliases", "*.example.com,fd00::1")
+            self.assertIn("without a port", cluster.ctl("endpoint", "modify", "main", "--aliases", "db:3306", check=False).stderr)
+            cluster.ctl("endpoint", "modify", "main", "--aliases", "*.example.com,fd00::1")
             eventually(lambda: verified_query(address, ca, name="db.example.com"), 5, "the alias")
             verified_query(address, ca, name="fd00::1")
 
-            renewed = cluster.ctl("certificate", "renew-ca").stdout
-            eventually(lambda: cluster.ctl("certificate", "ca").stdout == renewed != ca, 5, "the renewed CA")
+            renewed = cluster.ctl("certificate", "renew").stdout
+            eventually(lambda: cluster.ctl("certificate", "export").stdout == renewed != ca, 5, "the renewed CA")
             for either in (ca, renewed):
                 verified_query(address, either)
-            replaced = cluster.ctl("certificate", "renew-ca", "--new-key").stdout
+            replaced = cluster.ctl("certificate", "renew", "--new-key").stdout
             eventually(lambda: verified_query(address, replaced), 5, "the new key")
             with self.assertSqlError(2003, "CERTIFICATE_VERIFY_FAILED"):
                 verified_query(address, ca)
@@ -104,11 +104,11 @@ class Certificates(IntegrationTest):
             clock.set_error(3630 * DAY_S)
             eventually(lambda: states(cluster) == {"server": "valid", "client_ca": "expiring"}, 30, "the periodic check")
             self.assertEqual(days_left("server"), 3630 + 365)
-            self.assertRegex(cluster.ctl("status").stdout, "the client_ca certificate expires at .* renew-ca")
+            self.assertRegex(cluster.ctl("status").stdout, "the client_ca certificate expires at .* certificate renew")
             self.assertTrue(cluster.status()["health"]["ok"])
 
             clock.set_error(3660 * DAY_S)
             cluster.ctl("tag", "set", "any=change")
             self.assertIn("the client_ca certificate expired at", eventually(lambda: cluster.status()["health"]["reasons"])[0])
-            cluster.ctl("certificate", "renew-ca")
+            cluster.ctl("certificate", "renew")
             cluster.ctl("wait", "--healthy")

@@ -42,7 +42,7 @@ class FilePermissions(IntegrationTest):
                           "SET GLOBAL general_log = ON", "SELECT a FROM d.t INTO OUTFILE 'rows.csv'"):
             cluster.query(statement)
         eventually((cluster.directory / "var/log/db-1-general.log").exists, what="the general log")
-        cluster.ctl("compare")  # This forces a checkpoint.
+        cluster.ctl("copy", "verify")  # This forces a checkpoint.
         self.assertLessEqual({"rows.csv", "data.mdb", "api.sock", "db-1.mysql.sock", "storage-az-a.sock", "topology"},
                              {os.path.basename(path) for path, _ in entries(cluster)})
 

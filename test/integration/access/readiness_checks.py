@@ -12,7 +12,7 @@ from lib.test_case import IntegrationTest
 def add_check(cluster, endpoint, *options):
     with socket.create_server(("127.0.0.1", 0)) as probe:
         port = probe.getsockname()[1]
-    cluster.ctl("endpoint", "change", endpoint, "--readiness-port", str(port), *options)
+    cluster.ctl("endpoint", "modify", endpoint, "--readiness-port", str(port), *options)
     return port
 
 
@@ -48,14 +48,14 @@ class ReadinessChecks(IntegrationTest):
     def test_checks_and_aliases_belong_to_the_address(self):
         with self.cluster() as cluster:
             port, address, other = add_check(cluster, "main", "--aliases", "db.example.com"), ("127.0.0.1", cluster.port()), cluster.id + "-b"
-            ca = cluster.ctl("certificate", "ca").stdout
-            self.assertIn("already used by endpoint main", cluster.ctl("endpoint", "change", "db-1", "--readiness-port", str(port), check=False).stderr)
-            cluster.ctl("restore", other, "--latest")
+            ca = cluster.ctl("certificate", "export").stdout
+            self.assertIn("already used by endpoint main", cluster.ctl("endpoint", "modify", "db-1", "--readiness-port", str(port), check=False).stderr)
+            cluster.ctl("cluster", "restore", other, "--latest")
             self.assertFalse({"aliases", "readiness_port"} & set(ctl_json(cluster, "--cluster", other, "status")["endpoints"][0]))
 
             self.assertNotIn("pending", cluster.ctl("cluster", "swap-endpoints", cluster.id, other).stdout)
             self.assertFalse({"aliases", "readiness_port"} & set(cluster.status()["endpoints"][0]))
             self.assertEqual(readiness(port), 200)
             eventually(lambda: verified_query(address, ca, name="db.example.com"), 5, "the alias")
-            cluster.ctl("--cluster", other, "endpoint", "change", "main", "--readiness-port", "none", "--aliases", "none")
+            cluster.ctl("--cluster", other, "endpoint", "modify", "main", "--readiness-port", "none", "--aliases", "none")
             self.assertIsNone(readiness(port))

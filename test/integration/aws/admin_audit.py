@@ -9,7 +9,7 @@ from lib.http_client import http_request
 def audit_entries(cluster):
     """Returns one dictionary for each request, with the members of its result."""
     entries = {}
-    for line in cluster.ctl("logs", "admin-audit.log", "--all").stdout.splitlines():
+    for line in cluster.ctl("log", "show", "admin-audit.log", "--all").stdout.splitlines():
         entry = json.loads(line)
         entries.setdefault(entry["request_id"], {}).update(entry)
     return list(entries.values())

@@ -198,7 +198,7 @@ class Statements(DataApiTest):
         self.server.ctl("apply")
         self.addCleanup(self.server.wait, 60)
         self.execute("INSERT INTO t (id) VALUES (1)")
-        eventually(lambda: self.server.ctl("pause"), 90, "a successful pause")
+        eventually(lambda: self.server.ctl("cluster", "pause"), 90, "a successful pause")
         self.assertEqual(self.server.status()["pause"]["state"], "paused")
         self.assertEqual(self.execute("SELECT id FROM t")["records"], [[{"longValue": 1}]])
 

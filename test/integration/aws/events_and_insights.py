@@ -52,7 +52,7 @@ class Events(AwsTest):
                               "DB cluster stopped.", "DB cluster deleted."])
             self.assertEqual(self.messages(cluster, "db-cluster-snapshot", "nightly", "backup")[-1], "Manual cluster snapshot created.")
             self.assertEqual({event["cluster"] for event in ctl_json(cluster, "event", "list")["events"]}, {cluster.id})
-            self.assertIn("DB cluster deleted.", cluster.ctl("events", "--of", other, "--category", "deletion").stdout)
+            self.assertIn("DB cluster deleted.", cluster.ctl("event", "list", "--of", other, "--category", "deletion").stdout)
 
             rds = cluster.client()
             (categories,) = rds.describe_event_categories(SourceType="db-cluster")["EventCategoriesMapList"]
@@ -77,7 +77,7 @@ class LogsAndLoad(AwsTest):
         slow = {**self.writer, "LogFileName": "slowquery/mysql-slowquery.log"}
         eventually(lambda: "slow_on_purpose" in self.rds.download_db_log_file_portion(**slow)["LogFileData"], what="the slow query log")
         self.server.ctl("parameter", "unset", "slow_query_log", "long_query_time")
-        self.server.ctl("reboot", "db-1")  # Nothing is appended to the slow query log after this.
+        self.server.ctl("instance", "reboot", "db-1")  # Nothing is appended to the slow query log after this.
         (listed,) = self.rds.describe_db_log_files(**self.writer, FilenameContains="error")["DescribeDBLogFiles"]
         self.assertEqual(listed["LogFileName"], "error/mysql-error.log")
 

@@ -208,10 +208,10 @@ class IamAuthentication(AwsTest):
         self.assertEqual(stat.S_IMODE((self.server.run / "access-keys.json").stat().st_mode), 0o600)
         self.assertIn("the role must be", self.server.ctl("key", "create", "--role", "root", check=False).stderr)
         with connect(*self.address, make_token(*self.address, key=key)) as connection:
-            self.server.ctl("key", "revoke", name)
+            self.server.ctl("key", "delete", name)
             self.assertRevoked(key)
             self.assertEqual(current_user(connection), "jane@%")
-        self.assertIn("there is no access key", self.server.ctl("key", "revoke", name, check=False).stderr)
+        self.assertIn("there is no access key", self.server.ctl("key", "delete", name, check=False).stderr)
 
     def test_a_revocation_takes_effect_although_the_file_cannot_be_replaced(self):
         kept, revoked = (self.create_key("--role", "admin") for _ in range(2))
@@ -219,7 +219,7 @@ class IamAuthentication(AwsTest):
         obstacle = self.server.run / "access-keys.json.new"
         obstacle.mkdir()
         self.addCleanup(obstacle.rmdir)
-        self.server.ctl("key", "revoke", revoked["access_key"], check=False)
+        self.server.ctl("key", "delete", revoked["access_key"], check=False)
         self.assertRevoked(revoked)
         self.assertTrue(self.key_logs_in(kept))
 
@@ -230,7 +230,7 @@ class IamAuthentication(AwsTest):
         self.assertIn("access keys changed", self.apply())
         kept, deleted = self.create_key("--role", "admin"), self.create_key("--role", "admin")
         name = self.server.id + "-copy"
-        self.server.ctl("clone", name, timeout_s=180)
+        self.server.ctl("cluster", "clone", name, timeout_s=180)
         self.addCleanup(self.server.ctl, "cluster", "delete", name, "--skip-final-snapshot")
         endpoints = json.loads(self.server.ctl("--cluster", name, "status", "--json").stdout)["endpoints"]
         host, port = next(entry["address"] for entry in endpoints if entry["type"] == "cluster").rsplit(":", 1)
@@ -242,7 +242,7 @@ class IamAuthentication(AwsTest):
         credentials.remove(removed)
         self.apply()
         for key in (revoked, deleted):
-            self.server.ctl("key", "revoke", key["access_key"])
+            self.server.ctl("key", "delete", key["access_key"])
         for restart in (False, True):
             if restart:
                 self.server.kill_daemon()
@@ -272,7 +272,7 @@ class OnThreeHosts(AwsTest):
                 return {logs_in(host.address, port, make_token(host.address, port, key=key)) for host in cluster.hosts.values() for port in (3306, 3307)}
 
             eventually(lambda: logins() == {True}, 60, "logins through every proxy")
-            second.ctl("key", "revoke", key["access_key"])
+            second.ctl("key", "delete", key["access_key"])
             eventually(lambda: logins() == {False}, 60, "the revocation on every host")
 
             # Each host also polls etcd, so one attempt could succeed by chance.
@@ -280,5 +280,5 @@ class OnThreeHosts(AwsTest):
                 key = json.loads(first.ctl("key", "create", "--db-user", "jane", "--json").stdout)["key"]
                 token = make_token(second.address, 3306, key=key)
                 self.assertTrue(logs_in(second.address, 3306, token))
-                second.ctl("key", "revoke", key["access_key"])
+                second.ctl("key", "delete", key["access_key"])
                 self.assertFalse(logs_in(first.address, 3306, make_token(first.address, 3306, key=key)))

@@ -16,7 +16,7 @@ class Copies(BinlogTest):
         with self.cluster(change=enable_binlog) as cluster:
             cluster.query("CREATE DATABASE d")
             (original,), = cluster.query("SELECT @@server_uuid")
-            cluster.ctl("clone", f"{cluster.id}-c", timeout_s=180)
+            cluster.ctl("cluster", "clone", f"{cluster.id}-c", timeout_s=180)
             clone = address_of(cluster, f"{cluster.id}-c")
             (uuid, executed), = query_at(clone, "CREATE DATABASE e", "SELECT @@server_uuid, @@gtid_executed")
             self.assertEqual(executed.split(",\n"), sorted([f"{original}:1", f"{uuid}:1"]))

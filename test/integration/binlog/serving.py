@@ -154,7 +154,7 @@ class Lifecycle(BinlogTest):
             identity = cluster.query("SELECT @@log_bin, @@server_uuid, @@server_id")
             self.assertEqual(identity[0][0], 1)
             now = cluster.query(UTC_TIME)[0][0]
-            self.assertIn("binary log is on", cluster.ctl("backtrack", "--to", now, "--yes", check=False).stderr)
+            self.assertIn("binary log is on", cluster.ctl("backtrack", "start", "--to", now, "--yes", check=False).stderr)
 
             with cluster.connect() as connection:
                 run(connection, "XA START 'x'", "INSERT INTO d.t VALUES (1)", "XA END 'x'", "XA PREPARE 'x'")
@@ -194,7 +194,7 @@ class Lifecycle(BinlogTest):
                 self.switch(cluster, "OFF")
                 if pending:
                     cluster.ctl("parameter", "set", "binlog_format=ROW")
-                cluster.ctl("backtrack", "--to", time, "--yes")
+                cluster.ctl("backtrack", "start", "--to", time, "--yes")
                 cluster.wait()
                 if not pending:
                     self.switch(cluster, "ROW")

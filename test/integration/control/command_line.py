@@ -1,8 +1,10 @@
 """Tests the commands of sixfoldctl that list and show resources, open a client and follow logs."""
 import json
 import os
+import re
 import shutil
 import subprocess
+import time
 
 from lib.cluster import Cluster, eventually
 from lib.runtime_clusters import ctl_json
@@ -50,26 +52,58 @@ class CommandLine(IntegrationTest):
         self.assertNotIn("wait_timeout", self.shared.ctl("parameter", "list").stdout)
         self.assertIn("wait_timeout", self.shared.ctl("parameter", "list", "--all").stdout)
 
-    def test_verbs_have_synonyms(self):
+    def test_an_endpoint_is_created_modified_and_deleted(self):
         cluster = self.shared
         cluster.ctl("endpoint", "create", "extra", "--type", "reader", "--listen", "127.0.0.1:0")
         cluster.ctl("endpoint", "modify", "extra", "--type", "cluster")
         self.assertEqual(ctl_json(cluster, "endpoint", "show", "extra")["type"], "cluster")
         cluster.ctl("endpoint", "delete", "extra")
-        self.assertIn("endpoint extra does not exist", self.error("endpoint", "remove", "extra"))
-        self.assertEqual(ctl_json(cluster, "backup", "status")["backup"]["url"], ctl_json(cluster, "backup", "show")["backup"]["url"])
+        self.assertIn("endpoint extra does not exist", self.error("endpoint", "delete", "extra"))
+
+    def test_sizes_and_durations_take_units(self):
+        cluster = self.shared
+        cluster.rewrite(lambda c: c["settings"].update(max_replica_lag_ms="1m 5s", backtrack_bytes_max="2GiB"))
+        cluster.ctl("apply")
+        self.addCleanup(cluster.ctl, "tag", "unset", "lifetime_s")
+        cluster.ctl("cluster", "modify", cluster.id, "--retention-days", "48h", "--tag", "lifetime_s=5m")
+        config = ctl_json(cluster, "cluster", "show", cluster.id)["config"]
+        self.assertEqual((config["settings"]["max_replica_lag_ms"], config["settings"]["backtrack_bytes_max"]), (65_000, 2 << 30))
+        self.assertEqual((config["backup"]["retention_days"], config["tags"]["lifetime_s"]), (2, "5m"))
+        self.assertNotIn("settings", cluster.ctl("config", "diff").stdout)
+        self.assertAlmostEqual(ctl_json(cluster, "token", "create", "--valid-for", "30d")["until"], time.time() + 30 * 86400, delta=600)
+        self.assertIn("660 not in range", self.error("failover", "--drain-timeout", "11m"))
+
+    def test_periods_can_be_relative(self):
+        def events(*period):
+            return ctl_json(self.shared, "event", "list", *period)["events"]
+        eventually(lambda: events("--since", "1 hour ago"), what="an event")
+        self.assertEqual(events("--until", "1 hour ago") + events("--since", "2200-01-01"), [])
+        self.assertIn("over 90 minutes", self.shared.ctl("load", "show", "--since", "2h ago", "--until", "30m ago").stdout)
+
+    def test_printed_commands_can_be_pasted(self):
+        def pasted(text):
+            command = re.search("`(.*?)`", text)[1]
+            return subprocess.run(command, shell=True, cwd="/", capture_output=True, text=True, timeout=60, check=True).stdout
+        cluster = self.shared
+        message = self.error("--cluster", cluster.id, "instance", "show", "db-99")
+        self.assertIn(f"--cluster {cluster.id} instance list", message)
+        self.assertIn("db-3", pasted(message))
+        banner = eventually(lambda: re.search(".*prints a login link", (cluster.directory / "sixfoldd-1.log").read_text()), what="the endpoints")
+        self.assertRegex(pasted(banner[0]), "^http://.*#")
+        self.assertIn("db-3", pasted(f"`SIXFOLD_CONFIG={cluster.config_path} {cluster.programs}/sixfoldctl instance list`"))
 
     def test_errors_are_explained(self):
-        self.assertIn("instance db-99 does not exist", self.error("instance", "remove", "db-99"))
-        self.assertIn("(az-a, az-b, az-c)", self.error("instance", "add", "db-4", "--az", "az-x"))
+        self.assertIn("Did you mean max_connections?", self.error("parameter", "show", "max_conections"))
+        self.assertIn("instance db-99 does not exist", self.error("instance", "delete", "db-99"))
+        self.assertIn("(az-a, az-b, az-c)", self.error("instance", "create", "db-4", "--az", "az-x"))
 
     def test_an_instance_comes_and_goes_with_its_endpoint(self):
         cluster = self.shared
-        self.assertIn("differs only in case from db-1", self.error("instance", "add", "DB-1", "--az", "az-a"))
-        cluster.ctl("instance", "add", "db-5", "--az", "az-a", "--listen", "127.0.0.1:0")
+        self.assertIn("differs only in case from db-1", self.error("instance", "create", "DB-1", "--az", "az-a"))
+        cluster.ctl("instance", "create", "db-5", "--az", "az-a", "--listen", "127.0.0.1:0")
         self.assertEqual(cluster.query("SELECT @@aurora_server_id", "db-5_instance", timeout_s=60), (("db-5",),))
-        self.assertIn("these endpoints name it: db-5_instance", self.error("instance", "remove", "db-5"))
-        cluster.ctl("instance", "remove", "db-5", "--cascade")
+        self.assertIn("these endpoints name it: db-5_instance", self.error("instance", "delete", "db-5"))
+        cluster.ctl("instance", "delete", "db-5", "--cascade")
         self.assertNotIn("db-5", cluster.ctl("config", "export").stdout)
 
     def test_status_shows_internals_only_on_request(self):
@@ -115,7 +149,7 @@ class CommandLine(IntegrationTest):
         log, output = cluster.directory / "var/log/rotated.log", cluster.directory / "followed"
         log.write_text("old\none\n")
         with output.open("w") as file:
-            follower = subprocess.Popen([cluster.programs / "sixfoldctl", "--config", cluster.config_path, "logs", "rotated", "-f", "--bytes", "4"],
+            follower = subprocess.Popen([cluster.programs / "sixfoldctl", "--config", cluster.config_path, "log", "show", "rotated", "-f", "--bytes", "4"],
                                         stdout=file)
         self.addCleanup(follower.wait)
         self.addCleanup(follower.kill)
@@ -139,4 +173,4 @@ class StoppedCluster(IntegrationTest):
             self.assertIn("compute-db-1.log", cluster.ctl("log", "list").stdout)
             for name, file in (("db-1", "compute-db-1.log"), ("az-a", "storage-az-a.log"), ("proxy", "proxy.log")):
                 self.assertEqual(ctl_json(cluster, "log", "show", name)["name"], file)
-            self.assertIn("there is no log ../sixfold.yaml", cluster.ctl("logs", "../sixfold.yaml", check=False).stderr)
+            self.assertIn("there is no log ../sixfold.yaml", cluster.ctl("log", "show", "../sixfold.yaml", check=False).stderr)

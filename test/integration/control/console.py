@@ -83,8 +83,8 @@ class ConsoleAccess(IntegrationTest):
             self.assertTrue(headers["Content-Type"].startswith("text/plain"))
             for name in ("none.log", "..", "..%2f..%2fsixfold.yaml", "%2e%2e/%2e%2e/sixfold.yaml"):
                 self.assertEqual(http_request(address, f"/v1/logs/{name}", operator)[0], 404, name)
-            self.assertEqual(cluster.ctl("logs", "long.log", "--all").stdout, long)
-            self.assertEqual(cluster.ctl("logs", "long.log", "--bytes", "20").stdout, "line 199999\n")
+            self.assertEqual(cluster.ctl("log", "show", "long.log", "--all").stdout, long)
+            self.assertEqual(cluster.ctl("log", "show", "long.log", "--bytes", "20").stdout, "line 199999\n")
 
     def test_invalid_tokens_do_not_lock_out_valid_ones(self):
         with self.console() as cluster:
@@ -100,12 +100,12 @@ class ConsoleAccess(IntegrationTest):
             revoked, valid = self.token(cluster, "admin"), self.token(cluster, "admin")
             ids = [token["id"] for token in json.loads(cluster.ctl("token", "list", "--json").stdout)["tokens"]]
             self.assertEqual(ids, [token.split("-")[3] for token in (revoked, valid)])
-            cluster.ctl("token", "revoke", ids[0])
+            cluster.ctl("token", "delete", ids[0])
             self.assertEqual([http_request(address, "/v1/status", token)[0] for token in (revoked, valid)], [401, 200])
             self.assertNotIn(ids[0], cluster.ctl("token", "list").stdout)
-            self.assertIn("no valid token", cluster.ctl("token", "revoke", ids[0], check=False).stderr)
-            self.assertEqual(cluster.ctl("token", "revoke", check=False).returncode, 1)
-            cluster.ctl("token", "revoke", "--all")
+            self.assertIn("no valid token", cluster.ctl("token", "delete", ids[0], check=False).stderr)
+            self.assertEqual(cluster.ctl("token", "delete", check=False).returncode, 1)
+            cluster.ctl("token", "delete", "--all")
             self.assertEqual([http_request(address, "/v1/status", token)[0] for token in (valid, self.token(cluster, "viewer"))], [401, 200])
 
     def test_the_page_is_served_and_cannot_be_framed(self):
@@ -192,8 +192,8 @@ class Console(IntegrationTest):
             self.assertEqual(list(load("statement&user=admin&wait=synch/cond/sql/Item_func_sleep::cond")), ["SELECT `SLEEP` (?)"])
             self.assertEqual(load("statement&user=unknown"), {})
             self.assertEqual(load(f"user&to={int(time.time()) - 86400}"), {})
-            self.assertIn("SELECT `SLEEP` (?)", cluster.ctl("load", "--user", "admin", "--minutes", "5").stdout)
-            self.assertNotIn("SLEEP", cluster.ctl("load", "--statement", "SELECT `SLEEP` (?), ?").stdout)
+            self.assertIn("SELECT `SLEEP` (?)", cluster.ctl("load", "show", "--user", "admin", "--since", "5 minutes ago").stdout)
+            self.assertNotIn("SLEEP", cluster.ctl("load", "show", "--statement", "SELECT `SLEEP` (?), ?").stdout)
             self.assertEqual(cluster.api("GET", "/v1/load?by=colour")[0], 400)
             for sleeper in sleepers:
                 sleeper.join()

@@ -29,7 +29,7 @@ def has_reason(cluster, text):
 
 
 def wait_for_event(cluster, text):
-    eventually(lambda: text in cluster.ctl("events").stdout, 30, f"the event '{text}'")
+    eventually(lambda: text in cluster.ctl("event", "list").stdout, 30, f"the event '{text}'")
 
 
 def stall_logs(cluster, nodes, seconds=3600):
@@ -147,21 +147,21 @@ class OneHost(IntegrationTest):
 
     def test_the_last_cluster_endpoint(self):
         with self.cluster(fakes=True) as cluster:
-            cluster.ctl("endpoint", "remove", "relay")
+            cluster.ctl("endpoint", "delete", "relay")
             before = exported(cluster)
-            for command in ("endpoint remove main", "endpoint change main --type reader"):
+            for command in ("endpoint delete main", "endpoint modify main --type reader"):
                 self.assertIn("last cluster endpoint", cluster.ctl(*command.split(), check=False).stderr)
             self.assertEqual(cluster.api("DELETE", "/v1/endpoints/main")[0], 409)
             self.assertEqual(exported(cluster), before)
             self.assertEqual(cluster.targets("main"), [cluster.writer()])
 
-            for remove in (lambda: cluster.ctl("endpoint", "remove", "main", "--force"),
+            for remove in (lambda: cluster.ctl("endpoint", "delete", "main", "--force"),
                            lambda: cluster.api("PUT", "/v1/endpoints/main", {"type": "reader", "force": True}),
                            lambda: cluster.api("DELETE", "/v1/endpoints/main?force=true")):
                 remove()
                 self.assertTrue(has_reason(cluster, "there is no cluster endpoint"))
                 cluster.ctl("apply", "--overwrite")
-                cluster.ctl("endpoint", "remove", "relay")
+                cluster.ctl("endpoint", "delete", "relay")
                 cluster.ctl("wait", "--healthy")
 
             cluster.rewrite(lambda c: c.update(endpoints=[e for e in c["endpoints"] if e["type"] != "cluster"]))

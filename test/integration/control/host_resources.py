@@ -43,8 +43,8 @@ class OsMetrics(IntegrationTest):
                 status, response = cluster.api("GET", f"/v1/os-metrics?{query}")
                 self.assertEqual(status, 400, query)
                 self.assertIn("seconds since 1970", response["error"])
-            self.assertRegex(cluster.ctl("os-metrics").stdout, r"vCPUs [\d.]+ % busy(.|\n)*\nstorage-az-a +\d+")
-            self.assertEqual(json.loads(cluster.ctl("os-metrics", "--json").stdout)["engine"], "Sixfold")
+            self.assertRegex(cluster.ctl("os-metrics", "show").stdout, r"vCPUs [\d.]+ % busy(.|\n)*\nstorage-az-a +\d+")
+            self.assertEqual(json.loads(cluster.ctl("os-metrics", "show", "--json").stdout)["engine"], "Sixfold")
             prometheus_text = cluster.api_text("GET", "/metrics")[1]
             for name in ("CPUUtilization", "FreeableMemory", "SwapUsage", "FreeLocalStorage", "AuroraVolumeBytesLeftTotal"):
                 self.assertRegex(prometheus_text, rf'\nsixfold_{name}{{cluster="{cluster.id}"}} \d')
@@ -52,7 +52,7 @@ class OsMetrics(IntegrationTest):
             cluster.rewrite(lambda c: c["settings"].update(os_metrics_interval_s=0))
             self.assertIn("settings.os_metrics_interval_s changed", cluster.ctl("apply").stdout)
             eventually(lambda: self.newest(cluster) == [], 20, "OS metrics to be disabled")
-            self.assertIn("os_metrics_interval_s is 0", cluster.ctl("os-metrics", check=False).stderr)
+            self.assertIn("os_metrics_interval_s is 0", cluster.ctl("os-metrics", "show", check=False).stderr)
 
 
 def cgroup2():
@@ -105,8 +105,8 @@ class ControlGroups(IntegrationTest):
                              {cluster.daemon.pid, *(pid for name, pid in before.items() if name != "db-2")})
 
             # A running instance changes its group with its class, and its next process starts in the same group.
-            cluster.ctl("instance", "change", "db-2", "--class", "none")
-            cluster.ctl("instance", "change", "db-3", "--class", "db.t.small")
+            cluster.ctl("instance", "modify", "db-2", "--class", "none")
+            cluster.ctl("instance", "modify", "db-3", "--class", "db.t.small")
             eventually(lambda: before["db-3"] not in self.members(group / "control") and not own.exists(), 20, "the instances to move")
             self.assertEqual(self.members(group / f"db-3@{cluster.id}"), {before["db-3"]})
             self.assertIn(before["db-2"], self.members(group / "control"))

@@ -41,7 +41,7 @@ class ParameterGroups(IntegrationTest):
                                  ("expected a whole number", "set", "unused", "wait_timeout=soon"),
                                  ("cannot be set", "create", "other", "port=1"),
                                  ("at most 4096 bytes", "set", "unused", "init_connect=" + "x" * 5000),
-                                 ("no parameter of that name", "reset", "unused", "no_such_variable"),
+                                 ("no parameter of that name", "unset", "unused", "no_such_variable"),
                                  ("already exists", "create", "unused"), ("invalid name", "create", "Not a name"),
                                  ("does not exist", "create", "other", "--copy", "missing"),
                                  ("does not exist", "set", "unused", "--type", "instance", "wait_timeout=6"),
@@ -77,7 +77,7 @@ class ParameterGroups(IntegrationTest):
             self.server.kill_daemon()
             self.server.start()
             eventually(lambda: self.server.instance("db-1")["pending_reboot"] == ["back_log"], what="the pending change")
-            self.server.ctl("reboot", "db-1")
+            self.server.ctl("instance", "reboot", "db-1")
             self.assertEqual((self.value("back_log"), self.value("wait_timeout")), (77, 78))
 
     def test_a_change_reaches_a_stopped_or_paused_cluster(self):

@@ -50,11 +50,11 @@ class Parameters(IntegrationTest):
             # A static parameter stays pending until its instance restarts, even across a restart of sixfoldd.
             self.assertEqual(self.global_values(cluster, "back_log"), [70, 70, 70])
             self.assertEqual(self.pending(cluster), [["back_log"]] * 3)
-            self.assertIn("db-2: changes pending a restart (sixfoldctl reboot db-2): back_log", cluster.ctl("status").stdout)
+            self.assertIn(f"db-2: changes pending a restart ({cluster.hint('instance reboot db-2')}): back_log", cluster.ctl("status").stdout)
             cluster.kill_daemon()
             cluster.start()
             eventually(lambda: self.pending(cluster) == [["back_log"]] * 3, 10, "the new sixfoldd to report the pending changes")
-            cluster.ctl("reboot", "db-2", "--drain-timeout", "0")
+            cluster.ctl("instance", "reboot", "db-2", "--drain-timeout", "0")
             self.assertEqual(self.global_values(cluster, "back_log"), [70, 80, 70])
             self.assertEqual(self.pending(cluster), [["back_log"], [], ["back_log"]])
 
@@ -63,7 +63,7 @@ class Parameters(IntegrationTest):
             cluster.query("SET PERSIST long_query_time = 2")
             cluster.ctl("parameter", "set", "long_query_time=5")
             self.assertEqual(self.global_values(cluster, "long_query_time"), [2, 5, 5])
-            cluster.ctl("reboot", "db-3", "--drain-timeout", "0")
+            cluster.ctl("instance", "reboot", "db-3", "--drain-timeout", "0")
             self.assertEqual(self.global_values(cluster, "long_query_time"), [2, 5, 2])
             cluster.ctl("parameter", "set", "--instance", "db-2", "wait_timeout=61")
             self.assertEqual(self.global_values(cluster, "wait_timeout"), [60, 61, 60])
@@ -84,7 +84,7 @@ class Parameters(IntegrationTest):
         with self.cluster(change=parameters(all={"long_query_time": 3})) as cluster:
             before = exported(cluster)
             for assignment, expected in (
-                    ("long_qurey_time=1", "long_qurey_time: there is no system variable of that name"),
+                    ("long_qurey_time=1", "long_qurey_time: there is no system variable of that name. Did you mean long_query_time?"),
                     ("long_query_time=soon", 'long_query_time: expected a number from 0 to 31536000, found "soon"'),
                     ("server_id=7", "server_id cannot be set: instances are identified by their instance ID"),
                     ("read_only=ON", "read_only cannot be set: the cluster chooses the writer"),
@@ -105,7 +105,7 @@ class Parameters(IntegrationTest):
             # An invalid manual edit is rejected too, and the applied configuration stays in effect.
             cluster.rewrite(lambda c: c["parameters"].update(wait_timeout=-1))
             self.assertIn("parameter wait_timeout: expected a whole number", cluster.ctl("apply", check=False).stderr)
-            cluster.ctl("reboot", "db-3", "--drain-timeout", "0")
+            cluster.ctl("instance", "reboot", "db-3", "--drain-timeout", "0")
             self.assertEqual(self.global_values(cluster, "wait_timeout"), [28800] * 3)
 
     def test_a_cluster_with_a_misspelt_parameter_does_not_start(self):
@@ -169,15 +169,15 @@ class SizeClasses(IntegrationTest):
     def test_a_class_takes_effect_without_a_restart(self):
         with self.cluster(change=lambda c: c["instances"][2].update({"class": "db.t.medium"})) as cluster:
             self.assertEqual(self.limits(cluster), [2000, 2000, 90])
-            output = cluster.ctl("instance", "change", "db-2", "--class", "db.t.small").stdout
+            output = cluster.ctl("instance", "modify", "db-2", "--class", "db.t.small").stdout
             self.assertIn("instance db-2: class db.t.small", output)
             self.assertNotIn("pending", output)
             self.assertEqual(self.limits(cluster), [2000, 45, 90])
             self.assertEqual((cluster.instance("db-2")["pending_reboot"], cluster.instance("db-2")["restarts"]), ([], 0))
-            cluster.ctl("instance", "change", "db-2", "--class", "none")
+            cluster.ctl("instance", "modify", "db-2", "--class", "none")
             self.assertEqual(self.limits(cluster), [2000, 2000, 90])
             self.assertEqual(cluster.instance("db-2")["class"], "")
-            self.assertIn("a class from db.t3.small", cluster.ctl("instance", "change", "db-2", "--class", "db.x", check=False).stderr)
+            self.assertIn("a class from db.t3.small", cluster.ctl("instance", "modify", "db-2", "--class", "db.x", check=False).stderr)
 
     def test_memory_bytes_bounds_a_statement(self):
         numbers = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 40000) "

@@ -37,7 +37,7 @@ def wait_until_paused(cluster):
 
 def pause(cluster):
     """Pauses the cluster. On a busy machine, a starting backup can outlast the timeout of one request."""
-    eventually(lambda: cluster.ctl("pause"), 90, "a successful pause")
+    eventually(lambda: cluster.ctl("cluster", "pause"), 90, "a successful pause")
 
 
 def create_table(cluster):
@@ -76,7 +76,7 @@ class Pause(PauseTest):
                 insert(cluster, 1)
                 cluster.ctl("failover", "--to", "db-2")
                 with contextlib.closing(cluster.connect("relay")):
-                    self.assertIn("open connection", cluster.ctl("pause", check=False).stderr)
+                    self.assertIn("open connection", cluster.ctl("cluster", "pause", check=False).stderr)
             wait_until_paused(cluster)
             self.check_description(cluster)
 
@@ -88,7 +88,7 @@ class Pause(PauseTest):
             wait_until_paused(cluster)
             self.assertEqual(cluster.query("SELECT @@aurora_server_id", "relay", timeout_s=60), (("db-2",),))
             for word in ("paused", "resumed"):
-                eventually(lambda: word in cluster.ctl("events").stdout, what=f"the event {word}")
+                eventually(lambda: word in cluster.ctl("event", "list").stdout, what=f"the event {word}")
             wait_until_paused(cluster)
 
     def check_description(self, cluster):
@@ -111,7 +111,7 @@ class Pause(PauseTest):
             create_table(cluster)
             query_at(("127.0.0.1", cluster.port()), "XA START 'x'", "INSERT INTO d.t VALUES (1)", "XA END 'x'", "XA PREPARE 'x'")
             pause(cluster)
-            cluster.ctl("endpoint", "add", "office", "--type", "cluster", "--listen", "127.0.0.1:0", "--allow", "127.0.1.0/24")
+            cluster.ctl("endpoint", "create", "office", "--type", "cluster", "--listen", "127.0.0.1:0", "--allow", "127.0.1.0/24")
             with self.assertRaises(pymysql.MySQLError) as raised:
                 cluster.connect("office")
             self.assertEqual(raised.exception.args[0], 1130)
@@ -128,7 +128,7 @@ class Pause(PauseTest):
             pause(cluster)
             self.assertEqual(cluster.api("PUT", "/v1/serverless", {"min_acu": 0.5})[0], 200)
             eventually(lambda: pause_status(cluster)["state"] == "running", 60, "the resume")
-            self.assertIn("min_acu is not 0", cluster.ctl("pause", check=False).stderr)
+            self.assertIn("min_acu is not 0", cluster.ctl("cluster", "pause", check=False).stderr)
 
 
 class Operations(PauseTest):
@@ -139,23 +139,23 @@ class Operations(PauseTest):
             insert(cluster, 1)
             pause(cluster)
             during_pause = utc_now()
-            cluster.ctl("restore", restored, "--time", during_pause)
+            cluster.ctl("cluster", "restore", restored, "--time", during_pause)
             self.assertEqual(query_at(address_of(cluster, restored), "SELECT id FROM d.t"), ((1,),))
             pause(cluster)
             cluster.ctl("snapshot", "create", "of-a-paused-cluster")
             pause(cluster)
-            cluster.ctl("clone", clone)
+            cluster.ctl("cluster", "clone", clone)
             pause(cluster)
 
             for name in (clone, restored):
-                eventually(lambda: cluster.ctl("--cluster", name, "pause"), 90, f"the pause of {name}")
+                eventually(lambda: cluster.ctl("--cluster", name, "cluster", "pause"), 90, f"the pause of {name}")
                 self.assertEqual(processes_of(name), set())
                 self.assertEqual((listed(cluster)[name]["state"], listed(cluster)[name]["problem"]), ("available", ""))
             cluster.ctl("cluster", "stop", clone)
             cluster.ctl("cluster", "start", clone)
             self.assertEqual(query_at(address_of(cluster, clone), "SELECT id FROM d.t"), ((1,),))
 
-            eventually(lambda: cluster.ctl("--cluster", clone, "pause"), 90, f"the pause of {clone}")
+            eventually(lambda: cluster.ctl("--cluster", clone, "cluster", "pause"), 90, f"the pause of {clone}")
             cluster.ctl("cluster", "stop", clone)
             password = cluster.directory / "password"
             password.write_text("changed\n")
@@ -179,7 +179,7 @@ class Operations(PauseTest):
             self.assertEqual(cluster.writer(), "db-2")
             insert(cluster, 2)
             pause(cluster)
-            cluster.ctl("backtrack", "--to", during_pause, "--yes")
+            cluster.ctl("backtrack", "start", "--to", during_pause, "--yes")
             self.assertEqual(ids(cluster), [1])
 
     @slow
@@ -187,7 +187,7 @@ class Operations(PauseTest):
         with self.pausing_cluster() as cluster:
             create_table(cluster)
             cluster.query("CREATE EVENT d.often ON SCHEDULE EVERY 1 SECOND DO DO 1")
-            eventually(lambda: "scheduled event" in cluster.ctl("pause", check=False).stderr, 90, "the refusal")
+            eventually(lambda: "scheduled event" in cluster.ctl("cluster", "pause", check=False).stderr, 90, "the refusal")
             cluster.query("DROP EVENT d.often")
             cluster.query("CREATE EVENT d.once ON SCHEDULE AT NOW() + INTERVAL 40 SECOND DO INSERT INTO d.t VALUES (7)")
             pause(cluster)
@@ -208,7 +208,7 @@ class Interruptions(PauseTest):
         def request():
             for _ in range(20):
                 if alive(pid):
-                    cluster.ctl("pause", check=False)
+                    cluster.ctl("cluster", "pause", check=False)
         thread = threading.Thread(target=request)
         thread.start()
         try:
@@ -241,7 +241,7 @@ class Interruptions(PauseTest):
             for processes in (1, 5):  # The fifth process is the instance.
                 insert(cluster, next(numbers))
                 pause(cluster)
-                thread = threading.Thread(target=lambda: cluster.ctl("resume", check=False))
+                thread = threading.Thread(target=lambda: cluster.ctl("cluster", "resume", check=False))
                 thread.start()
                 eventually(lambda: len(processes_of(cluster.id)) >= processes, 60, "the resume")
                 cluster.kill_daemon()

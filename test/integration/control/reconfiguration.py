@@ -23,31 +23,31 @@ class Reconfiguration(IntegrationTest):
     def test_a_reader_is_added_changed_and_removed(self):
         with self.cluster(fakes=True) as cluster:
             session = FakeClient(cluster.port("main-ro"))
-            output = cluster.ctl("instance", "add", "db-4", "--az", "az-b", "--tier", "5").stdout
+            output = cluster.ctl("instance", "create", "db-4", "--az", "az-b", "--tier", "5").stdout
             self.assertIn("instance db-4 added in az-b, tier 5", output)
             eventually(lambda: "db-4" in cluster.targets("main-ro"), 10, "the new reader")
             self.assertEqual(exported(cluster)["instances"][-1], {"id": "db-4", "az": "az-b", "tier": 5})
             pid = cluster.pids()["db-4"]
             self.assertIn("no changes",
-                          cluster.ctl("instance", "add", "db-4", "--az", "az-b", "--tier", "5").stdout)
-            cluster.ctl("instance", "change", "db-4", "--tier", "0")
+                          cluster.ctl("instance", "create", "db-4", "--az", "az-b", "--tier", "5").stdout)
+            cluster.ctl("instance", "modify", "db-4", "--tier", "0")
             self.assertEqual(cluster.instance("db-4")["tier"], 0)
-            cluster.ctl("instance", "remove", "db-4")
+            cluster.ctl("instance", "delete", "db-4")
             eventually(lambda: not alive(pid), 10, "the process to exit")
             self.assertNotIn("db-4", cluster.targets("main-ro"))
             self.assertTrue(session.identify().endswith(" reader"))
 
     def test_rejected_changes_have_no_effect(self):
         with self.cluster(fakes=True, settings={"max_custom_endpoints": 1}) as cluster:
-            cluster.ctl("endpoint", "remove", "db-1")
+            cluster.ctl("endpoint", "delete", "db-1")
             before = exported(cluster)
             for arguments, expected in (
-                    (("instance", "remove", "db-1"), "it is the writer"),
-                    (("instance", "remove", "db-3"), "these endpoints name it: "),
-                    (("instance", "add", "db-4", "--az", "az-x"), "the name of an AZ"),
-                    (("endpoint", "change", "main", "--type", "reader", "--members", "db-2"), "only for an endpoint of type custom"),
-                    (("endpoint", "change", "custom", "--role", "writer"), "expected reader or any"),
-                    (("endpoint", "add", "more", "--type", "custom", "--listen", "127.0.0.1:0", "--members", "db-2"),
+                    (("instance", "delete", "db-1"), "it is the writer"),
+                    (("instance", "delete", "db-3"), "these endpoints name it: "),
+                    (("instance", "create", "db-4", "--az", "az-x"), "the name of an AZ"),
+                    (("endpoint", "modify", "main", "--type", "reader", "--members", "db-2"), "only for an endpoint of type custom"),
+                    (("endpoint", "modify", "custom", "--role", "writer"), "expected reader or any"),
+                    (("endpoint", "create", "more", "--type", "custom", "--listen", "127.0.0.1:0", "--members", "db-2"),
                      "to allow more, raise settings.max_custom_endpoints")):
                 done = cluster.ctl(*arguments, check=False)
                 self.assertEqual(done.returncode, 1, arguments)
@@ -55,7 +55,7 @@ class Reconfiguration(IntegrationTest):
                 self.assertEqual(exported(cluster), before)
             with socket.create_server(("127.0.0.1", 0)) as taken:
                 address = "127.0.0.1:%d" % taken.getsockname()[1]
-                done = cluster.ctl("endpoint", "change", "main", "--listen", address, check=False)
+                done = cluster.ctl("endpoint", "modify", "main", "--listen", address, check=False)
                 self.assertIn(f"{address} is in use", done.stderr)
             self.assertEqual(exported(cluster), before)
             self.assertEqual(FakeClient(cluster.port("main")).instance, "db-1")
@@ -64,17 +64,17 @@ class Reconfiguration(IntegrationTest):
         with self.cluster(fakes=True) as cluster:
             relayed, handed_off = FakeClient(cluster.port("relay")), FakeClient(cluster.port("main"))
             port, proxy = cluster.port("main"), cluster.pids()["proxy"]
-            cluster.ctl("endpoint", "add", "reports", "--type", "custom", "--listen", "127.0.0.1:0", "--members",
+            cluster.ctl("endpoint", "create", "reports", "--type", "custom", "--listen", "127.0.0.1:0", "--members",
                         "db-2,db-3")
             self.assertIn(FakeClient(cluster.port("reports")).instance, ("db-2", "db-3"))
-            cluster.ctl("endpoint", "change", "reports", "--exclude", "db-1,db-2")
+            cluster.ctl("endpoint", "modify", "reports", "--exclude", "db-1,db-2")
             self.assertEqual({FakeClient(cluster.port("reports")).instance for _ in range(4)}, {"db-3"})
             # Keep the port, but listen on all addresses to admit remote clients.
-            cluster.ctl("endpoint", "change", "main", "--listen", f"127.0.0.1:{port}")
+            cluster.ctl("endpoint", "modify", "main", "--listen", f"127.0.0.1:{port}")
             self.assertEqual(FakeClient(port).instance, "db-1")
-            cluster.ctl("endpoint", "change", "main", "--listen", f"0.0.0.0:{port}")
+            cluster.ctl("endpoint", "modify", "main", "--listen", f"0.0.0.0:{port}")
             self.assertEqual(FakeClient(port).instance, "db-1")
-            cluster.ctl("endpoint", "remove", "relay")
+            cluster.ctl("endpoint", "delete", "relay")
             self.assertEqual(relayed.identify(), "db-1 writer")
             self.assertEqual(handed_off.identify(), "db-1 writer")
             self.assertEqual(cluster.pids()["proxy"], proxy)
@@ -147,12 +147,12 @@ class Reconfiguration(IntegrationTest):
     def test_reboot_all_restarts_instances_one_by_one(self):
         with self.cluster(fakes=True) as cluster:
             pids = cluster.pids()
-            output = cluster.ctl("reboot", "--all", "--drain-timeout", "0").stdout.split("\n")
+            output = cluster.ctl("instance", "reboot", "--all", "--drain-timeout", "0").stdout.split("\n")
             self.assertEqual(output[2], "db-1 is ready")  # The writer was restarted last.
             self.assertNotEqual(cluster.writer(), "db-1")  # It failed over before its restart.
             now = cluster.pids()
             self.assertTrue(all(now[name] != pids[name] for name in ("db-1", "db-2", "db-3")))
-            self.assertIn("no instance db-9", cluster.ctl("reboot", "db-9", check=False).stderr)
+            self.assertIn("no instance db-9", cluster.ctl("instance", "reboot", "db-9", check=False).stderr)
 
     def test_changes_through_the_api(self):
         with self.cluster(fakes=True) as cluster:
@@ -169,17 +169,17 @@ class Reconfiguration(IntegrationTest):
     def test_commands_support_json_output(self):
         with self.cluster(fakes=True, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
             responses = {}
-            for command in ("wait", "status", "events", "logs", "logs compute-db-2.log", "apply --check",
-                            "instance add db-4 --az az-b", "instance change db-4 --tier 3", "endpoint change custom --members db-2",
+            for command in ("wait", "status", "event list", "log list", "log show compute-db-2.log", "apply --check",
+                            "instance create db-4 --az az-b", "instance modify db-4 --tier 3", "endpoint modify custom --members db-2",
                             "parameter list", "tag set team=shop since=2024", "tag unset since", "copy detach 1", "copy attach 1",
-                            "failover --to db-2 --drain-timeout 0", "reboot db-3 --drain-timeout 0", "console"):
+                            "failover --to db-2 --drain-timeout 0", "instance reboot db-3 --drain-timeout 0", "console"):
                 responses[command] = json.loads(cluster.ctl(*command.split(), "--json").stdout)
                 self.assertIsInstance(responses[command], dict, command)
-            self.assertEqual(responses["instance add db-4 --az az-b"]["changes"], ["instance db-4 added in az-b, tier 1"])
-            self.assertEqual(responses["reboot db-3 --drain-timeout 0"]["instances"], ["db-3"])
+            self.assertEqual(responses["instance create db-4 --az az-b"]["changes"], ["instance db-4 added in az-b, tier 1"])
+            self.assertEqual(responses["instance reboot db-3 --drain-timeout 0"]["instances"], ["db-3"])
             self.assertEqual(responses["failover --to db-2 --drain-timeout 0"]["writer"], "db-2")
             self.assertEqual(cluster.status()["tags"], {"team": "shop"})
-            refused = cluster.ctl("endpoint", "change", "custom", "--members", "db-9", "--json", check=False)
+            refused = cluster.ctl("endpoint", "modify", "custom", "--members", "db-9", "--json", check=False)
             self.assertEqual((refused.returncode, refused.stdout), (1, ""))
             self.assertIn("expected the id of an instance", refused.stderr)
 
@@ -212,12 +212,12 @@ class ReconfigurationWithRealInstances(IntegrationTest):
             cluster.query("CREATE DATABASE shop")
             cluster.query("CREATE TABLE shop.item (id INT PRIMARY KEY)")
             cluster.query("INSERT INTO shop.item VALUES (1), (2)")
-            cluster.ctl("endpoint", "add", "new", "--type", "custom", "--listen", "127.0.0.1:0", "--exclude", "db-1,db-2,db-3")
+            cluster.ctl("endpoint", "create", "new", "--type", "custom", "--listen", "127.0.0.1:0", "--exclude", "db-1,db-2,db-3")
             port, start = cluster.port("new"), time.monotonic()
-            cluster.ctl("instance", "add", "db-4", "--az", "az-b")
+            cluster.ctl("instance", "create", "db-4", "--az", "az-b")
             self.assertEqual(cluster.query("SELECT COUNT(*), @@aurora_server_id FROM shop.item", port=port), ((2, "db-4"),))
             took = time.monotonic() - start
-            self.report(f"from `instance add` to the new reader's first result: {took * 1000:.0f} ms")
+            self.report(f"from `instance create` to the new reader's first result: {took * 1000:.0f} ms")
             self.assertLess(took, 10 * cluster.slow)
             members = cluster.query("SELECT server_id FROM information_schema.replica_host_status")
             self.assertEqual({row[0] for row in members}, {"db-1", "db-2", "db-3", "db-4"})
@@ -226,7 +226,7 @@ class ReconfigurationWithRealInstances(IntegrationTest):
         with self.cluster() as cluster:
             def reached_instances():
                 return {cluster.query("SELECT @@aurora_server_id", port=port)[0][0] for _ in range(4)}
-            cluster.ctl("endpoint", "add", "reports", "--type", "custom", "--listen", "127.0.0.1:0", "--members", "db-2,db-3",
+            cluster.ctl("endpoint", "create", "reports", "--type", "custom", "--listen", "127.0.0.1:0", "--members", "db-2,db-3",
                         "--role", "reader")
             port = cluster.port("reports")
             self.assertEqual(reached_instances(), {"db-2", "db-3"})
@@ -234,10 +234,10 @@ class ReconfigurationWithRealInstances(IntegrationTest):
             eventually(lambda: reached_instances() == {"db-3"}, 10, "the endpoint to exclude the new writer")
             self.assertEqual(cluster.targets("reports"), ["db-3"])
             # The writer is excluded even if it is the only member, and the cluster still counts as up.
-            cluster.ctl("endpoint", "change", "reports", "--members", "db-2")
+            cluster.ctl("endpoint", "modify", "reports", "--members", "db-2")
             self.assertEqual(cluster.targets("reports"), [])
             cluster.wait()
-            cluster.ctl("endpoint", "change", "reports", "--role", "any")
+            cluster.ctl("endpoint", "modify", "reports", "--role", "any")
             self.assertEqual(reached_instances(), {"db-2"})
 
     def test_an_instance_moves_to_another_az(self):
@@ -245,10 +245,10 @@ class ReconfigurationWithRealInstances(IntegrationTest):
             def az():
                 instance = cluster.instance("db-2")
                 return instance["az"], instance["pending_reboot"]
-            output = cluster.ctl("instance", "change", "db-2", "--az", "az-c").stdout
+            output = cluster.ctl("instance", "modify", "db-2", "--az", "az-c").stdout
             self.assertIn("pending: instance db-2: az az-c, effective at its next restart", output)
             self.assertEqual(az(), ("az-b", ["az"]))
-            cluster.ctl("reboot", "db-2")
+            cluster.ctl("instance", "reboot", "db-2")
             self.assertEqual(az(), ("az-c", []))
             self.assertEqual(cluster.query("SELECT @@aurora_server_id", "db-2"), (("db-2",),))
 
@@ -256,7 +256,7 @@ class ReconfigurationWithRealInstances(IntegrationTest):
         with self.cluster() as cluster:
             client = cluster.connect("db-2")
             client.begin()
-            rebooting = subprocess.Popen([cluster.programs / "sixfoldctl", "--config", cluster.config_path, "reboot", "db-2",
+            rebooting = subprocess.Popen([cluster.programs / "sixfoldctl", "--config", cluster.config_path, "instance", "reboot", "db-2",
                                           "--drain-timeout", "60"], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
             self.assertEqual(rebooting.stderr.readline(), "db-2: rebooting; open transactions have 60 s to finish\n")
             eventually(lambda: cluster.targets("main-ro") == ["db-3"], 10, "the reader endpoint to exclude db-2")

@@ -44,9 +44,9 @@ class AutoScaling(IntegrationTest):
 
             # The new reader is not exported, and applying the file does not remove it.
             self.assertEqual(exported(cluster), before)
-            cluster.ctl("endpoint", "add", "more", "--type", "reader", "--listen", "127.0.0.1:0")
+            cluster.ctl("endpoint", "create", "more", "--type", "reader", "--listen", "127.0.0.1:0")
             self.assertIn("no changes", cluster.ctl("apply").stdout)
-            self.assertIn("managed by auto scaling", cluster.ctl("instance", "remove", "scaled-1", check=False).stderr)
+            self.assertIn("managed by auto scaling", cluster.ctl("instance", "delete", "scaled-1", check=False).stderr)
             self.assertNotIn("scaled", cluster.ctl("config", "export").stdout)
 
             # A new sixfoldd adopts the reader.
@@ -65,10 +65,10 @@ class AutoScaling(IntegrationTest):
     def test_the_minimum_is_maintained_and_disabling_removes_scaled_readers(self):
         with self.cluster(fakes=True, change=scaling(min=2)) as cluster:
             for endpoint in ("custom", "db-3"):
-                cluster.ctl("endpoint", "remove", endpoint)
-            cluster.ctl("instance", "remove", "db-3")
+                cluster.ctl("endpoint", "delete", endpoint)
+            cluster.ctl("instance", "delete", "db-3")
             eventually(lambda: set(cluster.targets("main-ro")) == {"db-2", "scaled-1"}, 20, "a replacement reader")
-            disabled = json.loads(cluster.ctl("scaling", "off", "--json").stdout)
+            disabled = json.loads(cluster.ctl("scaling", "unset", "--json").stdout)
             self.assertEqual(set(disabled["changes"]), {"instance scaled-1 removed", "no auto scaling"})
             self.assertEqual(set(cluster.targets("main-ro")), {"db-2"})
             self.assertIn("auto scaling is disabled", cluster.ctl("scaling", "show").stdout)
@@ -137,7 +137,7 @@ class Maintenance(IntegrationTest):
             self.assertEqual(find_in_daemon_logs(cluster, r"maintenance: restarting (\S+)"), ["db-2", "db-3", "db-1"])
             now = cluster.pids()
             self.assertEqual({name for name in pids if now[name] != pids[name]}, {"db-1", "db-2", "db-3"})
-            cluster.ctl("maintenance", "off")
+            cluster.ctl("maintenance", "unset")
             self.assertNotIn("maintenance_window", cluster.status())
 
 
@@ -160,7 +160,7 @@ class ManuallyManagedConfiguration(IntegrationTest):
     def test_sixfoldctl_and_the_api_do_not_change_the_cluster(self):
         with self.cluster(fakes=True, settings={"api_writes_config": False}) as cluster:
             before = exported(cluster)
-            for arguments in (("instance", "add", "db-4", "--az", "az-b"), ("endpoint", "remove", "relay"),
+            for arguments in (("instance", "create", "db-4", "--az", "az-b"), ("endpoint", "delete", "relay"),
                               ("parameter", "set", "wait_timeout=60"), ("maintenance", "set", "sun:03:00-sun:04:00")):
                 done = cluster.ctl(*arguments, check=False)
                 self.assertEqual(done.returncode, 1, arguments)

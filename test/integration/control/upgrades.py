@@ -101,7 +101,7 @@ class OneHost(UpgradeTest):
             for closed in (encrypted, locking, temporary):
                 self.assertRaises(pymysql.OperationalError, query, closed, "SELECT 1")
             self.assertIn(f'sixfold_upgrade_sessions_total{{cluster="{cluster.id}",outcome="closed"}} 3', cluster.api_text("GET", "/metrics")[1])
-            eventually(lambda: "Sessions closed: 3." in cluster.ctl("events").stdout, 30, "the event of the writer")
+            eventually(lambda: "Sessions closed: 3." in cluster.ctl("event", "list").stdout, 30, "the event of the writer")
             # The old proxy stays for as long as it relays a connection.
             self.assertTrue(alive(old_pids["proxy"]))
             sessions["relay"].close()

@@ -45,11 +45,11 @@ class Usage(IntegrationTest):
             self.assertLess(usage_of(cluster, cluster.id, start_s)["written_bytes"], 2000000)
             eventually(lambda: usage_of(cluster, cluster.id)["backup_byte_seconds"] > 0, 60, "the backup to be metered")
 
-            self.assertRegex(cluster.ctl("usage").stdout, rf"{cluster.id} +available .* \d+ \(db.serverless\), \d+ \(db.t3.small\)")
-            self.assertEqual(ctl_json(cluster, "usage", "--from", "2020-01-01", "--to", "2020-02-01T10:00:00Z")["clusters"], [])
-            for arguments, problem in ((["--from", "yesterday"], "--from"), (["nothing"], "no records of a cluster"),
-                                       (["--from", "2020-02-01", "--to", "2020-01-01"], "earlier than its end")):
-                self.assertIn(problem, cluster.ctl("usage", *arguments, check=False).stderr)
+            self.assertRegex(cluster.ctl("usage", "show").stdout, rf"{cluster.id} +available .* \d+ \(db.serverless\), \d+ \(db.t3.small\)")
+            self.assertEqual(ctl_json(cluster, "usage", "show", "--since", "2020-01-01", "--until", "2020-02-01T10:00:00Z")["clusters"], [])
+            for arguments, problem in ((["--since", "yesterday"], "--since"), (["nothing"], "no records of a cluster"),
+                                       (["--since", "2020-02-01", "--until", "2020-01-01"], "earlier than its end")):
+                self.assertIn(problem, cluster.ctl("usage", "show", *arguments, check=False).stderr)
             for query in ("from=x", "to=-1", f"from={1 << 62}", f"from={end_s + 86400}"):
                 self.assertEqual(cluster.api("GET", f"/v1/usage?{query}")[0], 400, query)
 

@@ -74,7 +74,7 @@ class DocumentedCommands(IntegrationTest):
         self.assertGreaterEqual(len(found), minimum, document)
         for words in found:
             with self.subTest(document=document, command=" ".join(words)):
-                # `reset-password` reads the new password from standard input.
+                # `password set` reads the new password from standard input.
                 done = subprocess.run([cluster.programs / "sixfoldctl", "--config", cluster.config_path, *words],
                                       input="secret\n", capture_output=True, text=True, timeout=90)
                 self.assertEqual(done.returncode, 0, done.stderr)
@@ -90,6 +90,6 @@ class DocumentedCommands(IntegrationTest):
         for guide, minimum in GUIDES.items():
             with self.subTest(guide=guide), self.cluster(settings=GUIDE_SETTINGS, change=enable_console) as cluster:
                 before = endpoint_names(cluster)
-                eventually(lambda: cluster.ctl("os-metrics", check=False).returncode == 0, 20, "the first OS metrics")
+                eventually(lambda: cluster.ctl("os-metrics", "show", check=False).returncode == 0, 20, "the first OS metrics")
                 self.run_commands(cluster, f"docs/how-to/{guide}", minimum)
                 self.assertEqual(endpoint_names(cluster), before)

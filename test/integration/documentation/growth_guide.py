@@ -74,7 +74,7 @@ class GrowthGuide(IntegrationTest):
                 operation, tokens = operation_in(done), tokens_in(done)
                 b.shell(JOIN.replace("TOKEN", tokens[0]))
                 await_phase(a, operation, "waiting for host-c")
-                self.assertIn("grows to three hosts", a.refusal("sixfoldctl clone early"))
+                self.assertIn("grows to three hosts", a.refusal("sixfoldctl cluster clone early"))
                 load.wait_for_progress(20)
                 c.shell(JOIN.replace("TOKEN", tokens[1]))
 
@@ -105,7 +105,7 @@ class GrowthGuide(IntegrationTest):
             a.start()
             cluster.wait_until_healthy()
             eventually(cluster.copies_equal, 60, "six equal copies")
-            self.assertNotIn("store was lost", a.ctl("events").stdout)
+            self.assertNotIn("store was lost", a.ctl("event", "list").stdout)
             self.replace_first_host(cluster)
 
     def replace_first_host(self, cluster):
@@ -130,7 +130,7 @@ class GrowthGuide(IntegrationTest):
                 host.shell(f"mkdir /mnt/backup; mount --bind {cluster.directory}/backup /mnt/backup; chown sixfold: /mnt/backup")
             a.shell("sixfoldctl encryption generate-key /etc/sixfold/master.key; chown sixfold: /etc/sixfold/master.key")
             start_single_host(a, encryption={"key_file": "/etc/sixfold/master.key"})
-            a.ctl("clone", "staging")
+            a.ctl("cluster", "clone", "staging")
             init = INIT + " --backup /mnt/backup"
             a.ctl("cluster", "stop", "staging")
             self.assertIn("cluster staging is not running", a.refusal(init))

@@ -65,7 +65,7 @@ class ThreeHostsGuide(IntegrationTest):
             self.assertIn("the files of an earlier cluster", a.refusal(INIT + " --force"))
             for port in (6306, 6307):
                 b.shell(f"curl -sf http://{c.address}:{port}/")
-            b.shell("sixfoldctl clone staging")
+            b.shell("sixfoldctl cluster clone staging")
 
             for host in (a, b, c):
                 host.kill()
@@ -182,7 +182,7 @@ class ThreeHostsGuide(IntegrationTest):
                 if encrypted:
                     a.require_encryption()
                 self.set_up(cluster, INIT + " --key-file /etc/sixfold/keys/master.key" * encrypted)
-                a.shell("sixfoldctl clone staging")
+                a.shell("sixfoldctl cluster clone staging")
                 cluster.allow_error("/mnt/disk2")
                 a.kill()
                 a.shell("mount -t tmpfs -o mode=755 bare /mnt/disk2")
@@ -218,7 +218,7 @@ class ThreeHostsGuide(IntegrationTest):
         with PackagedHosts(self.build) as cluster:
             a, _, c = cluster.hosts.values()
             self.set_up(cluster)
-            a.shell("sixfoldctl clone staging")
+            a.shell("sixfoldctl cluster clone staging")
             copies = [copy["id"] for copy in a.status()["copies"]]
             cluster.erase(c, disks=False)
             c.start()
@@ -240,7 +240,7 @@ class ThreeHostsGuide(IntegrationTest):
             a.shell(remove_name)
             self.assertEqual(cluster.query("SELECT @@aurora_server_id", a), (("db-3",),))
 
-            a.ctl("reboot", "db-1")
+            a.ctl("instance", "reboot", "db-1")
             eventually(lambda: "cannot resolve c.example.com" in (a.directory / "log/sixfold/compute-db-1.log").read_text(), 60, "the lookup to fail")
             a.shell(add_name)
             cluster.wait_until_healthy()

@@ -64,7 +64,7 @@ class EncryptedBackups(IntegrationTest):
     def restored_rows(self, cluster, *options):
         """Restores into an encrypted cluster, deletes it again, and returns the number of rows that it had."""
         new = cluster.id + "-r"
-        cluster.ctl("restore", new, *options)
+        cluster.ctl("cluster", "restore", new, *options)
         ((rows, encrypted),) = query_at(address_of(cluster, new), "SELECT COUNT(*), @@sixfold_storage_encrypted FROM d.markertable")
         self.assertEqual(encrypted, 1)
         self.assertEqual(cluster.disk.find("MARKERBLOB"), [] if "encryption" in cluster.config["clusters"][0] else ["MARKERBLOB"])
@@ -104,12 +104,12 @@ class EncryptedBackups(IntegrationTest):
         with self.backed_up(None) as cluster:
             new = cluster.id + "-e"
             plant_markers(cluster)
-            cluster.ctl("restore", new, "--snapshot", "first", "--key-file", self.key)
+            cluster.ctl("cluster", "restore", new, "--snapshot", "first", "--key-file", self.key)
             self.assertEqual(query_at(address_of(cluster, new), COUNT), ((1,),))
             cluster.ctl("cluster", "delete", new, "--final-snapshot", "last")
             snapshots = {each["name"]: each["encrypted"] for each in ctl_json(cluster, "snapshot", "list")["snapshots"]}
             self.assertEqual(snapshots, {"first": False, "last": True})
-            self.assertIn("needs the master key file:", self.refusal(cluster, "restore", new, "--snapshot", "last"))
+            self.assertIn("needs the master key file:", self.refusal(cluster, "cluster", "restore", new, "--snapshot", "last"))
             self.assertEqual(self.restored_rows(cluster, "--snapshot", "last", "--key-file", self.key), 1)
             self.assertEqual(self.markers_in(self.objects(f"volumes/{new}/")), [])
             cluster.ctl("snapshot", "delete", "last")
@@ -127,7 +127,7 @@ class EncryptedBackups(IntegrationTest):
         with self.new_machine(self.new_key("wrong")) as machine:
             self.assertEqual(snapshot_names(machine, "--from", self.url), ["first"])
             for point in (["--latest"], ["--snapshot", "first"]):
-                error = self.refusal(machine, "restore", machine.id + "-r", *point, "--from", self.url)
+                error = self.refusal(machine, "cluster", "restore", machine.id + "-r", *point, "--from", self.url)
                 self.assertIn("is encrypted, and needs the master key file:", error)
                 self.assertNotIn("damaged", error)
             self.assertEqual((self.objects(), remains_of(machine.disk.path, machine.id + "-r")), (before, []))
@@ -150,7 +150,7 @@ class EncryptedBackups(IntegrationTest):
             for reason, versions in forgeries.items():
                 for forged in versions:
                     self.minio.put(self.prefix + name, with_valid_checksum(name, forged))
-                    self.assertIn(reason, self.refusal(machine, "restore", machine.id + "-r", "--snapshot", "first", "--from", self.url))
+                    self.assertIn(reason, self.refusal(machine, "cluster", "restore", machine.id + "-r", "--snapshot", "first", "--from", self.url))
                     self.assertEqual(set(listed(machine)), {machine.id})
             self.minio.put(self.prefix + name, stored)
             self.assertEqual(self.restored_rows(machine, "--snapshot", "first", "--from", self.url), 1)
@@ -160,7 +160,7 @@ class EncryptedBackups(IntegrationTest):
         old_key, new_key = shutil.copy(self.key, self.new_key("old")), self.new_key("new")
         with self.backed_up(self.key) as cluster:
             plant_markers(cluster)
-            cluster.ctl("clone", cluster.id + "-c")
+            cluster.ctl("cluster", "clone", cluster.id + "-c")
             cluster.ctl("cluster", "delete", cluster.id + "-c", "--final-snapshot", "retained")
             self.key.write_text(new_key.read_text() + self.key.read_text())
             cluster.ctl("encryption", "rotate")
@@ -168,7 +168,7 @@ class EncryptedBackups(IntegrationTest):
             wait_until_backed_up(cluster)
         with self.new_machine(old_key) as machine:
             for point, rows in ((["--latest"], 2), (["--snapshot", "retained"], 1)):
-                self.assertIn("needs the master key", self.refusal(machine, "restore", machine.id + "-r", *point, "--from", self.url))
+                self.assertIn("needs the master key", self.refusal(machine, "cluster", "restore", machine.id + "-r", *point, "--from", self.url))
                 self.assertEqual(self.restored_rows(machine, *point, "--from", self.url, "--key-file", new_key), rows)
 
     @slow

@@ -154,7 +154,7 @@ class EncryptedDirectories(IntegrationTest):
             for _ in range(8):
                 cluster.query("INSERT INTO d.t (v) WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 900) "
                               "SELECT HEX(RANDOM_BYTES(600)) FROM n")
-                cluster.ctl("compare")
+                cluster.ctl("copy", "verify")
             eventually(lambda: len(list(second.path.rglob("data.mdb"))) > 20, what="the splits")
             key_id, log = cluster.encryption()["data_key_id"], disk.path / "var/log/storage-az-a.log"
             cluster.kill_daemon()  # Nothing adds the key now.
@@ -162,7 +162,7 @@ class EncryptedDirectories(IntegrationTest):
             eventually(lambda: re.search("scrub: postponed|corrupt|taken offline", log.read_text()), what="the scrub")
             cluster.start()
             cluster.ctl("wait", "--healthy")
-            cluster.ctl("compare")
+            cluster.ctl("copy", "verify")
             self.assertNotRegex(log.read_text(), "corrupt|rebuil")
 
     @slow
@@ -195,7 +195,7 @@ class EncryptedDirectories(IntegrationTest):
             with prepare_load(cluster) as load:
                 load.wait_for_progress(50)
                 remove_key(disk.path, key_id)
-                eventually(lambda: "The key was added again" in cluster.ctl("events").stdout, what="the event")
+                eventually(lambda: "The key was added again" in cluster.ctl("event", "list").stdout, what="the event")
                 load.wait_for_progress(50)
                 cluster.wait()
                 self.assertEqual(copy_ids(cluster), copies)
@@ -263,7 +263,7 @@ class EncryptedDirectories(IntegrationTest):
             clone, marker = f"{cluster.id}-clone", secrets.token_hex(16)
             cluster.query("CREATE DATABASE d")
             cluster.query("CREATE TABLE d.t SELECT 'source' AS v")
-            ctl_json(cluster, "clone", clone)
+            ctl_json(cluster, "cluster", "clone", clone)
             query_at(address_of(cluster, clone), f"CREATE TABLE d.own SELECT '{marker}' AS v")
             self.assertEqual(cluster.encryption("--cluster", clone)["data_key_id"], cluster.encryption()["data_key_id"])
             self.assertEqual(set(ctl_json(cluster, "encryption", "rotate", "--all")["clusters"]), {cluster.id, clone})
@@ -282,7 +282,7 @@ class EncryptedDirectories(IntegrationTest):
             section = {"encryption": {"key_file": str(disk.key_file)}}
             secret = api.create("secret", section, inherit="all")
             api.query(secret, "CREATE DATABASE d", f"CREATE TABLE d.t SELECT '{marker}' AS v")
-            ctl_json(owner, "--cluster", secret, "clone", clone)
+            ctl_json(owner, "--cluster", secret, "cluster", "clone", clone)
             self.assertEqual(owner.encryption("--cluster", clone)["data_key_id"], owner.encryption("--cluster", secret)["data_key_id"])
             api.delete(secret)
             self.assertEqual(remains_of(disk.path, secret), [])

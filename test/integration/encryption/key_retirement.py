@@ -59,7 +59,7 @@ class KeyRetirement(IntegrationTest):
             wait_until_backed_up(cluster)
             write_key_file(self.disk.key_file)
             eventually(lambda: "do not stop the cluster" in cluster.encryption()["problem"], what="the problem")
-            self.assertIn("the master key is unusable", cluster.ctl("events").stdout)
+            self.assertIn("the master key is unusable", cluster.ctl("event", "list").stdout)
             cluster.ctl("encryption", "rotate", check=False)
             self.assertIn("the rotation is incomplete", cluster.encryption()["problem"])
             apply(cluster, backup={"url": str(self.disk.path / "new-backup")})
@@ -74,7 +74,7 @@ class KeyRetirement(IntegrationTest):
     def test_rotation_names_the_keys_that_are_still_needed(self):
         with self.encrypted() as cluster:
             clone = f"{cluster.id}-c"
-            cluster.ctl("clone", clone)
+            cluster.ctl("cluster", "clone", clone)
             cluster.ctl("--cluster", clone, "snapshot", "create", "retained")
             old = ctl_json(cluster, "encryption", "generate-key", "--add", self.disk.key_file)["master_key_id"]
             self.assertEqual(rotate_all(cluster), {old: [cluster.id, clone]})
@@ -101,7 +101,7 @@ class KeyRetirement(IntegrationTest):
             cluster.ctl("encryption", "rotate")
             cluster.ctl("snapshot", "copy", "s", "after", "--to", offsite)
             self.disk.key_file.write_text(self.disk.key_file.read_text().replace(previous, ""))
-            cluster.ctl("restore", f"{cluster.id}-r", "--snapshot", "after", "--from", offsite)
+            cluster.ctl("cluster", "restore", f"{cluster.id}-r", "--snapshot", "after", "--from", offsite)
 
     @slow
     def test_slow_end_of_one_change_does_not_undo_the_next(self):

@@ -49,7 +49,7 @@ class KeyRotation(IntegrationTest):
             second = cluster.encryption()
             self.assertNotEqual(second["master_key_id"], first["master_key_id"])
             self.assertEqual(second["data_key_id"], first["data_key_id"])
-            self.assertIn(f"rotated to {second['master_key_id']}", cluster.ctl("events").stdout)
+            self.assertIn(f"rotated to {second['master_key_id']}", cluster.ctl("event", "list").stdout)
             key_file.write_text(key_file.read_text().replace(first_key, ""))
 
             cluster.stop()
@@ -92,7 +92,7 @@ class KeyRotation(IntegrationTest):
         with ClusterOnDisk(self.build, self.disk) as cluster:
             shop = cluster.id + "-shop"
             cluster.query("CREATE DATABASE kept")
-            cluster.ctl("clone", shop, timeout_s=180)
+            cluster.ctl("cluster", "clone", shop, timeout_s=180)
             eventually(lambda: len(list(self.disk.path.glob(f"az-*/*/clusters/{shop}/*/*.spec"))) >= 4, what="the specs on the mounts")
             cluster.stop()
             shutil.rmtree(self.disk.path / "var")

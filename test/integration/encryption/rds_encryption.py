@@ -49,7 +49,7 @@ class RdsEncryption(DbClusterTest):
             self.check_restored(cluster, options.get("KmsKeyId", self.key))
         source.delete()
         restored = self.db_cluster("r")
-        self.assertIn("must be encrypted too", self.server.ctl("restore", restored.id, "--snapshot", "two", check=False).stderr)
+        self.assertIn("must be encrypted too", self.server.ctl("cluster", "restore", restored.id, "--snapshot", "two", check=False).stderr)
         self.rds.restore_db_cluster_from_snapshot(**restored.key, SnapshotIdentifier="two", Engine=ENGINE)
         self.check_restored(restored, self.key)
 

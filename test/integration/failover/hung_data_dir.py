@@ -65,12 +65,12 @@ class HungDataDir(IntegrationTest):
         writer = self.server.writer()
         with self.disk.frozen():
             # The first write is under way when the hang is noticed.
-            for command in ("snapshot create refused", "cluster create refused", "parameter set max_connections=77", "usage", "reboot db-3"):
+            for command in ("snapshot create refused", "cluster create refused", "parameter set max_connections=77", "usage show", "instance reboot db-3"):
                 self.assertIn("does not respond", self.server.ctl(*command.split(), check=False).stderr, command)
             self.assertIn("cannot restart processes", str(self.health()["reasons"]))
             self.assertTrue(self.health()["writable"])
             self.assertEqual(self.server.writer(), writer)
-        eventually(lambda: self.server.ctl("usage"), 30, "the end of the hang")
+        eventually(lambda: self.server.ctl("usage", "show"), 30, "the end of the hang")
         self.server.kill_daemon()
         self.server.start_daemon()
         eventually(lambda: self.health()["ok"], 60, "the adoption")

@@ -107,7 +107,7 @@ class Restarts(IntegrationTest):
             clients = [Client(cluster, endpoint) for endpoint in ("main-ro", "main-ro", "db-2", "main")]
             before = cluster.pids()["db-2"]
             start = time.monotonic()
-            cluster.ctl("reboot", "db-2", "--drain-timeout", "60")
+            cluster.ctl("instance", "reboot", "db-2", "--drain-timeout", "60")
             self.assertLess(time.monotonic() - start, 30 * cluster.slow)  # Idle sessions do not delay the reboot.
             self.assertNotEqual(cluster.pids()["db-2"], before)
             for client in clients:
@@ -172,7 +172,7 @@ class Restarts(IntegrationTest):
             threads = [threading.Thread(target=guarded, args=(number,)) for number in range(6)]
             for thread in threads:
                 thread.start()
-            for arguments in (("failover", "--to", "db-2"), ("reboot", "db-2"), ("failover",)):
+            for arguments in (("failover", "--to", "db-2"), ("instance", "reboot", "db-2"), ("failover",)):
                 cluster.ctl(*arguments)
             stopping.set()
             for thread in threads:
@@ -202,7 +202,7 @@ class Restarts(IntegrationTest):
         with self.cluster() as cluster:
             client = cluster.connect("db-2")
             client.begin()
-            reboot = threading.Thread(target=cluster.ctl, args=("reboot", "db-2", "--drain-timeout", "600"), kwargs={"check": False})
+            reboot = threading.Thread(target=cluster.ctl, args=("instance", "reboot", "db-2", "--drain-timeout", "600"), kwargs={"check": False})
             reboot.start()
             eventually(lambda: cluster.targets("main-ro") == ["db-3"], 20, "the reader endpoint to exclude db-2")
             cluster.kill_daemon()
@@ -239,7 +239,7 @@ class Restarts(IntegrationTest):
             self.create_schema(cluster)
             client = Client(cluster, "main")
             identity = client.query("SELECT CONNECTION_ID()")
-            cluster.ctl("reboot", "db-1")
+            cluster.ctl("instance", "reboot", "db-1")
             self.assert_session_preserved(client)
             self.assertEqual(client.query("SELECT CONNECTION_ID()"), identity)
 

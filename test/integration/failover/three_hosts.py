@@ -214,7 +214,7 @@ class ThreeHostFailover(IntegrationTest):
             for _ in range(6):
                 writer, leader = eventually(observer.writer, 30, "a writer"), observer.leader()
                 target = next(instance for instance, host in cluster.instance_hosts.items() if instance != writer and host != leader)
-                cluster.host_of(target).ctl("reboot", target)
+                cluster.host_of(target).ctl("instance", "reboot", target)
                 cluster.host_of(target).ctl("failover", "--to", target)
                 cluster.wait()
                 eventually(lambda target=target: observer.writer() == target, 30, f"{target} to be the writer")

@@ -55,7 +55,7 @@ class OneRegion(IntegrationTest):
             region.await_states({home: "writable", far: "streaming"})
             run_statements(region.connect_globally(), "INSERT INTO app.notes VALUES (2)")
             eventually(lambda: self.read(api, far) == ((1,), (2,)), 20, "the rows in the secondary")
-            region.manage("detach", far, "--force")
+            region.manage("remove", far, "--force")
             self.assertEqual(api.query(far, "INSERT INTO app.notes VALUES (3)", "SELECT COUNT(*) FROM app.notes"), ((3,),))
 
             region.ctl("cluster", "modify", far, "--deletion-protection")
@@ -68,10 +68,10 @@ class OneRegion(IntegrationTest):
         with Region(self.build, "local") as region:
             home = ClusterApi(region).create("home", {"instances": [{"id": "home-1"}]})
             region.ctl("--cluster", home, "global", "create", "world")
-            region.ctl("endpoint", "add", "nobody", "--type", "custom", "--exclude", "db-1", "--listen", "127.0.0.1:0")
+            region.ctl("endpoint", "create", "nobody", "--type", "custom", "--exclude", "db-1", "--listen", "127.0.0.1:0")
             added = region.manage("add", region.id, "--existing", "--replace-data").stdout
             self.assertEqual(re.findall("warning: (.*)", added), ["endpoint nobody has no available target"])
-            self.assertNotIn("warning", region.manage("detach", region.id).stdout)
+            self.assertNotIn("warning", region.manage("remove", region.id).stdout)
 
     @slow
     def test_replaced_data_can_be_restored_from_the_backup(self):
@@ -83,5 +83,5 @@ class OneRegion(IntegrationTest):
             region.ctl("--cluster", home, "global", "create", "world")
             region.manage("add", region.id, "--existing", "--replace-data")
             self.assertEqual(region.sql("SHOW DATABASES LIKE 'own'"), ())
-            region.ctl("restore", f"{region.id}-old", "--time", before)
+            region.ctl("cluster", "restore", f"{region.id}-old", "--time", before)
             self.assertEqual(api.query(f"{region.id}-old", "SHOW DATABASES LIKE 'own'"), (("own",),))

@@ -34,13 +34,13 @@ class Refusals(IntegrationTest):
         regions.isolate(other)
         other.manage("add", other.id, "--existing", "--replace-data", "--no-wait")
         eventually(lambda: other.members()[other.id]["state"] == "seeding", 20, "the seeding")
-        for command in (("snapshot", "create", "early"), ("clone", f"{other.id}-early")):
+        for command in (("snapshot", "create", "early"), ("cluster", "clone", f"{other.id}-early")):
             self.assertIn("is copying the rows", other.ctl(*command, check=False).stderr)
         regions.reconnect()
         regions.await_primary(primary)
 
     def switch_over_with_a_binary_log(self, primary, other):
         primary.ctl("parameter", "set", "binlog_format=ROW")
-        primary.ctl("reboot", "--all")
+        primary.ctl("instance", "reboot", "--all")
         primary.await_states({primary.id: "writable", other.id: "streaming"})
         self.assertIn("has a binary log", primary.manage("switchover", "--to", other.id, check=False).stderr)

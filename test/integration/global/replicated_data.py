@@ -80,7 +80,7 @@ class ReplicatedData(IntegrationTest):
 
     def test_4_a_clone_of_the_secondary_is_writable_and_keeps_its_values(self):
         before, clone = self.west.sql(DOCUMENTS), f"{self.west.id}-clone"
-        self.west.ctl("clone", clone, timeout_s=180)
+        self.west.ctl("cluster", "clone", clone, timeout_s=180)
         after = query_at(address_of(self.west, clone), *[ADD_DOCUMENT] * 20, DOCUMENTS)
         self.assertEqual((after[:-20], self.west.sql(DOCUMENTS)), (before, before))
         self.west.ctl("cluster", "delete", clone, "--skip-final-snapshot", timeout_s=180)
@@ -130,7 +130,7 @@ class LostHistory(IntegrationTest):
             west.allow_error("was copying the rows")
 
             def refused():
-                done = west.ctl("restore", f"{west.id}-old", "--time", during, check=False)
+                done = west.ctl("cluster", "restore", f"{west.id}-old", "--time", during, check=False)
                 assert "was copying the rows" in done.stderr, done.stdout + done.stderr
                 return True
             eventually(refused, 40, "the refusal")

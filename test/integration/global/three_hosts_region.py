@@ -48,7 +48,7 @@ class ThreeHostsRegion(IntegrationTest):
             writers.await_write(0)
         self.assertLessEqual(writers.notes(), {row[0] for row in east.query("SELECT id FROM app.notes")})
         west.manage("switchover", "--to", west.id)
-        west.manage("detach", east.id)
+        west.manage("remove", east.id)
         eventually(lambda: east.query("INSERT INTO app.notes VALUES (1)") == (), 30, "the detached cluster to be writable")
         eventually(lambda: not list(east.directory.glob("host-*/var/replicator.json")), 30, "every host to leave")
         for host in east.hosts.values():

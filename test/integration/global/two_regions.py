@@ -42,7 +42,7 @@ class TwoRegions(IntegrationTest):
         self.assertEqual((health["ok"], health["writable"], health["secondary"]), (True, False, True))
 
     def test_2_the_status_and_the_metrics_show_the_members(self):
-        self.assertRegex(self.west.manage("status").stdout, rf"east +{self.east.id} +primary +writable[^\n]*\n *west +{self.west.id} +secondary +streaming")
+        self.assertRegex(self.west.manage("show").stdout, rf"east +{self.east.id} +primary +writable[^\n]*\n *west +{self.west.id} +secondary +streaming")
         peer, = json.loads(self.east.ctl("global", "list", "--json").stdout)["regions"]
         self.assertEqual((peer["name"], peer["reachable"]), ("west", True))
         self.assertGreaterEqual(peer["round_trip_ms"], 20)
@@ -56,7 +56,7 @@ class TwoRegions(IntegrationTest):
         self.assert_refused(self.west, "is already the primary", "switchover", "--to", self.east.id)
         self.assert_refused(self.west, "is not a member", "switchover", "--to", f"east/{self.west.id}")
         self.assert_refused(self.west, "--allow-data-loss", "failover")
-        self.assert_refused(self.west, "detach the secondaries first", "detach", self.east.id)
+        self.assert_refused(self.west, "detach the secondaries first", "remove", self.east.id)
         self.assert_refused(self.west, "is a member of global cluster", "add", self.west.id, "--existing", "--replace-data")
         self.assert_refused(self.west, "still has members", "delete")
         self.assert_refused(self.west, "expected host:port", "modify", "--listen", "nowhere")
@@ -81,7 +81,7 @@ class TwoRegions(IntegrationTest):
         port = connection._sock.getsockname()[1]
         (echoed, client), = run_statements(connection, f"SELECT '{large}' AS text, host FROM information_schema.processlist WHERE id = CONNECTION_ID()")
         self.assertEqual((echoed == large, client), (True, f"localhost:{port}"), "the primary sees the client's own address")
-        self.east.ctl("endpoint", "change", "main", "--allow", "127.0.0.9/32")
+        self.east.ctl("endpoint", "modify", "main", "--allow", "127.0.0.9/32")
 
         def denied():
             try:
@@ -111,7 +111,7 @@ class TwoRegions(IntegrationTest):
         self.west.sql("INSERT INTO app.notes VALUES (2)", "INSERT INTO app.notes VALUES (3)")
         self.assert_refused(self.east, "is unreachable", "switchover", "--to", self.east.id)
         self.assert_refused(self.east, "its rows cannot be copied", "add", f"{self.east.id}-new")
-        self.west.manage("detach", self.east.id, "--force")  # The failover overrules it.
+        self.west.manage("remove", self.east.id, "--force")  # The failover overrules it.
         change = operation_result(self.east.manage("failover", "--allow-data-loss", "--json"))["last_change"]
         self.assertEqual((change["kind"], change["to"]), ("failover", f"east/{self.east.id}"))
         self.assertGreater(change["fork_lsn"], 0)
@@ -122,22 +122,22 @@ class TwoRegions(IntegrationTest):
         eventually(lambda: self.west.notes() == common | {4}, 20, "the old primary to rejoin")
         saved = self.east.members()[self.west.id]["divergent"]
         self.assertGreaterEqual(saved["commits"], 2)
-        self.assertIn(f"saved in snapshot {saved['snapshot']}", self.east.manage("status").stdout)
+        self.assertIn(f"saved in snapshot {saved['snapshot']}", self.east.manage("show").stdout)
         restored = f"{self.west.id}-lost"
-        self.west.ctl("restore", restored, "--snapshot", saved["snapshot"])
+        self.west.ctl("cluster", "restore", restored, "--snapshot", saved["snapshot"])
         self.assertEqual(ClusterApi(self.west).query(restored, "SELECT id FROM app.notes WHERE id IN (2, 3, 4)"), ((2,), (3,)))
         self.west.ctl("cluster", "delete", restored, "--skip-final-snapshot")
 
     def test_8_a_detached_secondary_is_a_standalone_cluster(self):
         self.east.sql("INSERT INTO app.notes VALUES (5)")
         common = self.east.notes()
-        self.west.manage("detach", self.west.id)
-        self.assertIn("It has been detached, so they are not counted", self.west.manage("status").stdout)
+        self.west.manage("remove", self.west.id)
+        self.assertIn("It has been detached, so they are not counted", self.west.manage("show").stdout)
         self.west.query("INSERT INTO app.notes VALUES (6)")
         self.east.query("INSERT INTO app.notes VALUES (7)")
         self.assertEqual((self.west.notes(), self.east.notes()), (common | {6}, common | {7}))
         self.east.await_states({self.east.id: "writable"})
-        self.east.manage("detach", self.east.id)
+        self.east.manage("remove", self.east.id)
         self.east.manage("delete")
         eventually(lambda: self.west.api("GET", f"/v1/global_clusters/{GLOBAL_ID}")[0] == 404, 20, "the deletion to reach the other region")
         eventually(lambda: not self.east.replicator_pid() and not self.west.replicator_pid(), 20, "the replicators to stop")

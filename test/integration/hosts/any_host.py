@@ -16,13 +16,13 @@ class AnyHost(IntegrationTest):
             a, b, c = cluster.hosts.values()
             operation = self.check_operations(a, b, c)
             self.check_logs(a, c)
-            reset = c.inside(c.programs / "sixfoldctl", "--config", c.config_path, "reset-password")
+            reset = c.inside(c.programs / "sixfoldctl", "--config", c.config_path, "password", "set")
             subprocess.run(reset, cwd=c.directory, input=cluster.password, text=True, check=True, timeout=60)
-            events = [(event["message"], event["host"]) for event in ctl_json(a, "events")["events"]]
+            events = [(event["message"], event["host"]) for event in ctl_json(a, "event", "list")["events"]]
             self.assertIn(("The master password was reset.", c.name), events)
             self.assertEqual([host for message, host in events if message == "DB cluster started."], [a.name])
-            self.assertEqual(eventually(lambda: ctl_json(a, "os-metrics", "--on", c.name))["instanceID"], c.name)
-            self.assertIn("there is no host other", a.ctl("os-metrics", "--on", "other", check=False).stderr)
+            self.assertEqual(eventually(lambda: ctl_json(a, "os-metrics", "show", "--on", c.name))["instanceID"], c.name)
+            self.assertIn("there is no host other", a.ctl("os-metrics", "show", "--on", "other", check=False).stderr)
 
             c.kill()
             self.assertIn("the list may be incomplete: host host-c", a.ctl("operation", "list").stderr)
@@ -43,10 +43,10 @@ class AnyHost(IntegrationTest):
         logs = [(log["name"], log["host"]) for log in ctl_json(a, "log", "list")["logs"]]
         self.assertLessEqual({("compute-db-3.log", c.name), ("proxy.log", a.name), ("proxy.log", c.name)}, set(logs))
         path = next(c.directory.glob("var/*/compute-db-3.log"))
-        self.assertIn(path.read_text(), a.ctl("logs", "db-3", "--all").stdout)
+        self.assertIn(path.read_text(), a.ctl("log", "show", "db-3", "--all").stdout)
         path = path.with_name("latin1")
         path.write_bytes(b"caf\xe9\n")
-        command = a.inside("timeout", 60, a.programs / "sixfoldctl", "--config", a.config_path, "logs", "latin1", "--on", c.name, "--follow")
+        command = a.inside("timeout", 60, a.programs / "sixfoldctl", "--config", a.config_path, "log", "show", "latin1", "--on", c.name, "--follow")
         with subprocess.Popen(command, cwd=a.directory, stdout=subprocess.PIPE) as follower:
             self.assertEqual(follower.stdout.readline(), b"caf\xe9\n")
             path.write_bytes(b"new\n")

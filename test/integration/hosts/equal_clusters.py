@@ -25,7 +25,7 @@ class EqualClusters(IntegrationTest):
         self.first = self.enterContext(first)
         self.hosts = list(self.first.hosts.values())
         self.shop = self.first.id + "-shop"
-        self.hosts[0].ctl("restore", self.shop, "--latest", timeout_s=180)
+        self.hosts[0].ctl("cluster", "restore", self.shop, "--latest", timeout_s=180)
         self.query(self.hosts[0], "CREATE DATABASE shop")
 
     def query(self, host, sql):
@@ -40,7 +40,7 @@ class EqualClusters(IntegrationTest):
     def test_any_host_changes_it_for_all(self):
         a, b, c = self.hosts
         self.assertEqual([address_of(host, self.shop)[0] for host in self.hosts], [host.address for host in self.hosts])
-        self.assertRegex(self.ctl(b, "instance", "add", "db-4", "--az", "az-c").stdout, r"host-c: revision \d+ applied")
+        self.assertRegex(self.ctl(b, "instance", "create", "db-4", "--az", "az-c").stdout, r"host-c: revision \d+ applied")
         self.ctl(c, "tag", "set", "team=red")
         self.assertEqual([self.status(host)["tags"] for host in self.hosts], [{"team": "red"}] * 3)
         self.ctl(a, "wait")
@@ -79,7 +79,7 @@ class EqualClusters(IntegrationTest):
         a, b, c = self.hosts
         new = self.first.join(self.first.new_host("compute-1"), a)
         eventually(lambda: self.ctl(new, "wait"), 60, "the cluster on the new host")
-        self.ctl(new, "instance", "add", "db-4", "--host", new.name)
+        self.ctl(new, "instance", "create", "db-4", "--host", new.name)
         self.ctl(b, "wait")
         b.ctl("host", "remove", new.name)
         new.wait_for_exit()
@@ -103,7 +103,7 @@ class EqualClusters(IntegrationTest):
     def test_a_store_that_was_rolled_back_is_repaired(self):
         a, b, c = self.hosts
         gone = self.first.id + "-gone"
-        a.ctl("clone", gone, timeout_s=180)
+        a.ctl("cluster", "clone", gone, timeout_s=180)
         stop_etcd(self.hosts)
         for host in self.hosts:
             shutil.copytree(host.directory / "etcd", host.directory / "snapshot")
@@ -119,7 +119,7 @@ class EqualClusters(IntegrationTest):
             shutil.rmtree(host.directory / "etcd")
             (host.directory / "snapshot").rename(host.directory / "etcd")
             host.start_etcd()
-        eventually(lambda: any("rolled back" in host.ctl("events").stdout for host in self.hosts), 60, "the repair")
+        eventually(lambda: any("rolled back" in host.ctl("event", "list").stdout for host in self.hosts), 60, "the repair")
         for host in self.hosts:
             self.assertEqual(set(listed(host)), {self.first.id, self.shop})
             self.assertEqual(exported(host, self.shop)["tags"], {"after": "snapshot"})

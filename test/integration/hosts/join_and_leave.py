@@ -73,7 +73,7 @@ class JoinAndLeave(IntegrationTest):
             self.assertEqual(kept.read_text(), "an earlier file")
             self.assertIn("# edited", kept.with_suffix(".2.previous").read_text())
             self.assertEqual([accepts_certificate(c, port, old_certificate) for port in (7400, 7403)], [False, False])
-            events = c.ctl("events").stdout
+            events = c.ctl("event", "list").stdout
             self.assertIn("host compute-1 added", events)
             self.assertIn("host compute-1 removed", events)
 
@@ -99,7 +99,7 @@ class JoinAndLeave(IntegrationTest):
             cluster.query("CREATE DATABASE d")
             cluster.query("CREATE TABLE d.t (id INT PRIMARY KEY)")
             new = cluster.join(cluster.new_host("compute-1"), a)
-            b.ctl("instance", "add", "db-4", "--host", new.name, "--listen", "0.0.0.0:3314")
+            b.ctl("instance", "create", "db-4", "--host", new.name, "--listen", "0.0.0.0:3314")
             cluster.wait()
             new.ctl("failover", "--to", "db-4")
             cluster.query("INSERT INTO d.t VALUES (1)", b)
@@ -139,5 +139,5 @@ class JoinAndLeave(IntegrationTest):
             new.ctl("snapshot", "create", "first")
             new.ctl("backup", "verify")
             self.assertIn("first", new.ctl("snapshot", "list").stdout)
-            eventually(lambda: new.ctl("compare", check=False).returncode == 0, 60, "six equal copies")
+            eventually(lambda: new.ctl("copy", "verify", check=False).returncode == 0, 60, "six equal copies")
             new.ctl("wait", "--healthy")

@@ -35,7 +35,7 @@ class LoadBalancers(IntegrationTest):
             self.hosts = list(self.deployment.hosts.values())
             for command in example("sixfoldctl").split("\n"):
                 self.hosts[1].ctl(*command.replace("main", "demo").split()[1:])
-            self.ca = self.hosts[2].ctl("certificate", "ca").stdout
+            self.ca = self.hosts[2].ctl("certificate", "export").stdout
             eventually(lambda: all(self.query(self.hosts[0].address, port, name=VIRTUAL_ADDRESS) for port in (3311, 3312, 3313)), 20, "the aliases")
             self.deployment.query("CREATE DATABASE shop")
             self.deployment.query("CREATE TABLE shop.t (id SERIAL)")

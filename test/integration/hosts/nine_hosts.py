@@ -46,7 +46,7 @@ class NineHosts(IntegrationTest):
         a = cluster.hosts["host-a"]
         self.assertIn("storage node az-a2 would be lost", a.ctl("host", "remove", "host-a2", check=False).stderr)
         new = cluster.join(cluster.new_host("compute-4"), cluster.hosts["host-c2"])
-        cluster.hosts["compute-2"].ctl("instance", "add", "db-4", "--host", new.name, "--tier", "0", "--listen", "0.0.0.0:3314")
+        cluster.hosts["compute-2"].ctl("instance", "create", "db-4", "--host", new.name, "--tier", "0", "--listen", "0.0.0.0:3314")
         cluster.instance_hosts["db-4"] = new.name
         cluster.wait()
         old = cluster.host_of(a.writer())

@@ -52,7 +52,7 @@ class PauseOnThreeHosts(IntegrationTest):
                                for host in cluster.others()), 120, "the pause")
 
     def pause(self, cluster):
-        eventually(lambda: random.choice(cluster.others()).ctl("pause"), 120, "a successful pause")
+        eventually(lambda: random.choice(cluster.others()).ctl("cluster", "pause"), 120, "a successful pause")
         self.await_pause(cluster)
 
     def test_an_idle_cluster_pauses_and_any_host_resumes_it(self):
@@ -64,7 +64,7 @@ class PauseOnThreeHosts(IntegrationTest):
                 self.assertGreaterEqual(status["backup"]["uploaded_lsn"], status["volume"]["vdl"])
             one, other = cluster.others(cluster.hosts[eventually(host.leader, 30, "a leader")])
             with cluster.connect(one, 3307, timeout_s=90) as session:
-                eventually(lambda: "1 open connection" in other.ctl("pause", check=False).stderr, 60, "the refusal")
+                eventually(lambda: "1 open connection" in other.ctl("cluster", "pause", check=False).stderr, 60, "the refusal")
                 session.ping(reconnect=False)
 
     @slow
@@ -78,7 +78,7 @@ class PauseOnThreeHosts(IntegrationTest):
             eventually(lambda: not is_ready(one), 30, "the last host to fail its readiness check")
             self.assertRegex(one.ctl("status").stdout, f"(?s)NOT WRITABLE.*host {lost.name} is unreachable")
             self.assertCountEqual([instance["state"] for instance in one.status()["instances"]], ["paused", "unknown", "unknown"])
-            eventually(lambda: f"host {lost.name} is unreachable" in one.ctl("events").stdout, 30, "the event")
+            eventually(lambda: f"host {lost.name} is unreachable" in one.ctl("event", "list").stdout, 30, "the event")
             other.start()
             eventually(lambda: is_ready(one) and is_ready(other), 60, "two hosts to be ready")
             self.assertEqual(other.status()["pause"]["state"], "paused")
@@ -97,7 +97,7 @@ class PauseOnThreeHosts(IntegrationTest):
                 for kills_leader in (True, False):
                     leader = cluster.hosts[eventually(cluster.hosts["host-a"].leader, 60, "a leader")]
                     victim = leader if kills_leader else cluster.others(leader)[0]
-                    request = pool.submit(eventually, lambda: leader.ctl("pause", check=False).returncode == 0 or victim.daemon.poll(), 120)
+                    request = pool.submit(eventually, lambda: leader.ctl("cluster", "pause", check=False).returncode == 0 or victim.daemon.poll(), 120)
                     eventually(lambda: program not in programs_of(victim), 120, f"the exit of {program}")
                     victim.kill_daemon()
                     request.result()
@@ -122,7 +122,7 @@ class PauseOnThreeHosts(IntegrationTest):
             first.ctl("serverless", "set", "--min-acu", "0", "--max-acu", "1")
             self.pause(cluster)
             new = cluster.join(cluster.new_host("compute-1"), first)
-            first.ctl("instance", "add", "db-4", "--host", new.name, "--listen", "0.0.0.0:3314")
+            first.ctl("instance", "create", "db-4", "--host", new.name, "--listen", "0.0.0.0:3314")
             cluster.wait()
             first.ctl("failover", "--to", "db-4")
             self.pause(cluster)

@@ -40,7 +40,7 @@ class SharedConfiguration(IntegrationTest):
                 a.ctl("failover", "--to", "db-1")
             c.kill()
             eventually(lambda: b.leader() in (a.name, b.name), 30, "a leader")
-            output = b.ctl("instance", "remove", "db-2", "--cascade").stdout
+            output = b.ctl("instance", "delete", "db-2", "--cascade").stdout
             self.assertRegex(output, r"host-a: revision \d+ applied")
             self.assertRegex(output, r"host-c: revision \d+ pending")
             unchecked = apply_edited_export(b, lambda config: config["azs"][2]["mounts"].reverse(), "--force", check=False)
@@ -75,7 +75,7 @@ class SharedConfiguration(IntegrationTest):
         """Only host-a can listen on its own address."""
         a = cluster.hosts["host-a"]
         before = exported(a)
-        done = a.ctl("endpoint", "add", "local", "--type", "reader", "--listen", f"{a.address}:3400", check=False)
+        done = a.ctl("endpoint", "create", "local", "--type", "reader", "--listen", f"{a.address}:3400", check=False)
         self.assertIn("host host-b refuses the change", done.stderr)
         self.assertEqual(exported(a), before)
         self.assertNotIn("local", [endpoint["name"] for endpoint in a.status()["endpoints"]])

@@ -242,6 +242,10 @@ class Cluster:
             raise Failure(f"sixfoldctl {' '.join(arguments)}: {done.stderr.strip()}")
         return done
 
+    def hint(self, arguments):
+        """Returns a command in the form in which the output of ctl() suggests it."""
+        return f"{self.programs}/sixfoldctl --config {self.config_path} {arguments}"
+
     def status(self):
         return json.loads(self.ctl("status", "--json").stdout)
 

@@ -5,13 +5,13 @@ import socket
 
 
 def all_copies_equal(cluster):
-    """Returns true if all six copies are healthy and `sixfoldctl compare` finds that their rows have the same digest.
+    """Returns true if all six copies are healthy and `sixfoldctl copy verify` finds that their rows have the same digest.
     """
     status = cluster.status()
     copies = status["copies"]
     if len(copies) != 6 or any(copy["state"] != "ok" for copy in copies):
         return False
-    compared = cluster.ctl("compare", "--json", check=False)
+    compared = cluster.ctl("copy", "verify", "--json", check=False)
     return compared.returncode == 0
 
 

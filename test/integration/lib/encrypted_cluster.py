@@ -51,4 +51,4 @@ class ClusterOnDisk(Cluster):
         return output
 
     def encryption(self, *options):
-        return json.loads(self.ctl(*options, "encryption", "status", "--json").stdout)["encryption"]
+        return json.loads(self.ctl(*options, "encryption", "show", "--json").stdout)["encryption"]

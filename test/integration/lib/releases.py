@@ -74,7 +74,7 @@ class Releases:
 
 
 def upgrade_status(manager, *options):
-    return json.loads(manager.ctl(*options, "upgrade", "status", "--json").stdout)
+    return json.loads(manager.ctl(*options, "upgrade", "show", "--json").stdout)
 
 
 def wait_for_upgrade(manager, release, *options):

@@ -342,7 +342,7 @@ class ThreeHosts:
         host = next(iter(self.hosts.values()))
         copies = host.status()["copies"]
         return (len(copies) == 6 and all(copy["state"] == "ok" for copy in copies) and
-                host.ctl("compare", "--json", check=False).returncode == 0)
+                host.ctl("copy", "verify", "--json", check=False).returncode == 0)
 
     # Checking logs.
 

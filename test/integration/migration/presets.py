@@ -6,10 +6,10 @@ from lib.test_case import IntegrationTest
 class Presets(IntegrationTest):
     def test_presets_restore_the_old_defaults(self):
         with self.cluster(settings={"hang_after_ms": 20000}, change=one_instance) as cluster:
-            cluster.ctl("parameter", "preset", "mysql-5.7")
+            cluster.ctl("parameter", "set", "--preset", "mysql-5.7")
             self.assertIn("ONLY_FULL_GROUP_BY", cluster.query("SELECT @@sql_mode")[0][0])
-            cluster.ctl("parameter", "preset", "mysql-5.6")
-            cluster.ctl("reboot", "db-1")
+            cluster.ctl("parameter", "set", "--preset", "mysql-5.6")
+            cluster.ctl("instance", "reboot", "db-1")
             cluster.wait()
             with cluster.connect() as connection, connection.cursor() as cursor:
                 self.assertEqual(connection._auth_plugin_name, "mysql_native_password")
@@ -19,4 +19,4 @@ class Presets(IntegrationTest):
             self.assertEqual(cluster.query("SELECT a, COLLATION(a), COLLATION(b), changed > 0 FROM old.t"),
                              (("t", "latin1_swedish_ci", "utf8mb4_general_ci", 1),))
             self.assertEqual(cluster.query("SELECT plugin FROM mysql.user WHERE user = 'app'"), (("mysql_native_password",),))
-            self.assertIn("mysql-5.7", cluster.ctl("parameter", "preset", "mysql-4", check=False).stderr)
+            self.assertIn("mysql-5.7", cluster.ctl("parameter", "set", "--preset", "mysql-4", check=False).stderr)

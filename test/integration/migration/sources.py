@@ -1,4 +1,4 @@
-"""Migrates each kind of source, with `sixfoldctl migrate` and with a dump."""
+"""Migrates each kind of source, with `sixfoldctl migration start` and with a dump."""
 import subprocess
 
 from lib.replication import source_servers
@@ -12,7 +12,7 @@ EVENTS = "SELECT event_name, status, definer FROM information_schema.events ORDE
 class EverySource:
     def test_awkward_values_and_objects(self):
         self.source.run_script(AWKWARD_SCRIPT)
-        result = self.migrate("--chunk-rows", "2")
+        result = self.migrate("start", "--chunk-rows", "2")
         self.assertEqual(result["phase"], "following")
         self.assert_reported(result["warnings"], "`no_key` has no unique key")
         self.assert_reported(result["warnings"], "`no_transactions` uses the MyISAM engine")
@@ -25,8 +25,8 @@ class EverySource:
         self.source.run_script("USE awkward; INSERT INTO parent VALUES (3); DELETE FROM parent WHERE id = 1; UPDATE no_key SET a = 'y' LIMIT 1;"
                                "UPDATE numbers SET big = 5; UPDATE strings SET text4 = 'z'; CREATE TABLE later (a CHAR(1) PRIMARY KEY) CHARSET utf8mb4;"
                                "INSERT INTO later VALUES ('l'); ALTER TABLE no_rows ADD b INT")
-        self.assertTrue(all(table["equal"] for table in self.migrate("--verify", "--chunk-rows", "2")["tables"]))
-        self.assertEqual(self.migrate("--cutover", "--set-read-only")["phase"], "complete")
+        self.assertTrue(all(table["equal"] for table in self.migrate("verify", "--chunk-rows", "2")["tables"]))
+        self.assertEqual(self.migrate("cutover", "--set-read-only")["phase"], "complete")
         self.assert_same_contents(*AWKWARD_DATABASES)
         self.assertEqual(self.target.query("SHOW REPLICA STATUS"), ())
         self.assertEqual(self.source.query("SELECT 1 FROM DUAL WHERE @@read_only"), ((1,),))
@@ -49,7 +49,7 @@ class EverySource:
             self.assertRaisesRegex(Exception, "Access denied", self.target.connect, user=user, password=password)
 
         self.source.run_script("ALTER USER app IDENTIFIED BY 'two'; DROP USER gone; DROP USER admin@localhost")
-        self.migrate("--cutover", "--set-read-only")
+        self.migrate("cutover", "--set-read-only")
         self.assertEqual(self.target.query("SELECT user, max_user_connections FROM mysql.user WHERE user IN ('app', 'gone')"), (("app", 7),))
         with self.target.connect(user="app", password="two") as connection, connection.cursor() as cursor:
             cursor.execute("INSERT INTO shop.t VALUES (1, 2)")
@@ -84,25 +84,25 @@ class EverySource:
         self.source.run_script(f"CREATE USER limited IDENTIFIED BY \"{source_servers.PASSWORD}\"; GRANT SELECT ON *.* TO limited")
         self.addCleanup(self.source.query, "DROP USER limited")
         self.user = "limited"
-        self.assert_reported(self.migrate("--check", succeeds=False)["errors"], "lacks TRIGGER")
+        self.assert_reported(self.migrate("check", succeeds=False)["errors"], "lacks TRIGGER")
         self.source.query("GRANT SHOW VIEW, TRIGGER, EVENT, LOCK TABLES, PROCESS, REPLICATION CLIENT, REPLICATION SLAVE ON *.* TO limited")
         self.migrate()
         with self.source.connect(autocommit=False) as connection:  # The snapshot must wait for this transaction.
             connection.cursor().execute("INSERT INTO awkward.parent VALUES (3)")
-            with subprocess.Popen(self.command("--resync"), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as resync:
+            with subprocess.Popen(self.command("start", "--resync"), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as resync:
                 eventually(lambda: self.source.query("SELECT 1 FROM information_schema.processlist WHERE info LIKE 'LOCK TABLES%'"), 120, "the lock")
                 connection.commit()
             self.assertEqual(resync.returncode, 0)
-        self.assertIn("cannot use --set-read-only", self.migrate("--cutover", "--set-read-only", succeeds=False)["failure"])
-        self.migrate("--cutover", "--verify")
+        self.assertIn("cannot use --set-read-only", self.migrate("cutover", "--set-read-only", succeeds=False)["failure"])
+        self.migrate("cutover")
         self.assert_same_contents(*AWKWARD_DATABASES)
 
     @slow
     def test_sakila(self):
         self.source.run_script(sakila_script())
-        self.assertGreater(self.migrate("--chunk-rows", "5000")["rows_copied"], 47000)
+        self.assertGreater(self.migrate("start", "--chunk-rows", "5000")["rows_copied"], 47000)
         self.source.query("INSERT INTO sakila.film (title, language_id) VALUES ('THE MIGRATION', 1)")
-        self.assertEqual(len(self.migrate("--cutover", "--verify", "--set-read-only")["tables"]), 16)
+        self.assertEqual(len(self.migrate("cutover", "--set-read-only")["tables"]), 16)
         self.assert_same_contents("sakila")
         self.assertEqual(self.target.query("SELECT sakila.inventory_in_stock(1), COUNT(*) FROM sakila.film_text WHERE title LIKE 'THE M%'"), ((1, 1),))
 
@@ -115,7 +115,7 @@ class FromMySql80(EverySource, MigrationTest):
         self.source.run_script("CREATE DATABASE shop; USE shop; CREATE TABLE mood (a ENUM('😀', 'x')); INSERT INTO mood VALUES (1);"
                                "CREATE TABLE answer (a ENUM('yes', '?')); INSERT INTO answer VALUES ('?')")
         self.assertEqual([error.split(" cannot")[0] for error in self.migrate(succeeds=False)["errors"]], ["table `shop`.`mood`"])
-        self.assert_reported(self.migrate("--skip-unsupported")["warnings"], "`answer` has '?'")
+        self.assert_reported(self.migrate("start", "--skip-unsupported")["warnings"], "`answer` has '?'")
 
     def test_stored_values_and_hidden_keys_are_copied(self):
         self.source.query("SET GLOBAL show_gipk_in_create_table_and_information_schema = OFF")
@@ -127,7 +127,7 @@ class FromMySql80(EverySource, MigrationTest):
             ALTER TABLE t MODIFY d DOUBLE(9, 2)""")
         self.migrate()
         self.source.query("INSERT INTO shop.t (d) VALUES (7)")
-        self.migrate("--cutover", "--set-read-only")
+        self.migrate("cutover", "--set-read-only")
         types = ", ".join(f"JSON_TYPE(j->'${path}')" for path in (*(f"[{n}]" for n in range(8)), "[5].a[0]", "[5].a[1]", "[5].b"))
         query = f"SELECT my_row_id, day, d * 1e0, CAST(j AS CHAR), {types} FROM shop.t ORDER BY 1"
         self.assertEqual(self.target.query(query), self.source.query(query))
@@ -139,8 +139,8 @@ class FromMySql80(EverySource, MigrationTest):
                                "GRANT ALL ON *.* TO blind; REVOKE ALL ON shop.* FROM blind")
         self.addCleanup(self.source.run_script, "DROP USER blind; SET GLOBAL partial_revokes = OFF")
         self.user = "blind"
-        for option in ("--check", "--verify"):
-            self.assert_reported(self.migrate(option, succeeds=False)["errors"], "cannot see all of database `shop`")
+        for verb in ("check", "verify"):
+            self.assert_reported(self.migrate(verb, succeeds=False)["errors"], "cannot see all of database `shop`")
 
     def test_a_long_query_does_not_block_the_snapshot(self):
         self.source.run_script("CREATE DATABASE shop; CREATE TABLE shop.t (id INT PRIMARY KEY); INSERT INTO shop.t VALUES (1)")
@@ -150,10 +150,10 @@ class FromMySql80(EverySource, MigrationTest):
             self.source.query(f"KILL {reader}")
 
     def test_the_certificate_is_verified(self):
-        self.assertIn("certificate", self.migrate("--check", "--ssl-ca", "/etc/ssl/certs/ca-certificates.crt", succeeds=False)["failure"])
+        self.assertIn("certificate", self.migrate("check", "--ssl-ca", "/etc/ssl/certs/ca-certificates.crt", succeeds=False)["failure"])
         own_ca = ("--ssl-ca", self.source.directory / "data/ca.pem")
-        self.assertIn("certificate", self.migrate("--check", *own_ca, "--ssl-mode", "VERIFY_IDENTITY", succeeds=False)["failure"])
-        self.assertEqual(self.migrate(*own_ca)["phase"], "following")
+        self.assertIn("certificate", self.migrate("check", *own_ca, "--ssl-mode", "VERIFY_IDENTITY", succeeds=False)["failure"])
+        self.assertEqual(self.migrate("start", *own_ca)["phase"], "following")
 
 
 @slow
@@ -170,7 +170,7 @@ class FromMySql57(EverySource, MigrationTest):
         self.source.run_script("CREATE DATABASE shop; CREATE TABLE shop.typed (j JSON);"
                                "INSERT INTO shop.typed VALUES (JSON_ARRAY(1234567890.123456789012345)), ('[1.5]')")
         self.assert_reported(self.migrate()["warnings"], "`typed` has 1 rows with temporal, binary or long decimal values")
-        self.assertEqual([error.split(" differs")[0] for error in self.migrate("--verify", succeeds=False)["errors"]], ["table `shop`.`typed`"])
+        self.assertEqual([error.split(" differs")[0] for error in self.migrate("verify", succeeds=False)["errors"]], ["table `shop`.`typed`"])
 
 
 @slow

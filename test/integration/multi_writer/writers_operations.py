@@ -89,7 +89,7 @@ class Operations(WritersTest):
         sessions = [self.session(cluster, name) for name in ("main", "db-1", "db-2")]
         self.assertEqual(cluster.targets("main-ro"), ["db-3"])
         self.assertIn("is a reader", cluster.ctl("failover", "--to", "db-3", check=False).stderr)
-        for command in (["failover"], ["reboot", "--all"]):
+        for command in (["failover"], ["instance", "reboot", "--all"]):
             cluster.ctl(*command)
             cluster.wait()
             self.assertEqual(roles_of(cluster), {"db-1": "writer", "db-2": "writer", "db-3": "reader"})
@@ -112,9 +112,9 @@ class Operations(WritersTest):
         cluster.rewrite(with_writers(2))
         self.assertIn("reboot --all", cluster.ctl("apply").stdout)
         await_writers("db-1")
-        cluster.ctl("reboot", "--all")
+        cluster.ctl("instance", "reboot", "--all")
         await_writers("db-1", "db-2")
-        cluster.ctl("instance", "change", "db-3", "--writer", "true")
+        cluster.ctl("instance", "modify", "db-3", "--writer", "true")
         await_writers("db-1", "db-2", "db-3")
         cluster.rewrite(lambda config: (with_writers(0)(config), config.pop("engine_mode")))
         cluster.ctl("apply", "--overwrite")
@@ -123,8 +123,8 @@ class Operations(WritersTest):
 
     def test_a_command_changes_only_the_instance_that_it_names(self):
         cluster = self.start(lambda config: config.update(engine_mode="multimaster"))
-        for command, writers in (("instance change db-2 --writer true", "123"), ("instance change db-2 --writer false", "13"),
-                                 ("instance change db-3 --writer false", "1"), ("instance change db-2 --writer true", "12"),
+        for command, writers in (("instance modify db-2 --writer true", "123"), ("instance modify db-2 --writer false", "13"),
+                                 ("instance modify db-3 --writer false", "1"), ("instance modify db-2 --writer true", "12"),
                                  (f"cluster modify {cluster.id} --engine-mode provisioned", "1")):
             cluster.ctl(*command.split())
             eventually(lambda: "".join(name[-1] for name, role in roles_of(cluster).items() if role == "writer") == writers, what=command)
@@ -148,7 +148,7 @@ class Operations(WritersTest):
         peer = self.session(cluster, "db-2")
         target = run(peer, INCREMENT, "DO SLEEP(1)", "SELECT DATE_FORMAT(UTC_TIMESTAMP(6), '%Y-%m-%dT%H:%i:%s.%fZ')")[0][0]
         run(peer, "DO SLEEP(1)", INCREMENT)
-        cluster.ctl("backtrack", "--to", target, "--yes")
+        cluster.ctl("backtrack", "start", "--to", target, "--yes")
         cluster.wait()
         self.assertEqual(run(self.session(cluster, "db-2"), INCREMENT, "SELECT n FROM t WHERE id = 1"), ((2,),))
 

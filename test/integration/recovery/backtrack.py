@@ -41,11 +41,11 @@ def contents(cluster, **where):
 
 def backtrack(target, time):
     """Backtracks through a cluster or one of its hosts, and returns the result of the operation."""
-    return json.loads(target.ctl("backtrack", "--to", time, "--yes", "--json").stdout)["result"]
+    return json.loads(target.ctl("backtrack", "start", "--to", time, "--yes", "--json").stdout)["result"]
 
 
 def backtrack_status(target):
-    return json.loads(target.ctl("backtrack", "--json").stdout)["backtrack"]
+    return json.loads(target.ctl("backtrack", "list", "--json").stdout)["backtrack"]
 
 
 def create_many_rows(cluster):
@@ -100,7 +100,7 @@ class Backtrack(IntegrationTest):
                 run_all(cluster, *step)
                 points.append((now(cluster), contents(cluster)))
             cluster.ctl("failover", "--to", "db-2")
-            cluster.ctl("compare")  # The window is now read from the base stores.
+            cluster.ctl("copy", "verify")  # The window is now read from the base stores.
             old_sessions = [cluster.connect(endpoint) for endpoint in ("main", "db-3")]
 
             results = []
@@ -124,7 +124,7 @@ class Backtrack(IntegrationTest):
             self.assertEqual(backtrack_status(cluster)["history"], results)
             backtrack(cluster, results[-1]["undo_time"])
             self.assertEqual(contents(cluster), points[3][1])
-            cluster.ctl("compare")
+            cluster.ctl("copy", "verify")
 
     def test_the_undo_time_includes_every_commit_acknowledged_under_load(self):
         with self.cluster(settings=WINDOW) as cluster:
@@ -169,10 +169,10 @@ class Backtrack(IntegrationTest):
             self.assertIn("earliest time " + earliest, cluster.ctl("status").stdout)
             self.assertIn("sixfold_backtrack_earliest_time_seconds{", cluster.api_text("GET", "/metrics")[1])
             for arguments, message in ((["2001-01-01 00:00:00", "--yes"],
-                                        f"before the backtrack window, so it requires `sixfoldctl restore`. The earliest time is {earliest}"),
+                                        f"before the backtrack window, so it requires `{cluster.hint('cluster restore')}`. The earliest time is {earliest}"),
                                        (["2201-01-01 00:00:00", "--yes"], f"in the future. The earliest time is {earliest}"),
                                        (["yesterday", "--yes"], "yesterday"), ([time], "Add --yes")):
-                done = cluster.ctl("backtrack", "--to", *arguments, check=False)
+                done = cluster.ctl("backtrack", "start", "--to", *arguments, check=False)
                 self.assertEqual(done.returncode, 1)
                 self.assertIn(message, done.stderr)
             for body in ({}, {"to": 5}):
@@ -190,7 +190,7 @@ class Backtrack(IntegrationTest):
             cluster.start()
             eventually(lambda: "earliest_time" not in backtrack_status(cluster), what="the end of the window")
             self.assertIn("backtrack window: disabled", cluster.ctl("status").stdout)
-            self.assertIn("has no backtrack window", cluster.ctl("backtrack", "--to", time, "--yes", check=False).stderr)
+            self.assertIn("has no backtrack window", cluster.ctl("backtrack", "start", "--to", time, "--yes", check=False).stderr)
 
     def test_the_window_is_shortened_to_its_size_limit(self):
         with self.cluster(settings={"backtrack_window_s": 60, "backtrack_bytes_max": 1 << 20, "checkpoint_interval_ms": 200}) as cluster:
@@ -199,7 +199,7 @@ class Backtrack(IntegrationTest):
 
             def shortened():
                 run_all(cluster, *["UPDATE shop.t SET v = RANDOM_BYTES(1000)"] * 200)
-                return backtrack_status(cluster)["shortened"] and cluster.ctl("backtrack", "--to", time, check=False).stderr
+                return backtrack_status(cluster)["shortened"] and cluster.ctl("backtrack", "start", "--to", time, check=False).stderr
             eventually(lambda: "before the backtrack window" in shortened(), 45, "a shorter window")
             eventually(lambda: "SHORTENED" in cluster.ctl("status").stdout, what="the warning in the status")
 
@@ -208,14 +208,14 @@ class Backtrack(IntegrationTest):
             run_all(cluster, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, v BLOB)", "INSERT INTO shop.t VALUES (0, '')")
             time = now(cluster)
             run_all(cluster, "INSERT INTO shop.t VALUES " + ", ".join(f"({n}, RANDOM_BYTES(1000))" for n in range(1, 4000)))
-            cluster.ctl("backtrack", "--to", time, "--yes")
+            cluster.ctl("backtrack", "start", "--to", time, "--yes")
 
             def shortened():
                 run_all(cluster, "UPDATE shop.t SET v = RANDOM_BYTES(10)")
                 return backtrack_status(cluster)["shortened"]
             eventually(shortened, 45, "a shorter window")
-            self.assertNotIn("expired", cluster.ctl("backtrack").stdout)
-            cluster.ctl("backtrack", "--to", backtrack_status(cluster)["history"][0]["undo_time"], "--yes")
+            self.assertNotIn("expired", cluster.ctl("backtrack", "list").stdout)
+            cluster.ctl("backtrack", "start", "--to", backtrack_status(cluster)["history"][0]["undo_time"], "--yes")
             self.assertEqual(cluster.query("SELECT COUNT(*) FROM shop.t")[0][0], 4000)
 
     def stall_backtrack(self, cluster, time):
@@ -234,7 +234,7 @@ class Backtrack(IntegrationTest):
             time = create_many_rows(cluster)
             with SumWatcher(cluster, "main-ro") as watcher:
                 operation, paused = self.stall_backtrack(cluster, time)
-                self.assertIn("in progress", cluster.ctl("backtrack", "--to", time, "--yes", check=False).stderr)
+                self.assertIn("in progress", cluster.ctl("backtrack", "start", "--to", time, "--yes", check=False).stderr)
                 eventually(lambda: "a backtrack is in progress" in cluster.ctl("status").stdout, what="the reason in the health")
                 eventually(lambda: "is waiting to restart after a backtrack" in cluster.ctl("status").stdout, what="the reader in the health")
                 cluster.ctl("operation", "cancel", operation, "--no-wait")
@@ -259,7 +259,7 @@ class Backtrack(IntegrationTest):
     def test_the_backup_offers_no_state_from_within_a_backtrack(self):
         with self.cluster(settings={**WINDOW, **FREQUENT_UPLOADS, "hang_after_ms": 60000}, change=one_instance) as cluster:
             def restored_sum(name, *options):
-                output = cluster.ctl("restore", f"{cluster.id}-{name}", *options).stdout
+                output = cluster.ctl("cluster", "restore", f"{cluster.id}-{name}", *options).stdout
                 return query_at(address_of(cluster, f"{cluster.id}-{name}"), "SELECT SUM(n) FROM shop.big")[0][0], output
 
             time = create_many_rows(cluster)

@@ -52,7 +52,7 @@ class BackupFaults(IntegrationTest):
         """Enables the backup after a checkpoint, so that its first export has rows. Then writes more log."""
         create_filler_table(cluster)
         write_filler(cluster, 0.25)
-        cluster.ctl("compare")
+        cluster.ctl("copy", "verify")
         cluster.rewrite(lambda config: config.update(backup={"enabled": True}))
         cluster.ctl("apply")
         wait_until_backed_up(cluster)
@@ -78,7 +78,7 @@ class BackupFaults(IntegrationTest):
     def restored_rows(self, cluster, *options):
         """Returns the number of rows that a restore yields, and the output of the command."""
         new = cluster.id + "-new"
-        output = cluster.ctl("restore", new, *options).stdout
+        output = cluster.ctl("cluster", "restore", new, *options).stdout
         (rows,), = query_at(address_of(cluster, new), "SELECT COUNT(*) FROM filler.t")
         cluster.ctl("cluster", "delete", new, "--skip-final-snapshot")
         return rows, output
@@ -168,7 +168,7 @@ class BackupFaults(IntegrationTest):
             paths = {kind: max(timeline.glob(f"{kind}/*"), key=lambda path: path.stat().st_size) for kind in ("chunks", "log", "manifests")}
             # The backup cannot repair a chunk whose rows have changed.
             cluster.query("DELETE FROM filler.t")
-            cluster.ctl("compare")
+            cluster.ctl("copy", "verify")
             for kind, path in paths.items():
                 whole, name = path.read_bytes(), str(path.relative_to(root))
                 middle = len(whole) // 2
@@ -207,7 +207,7 @@ class BackupFaults(IntegrationTest):
             status = wait_for_backup(cluster, lambda status: status["damage"] and status["latest_restorable_us"] > failed_us and
                                      len(list(chunk.parent.parent.glob("manifests/*"))) == 2, "a new export")
             self.assertIn(chunk.name, status["damage"])
-            self.assertIn("backup: ok, but the last verification FAILED", cluster.ctl("backup", "status").stdout)
+            self.assertIn("backup: ok, but the last verification FAILED", cluster.ctl("backup", "show").stdout)
             chunk.write_bytes(whole)  # A verification also reads the objects of the earlier period.
             cluster.ctl("backup", "verify")
 
@@ -215,7 +215,7 @@ class BackupFaults(IntegrationTest):
         with self.backup_cluster({"enabled": False}, {"scrub_interval_ms": 1000}) as cluster:
             create_filler_table(cluster)
             write_filler(cluster, 0.25)
-            cluster.ctl("compare")
+            cluster.ctl("copy", "verify")
             cluster.rewrite(lambda config: config.update(backup={"enabled": True}))
             cluster.ctl("apply")
             earliest_us = wait_until_backed_up(cluster)["earliest_restorable_us"]
@@ -228,18 +228,18 @@ class BackupFaults(IntegrationTest):
 
             changed_us = now_us()  # A new export serves the times from its last commit on.
             write_filler(cluster, 0.25)
-            cluster.ctl("compare")
+            cluster.ctl("copy", "verify")
             wait_until_backed_up(cluster)
             chunk.write_bytes(whole[:-1])
             status = wait_for_backup(cluster, lambda status: status["earliest_restorable_us"] > changed_us, "only the times after a new export")
             self.assertIn(chunk.name, status["damage"])
-            self.assertIn("is damaged or missing", cluster.ctl("restore", "new", "--time", timestamp(changed_us), check=False).stderr)
+            self.assertIn("is damaged or missing", cluster.ctl("cluster", "restore", "new", "--time", timestamp(changed_us), check=False).stderr)
             self.assertEqual(self.restored_rows(cluster, "--latest")[0], 2)
 
     def test_a_restore_falls_back_to_an_older_export(self):
         with self.backup_cluster({}, {"backup_export_interval_s": 1}) as cluster:
             self.prepare(cluster)
-            cluster.ctl("compare")
+            cluster.ctl("copy", "verify")
             root, copy = cluster.directory / "var/backup", cluster.directory / "copy"
             eventually(lambda: len(list(root.glob("volumes/*/*/*/manifests/*"))) > 1, 30, "an export with rows")
             wait_until_backed_up(cluster)
@@ -277,10 +277,10 @@ class BackupFaults(IntegrationTest):
                 self.assertLessEqual(used_bytes(disk), 0.95 * (8 << 20))
             self.assertEqual((status["earliest_restorable_us"], status["shortened"], status["lost_old_point"], status["gap_us"]),
                              (earliest_us, True, False, 0), json.dumps(status))
-            self.assertIn("nearly full", cluster.ctl("events").stdout)
+            self.assertIn("nearly full", cluster.ctl("event", "list").stdout)
             self.assertEqual(backup_metrics(cluster)["window_shortened"], 1)
             released = timestamp(status["intervals"][0]["to_us"] + 1)
-            self.assertIn("for lack of space", cluster.ctl("restore", "new", "--time", released, check=False).stderr)
+            self.assertIn("for lack of space", cluster.ctl("cluster", "restore", "new", "--time", released, check=False).stderr)
             cluster.ctl("backup", "verify")
 
     def test_a_burst_of_writes_neither_fills_the_disk_nor_stops_the_backup(self):
@@ -348,7 +348,7 @@ class BackupFaults(IntegrationTest):
             self.prepare(cluster)
             manifest, = cluster.directory.glob("**/manifests/*")
             manifest.write_bytes(bytes(manifest.stat().st_size))
-            self.assertIn(manifest.name, cluster.ctl("restore", cluster.id + "-x", "--latest", check=False).stderr)
+            self.assertIn(manifest.name, cluster.ctl("cluster", "restore", cluster.id + "-x", "--latest", check=False).stderr)
             eventually(lambda: len(list(manifest.parent.iterdir())) > 1, 30, "a new export")
             wait_until_backed_up(cluster)
             self.assertEqual(self.restored_rows(cluster, "--latest")[0], 1)

@@ -52,14 +52,14 @@ class BackupIdentity(IntegrationTest):
 
     def check_foreign(self, cluster):
         status = wait_for_backup(cluster, lambda status: status["foreign"] and "copied or moved" in status["error"], "the refusal")
-        self.assertIn("this cluster is not backed up", cluster.ctl("backup", "status", check=False).stdout)
+        self.assertIn("this cluster is not backed up", cluster.ctl("backup", "show", check=False).stdout)
         self.assertEqual((status["state"], status["intervals"]), ("failing", []))
         self.assertIn("sixfoldctl backup claim", "".join(cluster.status()["health"]["warnings"]))
 
     def check_restore(self, cluster, options, ids):
         """Checks the rows that a restore yields, and returns its output."""
         new = cluster.id + "-new"
-        output = cluster.ctl("restore", new, *options).stdout
+        output = cluster.ctl("cluster", "restore", new, *options).stdout
         self.assertEqual([row[0] for row in query_at(address_of(cluster, new), "SELECT id FROM d.t ORDER BY id")], ids)
         cluster.ctl("cluster", "delete", new, "--skip-final-snapshot")
         return output
@@ -164,7 +164,7 @@ class BackupIdentity(IntegrationTest):
                 wait_for_backup(duplicate, lambda status: "duplicate" in status["error"], "the error of the duplicate")
                 duplicate.allow_error(r"snapshot.*failed")
                 self.assertIn("another process", self.refusal(duplicate, "snapshot", "create", "wrong"))
-                self.assertIn("another cluster", self.refusal(duplicate, "restore", cluster.id + "-new", "--latest"))
+                self.assertIn("another cluster", self.refusal(duplicate, "cluster", "restore", cluster.id + "-new", "--latest"))
                 cluster.ctl("snapshot", "create", "right")
                 self.assertEqual(backup_status(cluster)["state"], "ok")
             self.check_restore(cluster, ["--snapshot", "right"], [1, 2])
@@ -183,7 +183,7 @@ class BackupIdentity(IntegrationTest):
             cluster.start()
             create_table(cluster)
             insert(cluster, 2)
-            self.assertIn(volume, self.refusal(cluster, "restore", cluster.id + "-new", "--time", moment))
+            self.assertIn(volume, self.refusal(cluster, "cluster", "restore", cluster.id + "-new", "--time", moment))
             self.assertRegex(self.check_restore(cluster, ["--latest"], [1, 2]), f"warning: .*{volume}")
             head.unlink()
             self.assertRegex(self.check_restore(cluster, ["--latest", "--source", volume], [1]), f"warning: .*{head.name}")
@@ -236,6 +236,6 @@ class BackupIdentity(IntegrationTest):
             other, new = str(cluster.directory / "other"), cluster.id + "-new"
             self.assertIn("does not exist", self.refusal(cluster, "snapshot", "list", "--from", other))
             cluster.ctl("snapshot", "copy", "kept", "copied", "--to", other)
-            self.assertIn("snapshots: copied", self.refusal(cluster, "restore", new, "--latest", "--from", other))
-            self.assertIn("belongs to", self.refusal(cluster, "restore", new, "--snapshot", "kept", "--source", "unknown"))
+            self.assertIn("snapshots: copied", self.refusal(cluster, "cluster", "restore", new, "--latest", "--from", other))
+            self.assertIn("belongs to", self.refusal(cluster, "cluster", "restore", new, "--snapshot", "kept", "--source", "unknown"))
             self.check_restore(cluster, ["--snapshot", "copied", "--from", other], [1])

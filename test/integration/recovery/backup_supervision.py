@@ -92,11 +92,11 @@ class BackupSupervision(IntegrationTest):
             self.assertTrue(cluster.status()["health"]["ok"])
             problems = ("not advancing: the bucket is full", "has a gap", "max_disk_percent", "runs no jobs", "nearly full",
                         "given up some times", "lost its oldest restorable time", "a chunk is missing")
-            for command in (["status"], ["backup", "status"]):
+            for command in (["status"], ["backup", "show"]):
                 text = cluster.ctl(*command).stdout
                 for expected in (*problems, "shares a disk with the data", "restorable from 1970-01-01T00:00:01Z", "verification: FAILED"):
                     self.assertIn(expected, text)
-            eventually(lambda: all(problem in cluster.ctl("events").stdout for problem in problems), 10, "the events")
+            eventually(lambda: all(problem in cluster.ctl("event", "list").stdout for problem in problems), 10, "the events")
             metrics = backup_metrics(cluster)
             for name in ("failing", "gap", "window_shortened", "shares_disk", "verification_failed", "earliest_restorable_timestamp_seconds",
                          "exceeds_share", "low_on_space", "lost_old_point", "damaged"):

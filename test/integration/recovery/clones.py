@@ -1,4 +1,4 @@
-"""Tests `sixfoldctl clone`: sharing, independence, load, crashes, refusals and three hosts."""
+"""Tests `sixfoldctl cluster clone`: sharing, independence, load, crashes, refusals and three hosts."""
 import contextlib
 import threading
 import unittest
@@ -68,7 +68,7 @@ class Clones(IntegrationTest):
         with self.cluster(change=one_instance) as cluster:
             first, second = cluster.id + "-a", cluster.id + "-b"
             fill(cluster, 12)
-            self.assertIn(f"cluster {first} is available", cluster.ctl("clone", first, timeout_s=180).stdout)
+            self.assertIn(f"cluster {first} is available", cluster.ctl("cluster", "clone", first, timeout_s=180).stdout)
             files = base_files(cluster.directory, first)
             self.assertLess(sum(file.st_blocks * 512 for file in files if file.st_nlink == 1), 1 << 20)
             self.assertGreater(sum(file.st_blocks * 512 for file in files if file.st_nlink > 1), 6 * (4 << 20))
@@ -77,7 +77,7 @@ class Clones(IntegrationTest):
 
             cluster.query("DELETE FROM d.t WHERE id >= 100", timeout_s=60)
             query_at(address_of(cluster, first), "UPDATE d.t SET v = 'first' WHERE id < 10")
-            cluster.ctl("--cluster", first, "clone", second, timeout_s=180)
+            cluster.ctl("--cluster", first, "cluster", "clone", second, timeout_s=180)
             query_at(address_of(cluster, first), "DROP TABLE d.t")
             cluster.ctl("cluster", "delete", first, "--skip-final-snapshot", timeout_s=180)
             self.assertEqual(remains_of(cluster.directory, first), [])
@@ -97,7 +97,7 @@ class Clones(IntegrationTest):
             with Transfers(cluster) as transfers:
                 eventually(lambda: transfers.acknowledged > 20, 60, "commits")
                 before = transfers.acknowledged
-                cluster.ctl("clone", new, timeout_s=180)
+                cluster.ctl("cluster", "clone", new, timeout_s=180)
                 after = transfers.acknowledged
             (moved,), (taken,) = query_at(address_of(cluster, new), "SELECT balance FROM d.accounts ORDER BY id")
             self.assertEqual(moved + taken, 0)
@@ -110,7 +110,7 @@ class Clones(IntegrationTest):
 
             def start_and_await_fork(name):
                 cluster.query("UPDATE d.t SET v = CONCAT(v, 'y')")  # The fork waits for its checkpoint.
-                operation = cluster.ctl("clone", name, "--no-wait").stdout.strip()
+                operation = cluster.ctl("cluster", "clone", name, "--no-wait").stdout.strip()
                 eventually(lambda: name in listed(cluster), 30, "the clone's record")
                 return operation
 
@@ -127,8 +127,8 @@ class Clones(IntegrationTest):
             self.assertEqual(remains_of(cluster.directory, cancelled), [])
 
             cluster.ctl("cluster", "stop", resumed)
-            for arguments, message in [(("clone", resumed), "already exists"), (("clone", "../up"), "invalid cluster ID"),
-                                       (("--cluster", resumed, "clone", cancelled), "not running")]:
+            for arguments, message in [(("cluster", "clone", resumed), "already exists"), (("cluster", "clone", "../up"), "invalid cluster ID"),
+                                       (("--cluster", resumed, "cluster", "clone", cancelled), "not running")]:
                 self.assertIn(message, cluster.ctl(*arguments, check=False).stderr)
 
 
@@ -148,14 +148,14 @@ class ClonesOnThreeHosts(IntegrationTest):
             whole, partial = cluster.id + "-w", cluster.id + "-p"
             for statement in (*TABLE, "INSERT INTO d.t VALUES (1, '')"):
                 cluster.query(statement)
-            b.ctl("clone", whole, timeout_s=180)
+            b.ctl("cluster", "clone", whole, timeout_s=180)
             self.assertEqual(self.rows(cluster, c, whole), ((1,),))
             eventually(lambda: sum(copy["shared_bytes"] > 0 for copy in copies_of(a, whole)) == 6, 60, "six shared copies")
             a.ctl("cluster", "delete", whole, "--skip-final-snapshot", timeout_s=180)
 
             c.kill()
             eventually(lambda: a.ctl("cluster", "list", check=False).returncode == 0, 60, "etcd")
-            a.ctl("clone", partial, timeout_s=180)
+            a.ctl("cluster", "clone", partial, timeout_s=180)
             self.assertEqual(self.rows(cluster, b, partial), ((1,),))
             c.start()
             eventually(lambda: c.ctl("--cluster", partial, "wait", "--healthy", timeout_s=70), 180, "the rebuilt copies")

@@ -39,7 +39,7 @@ class LostStore(IntegrationTest):
             cluster.start()
             self.assertEqual(exported(cluster), before[cluster.id])
 
-            for command in (("cluster", "create", shop), ("restore", shop, "--latest", "--source", shop), ("clone", shop)):
+            for command in (("cluster", "create", shop), ("cluster", "restore", shop, "--latest", "--source", shop), ("cluster", "clone", shop)):
                 self.assertIn(f"cluster adopt {shop}", self.refusal(cluster, *command))
             self.assertIn("no mount has its copies", self.refusal(cluster, "cluster", "adopt", "other"))
             self.check_guards(cluster, shop)
@@ -114,7 +114,7 @@ class LostStore(IntegrationTest):
         with cluster:
             shop, data_dir, older = cluster.id + "-shop", cluster.directory / "var", cluster.directory / "older"
             cluster.ctl("snapshot", "create", "first")
-            cluster.ctl("restore", shop, "--snapshot", "first", "--no-wait")
+            cluster.ctl("cluster", "restore", shop, "--snapshot", "first", "--no-wait")
             restores.wait_for_job()
             cluster.stop()
             subprocess.run(["cp", "-a", data_dir, older], check=True)
@@ -169,7 +169,7 @@ class LostStore(IntegrationTest):
         restores, shop = PausedRestores(cluster), cluster.id + "-shop"
         with cluster:
             cluster.ctl("snapshot", "create", "first")
-            cluster.ctl("restore", shop, "--snapshot", "first", "--no-wait")
+            cluster.ctl("cluster", "restore", shop, "--snapshot", "first", "--no-wait")
             restores.wait_for_job()
             self.roll_back_across_a_new_cluster(cluster, shop, restores.resume)
             self.check_new_cluster_has_survived(cluster, shop)
@@ -211,7 +211,7 @@ class LostStore(IntegrationTest):
     def test_a_clone_takes_over_the_addresses(self):
         with self.cluster(change=one_instance) as cluster:
             shop, text = cluster.id + "-shop", cluster.config_path.read_text()
-            cluster.ctl("clone", shop, timeout_s=180)
+            cluster.ctl("cluster", "clone", shop, timeout_s=180)
             addresses = [address_of(cluster, name) for name in (cluster.id, shop)]
             query_at(addresses[1], "CREATE DATABASE shop")
             self.assertIn("two different", self.refusal(cluster, "cluster", "swap-endpoints", shop, shop))
@@ -237,7 +237,7 @@ class LostStore(IntegrationTest):
         with self.cluster(fakes=True) as cluster:
             eventually(lambda: "mysql -h" in (cluster.directory / "sixfoldd-1.log").read_text(), what="the end of the start")
             port = cluster.port()
-            cluster.ctl("endpoint", "change", "main", "--listen", f"127.0.0.1:{port}")
+            cluster.ctl("endpoint", "modify", "main", "--listen", f"127.0.0.1:{port}")
             cluster.stop()
             with socket.create_server(("127.0.0.1", port)):
                 cluster.rewrite(lambda config: config["endpoints"][0].update(listen="127.0.0.2:0"))

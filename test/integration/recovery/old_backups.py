@@ -19,7 +19,7 @@ class OldBackups(IntegrationTest):
             points, new = json.loads((cluster.directory / "old/points.json").read_text()), cluster.id + "-new"
             self.assertEqual(len(points), 3)
             for options, checksums in points:
-                output = cluster.ctl("restore", new, *options, "--from", str(cluster.directory / "old/backup"), "--parameter", "wait_timeout=222")
+                output = cluster.ctl("cluster", "restore", new, *options, "--from", str(cluster.directory / "old/backup"), "--parameter", "wait_timeout=222")
                 self.assertNotIn("warning", output.stdout)
                 address = address_of(cluster, new)
                 self.assertEqual({name: checksum(query_at(address, sql)) for name, sql in QUERIES.items()}, checksums, options)

@@ -106,7 +106,7 @@ class PointInTime(IntegrationTest):
 
     def restore(self, machine, minio, name, us):
         """Restores the time and returns the ledger, after checking it against the balances."""
-        reply = json.loads(machine.ctl("restore", name, "--from", minio.url, "--time", timestamp(us), "--json").stdout)
+        reply = json.loads(machine.ctl("cluster", "restore", name, "--from", minio.url, "--time", timestamp(us), "--json").stdout)
         host, port = next(each["address"] for each in reply["result"]["cluster"]["endpoints"] if each["type"] == "cluster").rsplit(":", 1)
         with pymysql.connect(host=host, port=int(port), user="admin", password="secret") as connection, connection.cursor() as cursor:
             cursor.execute("SELECT id, payer, payee, amount, memo = REPEAT(MD5(id), IF(id % 500, 1, 50000)) FROM bank.ledger")

@@ -68,7 +68,7 @@ class PowerLoss(IntegrationTest):
             yield cluster
             self.assertEqual(cluster.query("CHECK TABLE load_test.wide")[-1][3], "OK")
             cluster.ctl("wait", "--healthy", "--timeout", "60")
-            cluster.ctl("compare")
+            cluster.ctl("copy", "verify")
             cluster.ctl("backup", "verify")
             self.assertGreater(self.lost_sectors, 0)
             self.report(f"the disks lost {self.lost_sectors} sectors")
@@ -141,7 +141,7 @@ class PowerLoss(IntegrationTest):
                 return cluster.query(SUM)
 
             def checkpoint():
-                cluster.ctl("compare")
+                cluster.ctl("copy", "verify")
 
             update()
             flushes = self.count_flushes(cluster, checkpoint)
@@ -153,12 +153,12 @@ class PowerLoss(IntegrationTest):
     def test_during_clones(self):
         with self.volatile_cluster() as cluster:
             clone = f"{cluster.id}-clone"
-            flushes = self.count_flushes(cluster, lambda: cluster.ctl("clone", clone))
+            flushes = self.count_flushes(cluster, lambda: cluster.ctl("cluster", "clone", clone))
             for updates in range(1, CUTS + 1):
                 if clone in listed(cluster):
                     cluster.ctl("cluster", "delete", clone, "--skip-final-snapshot")
                 cluster.query("UPDATE load_test.wide SET n = n + 1")
-                acknowledged = self.interrupt(cluster, lambda: cluster.ctl("clone", clone), flushes)
+                acknowledged = self.interrupt(cluster, lambda: cluster.ctl("cluster", "clone", clone), flushes)
                 self.assertEqual(cluster.query(SUM), ((updates * ROWS,),))
                 if acknowledged or clone in listed(cluster):
                     rows = eventually(lambda: query_at(address_of(cluster, clone), SUM), 90, "the clone to start")
@@ -170,7 +170,7 @@ class PowerLoss(IntegrationTest):
                 """Returns the sums before and after an update, and a function that undoes it."""
                 before, time = cluster.query(SUM), timestamp(now_us())
                 cluster.query("UPDATE load_test.wide SET n = n + 1")
-                return before, cluster.query(SUM), lambda: cluster.ctl("backtrack", "--to", time, "--yes")
+                return before, cluster.query(SUM), lambda: cluster.ctl("backtrack", "start", "--to", time, "--yes")
 
             flushes = self.count_flushes(cluster, update()[2])
             for _ in range(CUTS):

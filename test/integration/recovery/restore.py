@@ -1,4 +1,4 @@
-"""Tests `sixfoldctl restore` and final snapshots on one host, including crashes and cancellation."""
+"""Tests `sixfoldctl cluster restore` and final snapshots on one host, including crashes and cancellation."""
 import datetime
 import os
 import signal
@@ -36,20 +36,20 @@ class Restore(IntegrationTest):
             moment = datetime.datetime.now(datetime.timezone(datetime.timedelta(hours=2))).isoformat()
             cluster.query("INSERT INTO d.t VALUES (3)")
 
-            self.assertIn("exactly one", self.refusal(cluster, "restore", new, "--latest", "--snapshot", "first"))
-            self.assertIn("invalid timestamp", self.refusal(cluster, "restore", new, "--time", "yesterday"))
-            self.assertIn("restorable", self.refusal(cluster, "restore", new, "--time", "2001-01-01 00:00:00"))
-            self.assertIn("restorable", self.refusal(cluster, "restore", new, "--time", "2 days ago"))
-            self.assertIn("does not exist", self.refusal(cluster, "restore", new, "--snapshot", "unknown"))
-            self.assertIn("already exists", self.refusal(cluster, "restore", cluster.id, "--latest"))
+            self.assertIn("exactly one", self.refusal(cluster, "cluster", "restore", new, "--latest", "--snapshot", "first"))
+            self.assertIn("invalid timestamp", self.refusal(cluster, "cluster", "restore", new, "--time", "yesterday"))
+            self.assertIn("restorable", self.refusal(cluster, "cluster", "restore", new, "--time", "2001-01-01 00:00:00"))
+            self.assertIn("restorable", self.refusal(cluster, "cluster", "restore", new, "--time", "2 days ago"))
+            self.assertIn("does not exist", self.refusal(cluster, "cluster", "restore", new, "--snapshot", "unknown"))
+            self.assertIn("already exists", self.refusal(cluster, "cluster", "restore", cluster.id, "--latest"))
             self.assertEqual(remains_of(cluster.directory, new), [])
 
             for point, count in ((("--snapshot", "first"), 1), (("--time", moment), 2)):
-                self.assertIn(f"cluster {new} is available", cluster.ctl("restore", new, *point).stdout)
+                self.assertIn(f"cluster {new} is available", cluster.ctl("cluster", "restore", new, *point).stdout)
                 self.assertEqual(query_at(address_of(cluster, new), "SELECT COUNT(*) FROM d.t"), ((count,),))
                 cluster.ctl("cluster", "delete", new, "--skip-final-snapshot")
 
-            cluster.ctl("restore", new, "--latest")
+            cluster.ctl("cluster", "restore", new, "--latest")
             self.assertIn("already exists", self.refusal(cluster, "cluster", "delete", new, "--final-snapshot", "first"))
             query_at(address_of(cluster, new), "INSERT INTO d.t VALUES (4)")
             volume = listed(cluster)[new]["volume"]
@@ -57,9 +57,9 @@ class Restore(IntegrationTest):
             result = ctl_json(cluster, "cluster", "delete", new, "--final-snapshot", "last")["result"]
             self.assertEqual((result["final_snapshot"]["volume"], result.get("warning")), (volume, None))
             self.assertEqual(remains_of(cluster.directory, new), [])
-            self.refusal(cluster, "restore", new, "--latest", "--source", volume)
+            self.refusal(cluster, "cluster", "restore", new, "--latest", "--source", volume)
 
-            cluster.ctl("restore", new, "--snapshot", "last")
+            cluster.ctl("cluster", "restore", new, "--snapshot", "last")
             self.assertEqual(query_at(address_of(cluster, new), ROWS), ((1,), (2,), (3,), (4,)))
             self.assertEqual(cluster.query(ROWS), ((1,), (2,), (3,)))
 
@@ -69,11 +69,11 @@ class Restore(IntegrationTest):
             create_filler_table(cluster)
             write_filler(cluster, 70)
             checksum = cluster.query("CHECKSUM TABLE filler.t")
-            cluster.ctl("restore", new, "--latest")
+            cluster.ctl("cluster", "restore", new, "--latest")
             self.assertEqual(query_at(address_of(cluster, new), "CHECKSUM TABLE filler.t"), checksum)
             query_at(address_of(cluster, new), "DELETE FROM filler.t WHERE id = 1")
             eventually(lambda: ctl_json(cluster, "--cluster", new, "status")["health"]["state"] == "ok", 60, "six healthy copies")
-            cluster.ctl("--cluster", new, "compare")
+            cluster.ctl("--cluster", new, "copy", "verify")
             logs = "".join(log.read_text() for log in (cluster.directory / "var/clusters" / new / "log").glob("storage-*"))
             self.assertIn("rebuil", logs)
 
@@ -87,7 +87,7 @@ class Restore(IntegrationTest):
             original.stop()
             with self.cluster(change=other_password) as fresh:
                 new = fresh.id + "-new"
-                fresh.ctl("restore", new, "--latest", "--from", f"file://{original.directory}/var/backup")
+                fresh.ctl("cluster", "restore", new, "--latest", "--from", f"file://{original.directory}/var/backup")
                 self.assertEqual(query_at(address_of(fresh, new), ROWS, password="secret"), ((1,),))
                 with self.assertRaisesRegex(Exception, "Access denied"):
                     query_at(address_of(fresh, new), ROWS, password="other")
@@ -100,10 +100,10 @@ class Restore(IntegrationTest):
             create_table(cluster)
 
             def begin():
-                return cluster.ctl("restore", new, "--snapshot", "first", "--no-wait").stdout.strip()
+                return cluster.ctl("cluster", "restore", new, "--snapshot", "first", "--no-wait").stdout.strip()
 
             operation, job = begin(), restores.wait_for_job()
-            self.assertIn("already exists", self.refusal(cluster, "restore", new, "--latest"))
+            self.assertIn("already exists", self.refusal(cluster, "cluster", "restore", new, "--latest"))
             self.assertIn("is cancelled", cluster.ctl("operation", "cancel", operation).stdout)
             self.assertEqual((alive(job), remains_of(cluster.directory, new)), (False, []))
 

@@ -1,4 +1,4 @@
-"""Tests `sixfoldctl restore-table` and its API with the backtrack window and with the backup."""
+"""Tests `sixfoldctl table restore` and its API with the backtrack window and with the backup."""
 import os
 import pathlib
 import signal
@@ -41,7 +41,7 @@ def definitions(cluster):
 
 def start_restore(cluster, time, new_name):
     """Starts to restore the orders, and returns the ID of the operation."""
-    return cluster.ctl("restore-table", "shop.orders", "--time", time, "--as", new_name, "--no-wait").stdout.strip()
+    return cluster.ctl("table", "restore", "shop.orders", "--time", time, "--as", new_name, "--no-wait").stdout.strip()
 
 
 class RestoreTable(IntegrationTest):
@@ -59,7 +59,7 @@ class RestoreTable(IntegrationTest):
                     cursor.execute(statement)
                 time = timestamp(now_us())
                 cursor.execute("XA COMMIT 'a', 'bc', 7")
-            output = cluster.ctl("restore-table", "shop.orders", "--time", time, "--as", "shop.old").stdout
+            output = cluster.ctl("table", "restore", "shop.orders", "--time", time, "--as", "shop.old").stdout
             self.assertEqual(orders(cluster, "shop.old"), rows)
             self.assertIn("XA transaction X'61', X'6263', 7 was prepared", output)
             self.assertEqual(cluster.query("SELECT JSON_TYPE(note->'$.day') FROM shop.old WHERE id = 2"), (("DATE",),))
@@ -72,7 +72,7 @@ class RestoreTable(IntegrationTest):
         with self.cluster(settings=WINDOW, change=with_binary_log) as cluster:
             time, rows, before = create_shop(cluster), orders(cluster), definitions(cluster)
             cluster.query("UPDATE shop.orders SET price = 1")
-            done = cluster.ctl("restore-table", "shop.orders", "--time", time, "--as", "shop.`orders.old`")
+            done = cluster.ctl("table", "restore", "shop.orders", "--time", time, "--as", "shop.`orders.old`")
             self.assertIn("from the backtrack window", done.stdout)
             for left_out in ("`positive`", "`buyer`", "trigger `shop`.`discount`"):
                 self.assertIn(left_out, done.stdout)
@@ -80,13 +80,13 @@ class RestoreTable(IntegrationTest):
             self.assertEqual(cluster.query("SELECT SUM(price) FROM shop.orders"), ((2,),))
 
             cluster.query("DROP TABLE shop.orders")
-            result = ctl_json(cluster, "restore-table", "shop.orders", "--time", time)["result"]
+            result = ctl_json(cluster, "table", "restore", "shop.orders", "--time", time)["result"]
             self.assertEqual(result, {"from": "window", "tables": 1, "rows": 2, "warnings": []})
             self.assertEqual((orders(cluster), definitions(cluster)), (rows, before))
             self.assertEqual(len(cluster.query("SHOW TRIGGERS FROM shop")), 1)
 
             cluster.query("RENAME TABLE shop.orders TO shop.set_aside")
-            done = cluster.ctl("restore-table", "shop.orders", "--time", time)
+            done = cluster.ctl("table", "restore", "shop.orders", "--time", time)
             self.assertEqual((orders(cluster), done.stdout.count("another table has taken its name")), (rows, 2))
             self.check_nothing_is_left(cluster)
 
@@ -96,12 +96,12 @@ class RestoreTable(IntegrationTest):
             time, rows, before = create_shop(cluster), orders(cluster), definitions(cluster)
             cluster.ctl("snapshot", "create", "complete")
             cluster.query("DROP DATABASE shop")
-            done = cluster.ctl("restore-table", "shop", "--time", time)
+            done = cluster.ctl("table", "restore", "shop", "--time", time)
             self.assertIn("from the backup", done.stderr)
             self.assertIn("event `shop`.`purge_orders` is disabled", done.stdout)
             self.assertEqual((orders(cluster), definitions(cluster)), (rows, before))
 
-            self.assertIn("view `shop`.`cheap` is left out", cluster.ctl("restore-table", "shop", "--snapshot", "complete", "--as", "copy").stdout)
+            self.assertIn("view `shop`.`cheap` is left out", cluster.ctl("table", "restore", "shop", "--snapshot", "complete", "--as", "copy").stdout)
             self.assertEqual(orders(cluster, "copy.orders"), rows)
             self.assertIn("REFERENCES `customers`", cluster.query("SHOW CREATE TABLE copy.orders")[0][1])
             self.check_nothing_is_left(cluster)
@@ -120,7 +120,7 @@ class RestoreTable(IntegrationTest):
                                         (["shop.other", "--time", "2100-01-01 00:00:00"], "in the future"),
                                         (["shop.other", "--time", "3 days ago"], "the restorable times are"),
                                         (["shop.other", "--time", time], "there was no table `shop`.`other`")):
-                done = cluster.ctl("restore-table", *arguments, check=False)
+                done = cluster.ctl("table", "restore", *arguments, check=False)
                 self.assertEqual(done.returncode, 1, arguments)
                 self.assertIn(expected, done.stderr)
             self.check_nothing_is_left(cluster)
@@ -161,7 +161,7 @@ class RestoreTable(IntegrationTest):
             # The writer keeps its window until it is rebooted, but a clone has none.
             cluster.rewrite(lambda config: config["settings"].update(backtrack_window_s=0))
             cluster.ctl("apply")
-            done = cluster.ctl("restore-table", "shop.orders", "--time", time)
+            done = cluster.ctl("table", "restore", "shop.orders", "--time", time)
             self.assertIn("from the backup\nwarning: the backtrack window could not be used", done.stdout)
             self.assertEqual(orders(cluster), rows)
             self.check_nothing_is_left(cluster)
@@ -170,7 +170,7 @@ class RestoreTable(IntegrationTest):
         with self.cluster(settings=WINDOW, change=lambda config: (one_instance(config), config.update(backup={"enabled": False}))) as cluster:
             cluster.allow_error(r"\(restore-table\) failed")
             create_shop(cluster)
-            self.assertIn("earliest", cluster.ctl("restore-table", "shop.other", "--time", "3 days ago", check=False).stderr)
+            self.assertIn("earliest", cluster.ctl("table", "restore", "shop.other", "--time", "3 days ago", check=False).stderr)
             self.check_nothing_is_left(cluster)
 
     def test_the_creation_of_the_temporary_cluster_is_cancelled_or_resumed(self):
@@ -226,13 +226,13 @@ class RestoreTable(IntegrationTest):
         with self.cluster(settings={**WINDOW, **FREQUENT_UPLOADS}, change=one_instance) as cluster:
             api, restored = ClusterApi(cluster), f"{cluster.id}-r"
             create_shop(cluster)
-            cluster.ctl("restore", restored, "--latest")
+            cluster.ctl("cluster", "restore", restored, "--latest")
             api.query(restored, "INSERT INTO shop.customers VALUES (3)")
             time = timestamp(now_us())
             cluster.ctl("--cluster", restored, "snapshot", "create", "three")
             api.query(restored, "DELETE FROM shop.customers WHERE id = 3")
             for origin, point in (("window", ["--time", time]), ("backup", ["--snapshot", "three"])):
-                done = ctl_json(cluster, "--cluster", restored, "restore-table", "shop.customers", *point, "--as", f"earlier.from_{origin}")
+                done = ctl_json(cluster, "--cluster", restored, "table", "restore", "shop.customers", *point, "--as", f"earlier.from_{origin}")
                 self.assertEqual((done["result"]["from"], api.query(restored, f"SELECT * FROM earlier.from_{origin}")), (origin, ((1,), (2,), (3,))))
             self.assertEqual((list(listed(cluster)), cluster.query("SHOW DATABASES LIKE 'earlier'")), ([cluster.id, restored], ()))
 
@@ -248,5 +248,5 @@ class RestoreTable(IntegrationTest):
             follower.ctl("snapshot", "create", "complete")
             for origin, point in (("window", ["--time", time]), ("backup", ["--snapshot", "complete"])):
                 cluster.query("DROP TABLE shop.orders")
-                done = ctl_json(follower, "restore-table", "shop.orders", *point)
+                done = ctl_json(follower, "table", "restore", "shop.orders", *point)
                 self.assertEqual((done["result"]["from"], orders(cluster), list(listed(follower))), (origin, rows, [cluster.id]))

@@ -40,7 +40,7 @@ class RestoreOnThreeHosts(IntegrationTest):
 
             b.ctl("cluster", "delete", empty, "--final-snapshot", "last", timeout_s=180)
             self.assertEqual(remains_of(cluster.directory, empty), [])
-            c.ctl("restore", restored, "--snapshot", "last", timeout_s=180)
+            c.ctl("cluster", "restore", restored, "--snapshot", "last", timeout_s=180)
             for host in (a, b, c):
                 self.assertEqual(self.query(cluster, host, restored, "SELECT id FROM d.t"), ((1,),))
             a.ctl("cluster", "modify", restored, "--side-effects")
@@ -102,7 +102,7 @@ class RestoreOnThreeHosts(IntegrationTest):
             a.ctl("snapshot", "create", "first")
             c.kill()
             eventually(lambda: a.ctl("cluster", "list", check=False).returncode == 0, 60, "etcd")
-            result = ctl_json(a, "restore", new, "--snapshot", "first")["result"]
+            result = ctl_json(a, "cluster", "restore", new, "--snapshot", "first")["result"]
             self.assertEqual(result["cluster"]["pending_hosts"], [c.name])
             self.query(cluster, b, new, "INSERT INTO d.t VALUES (1)")
 

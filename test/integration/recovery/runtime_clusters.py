@@ -32,7 +32,7 @@ class RuntimeClusters(IntegrationTest):
 
             original = cluster.config_path.read_text()
             cluster.ctl("--cluster", new, "parameter", "set", "max_allowed_packet=2097152")
-            cluster.ctl("--cluster", new, "instance", "add", "db-9", "--az", "az-c")
+            cluster.ctl("--cluster", new, "instance", "create", "db-9", "--az", "az-c")
             self.assertEqual(ctl_json(cluster, "--cluster", new, "failover", "--to", "db-2")["writer"], "db-2")
             cluster.ctl("--cluster", new, "wait")
             self.assertEqual(cluster.config_path.read_text(), original)

@@ -14,7 +14,7 @@ class SideEffects(IntegrationTest):
             config["event_subscriptions"] = [{"name": "audit", "url": "http://127.0.0.1:9/events"}]
 
         def channels(name):
-            return [channel["name"] for channel in ctl_json(cluster, "--cluster", name, "publishing")["channels"]]
+            return [channel["name"] for channel in ctl_json(cluster, "--cluster", name, "publishing", "show")["channels"]]
 
         def await_runs(runs, count):
             start = runs()
@@ -26,8 +26,8 @@ class SideEffects(IntegrationTest):
                 cluster.query(statement)
             for command in (["restore", "--latest"], ["clone"]):
                 new = f"{cluster.id}-{command[0]}"
-                remedy = f"`sixfoldctl cluster modify {new} --side-effects`"
-                self.assertIn(remedy, cluster.ctl(command[0], new, *command[1:]).stdout)
+                remedy = f" cluster modify {new} --side-effects`"
+                self.assertIn(remedy, cluster.ctl("cluster", command[0], new, *command[1:]).stdout)
                 self.assertIn(remedy, cluster.ctl("--cluster", new, "status").stdout)
                 address = address_of(cluster, new)
                 before = query_at(address, RUNS)
@@ -44,7 +44,7 @@ class SideEffects(IntegrationTest):
         with self.cluster(change=one_instance) as cluster:
             new = cluster.id + "-new"
             cluster.query("SET PERSIST wait_timeout = 111, PERSIST net_read_timeout = 11")
-            cluster.ctl("restore", new, "--latest", "--parameter", "wait_timeout=222")
+            cluster.ctl("cluster", "restore", new, "--latest", "--parameter", "wait_timeout=222")
             address = address_of(cluster, new)
             self.assertEqual(query_at(address, values), ((222, 11),))
             self.assertEqual(query_at(address, "SELECT variable_name FROM performance_schema.persisted_variables"), (("net_read_timeout",),))

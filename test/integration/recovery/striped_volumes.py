@@ -46,10 +46,10 @@ class StripedVolumes(IntegrationTest):
             clone, restored = cluster.id + "-c", cluster.id + "-r"
             fill(cluster)
             await_groups_on_data_mounts(cluster, cluster.id)
-            cluster.ctl("clone", clone, timeout_s=180)
+            cluster.ctl("cluster", "clone", clone, timeout_s=180)
             for mount in data_mounts(cluster, clone):
                 self.assertTrue(any(file.stat().st_nlink > 1 for file in pathlib.Path(mount["path"]).glob("**/*.mdb")), mount)
-            cluster.ctl("restore", restored, "--latest", timeout_s=180)
+            cluster.ctl("cluster", "restore", restored, "--latest", timeout_s=180)
 
             totals = {cluster.id: 40, clone: 80, restored: 120}
             for name, total in totals.items():
@@ -71,7 +71,7 @@ class StripedVolumes(IntegrationTest):
             for mount in (mounts[2], mounts[4]):  # A data mount, and a mount with a log.
                 mount.rename(f"{mount}.disk")
                 mount.mkdir()
-                for command in (("clone", new), ("restore", new, "--latest"), ("cluster", "create", new)):
+                for command in (("cluster", "clone", new), ("cluster", "restore", new, "--latest"), ("cluster", "create", new)):
                     self.assertIn(f"mount {mount} of cluster {cluster.id} is empty", cluster.ctl(*command, check=False).stderr)
                 self.assertEqual(list(mount.iterdir()), [])
                 pathlib.Path(f"{mount}.disk").rename(mount)
@@ -92,7 +92,7 @@ class StripedVolumes(IntegrationTest):
             stalled = [cluster.pids()[az] for az in ("az-b", "az-c")]
             for pid in stalled:
                 os.kill(pid, signal.SIGSTOP)
-            operations = [cluster.ctl("clone", clone, "--no-wait").stdout.strip()]
+            operations = [cluster.ctl("cluster", "clone", clone, "--no-wait").stdout.strip()]
             for az in ("az-a", "az-b", "az-c"):
                 (cluster.directory / az / "new").mkdir()
                 operations.append(ctl_json(cluster, "disk", "add", az, str(cluster.directory / az / "new"), "--no-wait")["id"])

@@ -42,7 +42,7 @@ class Takeover(IntegrationTest):
         eventually(lambda: listed(self.first) is not None, 60, "the API")
 
     def take_over(self):
-        self.ctl("restore", self.new, "--latest")
+        self.ctl("cluster", "restore", self.new, "--latest")
         query_at(address_of(self.first, self.new), "CREATE DATABASE d_restored")
         self.ctl("cluster", "swap-endpoints", self.name, self.new)
         for new_id, message in ((self.name, "already exists"), ("../up", "invalid cluster ID"), ("sixfold_defaults", "reserved")):
@@ -63,7 +63,7 @@ class Takeover(IntegrationTest):
         self.first.rewrite(lambda config: config.update(tags={"set": "stopped"}))
         self.ctl("apply")
         self.ctl("snapshot", "copy", "before", "copied")
-        self.ctl("restore", self.new, "--snapshot", "copied")
+        self.ctl("cluster", "restore", self.new, "--snapshot", "copied")
         self.ctl("cluster", "start", self.name)
         self.assertEqual((self.databases(), self.databases(self.new), self.first.status()["tags"]), ({"d_original"}, {"d_original"}, {"set": "stopped"}))
 
@@ -80,11 +80,11 @@ class Takeover(IntegrationTest):
             self.assertEqual({entry["cluster"]: entry["volume"] for entry in contents[kind]}, volumes)
 
         # The former ID is free, although directories still have it.
-        self.ctl("restore", self.new, "--latest", "--from", str(self.first.directory / "bucket"), "--source", self.name)
+        self.ctl("cluster", "restore", self.new, "--latest", "--from", str(self.first.directory / "bucket"), "--source", self.name)
         self.assertEqual(listed(self.first)[self.new]["storage_id"], self.new + "-2")
         self.assertIn("d_restored", self.databases(self.new))
         self.ctl("cluster", "delete", self.new, "--skip-final-snapshot")
-        self.ctl("clone", self.new)
+        self.ctl("cluster", "clone", self.new)
         self.assertEqual(self.databases(self.new), self.databases())
         self.assertEqual(self.databases(self.old), {"d_original"})
 
@@ -95,9 +95,9 @@ class Takeover(IntegrationTest):
         before = timestamp(now_us())
         query_at(self.address, "DELETE FROM d_original.t")
         self.ctl("cluster", "rename", self.name, self.old)
-        self.ctl("restore", self.new, "--source", self.old, "--time", before)
+        self.ctl("cluster", "restore", self.new, "--source", self.old, "--time", before)
         self.assertEqual(query_at(address_of(self.first, self.new), "SELECT i FROM d_original.t"), ((1,),))
-        self.ctl("--cluster", self.old, "restore-table", "d_original.t", "--time", before, "--as", "d_original.earlier")
+        self.ctl("--cluster", self.old, "table", "restore", "d_original.t", "--time", before, "--as", "d_original.earlier")
         self.assertEqual(query_at(self.address, "SELECT i FROM d_original.earlier"), ((1,),))
         metrics = self.first.api_text("GET", f"/metrics?target_cluster={self.new}")[1]
         self.assertRegex(metrics, rf'cluster="{self.new}".*"db-1"')
@@ -109,10 +109,10 @@ class Takeover(IntegrationTest):
             self.ctl("cluster", "stop", name)
             self.ctl("cluster", "rename", name, new_name)
         for source, expected in ((self.name, {"d_original"}), (self.new, {"d_original", "d_restored"})):
-            self.ctl("restore", source + "-copy", "--latest", "--source", source)
+            self.ctl("cluster", "restore", source + "-copy", "--latest", "--source", source)
             self.assertEqual(self.databases(source + "-copy"), expected)
         for log, text in (("admin-audit.log", "/rename"), ("compute-db-1.log", "db-1")):
-            self.assertIn(text, self.ctl("--cluster", self.new, "logs", log))
+            self.assertIn(text, self.ctl("--cluster", self.new, "log", "show", log))
             self.assertIn(text, self.first.api_text("GET", f"/v1/logs/{log}?target_cluster={self.new}")[1])
         self.ctl("cluster", "start", self.name)
 
@@ -148,7 +148,7 @@ class Takeover(IntegrationTest):
         self.assertIn("d_restored", self.databases())
 
     def test_a_disk_is_replaced_while_the_first_cluster_is_stopped(self):
-        self.ctl("clone", self.new)
+        self.ctl("cluster", "clone", self.new)
         self.ctl("cluster", "create", self.old)
         for name in (self.name, self.new, self.old):
             self.ctl("cluster", "stop", name)
@@ -158,7 +158,7 @@ class Takeover(IntegrationTest):
         self.first.allow_error("az-c")
         for name in (self.new, self.old):
             self.ctl("cluster", "start", name)
-        eventually(lambda: f"sixfoldctl --cluster {self.new} copy replace" in self.ctl("--cluster", self.new, "status"), what="the hint")
+        eventually(lambda: f" --cluster {self.new} copy replace" in self.ctl("--cluster", self.new, "status"), what="the hint")
         self.assertIn("may not start again", self.refusal("cluster", "rename", self.new, self.new + "er"))
         self.ctl("--cluster", self.new, "copy", "replace", "az-c", str(mount))
         for name in (self.new, self.old):
@@ -190,6 +190,6 @@ class Takeover(IntegrationTest):
         self.ctl("cluster", "adopt", self.name)
         self.ctl("cluster", "adopt", self.new, "--confirm")
         self.assertIn("no changes", self.ctl("apply", str(export)))
-        self.ctl("restore", self.old, "--snapshot", "final")
+        self.ctl("cluster", "restore", self.old, "--snapshot", "final")
         self.assertEqual((self.databases(self.name), self.databases(self.old)), ({"d_original", "d_restored"}, {"d_original"}))
         self.assertEqual({path.name for path in directory.glob("az-*/*/sixfold-*/*")}, {"deleted"})

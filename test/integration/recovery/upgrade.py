@@ -31,7 +31,7 @@ class Upgrade(IntegrationTest):
             self.write(cluster)
             self.assert_built_in_roles_exist(cluster)
             expected = table_checksums(cluster)
-            cluster.ctl("compare")  # Checkpoints the old log into the upgraded base stores.
+            cluster.ctl("copy", "verify")  # Checkpoints the old log into the upgraded base stores.
             cluster.stop()
             cluster.start()
             self.assert_every_instance_has(cluster, expected)

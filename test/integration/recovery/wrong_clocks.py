@@ -51,7 +51,7 @@ class WrongClocks(IntegrationTest):
 
     def restored_count(self, cluster, time):
         name = cluster.id + "-r"
-        cluster.ctl("restore", name, "--time", time)
+        cluster.ctl("cluster", "restore", name, "--time", time)
         count = query_at(address_of(cluster, name), COUNT)[0][0]
         cluster.ctl("cluster", "delete", name, "--skip-final-snapshot")
         return count
@@ -72,11 +72,11 @@ class WrongClocks(IntegrationTest):
             self.assertEqual((len(status["intervals"]), status["ahead_us"], status["skew_us"]), (1, 0, 0))
             clock.set_error(-DAY_S)
             insert(cluster)
-            cluster.ctl("backtrack", "--to", times[0], "--yes")
+            cluster.ctl("backtrack", "start", "--to", times[0], "--yes")
             self.assertEqual(cluster.query(COUNT), ((1,),))
             clock.set_error(0)
             eventually(lambda: count_as_of(cluster, times[3]) == 4, what="the idle writer to log the correction")
-            cluster.ctl("backtrack", "--to", times[3], "--yes")
+            cluster.ctl("backtrack", "start", "--to", times[3], "--yes")
             self.assertEqual(cluster.query(COUNT), ((4,),))
 
     def test_a_repeated_time_is_refused_with_the_same_safe_times_everywhere(self):
@@ -91,7 +91,8 @@ class WrongClocks(IntegrationTest):
                 count_as_of(cluster, repeated)
             reason = re.search(r"ambiguous, .* twice\. The nearest safe times are (\S+Z) and (\S+Z)", refusal.exception.args[1])
             cluster.allow_error(r"restore-table\) failed: .* ambiguous")
-            for command in (["backtrack", "--yes", "--to"], ["restore", cluster.id + "-r", "--time"], ["restore-table", "d.t", "--as", "d.old", "--time"]):
+            for command in (["backtrack", "start", "--yes", "--to"], ["cluster", "restore", cluster.id + "-r", "--time"],
+                            ["table", "restore", "d.t", "--as", "d.old", "--time"]):
                 self.assertIn(reason[0], cluster.ctl(*command, repeated, check=False).stderr)
             self.assertEqual([count_as_of(cluster, time) for time in reason.groups()], [1, 2])
             self.assertEqual(self.restored_count(cluster, reason[2]), 2)
@@ -106,10 +107,10 @@ class WrongClocks(IntegrationTest):
             cluster.start()
             insert(cluster)
             self.assertEqual(wait_for_clock(cluster, clock, seconds=3)["earliest_restorable_us"], earliest_us)
-            undo = re.search(r"backtrack --to (\S+)", cluster.ctl("backtrack", "--to", before, "--yes").stdout)[1]
+            undo = re.search(r"backtrack start --to (\S+)", cluster.ctl("backtrack", "start", "--to", before, "--yes").stdout)[1]
             self.assertEqual(cluster.query(COUNT), ((1,),))
             clock.set_error(0)
-            cluster.ctl("backtrack", "--to", undo, "--yes")
+            cluster.ctl("backtrack", "start", "--to", undo, "--yes")
             self.assertEqual(cluster.query(COUNT), ((2,),))
             after = insert(cluster)
             insert(cluster)
@@ -121,13 +122,13 @@ class WrongClocks(IntegrationTest):
             clock.set_error(0)
             for command in (["restore", "--snapshot", "ahead"], ["clone"]):
                 name = f"{cluster.id}-{command[0]}"
-                cluster.ctl(command[0], name, *command[1:])
+                cluster.ctl("cluster", command[0], name, *command[1:])
                 address = address_of(cluster, name)
                 eventually(lambda: "restorable from" in cluster.ctl("--cluster", name, "status").stdout, 60, "the first export")
                 query_at(address, INSERT)
                 time = clock.now()
                 self.assertEqual(query_at(address, INSERT, f"{COUNT} AS OF TIMESTAMP '{time}'"), ((1,),))
-                cluster.ctl("--cluster", name, "restore", name + "2", "--time", time)
+                cluster.ctl("--cluster", name, "cluster", "restore", name + "2", "--time", time)
                 self.assertEqual(query_at(address_of(cluster, name + "2"), COUNT), ((1,),))
 
     def test_the_history_of_a_cluster_that_is_rarely_awake_expires(self):
@@ -140,7 +141,7 @@ class WrongClocks(IntegrationTest):
             wait_until_backed_up(cluster)
             oldest = min(cluster.directory.glob("**/manifests/*"))
             for _ in range(12):
-                eventually(lambda: cluster.ctl("pause"), 90, "a successful pause")
+                eventually(lambda: cluster.ctl("cluster", "pause"), 90, "a successful pause")
                 if not oldest.exists():
                     break
                 clock.skip(2 * DAY_S)
@@ -172,15 +173,15 @@ class WrongClockOnOneOfThreeHosts(IntegrationTest):
             during = insert(cluster)
             wait_for_clock(leader, clock, seconds=3)
             self.assertIn("synchronize the clocks", leader.ctl("status", check=False).stdout)
-            for command in (["backtrack", "--yes", "--to"], ["restore", cluster.id + "-r", "--time"]):
+            for command in (["backtrack", "start", "--yes", "--to"], ["cluster", "restore", cluster.id + "-r", "--time"]):
                 self.assertIn("ambiguous", leader.ctl(*command, during, check=False).stderr)
             self.assertRaisesRegex(pymysql.MySQLError, "ambiguous", count_as_of, cluster, during)
-            refusal = cluster.hosts[cluster.instance_hosts[target]].ctl("restore", cluster.id + "-r", "--time", clock.now(), check=False)
+            refusal = cluster.hosts[cluster.instance_hosts[target]].ctl("cluster", "restore", cluster.id + "-r", "--time", clock.now(), check=False)
             self.assertIn("this host's clock differs", refusal.stderr)
             clock.set_error(0)
             after = insert(cluster)
             insert(cluster)
             self.assertEqual([count_as_of(cluster, time) for time in (before, after)], [1, 3])
-            leader.ctl("restore", cluster.id + "-r", "--time", after, timeout_s=180)
+            leader.ctl("cluster", "restore", cluster.id + "-r", "--time", after, timeout_s=180)
             address = leader.address, address_of(leader, cluster.id + "-r")[1]
             self.assertEqual(query_at(address, COUNT, password=cluster.password), ((3,),))

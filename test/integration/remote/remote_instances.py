@@ -173,7 +173,7 @@ class RemoteInstanceChanges(IntegrationTest):
             self.assertEqual(read_servers(cluster), {})
             for setting, access in (("remote", "remote"), ("auto", "local")):
                 pid = cluster.instance("db-2")["pid"]
-                self.assertIn("effective at its next restart", cluster.ctl("instance", "change", "db-2", "--storage-access", setting).stdout)
+                self.assertIn("effective at its next restart", cluster.ctl("instance", "modify", "db-2", "--storage-access", setting).stdout)
                 eventually(lambda: len(read_servers(cluster)) == 3, 30, "three read servers")
                 self.assertEqual(cluster.instance("db-2")["pending_reboot"], ["storage_access"])
                 servers = read_servers(cluster)
@@ -182,7 +182,7 @@ class RemoteInstanceChanges(IntegrationTest):
                 self.assertEqual(read_servers(cluster), servers)
                 instance = cluster.instance("db-2")
                 self.assertEqual((instance["pid"], instance["pending_reboot"]), (pid, ["storage_access"]), "the change waits for the reboot")
-                cluster.ctl("reboot", "db-2")
+                cluster.ctl("instance", "reboot", "db-2")
                 self.assertEqual(cluster.query("SHOW STATUS LIKE 'Sixfold_storage_access'", "db-2")[0][1], access)
             eventually(lambda: not any(alive(pid) for pid in servers.values()), 30, "the read servers to stop")
 
@@ -191,7 +191,7 @@ class RemoteInstanceChanges(IntegrationTest):
             cluster.query("CREATE DATABASE kept")
             servers, port = read_servers(cluster), cluster.port()
             cluster.ctl("serverless", "set", "--min-acu", "0")
-            cluster.ctl("pause")
+            cluster.ctl("cluster", "pause")
             self.assertEqual([pid for pid in servers.values() if alive(pid)], [])
             self.assertEqual(cluster.query("SHOW DATABASES LIKE 'kept'", port=port, timeout_s=60), (("kept",),))
             cluster.wait()
@@ -203,7 +203,7 @@ class RemoteInstanceChanges(IntegrationTest):
             [(then,)] = cluster.query("SELECT UTC_TIMESTAMP(6)")
             for sql in ("DO SLEEP(1.1)", "UPDATE d.t SET id = 2"):
                 cluster.query(sql)
-            cluster.ctl("backtrack", "--to", f"{then:%Y-%m-%dT%H:%M:%S.%f}Z", "--yes")
+            cluster.ctl("backtrack", "start", "--to", f"{then:%Y-%m-%dT%H:%M:%S.%f}Z", "--yes")
             cluster.wait()
             for name in ("db-1", "db-2"):
                 self.assertEqual(cluster.query("SELECT id FROM d.t", name), ((1,),))

@@ -129,7 +129,7 @@ class ByPosition(CrashTest):
         position, time = self.source_position()[1], datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
         self.on_source("INSERT INTO rewound.t VALUES (2)")
         self.catch_up()
-        self.replica.ctl("backtrack", "--to", time, "--yes")
+        self.replica.ctl("backtrack", "start", "--to", time, "--yes")
         self.replica.wait()
         self.assertEqual(self.on_replica("STOP REPLICA", "SHOW WARNINGS")[0][1], 3084)
         self.assertEqual(self.status()["Exec_Source_Log_Pos"], position)
@@ -141,7 +141,7 @@ class ByPosition(CrashTest):
         self.on_source("CREATE DATABASE cloned", "CREATE TABLE cloned.t (n INT)", "INSERT INTO cloned.t VALUES (1)")
         self.catch_up()
         name = f"{self.replica.id}-clone"
-        self.replica.ctl("clone", name, timeout_s=180)
+        self.replica.ctl("cluster", "clone", name, timeout_s=180)
         clone = address_of(self.replica, name)
         self.on_source("INSERT INTO cloned.t VALUES (2)")
         self.assertEqual(query_at(clone, "STOP REPLICA", "SHOW WARNINGS")[0][1], 3084)

@@ -21,4 +21,4 @@ class RandomScripts(IntegrationTest):
         run(topology.source, f"CREATE DATABASE {DATABASE}", f"CREATE TABLE {DATABASE}.t (a INT)", "SET sql_log_bin = 0", f"INSERT INTO {DATABASE}.t VALUES (1)")
         self.assertIn("replica: []", topology.difference(DATABASE, "%"))
         with self.assertRaisesRegex(SilentDifference, "`t` differs"):
-            topology.migrate("--verify")
+            topology.migrate("verify")

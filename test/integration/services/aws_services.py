@@ -178,7 +178,7 @@ class AwsServices(IntegrationTest):
             code, text = self.server.api_text("GET", path)
             self.assertEqual(code, 200, path)
             shown += text
-        shown += self.server.ctl("status", "--json").stdout + self.server.ctl("events").stdout
+        shown += self.server.ctl("status", "--json").stdout + self.server.ctl("event", "list").stdout
         shown += repr(run(self.admin, "SHOW VARIABLES")) + "".join(log.read_text() for log in self.server.logs())
         for secret in ("url-token", self.service.access_key, self.service.secret_key):
             self.assertEqual(re.findall(f".{{0,200}}{secret}", shown), [])
@@ -215,7 +215,7 @@ class AwsServicesAcrossClusters(IntegrationTest):
             cluster.allow_error("HTTP 403")
             clones = [f"{cluster.id}-a", f"{cluster.id}-b"]
             for clone in clones:
-                cluster.ctl("clone", clone, timeout_s=180)
+                cluster.ctl("cluster", "clone", clone, timeout_s=180)
             for clone in clones:
                 move_backup(clone)
             move_backup(cluster.id)

@@ -105,7 +105,7 @@ class Logs(IntegrationTest):
         status = self.begin_outage("resume")
         self.assertGreater(status["backlog"], 0)
         self.assertRegex(status["last_error"], "CloudWatch Logs.*AccessDeniedException")
-        self.assertRegex(self.shared.ctl("publishing").stdout, r"(?s)logs/general +/aws/rds/cluster/\S+ +failing.*AccessDeniedException")
+        self.assertRegex(self.shared.ctl("publishing", "show").stdout, r"(?s)logs/general +/aws/rds/cluster/\S+ +failing.*AccessDeniedException")
         self.assertRegex(self.shared.api_text("GET", "/metrics")[1], r'sixfold_publishing_failing\{.*channel="logs/general"\} 1')
         self.general_log.rename(f"{self.general_log}.2")
         self.shared.query("FLUSH LOGS")
@@ -216,7 +216,7 @@ class Metrics(IntegrationTest):
         service = self.enterContext(ScriptedService(fake, host="10.77.0.254"))  # The bridge between the simulated hosts.
         with ThreeHosts(self.build, change=lambda config: config.update(aws=service.aws, cloudwatch={"metrics": True})) as cluster:
             def reports():
-                return [json.loads(host.ctl("publishing", "--json").stdout) for host in cluster.hosts.values()]
+                return [json.loads(host.ctl("publishing", "show", "--json").stdout) for host in cluster.hosts.values()]
             for host in cluster.hosts.values():
                 host.etcd.send_signal(signal.SIGSTOP)
             eventually(lambda: not any(report["has_leader"] for report in reports()), 60, "the loss of the leader")
@@ -266,4 +266,4 @@ class AgainstMoto(AwsTest):
         changed = created.modify(CloudwatchLogsExportConfiguration={"DisableLogTypes": ["error", "general"]})
         self.assertEqual(changed["EnabledCloudwatchLogsExports"], [])
         owner.client().modify_db_cluster(DBClusterIdentifier=owner.id, CloudwatchLogsExportConfiguration={"DisableLogTypes": ["audit"]})
-        self.assertNotIn("logs/audit", owner.ctl("publishing").stdout)
+        self.assertNotIn("logs/audit", owner.ctl("publishing", "show").stdout)

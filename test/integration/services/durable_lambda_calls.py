@@ -168,7 +168,7 @@ class DurableCallsAndClusterOperations(DurableCallTest):
         run(self.db, "INSERT INTO t VALUES (1)")
         (call_id,), = run(self.db, f"SELECT call_id FROM {CALLS}")
         clone = f"{self.shared.id}-clone"
-        self.shared.ctl("clone", clone, timeout_s=180)
+        self.shared.ctl("cluster", "clone", clone, timeout_s=180)
         address = address_of(self.shared, clone)
         run(self.db, f"DELETE FROM {CALLS}")
         self.service.handler = echo
@@ -192,10 +192,10 @@ class DurableCallsAndClusterOperations(DurableCallTest):
             self.service.handler = refuse("f")
             (call_id,), = cluster.query("SELECT lambda_async('f', '{}')")
             while_pending = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
-            eventually(lambda: "durable Lambda call" in cluster.ctl("pause", check=False).stderr, 60, "a refused pause")
+            eventually(lambda: "durable Lambda call" in cluster.ctl("cluster", "pause", check=False).stderr, 60, "a refused pause")
             self.service.handler = echo
-            eventually(lambda: cluster.ctl("pause"), 120, "a pause")
+            eventually(lambda: cluster.ctl("cluster", "pause"), 120, "a pause")
             self.assertEqual(cluster.query(f"SELECT * FROM {CALLS}"), ())
             self.service.requests.clear()
-            cluster.ctl("backtrack", "--to", while_pending, "--yes")
+            cluster.ctl("backtrack", "start", "--to", while_pending, "--yes")
             self.assertEqual(eventually(lambda: self.payloads("f"), what="the call"), [{"sixfold_call_id": call_id}])

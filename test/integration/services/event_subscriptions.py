@@ -102,7 +102,7 @@ class Subscriptions(IntegrationTest):
         wait_for_channel(self.shared, "events/flaky", state="ok", backlog=0)
         self.assertEqual((self.numbers_at("T0K3N"), self.numbers_at("mapped")), ([41, 42, 43], [41, 42, 43]))
         self.assertEqual({event["id"] for event in self.receiver.refused}, {self.receiver.events["/T0K3N"][-3]["id"]})
-        shown = [self.shared.ctl("publishing").stdout, self.shared.ctl("events").stdout, json.dumps(self.shared.api("GET", "/v1/clusters")[1])]
+        shown = [self.shared.ctl("publishing", "show").stdout, self.shared.ctl("event", "list").stdout, json.dumps(self.shared.api("GET", "/v1/clusters")[1])]
         self.assertNotIn("T0K3N", "".join(shown + [log.read_text() for log in self.shared.logs()]))
 
     def test_a_channel_is_ok_only_after_its_current_destination_has_accepted_an_event(self):
@@ -110,7 +110,7 @@ class Subscriptions(IntegrationTest):
         self.cause_event(61)
         wait_for_channel(self.shared, "events/old", state="ok")
         self.subscribe({**self.receiver.webhook("new", categories=["backtrack"]), "name": "old"})
-        self.assertRegex(self.shared.ctl("publishing").stdout, "events/old +webhook +idle")
+        self.assertRegex(self.shared.ctl("publishing", "show").stdout, "events/old +webhook +idle")
 
     def test_a_second_change_does_not_postpone_the_start_of_a_subscription(self):
         self.subscribe(self.receiver.webhook("hang"))
@@ -175,7 +175,7 @@ class Faults(IntegrationTest):
             self.receiver.service.closing.wait()
         self.receiver.service.handler = hang_once
         with self.cluster(change=change) as cluster:
-            eventually(lambda: cluster.ctl("pause"), 90, "a successful pause")
+            eventually(lambda: cluster.ctl("cluster", "pause"), 90, "a successful pause")
             self.receiver.wait_for("pauses", "Successfully paused the DB instance.")
             wait_for_channel(cluster, "events/pauses", state="paused", backlog=0)
 
@@ -222,7 +222,7 @@ class Faults(IntegrationTest):
             eventually(lambda: not alive(pid), what="the publisher to exit with sixfoldd")
             self.receiver.refusing.clear()
             cluster.start()
-            eventually(lambda: cluster.ctl("pause"), 90, "a successful pause")
+            eventually(lambda: cluster.ctl("cluster", "pause"), 90, "a successful pause")
             self.receiver.wait_for("all", "DB cluster paused.")
             wait_for_channel(cluster, "events/all", state="paused")
             self.assertEqual(publishing(cluster)["pid"], 0)
@@ -269,7 +269,8 @@ class SeveralHosts(IntegrationTest):
             hosts = list(cluster.hosts.values())
             for host in hosts:
                 host.etcd.send_signal(signal.SIGSTOP)
-            eventually(lambda: not any(json.loads(host.ctl("publishing", "--json").stdout)["has_leader"] for host in hosts), 60, "the loss of the leader")
+            eventually(lambda: not any(json.loads(host.ctl("publishing", "show", "--json").stdout)["has_leader"] for host in hosts),
+                       60, "the loss of the leader")
             reader = next(entry["id"] for entry in hosts[0].status()["instances"] if entry["role"] == "reader")
             host = cluster.host_of(reader)
             cluster.allow_error(f"{reader}.*(SIGKILL|signal 9)")

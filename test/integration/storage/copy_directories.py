@@ -169,7 +169,7 @@ class CopyDirectories(IntegrationTest):
             cluster.start_daemon()
             wait_for_states(cluster, ["ok", "ok", "empty", "empty", "ok", "ok"])
             eventually(lambda: cluster.query("REPLACE INTO d.t VALUES (-1, '')") == (), 60, "a commit on four copies")
-            self.assertIn(f"sixfoldctl copy replace az-b {replaced}", cluster.ctl("status", check=False).stdout)
+            self.assertIn(cluster.hint(f"copy replace az-b {replaced}"), cluster.ctl("status", check=False).stdout)
 
             remount(remounted)
             wait_for_states(cluster, ["ok", "ok", "ok", "empty", "ok", "ok"])

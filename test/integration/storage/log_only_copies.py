@@ -78,10 +78,10 @@ class LogOnlyCopies(IntegrationTest):
             wait_until_backed_up(cluster)
             for command, arguments in (("clone", ()), ("restore", ("--latest",))):
                 name = f"{cluster.id}-{command}"
-                cluster.ctl(command, name, *arguments, timeout_s=180)
+                cluster.ctl("cluster", command, name, *arguments, timeout_s=180)
                 self.assertEqual(query_at(address_of(cluster, name), "INSERT INTO d.t VALUES (8)", "SELECT SUM(id) FROM d.t"), ((15,),))
                 self.assertEqual(roles(ctl_json(cluster, "--cluster", name, "status")), ROLES)
-                cluster.ctl("--cluster", name, "compare")
+                cluster.ctl("--cluster", name, "copy", "verify")
 
     @slow
     def test_replacing_a_copy_changes_its_role(self):

@@ -1,4 +1,4 @@
-"""Tests backtrack, AS OF, clones and `sixfoldctl compare` in clusters with several storage nodes in an AZ."""
+"""Tests backtrack, AS OF, clones and `sixfoldctl copy verify` in clusters with several storage nodes in an AZ."""
 import contextlib
 import json
 import os
@@ -60,12 +60,12 @@ class FeatureTest(IntegrationTest):
             self.assertEqual(cluster.query(sql, *where, timeout_s=120), contents(total), where)
 
     def check_backtrack(self, cluster, times, total, *host):
-        (host[0] if host else cluster).ctl("backtrack", "--to", times[total].isoformat() + "Z", "--yes", timeout_s=240)
+        (host[0] if host else cluster).ctl("backtrack", "start", "--to", times[total].isoformat() + "Z", "--yes", timeout_s=240)
         self.assertEqual(cluster.query(CONTENTS, *host, timeout_s=120), contents(total))
 
     def check_equal(self, cluster, node, *selection):
         """Expects six equal copies of each range of the tables, some of which are on `node`."""
-        copies = json.loads(cluster.ctl(*selection, "compare", "--json", "--timeout", "90", timeout_s=240).stdout)["copies"]
+        copies = json.loads(cluster.ctl(*selection, "copy", "verify", "--json", "--timeout", "90", timeout_s=240).stdout)["copies"]
         ranges = [copy["begin"] for copy in copies if copy["begin"]]
         self.assertEqual({ranges.count(begin) for begin in ranges}, {6})
         self.assertIn(node, [copy["node"] for copy in copies if copy["begin"]])
@@ -76,7 +76,7 @@ class Window(FeatureTest):
     def test_the_window_moves_to_new_nodes_and_back(self):
         with self.cluster(settings=WINDOW, change=remote_reader) as cluster:
             times = make_history(cluster)
-            earliest = ctl_json(cluster, "backtrack")["backtrack"]["earliest_time"]
+            earliest = ctl_json(cluster, "backtrack", "list")["backtrack"]["earliest_time"]
             spread_all_azs(cluster)
             for endpoint in ("db-1", "db-3"):
                 self.check_past(cluster, times, endpoint)
@@ -91,7 +91,7 @@ class Window(FeatureTest):
                 cluster.ctl("operation", "wait", operation, timeout_s=240)
             self.check_past(cluster, times)
             self.check_backtrack(cluster, times, 0)
-            self.assertEqual(ctl_json(cluster, "backtrack")["backtrack"]["earliest_time"], earliest)
+            self.assertEqual(ctl_json(cluster, "backtrack", "list")["backtrack"]["earliest_time"], earliest)
 
     def test_a_backtrack_needs_all_nodes_of_one_az(self):
         with self.cluster(settings=WINDOW, change=one_instance) as cluster:
@@ -100,7 +100,7 @@ class Window(FeatureTest):
             with stopped(cluster, "a2", "b2"):
                 with stopped(cluster, "c2"):
                     cluster.query("CREATE DATABASE newer")
-                    refused = cluster.ctl("backtrack", "--to", times[0].isoformat() + "Z", "--yes", check=False)
+                    refused = cluster.ctl("backtrack", "start", "--to", times[0].isoformat() + "Z", "--yes", check=False)
                     self.assertIn("no AZ has all of its storage nodes in service", refused.stderr)
                     cluster.query("DROP DATABASE newer")
                 await_state(cluster, "c2", "active")
@@ -116,8 +116,8 @@ class Window(FeatureTest):
                 cluster.query("CREATE DATABASE newer")
                 for writer in ("db-2", "db-3"):  # They read through memory maps and through the read servers.
                     cluster.ctl("failover", "--to", writer)
-                    eventually(lambda: "no AZ has all" in ctl_json(cluster, "backtrack")["backtrack"]["error"], 30, "the reason in the status")
-                    self.assertNotIn("earliest_time", ctl_json(cluster, "backtrack")["backtrack"])
+                    eventually(lambda: "no AZ has all" in ctl_json(cluster, "backtrack", "list")["backtrack"]["error"], 30, "the reason in the status")
+                    self.assertNotIn("earliest_time", ctl_json(cluster, "backtrack", "list")["backtrack"])
                 cluster.ctl("failover", "--to", "db-1")
 
                 def shortened():
@@ -127,7 +127,7 @@ class Window(FeatureTest):
                 for _ in range(150):  # The catalog is on the first nodes.
                     cluster.query(f"CREATE OR REPLACE VIEW newer.v AS SELECT '{os.urandom(30000).hex()}' AS text")
                 eventually(shortened, 45, "a higher floor")
-            eventually(lambda: ctl_json(cluster, "backtrack")["backtrack"]["shortened"], 60, "the window in the status")
+            eventually(lambda: ctl_json(cluster, "backtrack", "list")["backtrack"]["shortened"], 60, "the window in the status")
 
 
 @slow
@@ -137,7 +137,7 @@ class Clones(FeatureTest):
             fill(cluster)
             add_node(cluster, "a2", "az-a")
             clone = cluster.id + "-c"
-            cluster.ctl("clone", clone, timeout_s=240)
+            cluster.ctl("cluster", "clone", clone, timeout_s=240)
             for mount in nodes(cluster)["a2"]["mounts"]:
                 self.assertIn(2, [file.stat().st_nlink for file in pathlib.Path(mount).glob("**/layer-*.mdb")])
             query_at(address_of(cluster, clone), UPDATE)
@@ -149,14 +149,14 @@ class Clones(FeatureTest):
         with self.cluster(settings=PATIENT, change=one_instance) as cluster:
             fill(cluster)
             older, clone = cluster.id + "-o", cluster.id + "-c"
-            cluster.ctl("clone", older, timeout_s=240)
+            cluster.ctl("cluster", "clone", older, timeout_s=240)
             spread_all_azs(cluster)
             cluster.query(UPDATE, timeout_s=120)
             self.assertEqual(query_at(address_of(cluster, older), CONTENTS), contents(0))
             cluster.ctl("cluster", "delete", older, "--skip-final-snapshot", timeout_s=240)
             with stopped(cluster, "a2"):
                 operation = ctl_json(cluster, "node", "remove", "b2", "--no-wait")["id"]
-                cluster.ctl("clone", clone, timeout_s=240)
+                cluster.ctl("cluster", "clone", clone, timeout_s=240)
             self.assertEqual(query_at(address_of(cluster, clone), CONTENTS), contents(60))
             cluster.ctl("operation", "wait", operation, timeout_s=240)
             cluster.ctl("node", "remove", "c2", timeout_s=240)
@@ -171,7 +171,7 @@ class Clones(FeatureTest):
             fill(cluster)
             spread_all_azs(cluster)
             with stopped(cluster, "a2", "b2"):
-                refused = cluster.ctl("clone", cluster.id + "-c", check=False, timeout_s=240)
+                refused = cluster.ctl("cluster", "clone", cluster.id + "-c", check=False, timeout_s=240)
             self.assertRegex(refused.stderr, "only 2 are available.*a2 is not in service.*b2 is not in service")
 
 
@@ -201,7 +201,7 @@ class Compare(FeatureTest):
                 daemons.callback(server.shutdown)
             for ranges["a2"], error in (([system, high], "^$"), ([system, {**high, "hash": "4"}], "DIFFER"),
                                         ([system], "did not reach"), ([system, {**high, "base_lsn": 2}], "did not reach")):
-                self.assertRegex(cluster.ctl("compare", "--timeout", "1", check=False).stderr, error)
+                self.assertRegex(cluster.ctl("copy", "verify", "--timeout", "1", check=False).stderr, error)
 
 
 @slow
@@ -218,9 +218,9 @@ class SeveralHosts(FeatureTest):
             self.check_equal(host_b, "a2")
 
             clone = cluster.id + "-c"
-            host_b.ctl("clone", clone, timeout_s=240)
+            host_b.ctl("cluster", "clone", clone, timeout_s=240)
             self.check_equal(host_b, "a2", "--cluster", clone)
-            hashes = [{copy["hash"] for copy in ctl_json(host_b, *selection, "compare")["copies"] if not copy["end"]}
+            hashes = [{copy["hash"] for copy in ctl_json(host_b, *selection, "copy", "verify")["copies"] if not copy["end"]}
                       for selection in ((), ("--cluster", clone))]
             self.assertEqual(hashes[0], hashes[1])
             host_b.ctl("cluster", "delete", clone, "--skip-final-snapshot", timeout_s=240)
@@ -239,7 +239,7 @@ class SeveralHosts(FeatureTest):
             # The clone inherits this rate, so its rebuild outlasts the test.
             apply_edited_export(host, lambda config: config["settings"].update(move_bytes_per_s=1024))
             with stopped(host, "a2"):
-                host.ctl("clone", clone, timeout_s=240)
+                host.ctl("cluster", "clone", clone, timeout_s=240)
             address = (host.address, address_of(host, clone)[1])
             self.assertEqual(query_at(address, CONTENTS, password=cluster.password), contents(0))
-            self.assertIn("did not reach", host.ctl("--cluster", clone, "compare", "--timeout", "5", check=False).stderr)
+            self.assertIn("did not reach", host.ctl("--cluster", clone, "copy", "verify", "--timeout", "5", check=False).stderr)

@@ -52,7 +52,7 @@ class RestoreToNodes(IntegrationTest):
         with self.spread_cluster("ab") as cluster:
             fill(cluster)
             restored = cluster.id + "-r"
-            cluster.ctl("restore", restored, "--latest", timeout_s=240)
+            cluster.ctl("cluster", "restore", restored, "--latest", timeout_s=240)
             self.assertEqual(list(nodes_of(cluster, restored)), ["az-a", "a2", "az-b", "b2", "az-c"])
             self.check_restored_cluster(cluster, restored)
             cluster.ctl("cluster", "delete", restored, "--skip-final-snapshot", timeout_s=240)
@@ -65,7 +65,7 @@ class RestoreToNodes(IntegrationTest):
         with cluster:
             fill(cluster)
             restored = cluster.id + "-r"
-            operation = ctl_json(cluster, "restore", restored, "--latest", "--no-wait")["id"]
+            operation = ctl_json(cluster, "cluster", "restore", restored, "--latest", "--no-wait")["id"]
             restores.wait_for_job()
             restores.resume()
             cluster.kill_daemon()
@@ -82,7 +82,7 @@ class RestoreToNodes(IntegrationTest):
         with self.spread_cluster("a") as cluster:
             fill(cluster)
             restored = cluster.id + "-r"
-            cluster.ctl("restore", restored, "--latest", "--backtrack-window", "60", timeout_s=240)
+            cluster.ctl("cluster", "restore", restored, "--latest", "--backtrack-window", "60", timeout_s=240)
             self.assertEqual(list(nodes_of(cluster, restored)), ["az-a", "a2", "az-b", "az-c"])
             self.assertEqual(query_at(address_of(cluster, restored), CONTENTS), contents(0))
 
@@ -94,7 +94,7 @@ class RestoreToNodes(IntegrationTest):
             restored, pid = cluster.id + "-r", nodes_of(cluster, cluster.id)["a2"]["pid"]
             os.kill(pid, signal.SIGSTOP)
             eventually(lambda: nodes_of(cluster, cluster.id)["a2"]["state"] == "unreachable", 60, "an unreachable node")
-            cluster.ctl("restore", restored, "--snapshot", "full", timeout_s=240)
+            cluster.ctl("cluster", "restore", restored, "--snapshot", "full", timeout_s=240)
             with contextlib.suppress(ProcessLookupError):  # sixfoldd replaces a daemon that hangs for long.
                 os.kill(pid, signal.SIGCONT)
             self.assertEqual(list(nodes_of(cluster, restored)), ["az-a", "az-b", "b2", "az-c"])
@@ -113,7 +113,7 @@ class RestoreToNodes(IntegrationTest):
                 source.query("INSERT INTO d.big VALUES " + values, timeout_s=120)
             expected = source.query(summary, timeout_s=120)
             source.ctl("snapshot", "create", "big", timeout_s=240)
-            location = ctl_json(source, "backup", "status")["backup"]["url"]
+            location = ctl_json(source, "backup", "show")["backup"]["url"]
 
             def on_small_disks(config):
                 one_instance(config)
@@ -125,7 +125,7 @@ class RestoreToNodes(IntegrationTest):
             target = stack.enter_context(self.cluster(settings={"segment_bytes": 1 << 20, "hang_after_ms": 20000}, change=on_small_disks))
             eventually(lambda: {node["state"] for node in nodes_of(target, target.id).values()} == {"active"}, 60, "active nodes")
             restored = target.id + "-r"
-            restore = ("restore", restored, "--snapshot", "big", "--from", location)
+            restore = ("cluster", "restore", restored, "--snapshot", "big", "--from", location)
             self.assertIn("not enough disk space", target.ctl(*restore, "--first-nodes-only", check=False).stderr)
             target.ctl(*restore, timeout_s=240)
             self.assertEqual(query_at(address_of(target, restored), summary), expected)
@@ -157,7 +157,7 @@ class RestoreToSeveralHosts(IntegrationTest):
         with ManyHosts(self.build, settings=SETTINGS, change=share_backup, compute_hosts=0, second_nodes=True) as cluster:
             fill(cluster)
             host, restored = cluster.hosts["host-b"], cluster.id + "-r"
-            host.ctl("restore", restored, "--latest", timeout_s=300)
+            host.ctl("cluster", "restore", restored, "--latest", timeout_s=300)
 
             def query(*statements):
                 return query_at((host.address, address_of(host, restored)[1]), *statements, password=cluster.password)

@@ -101,7 +101,7 @@ class SharedMemoryCase(IntegrationTest):
         """Checkpoints all copies, restarts the cluster with new shared memory, and checks the rows."""
         cluster.wait(60)
         vdl = cluster.status()["volume"]["vdl"]
-        compared = json.loads(cluster.ctl("compare", "--json").stdout)
+        compared = json.loads(cluster.ctl("copy", "verify", "--json").stdout)
         self.assertGreaterEqual(min(copy["base_lsn"] for copy in compared["copies"]), vdl)
         cluster.stop()
         self.assertEqual(directories(cluster), [])
@@ -144,7 +144,7 @@ class StaleSharedMemory(SharedMemoryCase):
             cursor.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT")
             cursor.execute("SELECT COUNT(b) FROM d.big")
             eventually(lambda: allocated_bytes() > before + 30_000_000, 60, "the rows in all three AZs")
-            eventually(lambda: cluster.ctl("compare") and allocated_bytes() < before + 1_000_000, 60, "the removal of the files")
+            eventually(lambda: cluster.ctl("copy", "verify") and allocated_bytes() < before + 1_000_000, 60, "the removal of the files")
             eventually(lambda: not removed_but_mapped(), 60, "all processes to close the files")
             cursor.execute("SELECT COUNT(b) FROM d.big")
             self.assertEqual(cursor.fetchall(), ((10_000,),))
@@ -203,7 +203,7 @@ class StaleSharedMemory(SharedMemoryCase):
                 snapshot.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT")
                 snapshot.execute("SELECT COUNT(*) FROM d.t")
                 insert(cluster, range(10, 20))
-                cluster.ctl("compare")
+                cluster.ctl("copy", "verify")
                 before = directories(cluster)
                 for az in ("az-a", "az-b", "az-c"):
                     killed = cluster.kill(az)
@@ -229,7 +229,7 @@ class TamperedSharedMemory(SharedMemoryCase):
                 fault(cluster)
                 self.expect_rows(cluster, range(rows), range(rows - 300))
                 # A checkpoint detects corruption in data that no statement has read.
-                eventually(lambda: cluster.ctl("compare", "--timeout", "5") and not before & set(directories(cluster)),
+                eventually(lambda: cluster.ctl("copy", "verify", "--timeout", "5") and not before & set(directories(cluster)),
                            60, f"the rebuild after {fault.__name__}")
                 cluster.wait(60)
             self.expect_rows_on_disk(cluster, range(rows))
@@ -329,7 +329,7 @@ class TamperedSharedMemory(SharedMemoryCase):
             cluster.wait(60)
             found = {row for row, in cluster.query("SELECT id FROM d.t")}
             self.assertLessEqual(set(acknowledged), found)
-            cluster.ctl("compare")
+            cluster.ctl("copy", "verify")
 
 
 class SmallSharedMemory(IntegrationTest):

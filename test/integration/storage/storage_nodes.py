@@ -133,7 +133,7 @@ class AddAndRemove(NodeTest):
             cluster.stop()
             cluster.start(timeout_s=90)
             self.assertEqual(cluster.query(CONTENTS, timeout_s=120), contents(60))
-            eventually(lambda: cluster.ctl("pause", check=False).returncode == 0, 90, "a pause")
+            eventually(lambda: cluster.ctl("cluster", "pause", check=False).returncode == 0, 90, "a pause")
             self.assertEqual((nodes(cluster)["a2"]["state"], nodes(cluster)["a2"]["pid"]), ("paused", 0))
             self.assertEqual(cluster.query(CONTENTS, timeout_s=120), contents(60))
             cluster.ctl("wait", "--healthy")
@@ -221,7 +221,7 @@ class Backups(NodeTest):
             cluster.query(UPDATE, timeout_s=120)
             cluster.ctl("backup", "verify", timeout_s=240)
             restored = cluster.id + "-r"
-            cluster.ctl("restore", restored, "--latest", "--first-nodes-only", timeout_s=240)
+            cluster.ctl("cluster", "restore", restored, "--latest", "--first-nodes-only", timeout_s=240)
             self.assertEqual(query_at(address_of(cluster, restored), CONTENTS), contents(120))
 
             add_node(cluster, "a2", "az-a", mounts=new_mounts(cluster.directory, "r2"), cluster_id=restored)

@@ -47,11 +47,11 @@ std::vector<std::pair<std::string, std::string>> BackupStatus::Warnings() const 
   if (gap_us != 0)
     warnings.emplace_back("gap",
                           fmt::format("the backup has a gap, which was detected at {}; "
-                                      "`sixfoldctl backup status` lists the restorable periods",
+                                      "`sixfoldctl backup show` lists the restorable periods",
                                       FormatUtcSeconds(gap_us)));
   if (!damage.empty())
     warnings.emplace_back("damage", fmt::format("the backup is damaged: {}; check its storage. "
-                                                "`sixfoldctl backup status` lists the periods that "
+                                                "`sixfoldctl backup show` lists the periods that "
                                                 "can be restored",
                                                 damage));
   if (exceeds_share)
@@ -65,7 +65,7 @@ std::vector<std::pair<std::string, std::string>> BackupStatus::Warnings() const 
   if (shortened)
     warnings.emplace_back("window",
                           "the backup has given up some times for lack of space; `sixfoldctl "
-                          "backup status` lists the restorable periods");
+                          "backup show` lists the restorable periods");
   if (lost_old_point)
     warnings.emplace_back("old point",
                           "the backup has lost its oldest restorable time for lack of space, and "

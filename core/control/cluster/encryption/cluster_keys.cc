@@ -161,7 +161,7 @@ ClusterKeys::Attempt ClusterKeys::StartAttempt(const ClusterConfig& cluster,
   } else if (!cloned_from.empty()) {
     initial = FailedPrecondition(
         "a clone shares the files of its source, so it can be encrypted only if cluster {} is "
-        "encrypted and running. Use `sixfoldctl restore` instead",
+        "encrypted and running. Use `sixfoldctl cluster restore` instead",
         cloned_from);
   }
   const auto entry = std::make_shared<Entry>();

@@ -234,7 +234,7 @@ std::string Election::NoWriterReason() const {
   if (phase_ == Phase::kReplacing) return "the writer is being upgraded";
   if (phase_ == Phase::kDemoting) return "a planned failover is in progress";
   if (std::ranges::none_of(instances_, &Instance::ready))
-    return "no instance is ready to be promoted; see `sixfoldctl logs`";
+    return "no instance is ready to be promoted; see `sixfoldctl log list`";
   if (!storage_.HasWriteQuorum()) return "a promotion needs a write quorum";
   const auto candidate = std::ranges::find(instances_, candidate_, &Instance::id);
   if (candidate != instances_.end() && !storage_.CanRead((*candidate)->config()))

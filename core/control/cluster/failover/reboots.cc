@@ -70,9 +70,9 @@ void Reboots::Poll(uint64_t now_ms) {
       if (instance.ready() && !instance.writer() && election_.CanRemove(instance.id()))
         instance.Terminate();
       if (now_ms >= reboot.until_ms)
-        Finish(
-            DeadlineExceeded("instance {} did not become ready within {} s; see `sixfoldctl logs`",
-                             instance.id(), kStartTimeoutMs / 1000));
+        Finish(DeadlineExceeded(
+            "instance {} did not become ready within {} s; see `sixfoldctl log list`",
+            instance.id(), kStartTimeoutMs / 1000));
   }
 }
 

@@ -91,7 +91,7 @@ Status CompareEncryption(const ClusterConfig& running, const ClusterConfig& want
   if (!running.encryption.enabled())
     return FailedPrecondition(
         "cluster {}: an existing cluster cannot be encrypted in place. Restore its backup into a "
-        "new, encrypted cluster with `sixfoldctl restore`",
+        "new, encrypted cluster with `sixfoldctl cluster restore`",
         running.id);
   if (!wanted.encryption.enabled())
     return FailedPrecondition(
@@ -181,7 +181,7 @@ void CompareSettings(const ClusterConfig& running, const ClusterConfig& wanted,
     } else {
       change->pending.push_back(fmt::format(
           "settings.{} changed, effective in each process at its next restart{}", setting.name,
-          setting.instances ? " (for the instances: `sixfoldctl reboot --all`)" : ""));
+          setting.instances ? " (for the instances: `sixfoldctl instance reboot --all`)" : ""));
       change->instance_settings |= setting.instances;
     }
   }
@@ -239,8 +239,8 @@ void CompareWriters(const ClusterConfig& running, const ClusterConfig& wanted,
   }
   if (!was_multimaster) {
     change->pending.push_back(
-        "engine_mode multimaster, effective when the instances have restarted (`sixfoldctl reboot "
-        "--all`)");
+        "engine_mode multimaster, effective when the instances have restarted (`sixfoldctl "
+        "instance reboot --all`)");
     change->instance_settings = true;
     return;
   }
@@ -368,7 +368,7 @@ StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const Clust
     change.pending.push_back(
         "the master user settings apply only at a cluster's first start; to change the account, "
         "use ALTER USER or "
-        "`sixfoldctl reset-password`");
+        "`sixfoldctl password set`");
   return change;
 }
 

@@ -98,7 +98,7 @@ bool ReportWriter(const ClusterView::Sources& sources, Health* health) {
   if (sources.supervisor.instances().size() == 0) {
     health->Add({ReasonKind::kWriter, "the writer",
                  "there is no writer: the cluster has no instances; add one with `sixfoldctl "
-                 "instance add`"});
+                 "instance create`"});
     return false;
   }
   if (!sources.election.steady()) {

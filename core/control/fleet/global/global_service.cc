@@ -197,7 +197,7 @@ void GlobalService::ChangePrimary(const MemberRequest& request, PrimaryChange ch
   if (region == global_.region()) return RecordPrimaryChange(message, follow);
   global_.peers().Send(region, message, [follow](const Status& status) {
     if (!absl::IsUnavailable(status) && !absl::IsDeadlineExceeded(status)) return follow(status);
-    follow(Unavailable("{}. The change may have begun; see `sixfoldctl global status`",
+    follow(Unavailable("{}. The change may have begun; see `sixfoldctl global show`",
                        MessageOf(status)));
   });
 }

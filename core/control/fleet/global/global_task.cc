@@ -22,7 +22,7 @@ StatusOr<OperationRecord> StartGlobalTask(Operations& operations, const std::str
       operations.Start(kind, record.members.at(key).cluster, JsonObject::Of(parameters));
   if (operation.ok()) return operation;
   return WithContext(operation.status(),
-                     "the change is under way, but only `sixfoldctl global status` can follow it");
+                     "the change is under way, but only `sixfoldctl global show` can follow it");
 }
 
 void GlobalTask::Run() {
@@ -31,7 +31,7 @@ void GlobalTask::Run() {
 
 Status GlobalTask::CheckCancellable() const {
   return FailedPrecondition(
-      "a change of a global cluster cannot be cancelled. Use `sixfoldctl global detach` to remove "
+      "a change of a global cluster cannot be cancelled. Use `sixfoldctl global remove` to remove "
       "a "
       "member, or `sixfoldctl global failover` to choose another primary");
 }
@@ -99,7 +99,7 @@ void GlobalTask::FollowPrimaryChange(const GlobalRecord& record) {
       record.members.contains(primary.member))
     return context_.Finish(
         Aborted("the change was superseded, and {} is to be the primary instead; see `sixfoldctl "
-                "global status`",
+                "global show`",
                 DisplayName(record.members.at(primary.member))));
   if (primary.generation != task_.generation || primary.member != key_)
     return context_.Finish(Aborted("a later switchover or failover has superseded this one"));

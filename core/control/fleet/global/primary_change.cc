@@ -20,7 +20,7 @@ Status CheckCanTakeOver(const GlobalMember& member, const MemberReport* report) 
   if (!report->has_ready_instance)
     return FailedPrecondition(
         "cluster {} has no instance that is ready; wait until one has started, or add one with "
-        "`sixfoldctl instance add`",
+        "`sixfoldctl instance create`",
         name);
   return OkStatus();
 }

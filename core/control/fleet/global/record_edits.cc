@@ -44,7 +44,7 @@ Status MarkGlobalClusterDeleted(GlobalRecord& record, int64_t now_us) {
         record.settings.id);
   if (record.CountMembers() != 0)
     return FailedPrecondition(
-        "global cluster {} still has members; remove them with `sixfoldctl global detach`",
+        "global cluster {} still has members; remove them with `sixfoldctl global remove`",
         record.settings.id);
   record.deleted_us = now_us;
   record.settings = {record.settings.version + 1, record.settings.id};
@@ -61,7 +61,7 @@ Status CheckVolumeIsNoMember(const GlobalRecords& records, const std::string& vo
     for (const auto& [key, member] : record.members)
       if (member.live() && member.volume == volume)
         return FailedPrecondition(
-            "cluster {0} is a member of global cluster {1}; run `sixfoldctl global detach {1} {0}` "
+            "cluster {0} is a member of global cluster {1}; run `sixfoldctl global remove {1} {0}` "
             "first",
             member.cluster, record.settings.id);
   return OkStatus();

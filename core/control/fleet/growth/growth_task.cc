@@ -49,7 +49,7 @@ Status CheckReadyToGrow(const RuntimeClusters& clusters, const CheckGrowthComman
     return FailedPrecondition("revision {} is not in effect yet", command.revision);
   cluster->pause().WhenRunning("the growth to three hosts", [](const Status&) {});
   if (cluster->upgrade().failed())
-    return FailedPrecondition("a process was not replaced; see `sixfoldctl upgrade status`");
+    return FailedPrecondition("a process was not replaced; see `sixfoldctl upgrade show`");
   const Health health = cluster->view().CheckProcesses();
   if (health.degraded())
     return FailedPrecondition("waiting until the cluster is healthy: {}",

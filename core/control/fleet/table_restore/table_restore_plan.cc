@@ -42,7 +42,7 @@ StatusOr<std::string> ClusterEndpointOf(const ManagedCluster& cluster) {
   for (const EndpointDescription& endpoint : cluster.view().Describe().endpoints)
     if (endpoint.config.type == EndpointType::kCluster) return endpoint.address;
   return FailedPrecondition(
-      "cluster {} has no cluster endpoint; add one with `sixfoldctl endpoint add`",
+      "cluster {} has no cluster endpoint; add one with `sixfoldctl endpoint create`",
       cluster.config().id);
 }
 

@@ -31,7 +31,7 @@ StatusOr<std::string> FindLostCluster(const SpecCatalog& specs, const std::strin
     others += (others.empty() ? ". These clusters can be adopted: " : ", ") + id;
   }
   if (ids.contains(name)) return name;
-  return NotFound("no mount has its copies. Mount the disks, or use `sixfoldctl restore`{}",
+  return NotFound("no mount has its copies. Mount the disks, or use `sixfoldctl cluster restore`{}",
                   others);
 }
 
@@ -46,7 +46,8 @@ StatusOr<MountSpec> ChooseSpecToAdopt(const AdoptRequest& request,
     volumes.insert(mount.spec.stored.volume);
   }
   if (copies == 0)
-    return NotFound("no mount has its copies. Mount the disks, or use `sixfoldctl restore`");
+    return NotFound(
+        "no mount has its copies. Mount the disks, or use `sixfoldctl cluster restore`");
   if (volumes.size() > 1 || !Uuid::Parse(*volumes.begin()))
     return FailedPrecondition(
         "the mounts have copies of different volumes ({0}). The file clusters/{1}/{1}.spec on each "

@@ -33,7 +33,7 @@ void ReportCertificate(const CertificateStatus& certificate, Health* health) {
   };
   const std::string renew =
       certificate.name == "client_ca"
-          ? "run `sixfoldctl certificate renew-ca`, and give the new one to the clients"
+          ? "run `sixfoldctl certificate renew`, and give the new one to the clients"
           : "replace " + certificate.file;
   if (certificate.state == "expired")
     health->Add({ReasonKind::kCertificate, subject, text("expired", certificate.expires_s, renew)});

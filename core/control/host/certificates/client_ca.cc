@@ -47,8 +47,7 @@ void ClientCa::Load() {
   const auto certificates = protocol::Certificate::ParseAll(entry->value);
   const auto key = PrivateKey::Parse(entry->value);
   if (certificates.empty() || !key.ok())
-    return log::Error(
-        "the client CA in the store is corrupt; run `sixfoldctl certificate renew-ca`");
+    return log::Error("the client CA in the store is corrupt; run `sixfoldctl certificate renew`");
   signer_ = std::make_shared<Signer>(Signer{certificates[0], *key});
 }
 

@@ -77,7 +77,7 @@ void InstanceGroups::OnInstanceExit(const std::string& id) {
   if (groups_.Remove(GroupName(id)))
     log::Warning(
         "{0}: killed by the kernel (out of memory) because it used more memory than its class or "
-        "max_acu allows. Run `sixfoldctl instance change {0} --class CLASS` or `sixfoldctl "
+        "max_acu allows. Run `sixfoldctl instance modify {0} --class CLASS` or `sixfoldctl "
         "serverless set --max-acu N`",
         id);
 }

@@ -80,7 +80,7 @@ Status ReplicatorProcess::Configure(const std::optional<topology::ReplicatorSett
 Status ReplicatorProcess::CheckNotSeeding() const {
   if (!health_.unseeded && (!status_ || status_->state != "seeding")) return OkStatus();
   return FailedPrecondition(
-      "cluster {} is copying the rows of its primary; wait until `sixfoldctl global status` shows "
+      "cluster {} is copying the rows of its primary; wait until `sixfoldctl global show` shows "
       "it as streaming",
       config_.id);
 }

@@ -150,7 +150,8 @@ std::string Metering::StateOf(const std::string& id) const {
 
 Status Metering::CheckKnown(const std::string& id) const {
   if (ledger_.cursors().contains(id) || StateOf(id) != "deleted") return OkStatus();
-  return NotFound("there are no records of a cluster \"{}\"; `sixfoldctl usage` lists them", id);
+  return NotFound("there are no records of a cluster \"{}\"; `sixfoldctl usage show` lists them",
+                  id);
 }
 
 StatusOr<UsageReport> Metering::GetUsage(const UsageRequest& request) {

@@ -123,7 +123,8 @@ StatusOr<OperationRecord> Operations::Start(const std::string& kind, const std::
   const auto is_unfinished = [](const auto& entry) { return !entry.second->record().finished(); };
   if (std::ranges::count_if(entries_, is_unfinished) >= kMaxUnfinishedOperations)
     return ResourceExhausted(
-        "{} operations are already running; wait for one or cancel one (`sixfoldctl operation`)",
+        "{} operations are already running; wait for one or cancel one (`sixfoldctl operation "
+        "list`)",
         kMaxUnfinishedOperations);
   OperationRecord record{.kind = kind, .cluster = cluster, .parameters = parameters};
   do {

@@ -59,7 +59,8 @@ Status CheckHostsMayChange(const ClusterConfig& first, const DefinedCluster& bef
   if (spec["hosts"] == before.stored.spec["hosts"]) return OkStatus();
   if (before.config.storage_id() != first.storage_id())
     return FailedPrecondition(
-        "hosts: all clusters have the same hosts; change them with `sixfoldctl host`");
+        "hosts: all clusters have the same hosts; change them with `sixfoldctl host add` or `host "
+        "remove`");
   if (first.is_multi_host() && MemberOf(spec["hosts"], first.this_host).is_null())
     return FailedPrecondition("host {} cannot remove itself; make this change on another host",
                               first.this_host);

@@ -46,24 +46,7 @@ Status MakeWritable(const std::string& directory, std::string_view what) {
 
 Status CheckMount(const ClusterConfig& config, const std::string& az, const std::string& mount) {
   RETURN_IF_ERROR(MakeWritable(mount, fmt::format("AZ {}: mount", az)));
-  const std::string type = FilesystemOf(mount);
-  if (IsNetworkFilesystem(type) && !config.settings.allow_network_filesystem)
-    return FailedPrecondition(
-        "AZ {}: mount {} is on a network file system ({}). Copies require a local file system "
-        "(ext4, xfs); "
-        "configure a directory on a local disk",
-        az, mount, type);
-  std::error_code error;
-  for (const auto& entry : fs::directory_iterator(mount, error)) {
-    const std::string name = entry.path().filename().string();
-    if (name.starts_with("sixfold-") && name != "sixfold-" + config.storage_id())
-      return FailedPrecondition(
-          "AZ {}: mount {} holds a volume of another cluster ({}). Configure another directory, or "
-          "move "
-          "{} away; nothing was changed",
-          az, mount, name.substr(8), entry.path().string());
-  }
-  return OkStatus();
+  return CheckMountIsSuitable(config, az, mount);
 }
 
 struct DataFormat {
@@ -197,6 +180,26 @@ Status CheckDataDir(const ClusterConfig& config) {
   for (const std::string& directory :
        {config.data_dir, config.RunDir(), config.LogDir(), config.ControlDir(), config.TmpDir()})
     RETURN_IF_ERROR(MakeWritable(directory, "data_dir"));
+  return OkStatus();
+}
+
+Status CheckMountIsSuitable(const ClusterConfig& config, const std::string& az,
+                            const std::string& mount) {
+  const std::string type = FilesystemOf(mount);
+  if (IsNetworkFilesystem(type) && !config.settings.allow_network_filesystem)
+    return FailedPrecondition(
+        "AZ {}: mount {} is on a network file system ({}). Copies require a local file system "
+        "(ext4, xfs); configure a directory on a local disk",
+        az, mount, type);
+  std::error_code error;
+  for (const auto& entry : fs::directory_iterator(mount, error)) {
+    const std::string name = entry.path().filename().string();
+    if (name.starts_with("sixfold-") && name != "sixfold-" + config.storage_id())
+      return FailedPrecondition(
+          "AZ {}: mount {} holds a volume of another cluster ({}). Configure another directory, or "
+          "move {} away; nothing was changed",
+          az, mount, name.substr(8), entry.path().string());
+  }
   return OkStatus();
 }
 

@@ -20,6 +20,10 @@ Status CheckDataDir(const ClusterConfig& config);
 /// contains another cluster's volume. After the first start, a mount that is not writable is only
 /// logged, so that a missing disk takes out nothing but its copy.
 Status CheckMounts(const ClusterConfig& config);
+/// Returns FailedPrecondition if `mount` is on a network file system or contains another cluster's
+/// volume. Changes nothing.
+Status CheckMountIsSuitable(const ClusterConfig& config, const std::string& az,
+                            const std::string& mount);
 /// Applies the checks of CheckMounts() to an additional storage node of this host.
 Status CheckNodeMounts(const ClusterConfig& config, const StorageNodeConfig& node);
 

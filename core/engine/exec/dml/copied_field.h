@@ -1,5 +1,5 @@
 // With pseudo_replica_mode, LOAD DATA ... CHARACTER SET binary copies values that another server
-// has stored, and must not change them. `sixfoldctl migrate` uses that mode.
+// has stored, and must not change them. `sixfoldctl migration start` uses that mode.
 //
 //   column           field
 //   generated        the value, which is stored instead of being computed

@@ -113,7 +113,7 @@ class Script:
         with concurrent.futures.ThreadPoolExecutor() as pool:
             def before_step(step):
                 if len(self.history) == start:
-                    copies.append(pool.submit(self.topology.migrate, *(("--database", DATABASE) if self.only_database else ())))
+                    copies.append(pool.submit(self.topology.migrate, "start", *(("--database", DATABASE) if self.only_database else ())))
                 if copies and step.sql.startswith(("ALTER", "CREATE", "OPTIMIZE", "TRUNCATE")):
                     copies[0].result()
                     self.is_following = True
@@ -121,7 +121,7 @@ class Script:
         copies[0].result()
         self.is_following = True
         self.compare()
-        self.topology.migrate("--verify")
+        self.topology.migrate("verify")
 
 
 def run_script(topology, seed, report):

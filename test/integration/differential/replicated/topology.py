@@ -50,8 +50,8 @@ class Topology:
             run(self.replica, f"CHANGE REPLICATION FILTER REPLICATE_WILD_DO_TABLE = ('{only_database}.%')")
         run(self.replica, "START REPLICA")
 
-    def migrate(self, *options):
-        result = json.loads(self.cluster.ctl("migrate", "--json", "--from", self.peer.url, "--password-file", self.peer.password_file, "--no-accounts",
+    def migrate(self, verb, *options):
+        result = json.loads(self.cluster.ctl("migration", verb, "--json", "--from", self.peer.url, "--password-file", self.peer.password_file, "--no-accounts",
                                              "--threads", "1", "--chunk-rows", "5", *options, check=False).stdout)
         if "the cluster differs" in result.get("failure", ""):
             raise SilentDifference("; ".join(result["errors"]))

@@ -75,7 +75,7 @@ class Scenario:
 
     def check_derived_cluster(self, command, *options):
         name = f"{self.cluster.id}-{command[0]}"
-        self.ctl(command, name, *options)
+        self.ctl("cluster", command, name, *options)
         host = self.host()
         address = (host.address, address_of(host, name)[1])
         self.test.assertEqual(query_at(address, node_tools.CONTENTS), self.contents())
@@ -113,7 +113,7 @@ def pause(s):
     yield
     yield
     s.ctl("serverless", "set", "--min-acu", "0", "--max-acu", "2", "--pause-after", "86400")
-    eventually(lambda: s.ctl("pause"), WAIT_S, "the pause")
+    eventually(lambda: s.ctl("cluster", "pause"), WAIT_S, "the pause")
     s.test.assertEqual({host.status()["pause"]["state"] for host in s.hosts}, {"paused"})
 
 
@@ -122,7 +122,7 @@ def backtrack(s):
     yield
     time, changes = s.sql("SELECT UTC_TIMESTAMP(6)")[0][0], s.changes
     yield
-    s.ctl("backtrack", "--to", time.isoformat() + "Z", "--yes")
+    s.ctl("backtrack", "start", "--to", time.isoformat() + "Z", "--yes")
     s.changes = changes
     if s.sql("SHOW REPLICA STATUS"):  # A backtrack stops the replication from an external source.
         s.sql("START REPLICA")

@@ -69,12 +69,12 @@ class MigrationTest(IntegrationTest):
         for user, host in self.target.query("SELECT user, host FROM mysql.user WHERE user IN ('root', 'migrator')"):
             self.target.query(f"DROP USER '{user}'@'{host}'")
 
-    def command(self, *options):
-        return [self.target.programs / "sixfoldctl", "--config", self.target.config_path, "migrate", "--json",
+    def command(self, verb="start", *options):
+        return [self.target.programs / "sixfoldctl", "--config", self.target.config_path, "migration", verb, "--json",
                 "--from", self.source.url.replace(USER, self.user), "--password-file", self.source.password_file, "--threads", "3", *options]
 
     def migrate(self, *options, succeeds=True):
-        """Runs `sixfoldctl migrate`, checks its exit status and returns its result."""
+        """Runs `sixfoldctl migration` with a verb and its options, checks its exit status and returns its result."""
         done = subprocess.run(self.command(*options), capture_output=True, text=True, timeout=600)
         self.assertEqual(done.returncode, 0 if succeeds else 1, done.stderr)
         self.assertNotIn("s3cret", done.stdout + done.stderr)
