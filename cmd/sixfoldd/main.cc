@@ -151,10 +151,9 @@ class Daemon {
     // Secrets are printed only to a terminal, so that they stay out of logs and the journal.
     const bool with_secrets = ::isatty(STDOUT_FILENO) != 0;
     const ClusterDescription description = cluster.view().Describe();
-    fmt::print("{}\n",
-               FormatEndpointTable(description, cluster.config(), config_.path, with_secrets));
+    fmt::print("{}\n", FormatEndpointTable(description, cluster.config(), config_, with_secrets));
     if (config_.rds_api && !description.rds_api_url.empty())
-      fmt::print("{}\n", FormatAwsCommand(*config_.rds_api, description.rds_api_url, with_secrets));
+      fmt::print("{}\n", FormatAwsCommand(config_, description.rds_api_url, with_secrets));
     std::fflush(stdout);
   }
 

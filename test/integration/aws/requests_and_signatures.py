@@ -121,7 +121,11 @@ class Server(AwsTest):
             cluster.start()
             self.assertEqual(sts.get_caller_identity()["UserId"], "admin-key")
             printed = eventually(lambda: [line for line in (cluster.directory / "sixfoldd-2.log").read_text().split("\n") if " aws " in line])
-            self.assertIn(f"AWS_ACCESS_KEY_ID=admin-key AWS_SECRET_ACCESS_KEY=SECRET aws --endpoint-url http://{address} ", printed[0])
+            pasted = subprocess.run(["sh", "-c", 'aws() { printenv AWS_ACCESS_KEY_ID; echo "$2"; };' + printed[0]], cwd="/",
+                                    capture_output=True, text=True, timeout=60, check=True)
+            key, url = pasted.stdout.split()
+            self.assertEqual(url, f"http://{address}")
+            self.assertRegex(cluster.ctl("key", "show", key).stdout, "role: +admin")
 
     def test_apply_changes_and_removes_the_api(self):
         with self.cluster(fakes=True) as cluster:

@@ -4,39 +4,63 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 #include <vector>
+
+#include "core/base/os/shell_quote.h"
 
 namespace sixfold::control {
 namespace {
 
 std::string ClientLine(const ClusterConfig& config, const std::string& address,
                        bool with_password) {
-  const std::string account =
-      fmt::format("-u {} -p{}", config.master_user,
-                  with_password ? fmt::format("'{}'", config.master_password) : "");
+  const std::string account = fmt::format("-u {} -p{}", ShellQuote(config.master_user),
+                                          with_password ? ShellQuote(config.master_password) : "");
   if (address.starts_with("unix:"))
-    return fmt::format("mysql -S {} {}", address.substr(5), account);
+    return fmt::format("mysql -S {} {}", ShellQuote(address.substr(5)), account);
   const size_t colon = address.rfind(':');
   std::string host = address.substr(0, colon);
   if (host == "0.0.0.0" || host == "[::]" || host == "*") host = "127.0.0.1";
+  if (host.starts_with('[')) host = host.substr(1, host.size() - 2);
   return fmt::format("mysql -h {} -P {} {}", host, address.substr(colon + 1), account);
+}
+
+/// Returns the words that run sixfoldctl for a cluster of `file` from any directory.
+std::string SixfoldctlWords(const Config& file, const std::string& cluster) {
+  namespace fs = std::filesystem;
+  const std::string selection = file.clusters.size() > 1 ? " --cluster " + cluster : "";
+  if (file.path == kInstalledConfig) return "sixfoldctl" + selection;
+  std::error_code error;
+  const fs::path sibling = fs::read_symlink("/proc/self/exe", error).replace_filename("sixfoldctl");
+  const std::string words = fmt::format(
+      "{} --config {}{}", fs::exists(sibling, error) ? ShellQuote(sibling.string()) : "sixfoldctl",
+      ShellQuote(file.path), selection);
+  // A relative data_dir leads to the API socket only from the working directory of sixfoldd.
+  const auto elsewhere =
+      ParseConfig(file.text, file.path, "/nonexistent", MissingPassword::kIgnore);
+  if (elsewhere.ok() && std::ranges::equal(elsewhere->clusters, file.clusters, {},
+                                           &ClusterConfig::data_dir, &ClusterConfig::data_dir))
+    return words;
+  return fmt::format("env -C {} {}", ShellQuote(fs::current_path(error).string()), words);
 }
 
 }  // namespace
 
-std::string FormatAwsCommand(const RdsApiConfig& api, const std::string& url, bool with_secret) {
+std::string FormatAwsCommand(const Config& file, const std::string& url, bool with_secret) {
+  const RdsApiConfig& api = file.rds_api.value();
   const auto key = std::ranges::find(api.credentials, "admin", &AccessKey::role);
-  const bool has_key = key != api.credentials.end();
-  return fmt::format(
-      "  AWS_ACCESS_KEY_ID={} AWS_SECRET_ACCESS_KEY={} aws --endpoint-url {} --region {} rds "
-      "describe-db-clusters\n",
-      has_key ? key->access_key : "KEY",
-      has_key && with_secret ? fmt::format("'{}'", key->secret_key) : "SECRET", url,
-      api.region.empty() ? "us-east-1" : api.region);
+  const std::string credentials =
+      with_secret && key != api.credentials.end()
+          ? fmt::format("AWS_ACCESS_KEY_ID={} AWS_SECRET_ACCESS_KEY={}", key->access_key,
+                        ShellQuote(key->secret_key))
+          : fmt::format("eval \"$({} key create --role admin)\" &&",
+                        SixfoldctlWords(file, file.clusters.front().id));
+  return fmt::format("  {} aws --endpoint-url {} --region {} rds describe-db-clusters\n",
+                     credentials, ShellQuote(url), api.region.empty() ? "us-east-1" : api.region);
 }
 
 std::string FormatEndpointTable(const ClusterDescription& cluster, const ClusterConfig& config,
-                                const std::string& config_path, bool with_password) {
+                                const Config& file, bool with_password) {
   std::vector<std::array<std::string, 3>> rows = {{"endpoint", "address", "targets"}};
   std::array<size_t, 2> widths{};
   for (const auto& [endpoint, address, target_ids] : cluster.endpoints) {
@@ -57,8 +81,8 @@ std::string FormatEndpointTable(const ClusterDescription& cluster, const Cluster
     table +=
         fmt::format("\n  {}\n", ClientLine(config, cluster.endpoints[0].address, with_password));
   if (!cluster.console_address.empty())
-    table += fmt::format("\n  console: {} (`sixfoldctl --config {} console` prints a login link)\n",
-                         cluster.console_address, config_path);
+    table += fmt::format("\n  console: {} (`{} console` prints a login link)\n",
+                         cluster.console_address, SixfoldctlWords(file, config.id));
   return table;
 }
 

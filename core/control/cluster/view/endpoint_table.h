@@ -11,9 +11,10 @@ namespace sixfold::control {
 /// Returns the table, followed by a `mysql` command line for the first endpoint and the address of
 /// the console. The command line contains the master password only if `with_password` is set.
 std::string FormatEndpointTable(const ClusterDescription& cluster, const ClusterConfig& config,
-                                const std::string& config_path, bool with_password);
+                                const Config& file, bool with_password);
 
 /// Returns a line with an `aws` command for the RDS API at `url`, signed with the first admin key.
-std::string FormatAwsCommand(const RdsApiConfig& api, const std::string& url, bool with_secret);
+/// Without such a key or `with_secret`, the command first creates a key.
+std::string FormatAwsCommand(const Config& file, const std::string& url, bool with_secret);
 
 }  // namespace sixfold::control
