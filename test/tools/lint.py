@@ -10,6 +10,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
+import check_commands
 import check_includes
 import check_vocabulary
 
@@ -114,6 +115,7 @@ def main():
         found += check_source(name)
     for name in list_files("*.md"):
         found += check_links(name)
+    found += check_commands.violations(cpp + scripts + list_files("*.md", "*.js", "*.html", "*.yaml", "*.yml", "packaging/man"))
     print("\n".join(found) if found else "lint: OK")
     return 1 if found else 0
 
