@@ -1,4 +1,4 @@
-# A cluster with two writers and one reader on one host. docs/how-to/multiple-writers.md explains it.
+# A cluster with two writers and one reader on one host. docs/reference/multiple-writers.md explains it.
 # Start it with: sixfoldd --config conf/multi-master.yaml
 clusters:
   - id: demo

@@ -1,5 +1,5 @@
 # Creates a cluster with a provisioned writer, a serverless reader and an endpoint for reports.
-# The provider block matches conf/sixfold.yaml; see docs/how-to/terraform.md.
+# The provider block matches conf/sixfold.yaml; see docs/how-to/rds-api.md.
 terraform {
   required_providers {
     aws = { source = "hashicorp/aws" }

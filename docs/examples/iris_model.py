@@ -7,7 +7,7 @@ The model is a logistic regression, which is trained at startup on the iris meas
     POST /invocations   Takes CSV rows of four lengths in centimeters: sepal length, sepal width, petal length and petal
                         width. Returns the name of the species for each row, or an empty line if a length is missing.
 
-The server does not authenticate its clients. See docs/how-to/machine-learning.md.
+The server does not authenticate its clients. See docs/reference/machine-learning.md.
 """
 import argparse
 import csv

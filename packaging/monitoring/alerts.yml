@@ -120,7 +120,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "cluster {{ $labels.cluster }}: commit times are ahead of the clock"
-          description: "New commits cannot be restored by time. See docs/how-to/backups.md."
+          description: "New commits cannot be restored by time. See docs/reference/backups.md."
 
       - alert: SixfoldBackupGap
         expr: sixfold_backup_gap == 1
@@ -134,7 +134,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "cluster {{ $labels.cluster }}: the backup covers less than its retention period"
-          description: "Some times were given up for lack of space. See docs/how-to/backups.md."
+          description: "Some times were given up for lack of space. See docs/reference/backups.md."
 
       - alert: SixfoldBackupLowOnSpace
         expr: sixfold_backup_low_on_space == 1
@@ -211,7 +211,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "cluster {{ $labels.cluster }}: etcd has raised the alarm {{ $labels.alarm }}"
-          description: "The configuration cannot be changed. See docs/how-to/three-hosts.md."
+          description: "The configuration cannot be changed. See docs/reference/hosts.md."
 
       - alert: SixfoldEtcdLarge
         expr: sixfold_etcd_database_bytes > 2^30

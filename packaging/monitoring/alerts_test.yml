@@ -58,7 +58,7 @@ tests:
           - exp_labels: {severity: critical, cluster: demo, alarm: "NOSPACE"}
             exp_annotations:
               summary: "cluster demo: etcd has raised the alarm NOSPACE"
-              description: "The configuration cannot be changed. See docs/how-to/three-hosts.md."
+              description: "The configuration cannot be changed. See docs/reference/hosts.md."
       - eval_time: 6m
         alertname: SixfoldEtcdLarge
         exp_alerts:
@@ -270,7 +270,7 @@ tests:
           - exp_labels: {severity: warning, cluster: demo}
             exp_annotations:
               summary: "cluster demo: commit times are ahead of the clock"
-              description: "New commits cannot be restored by time. See docs/how-to/backups.md."
+              description: "New commits cannot be restored by time. See docs/reference/backups.md."
       - eval_time: 2h
         alertname: SixfoldBackupGap
         exp_alerts:
@@ -284,7 +284,7 @@ tests:
           - exp_labels: {severity: warning, cluster: demo}
             exp_annotations:
               summary: "cluster demo: the backup covers less than its retention period"
-              description: "Some times were given up for lack of space. See docs/how-to/backups.md."
+              description: "Some times were given up for lack of space. See docs/reference/backups.md."
       - eval_time: 2h
         alertname: SixfoldBackupLowOnSpace
         exp_alerts:

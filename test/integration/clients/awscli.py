@@ -7,7 +7,7 @@ import time
 
 from lib.aws import AwsTest, key_of
 from lib.backups import one_instance
-from lib.clients.guides import Terminal, code_blocks
+from lib.clients.guides import Terminal, code_blocks, guide_blocks
 from lib.clients.recordings import Recorder, replay
 from lib.cluster import ROOT, eventually
 from lib.rds_clusters import DbCluster
@@ -56,7 +56,7 @@ class AwsCli(AwsTest):
         printed = self.terminal.type(commands("rds-api.md", "Create a cluster"))
         self.assertIn("\n{Endpoint}\t{Port}\n".format(**DbCluster(self.rds, "shop").describe()), printed)
         self.create_account_and_tables()
-        self.assertIn(json.dumps('[{"name":"Ann"}]'), self.terminal.type(commands("data-api.md", "Run a statement")))
+        self.assertIn(json.dumps('[{"name":"Ann"}]'), self.terminal.type(commands("iam-and-data-api.md", "Run SQL with the Data API")))
         self.terminal.type(commands("rds-api.md", "Delete a cluster"))
         self.check_deleted()
         recorder.check_recording("awscli")
@@ -66,7 +66,7 @@ class AwsCli(AwsTest):
         self.start_terminal()
         self.connect_client(self.server.url())
         self.server.query("CREATE USER jane IDENTIFIED WITH AWSAuthenticationPlugin AS 'RDS'")
-        login = commands("iam-authentication.md", "Log in with a token").replace("3306", str(self.server.port()))
+        login = commands("iam-and-data-api.md", "Log in with a token").replace("3306", str(self.server.port()))
         self.assertIn("jane@%", self.terminal.type(f"{login.rstrip()} -e 'SELECT CURRENT_USER()'\n"))
         metrics = commands("metrics-history.md", "Use CloudWatch's clients").replace(GUIDE_URL, self.server.url())
         statistics = {"MetricName": "CPUUtilization", "Namespace": "AWS/RDS", "Dimensions": [{"Name": "DBInstanceIdentifier", "Value": "db-1"}]}
@@ -79,7 +79,7 @@ class AwsCli(AwsTest):
 
     def create_account_and_tables(self):
         """Runs the SQL statements with which the guide to the Data API begins, and adds a row."""
-        script = re.search(r"```sql\n(.*?)```", (GUIDES / "data-api.md").read_text(), re.S).group(1)
+        [script] = guide_blocks("docs/how-to/iam-and-data-api.md#Run SQL with the Data API", "sql")
         DbCluster(self.rds, "shop").query(*script.splitlines(), "INSERT INTO shop.customers VALUES (7, 'Ann')", password="shop-password")
 
     def check_deleted(self):

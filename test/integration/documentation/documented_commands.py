@@ -12,26 +12,26 @@ import subprocess
 
 import yaml
 
-from lib.cluster import ROOT, eventually
+from lib.clients.guides import guide_text
+from lib.cluster import eventually
 from lib.test_case import IntegrationTest
 
 # The guides, and the minimum number of commands that must be found in each.
 GUIDES = {
-    "install.md": 4,
-    "backups.md": 7,
-    "backtrack.md": 2,
-    "clones.md": 4,
-    "change-configuration.md": 6,
-    "instances-and-endpoints.md": 10,
-    "failover-and-reboot.md": 5,
-    "parameters.md": 7,
-    "scaling-and-maintenance.md": 9,
-    "serverless.md": 7,
-    "monitor.md": 11,
-    "logs.md": 6,
-    "command-line.md": 5,
-    "tls-and-access.md": 5,
-    "administrator-access.md": 4,
+    "how-to/install.md": 4,
+    "how-to/backups.md": 7,
+    "how-to/restore-and-clusters.md#Clone a cluster": 4,
+    "how-to/change-configuration.md": 9,
+    "how-to/instances-and-endpoints.md": 15,
+    "how-to/parameters.md": 8,
+    "how-to/scaling.md": 12,
+    "how-to/monitor.md": 9,
+    "how-to/logs.md": 6,
+    "how-to/command-line.md": 5,
+    "how-to/tls-and-access.md": 6,
+    "reference/backtrack.md": 2,
+    "reference/instance-capacity.md": 1,
+    "reference/monitoring.md": 8,
 }
 GUIDE_SETTINGS = {"os_metrics_interval_s": 1, "backtrack_window_s": 3600}
 PLACEHOLDER = re.compile(r"[A-Z][A-Z_]+|\[.*")
@@ -41,7 +41,7 @@ SHELL_OPERATORS = ("&&", "||", "|", ">")
 def code_lines(document):
     """Yields the lines of the document's fenced and indented code blocks, without their indentation."""
     fenced = False
-    for line in (ROOT / document).read_text().replace("\\\n", " ").splitlines():
+    for line in guide_text(document).replace("\\\n", " ").splitlines():
         if line.lstrip().startswith(("```", "~~~")):
             fenced = not fenced
         elif fenced or line.startswith("    "):
@@ -91,5 +91,5 @@ class DocumentedCommands(IntegrationTest):
             with self.subTest(guide=guide), self.cluster(settings=GUIDE_SETTINGS, change=enable_console) as cluster:
                 before = endpoint_names(cluster)
                 eventually(lambda: cluster.ctl("os-metrics", "show", check=False).returncode == 0, 20, "the first OS metrics")
-                self.run_commands(cluster, f"docs/how-to/{guide}", minimum)
+                self.run_commands(cluster, f"docs/{guide}", minimum)
                 self.assertEqual(endpoint_names(cluster), before)

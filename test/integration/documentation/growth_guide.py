@@ -13,7 +13,7 @@ from lib.hosts.packaged_hosts import PackagedHosts, tokens_in
 from lib.test_case import IntegrationTest, slow
 from lib.workload import WriteLoad
 
-INIT, JOIN, WAIT = (line for line in code_lines("docs/how-to/grow-to-three-hosts.md") if line.startswith("sixfoldctl "))
+INIT, JOIN, WAIT = (line for line in code_lines("docs/how-to/hosts.md#Grow from one host to three") if line.startswith("sixfoldctl "))
 
 
 def start_single_host(host, **keys):

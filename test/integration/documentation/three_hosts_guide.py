@@ -16,7 +16,8 @@ from lib.shifted_clock import ShiftedClock
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import run
 
-INIT, JOIN, WAIT, INVITE, *REPLACE, CREATE_ETCD = (line for line in code_lines("docs/how-to/three-hosts.md") if line.startswith(("sixfoldctl ", "touch ")))
+INIT, JOIN, WAIT, INVITE, *REPLACE = (line for line in code_lines("docs/how-to/three-hosts.md") if line.startswith("sixfoldctl "))
+[CREATE_ETCD] = (line for line in code_lines("docs/reference/hosts.md") if line.startswith("touch "))
 
 
 def etcd_metrics(host):

@@ -2,7 +2,6 @@
 import concurrent.futures
 import contextlib
 import re
-import textwrap
 import threading
 
 import botocore.auth
@@ -11,19 +10,16 @@ import botocore.credentials
 import pymysql
 import yaml
 
-from lib.cluster import Cluster, ROOT, apply_edited_export, eventually, exported
+from lib.clients.guides import guide_blocks
+from lib.cluster import Cluster, apply_edited_export, eventually, exported
 from lib.runtime_clusters import address_of, query_at
 from lib.services.scripted_service import ScriptedService
 from lib.test_case import IntegrationTest, slow
 
+GUIDE = "docs/how-to/aws-services.md#Set up access"
 CALL = "SELECT lambda_sync('notify', '{}')"
 LAMBDA_ERROR, S3_ERROR, ACCESS_DENIED = 63996, 63985, 1227
 MAX_WAITING_SESSIONS = 512
-
-
-def guide_blocks(language):
-    text = (ROOT / "docs/how-to/aws-services.md").read_text()
-    return [textwrap.dedent(block) for block in re.findall(rf"```{language}\n(.*?)```", text, re.S)]
 
 
 def echo(request):
@@ -102,11 +98,11 @@ class AwsServices(IntegrationTest):
         return calls
 
     def test_the_guide(self):
-        aws = {key: value for block in guide_blocks("yaml") for key, value in yaml.safe_load(block)["aws"].items()}
+        aws = {key: value for block in guide_blocks(GUIDE, "yaml") for key, value in yaml.safe_load(block)["aws"].items()}
         aws.update(endpoint=self.service.endpoint, endpoints={"s3": self.service.endpoint + "/s3"})
         pids = self.server.pids()
         self.assertIn("AWS settings changed", self.apply(aws=aws))
-        grants, status = guide_blocks("sql")
+        grants, status = guide_blocks(GUIDE, "sql")
         run(self.admin, *grants.strip().splitlines())
         app = self.connect(user="app", password="app-password")
         before = self.status("calls")

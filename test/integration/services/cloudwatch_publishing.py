@@ -9,9 +9,10 @@ import signal
 import urllib.parse
 
 from lib.aws import AwsTest
+from lib.clients.guides import guide_blocks
 from lib.cluster import Cluster, eventually
 from lib.services.moto import Moto
-from lib.services.publishing import channel, guide_blocks, guide_config, kill_publisher, one_instance, publishing, run_guide_commands, wait_for_channel
+from lib.services.publishing import channel, guide_config, kill_publisher, one_instance, publishing, run_guide_commands, wait_for_channel
 from lib.rds_clusters import DbCluster
 from lib.services.scripted_service import ScriptedService
 from lib.test_case import IntegrationTest, slow
@@ -238,8 +239,9 @@ class AgainstMoto(AwsTest):
             def messages(group):
                 return [event["message"] for event in logs.filter_log_events(logGroupName=group)["events"]]
             self.assertEqual(publishing(cluster)["pid"], 0)
-            cluster.rewrite(lambda config: config.update(aws=moto.aws, **guide_config("cloudwatch.md")))
-            enable, check = guide_blocks("cloudwatch.md", "sh")
+            cluster.rewrite(lambda config: config.update(aws=moto.aws, **guide_config("docs/how-to/cloudwatch.md#Publish to CloudWatch")))
+            [enable] = guide_blocks("docs/how-to/cloudwatch.md#Publish to CloudWatch", "sh")
+            [check] = guide_blocks("docs/how-to/cloudwatch.md#Check the progress", "sh")
             run_guide_commands(cluster, enable)
             cluster.query("SELECT SLEEP(0.6)")
             eventually(lambda: any("SLEEP(0.6)" in text for text in messages(f"/aws/rds/cluster/{cluster.id}/slowquery")), 60, "the slow query")

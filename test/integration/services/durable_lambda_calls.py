@@ -179,7 +179,7 @@ class DurableCallsAndClusterOperations(DurableCallTest):
         eventually(lambda: query_at(address, f"SELECT call_id, state FROM {CALLS}") == ((call_id, "HELD"),), what="the clone's own call")
         self.assertIn(2, self.ids())
         self.service.requests.clear()
-        query_at(address, *re.findall(r"```sql\n(.*?)```", (ROOT / "docs/how-to/lambda.md").read_text(), re.S)[-1].rstrip(";\n").split(";\n"))
+        query_at(address, *re.findall(r"```sql\n(.*?)```", (ROOT / "docs/reference/lambda.md").read_text(), re.S)[-1].rstrip(";\n").split(";\n"))
         self.assertEqual(self.payloads("f"), [{"id": 1, "sixfold_call_id": call_id}])
         self.assertEqual(query_at(address, f"SELECT * FROM {CALLS}"), ())
 

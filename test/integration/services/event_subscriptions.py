@@ -5,13 +5,14 @@ import signal
 import tempfile
 import threading
 
+from lib.clients.guides import guide_blocks
 from lib.cluster import Cluster, alive, eventually
-from lib.services.publishing import channel, guide_blocks, guide_config, kill_publisher, one_instance, publishing, run_guide_commands, wait_for_channel
+from lib.services.publishing import channel, guide_config, kill_publisher, one_instance, publishing, run_guide_commands, wait_for_channel
 from lib.services.scripted_service import ScriptedService
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import Switch, ThreeHosts, three_hosts_skip_reason
 
-GUIDE = "event-subscriptions.md"
+GUIDE = "docs/how-to/cloudwatch.md#Subscribe to events"
 
 
 def overflow_history(cluster):

@@ -1,4 +1,4 @@
-"""Tests immediate calls of lambda_sync and lambda_async, and follows docs/how-to/lambda.md."""
+"""Tests immediate calls of lambda_sync and lambda_async, and follows docs/reference/lambda.md."""
 import concurrent.futures
 import io
 import json
@@ -13,7 +13,7 @@ from lib.services.lambda_functions import LAMBDA_ERROR, LambdaTest, echo, functi
 from lib.services.moto import Moto
 from lib.test_case import IntegrationTest, slow
 
-GUIDE = (ROOT / "docs/how-to/lambda.md").read_text()
+GUIDE = (ROOT / "docs/reference/lambda.md").read_text()
 ARN = "arn:aws:lambda:eu-west-1:123456789012:function:f"
 PINNED = "arn:aws:lambda:us-east-1:123456789012:function:pinned"
 

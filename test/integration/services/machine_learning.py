@@ -13,6 +13,7 @@ import urllib.request
 import pymysql
 import yaml
 
+from lib.clients.guides import guide_text
 from lib.cluster import ROOT, Cluster, eventually
 from lib.services.scripted_service import ScriptedService
 from lib.test_case import IntegrationTest, slow
@@ -21,7 +22,7 @@ ROWS = 2000
 SERVICE_ERROR = 63950
 SAGEMAKER = "ALIAS AWS_SAGEMAKER_INVOKE_ENDPOINT ENDPOINT NAME"
 BEDROCK = "ALIAS AWS_BEDROCK_INVOKE_MODEL MODEL ID"
-GUIDE = ROOT / "docs/how-to/machine-learning.md"
+GUIDE = "docs/reference/machine-learning.md#Examples"
 
 
 def records(request):
@@ -347,7 +348,7 @@ class MachineLearningGuide(IntegrationTest):
         """Starts the example on a free port and returns its URL."""
         if subprocess.run([sys.executable, "-c", "import sklearn"], capture_output=True).returncode != 0:
             self.skipTest("scikit-learn is not installed; `make test-slow` installs python3-sklearn")
-        script = re.search(r"python3 (\S+\.py)", GUIDE.read_text())[1]
+        script = re.search(r"python3 (\S+\.py)", guide_text(GUIDE))[1]
         model = self.enterContext(subprocess.Popen([sys.executable, ROOT / script, "--port", "0"], stdout=subprocess.PIPE, text=True))
         self.addCleanup(model.kill)
         return model.stdout.readline().split()[-1]
@@ -356,7 +357,7 @@ class MachineLearningGuide(IntegrationTest):
         url = self.start_model()
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"{url}/ping") as response:
             self.assertEqual(response.status, 200)
-        guide = GUIDE.read_text()
+        guide = guide_text(GUIDE)
         section = yaml.safe_load(textwrap.dedent(re.search(r"```yaml\n(.*?)```", guide, re.S)[1]).replace("http://127.0.0.1:8080", url))
         statements = [text.strip() for block in re.findall(r"```sql\n(.*?)```", guide, re.S) for text in block.split(";") if text.strip()]
         documented = tuple((int(key), None if name == "NULL" else name) for key, name in re.findall(r"\| (\d) \| (\w+) \|", guide))

@@ -6,12 +6,13 @@ import json
 import pathlib
 import re
 
-from lib.cluster import ROOT, eventually
+from lib.clients.guides import guide_blocks
+from lib.cluster import eventually
 from lib.services.minio import Minio
 from lib.services.s3_statements import S3StatementTest
 from lib.test_case import slow
 
-GUIDE = ROOT / "docs/how-to/s3-import-and-export.md"
+GUIDE = "docs/how-to/aws-services.md#Import from and export to S3"
 AWKWARD_ROWS = [(1, 'say "hi", twice'), (2, "back\\slash\ttab\nline"), (3, None), (4, "NULL"), (5, ""), (6, "é😀")]
 MIB = 1 << 20
 
@@ -51,7 +52,7 @@ class S3ImportExport(S3StatementTest):
 
     def test_guide(self):
         grants, export, load, history = ([text for text in block.split(";") if text.strip()]
-                                         for block in re.findall(r"```sql\n(.*?)```", GUIDE.read_text(), re.S))
+                                         for block in guide_blocks(GUIDE, "sql"))
         self.insert_awkward_rows()
         self.sql("CREATE TABLE orders AS SELECT * FROM t")
         for statement in grants:

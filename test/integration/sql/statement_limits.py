@@ -1,4 +1,4 @@
-"""Tests that no statement can crash an instance or exhaust its resources (docs/limits.md).
+"""Tests that no statement can crash an instance or exhaust its resources (docs/reference/limits.md).
 
 The tests cover nesting depth, planning time, memory, temporary files and crash reports.
 """

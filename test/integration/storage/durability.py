@@ -35,7 +35,7 @@ def insert_error(cluster):
 def with_newer_format(superblock):
     """Returns the superblock with a higher format version and a valid checksum in each slot.
 
-    The layout is described in docs/formats/superblock.md.
+    The layout is described in docs/internals/formats/superblock.md.
     """
     checksum = ctypes.CDLL("libxxhash.so.0").XXH3_64bits
     checksum.restype, checksum.argtypes = ctypes.c_uint64, [ctypes.c_char_p, ctypes.c_size_t]

@@ -1,4 +1,4 @@
-"""Tests `full_copies: 3`, with which the second copy of each AZ stores only the log (docs/how-to/log-only-copies.md)."""
+"""Tests `full_copies: 3`, with which the second copy of each AZ stores only the log (docs/reference/large-volumes.md)."""
 import contextlib
 import pathlib
 

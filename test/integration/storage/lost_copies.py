@@ -1,4 +1,4 @@
-"""Tests `sixfoldctl copy declare-lost` (docs/disaster-recovery.md).
+"""Tests `sixfoldctl copy declare-lost` (docs/how-to/disaster-recovery.md).
 
 After the loss of an AZ and one more copy, the three surviving copies accept writes again and the others are rebuilt
 from them. No acknowledged commit is lost.

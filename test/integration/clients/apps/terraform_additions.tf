@@ -1,4 +1,4 @@
-# Adds to conf/terraform/main.tf the other resources that docs/how-to/terraform.md lists as supported.
+# Adds to conf/terraform/main.tf the other resources that docs/reference/aws-actions.md lists as supported.
 # Each resource depends on the previous one, so that the order of the requests is always the same.
 resource "aws_db_subnet_group" "shop" {
   name       = "shop"

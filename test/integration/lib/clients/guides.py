@@ -4,7 +4,23 @@ import re
 import subprocess
 import textwrap
 
-from lib.cluster import eventually
+from lib.cluster import ROOT, eventually
+
+
+def guide_text(document):
+    """Returns the text of PATH, relative to the source tree, or of one second-level section if `document` is "PATH#Heading"."""
+    path, _, heading = document.partition("#")
+    text = (ROOT / path).read_text()
+    if not heading:
+        return text
+    _, found, rest = text.partition(f"\n## {heading}\n")
+    assert found, f"{path} has no section {heading}"
+    return rest.partition("\n## ")[0]
+
+
+def guide_blocks(document, language):
+    """Returns the code blocks in one language of a page or a section, which is named as for `guide_text`."""
+    return [textwrap.dedent(block) for block in re.findall(rf"```{language}\n(.*?) *```", guide_text(document), re.S)]
 
 
 def code_blocks(guide):

@@ -1,18 +1,12 @@
 """Inspects sixfold-publisher, and reads the examples of its guides."""
 import os
-import re
 import shlex
 import signal
-import textwrap
 
 import yaml
 
-from lib.cluster import ROOT, eventually
-
-
-def guide_blocks(guide, language):
-    text = (ROOT / "docs/how-to" / guide).read_text()
-    return [textwrap.dedent(block) for block in re.findall(rf"```{language}\n(.*?) *```", text, re.S)]
+from lib.clients.guides import guide_blocks
+from lib.cluster import eventually
 
 
 def guide_config(guide):
