@@ -7,6 +7,10 @@
 
 namespace sixfold {
 
+/// With this pool, each endpoint takes a port of its own on all addresses. Unlike an address, a
+/// port can be published by a container.
+inline constexpr char kPortPool[] = "0.0.0.0/32";
+
 class AddressPool {
  public:
   /// Parses a range such as "127.6.0.0/16". Returns nullopt if it is malformed, if the prefix is

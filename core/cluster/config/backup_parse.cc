@@ -68,7 +68,7 @@ Status ParseRuntimeClusters(const YamlReader& yaml, const YamlReader::Location& 
   RETURN_IF_ERROR(yaml.CheckMap(location, {"address_pool", "port", "first_internal_port"}));
   constexpr std::string_view kRange = "a unicast IPv4 network such as 127.6.0.0/16 (/8 to /32)";
   RETURN_IF_ERROR(ParseOptionalText(yaml, location, "address_pool", kRange, &pool->address_pool));
-  if (!AddressPool::Parse(pool->address_pool))
+  if (pool->address_pool != kPortPool && !AddressPool::Parse(pool->address_pool))
     return yaml.Expected(yaml.Key(location, "address_pool"), kRange);
   RETURN_IF_ERROR(ParseOptionalNumber(yaml, location, "port", 1, UINT16_MAX, &pool->port));
   return ParseOptionalNumber(yaml, location, "first_internal_port", 1, UINT16_MAX,

@@ -58,8 +58,9 @@ Status ParseApiTls(const YamlReader& yaml, const YamlReader::Location& location,
     if (api->listen.IsLoopback()) return OkStatus();
     return yaml.Missing(location, "tls",
                         "a mapping with cert and key, because the address is not a loopback "
-                        "address");
+                        "address; or false, if nobody else can read the traffic");
   }
+  if (tls.node.IsScalar() && tls.node.Scalar() == "false") return OkStatus();
   RETURN_IF_ERROR(yaml.CheckMap(tls, {"cert", "key"}));
   ASSIGN_OR_RETURN(api->tls_cert, yaml.Text(tls, "cert", "a PEM file"));
   ASSIGN_OR_RETURN(api->tls_key, yaml.Text(tls, "key", "a PEM file"));

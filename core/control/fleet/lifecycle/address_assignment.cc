@@ -17,6 +17,7 @@ namespace {
 
 constexpr uint64_t kMaxFallbackPorts = 20;
 constexpr uint64_t kMaxProbesPerPort = 512;
+constexpr uint64_t kPortPoolSize = 40;
 
 bool CanListenOn(const std::string& host, uint64_t port) {
   return topology::OpenListener({.listen = {host, static_cast<uint16_t>(port)}}).ok();
@@ -35,8 +36,34 @@ std::vector<std::string> ClaimPoolAddresses(const AddressPool& pool, uint64_t po
   return addresses;
 }
 
+/// Gives the required port, if there is one, to the first endpoint.
+StatusOr<AssignedAddresses> AssignFromPortPool(uint64_t first_port, const AddressRequest& request,
+                                               AddressClaims& claims) {
+  AssignedAddresses assigned;
+  const auto claim = [&](uint64_t port) {
+    const ListenAddress address{"0.0.0.0", static_cast<uint16_t>(port)};
+    const bool is_free = claims.Claim(address);
+    if (is_free) assigned.endpoints.push_back(address.ToString());
+    return is_free;
+  };
+  const uint64_t last_port = std::min<uint64_t>(first_port + kPortPoolSize - 1, UINT16_MAX);
+  if (request.port != 0 && !claim(request.port))
+    return FailedPrecondition(
+        "port {} is in use. Omit the port, or choose a free one from {} to {}", request.port,
+        first_port, last_port);
+  for (uint64_t port = first_port; assigned.endpoints.size() < request.hosts.size(); ++port) {
+    if (port > last_port)
+      return ResourceExhausted(
+          "too few ports from {} to {} are free. Delete a cluster, or change runtime_clusters.port",
+          first_port, last_port);
+    claim(port);
+  }
+  return assigned;
+}
+
 StatusOr<AssignedAddresses> AssignFromPool(const RuntimeClustersConfig& config,
                                            const AddressRequest& request, AddressClaims& claims) {
+  if (config.address_pool == kPortPool) return AssignFromPortPool(config.port, request, claims);
   const auto pool = AddressPool::Parse(config.address_pool);
   if (!pool) return InvalidArgument("the address pool {} is invalid", config.address_pool);
   const size_t count = request.hosts.size();

@@ -5,6 +5,8 @@
 // (store/spec/port_assignment.h). Loopback addresses are of no use there, so unless the pool is
 // routed, each endpoint takes a port of that range, on the address of the source's endpoint.
 //
+// With kPortPool, the endpoints on a single host take consecutive free ports instead.
+//
 // An address of the pool is assigned only if it can be claimed (AddressClaims).
 #pragma once
 
@@ -15,6 +17,7 @@
 #include <vector>
 
 #include "core/base/unique_fd.h"
+#include "core/cluster/config/address_pool.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/store/spec/spec_catalog.h"
 
@@ -49,9 +52,9 @@ struct AssignedAddresses {
   uint16_t first_port = 0;             // The start of the range of ports; 0 on a single host.
 };
 
-/// Returns true unless the pool has loopback addresses. All hosts must then accept its addresses.
+/// Returns true if the pool has addresses other than loopback ones. All hosts must accept them.
 inline bool IsRouted(const RuntimeClustersConfig& pool) {
-  return !pool.address_pool.starts_with("127.");
+  return !pool.address_pool.starts_with("127.") && pool.address_pool != kPortPool;
 }
 
 /// Returns addresses for endpoints, or ResourceExhausted. The search in the pool begins at a random

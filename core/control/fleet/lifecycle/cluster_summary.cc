@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/cluster/config/endpoints/advertised_host.h"
 #include "core/cluster/topology/instance_status.h"
 #include "core/control/cluster/backtrack/backtracks.h"
 #include "core/control/cluster/view/cluster_view.h"
@@ -46,19 +47,11 @@ ClusterFacts CollectFacts(const RuntimeClusters& clusters, const std::string& id
   return facts;
 }
 
-/// Returns the name or the address by which other machines reach this host.
-std::string AddressOfThisHost(const ClusterConfig& config) {
-  if (config.is_multi_host()) return config.FindHost(config.this_host)->address;
-  char name[256] = {};
-  ::gethostname(name, sizeof(name) - 1);
-  return name;
-}
-
 /// Returns the address at which a client reaches an endpoint: without wildcards and port 0.
 ListenAddress ActualAddress(const ClusterFacts& facts, const EndpointConfig& endpoint) {
   ListenAddress address = endpoint.listen;
   if (address.host == "0.0.0.0" || address.host == "::")
-    address.host = AddressOfThisHost(facts.described->config);
+    address.host = AdvertisedHost(facts.described->config);
   if (!facts.running || address.port != 0 || !address.unix_path.empty()) return address;
   for (const EndpointDescription& each : facts.running->endpoints)
     if (each.config.name == endpoint.name)

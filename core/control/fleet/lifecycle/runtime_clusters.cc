@@ -76,7 +76,7 @@ StatusOr<std::string> RuntimeClusters::NewEndpointAddress(const ClusterConfig& c
     ASSIGN_OR_RETURN(const StoredSpec stored, specs().Read(cluster.id));
     return NextAddressInRange(cluster, FirstPortOf(stored.spec), UsedPorts(specs()));
   }
-  return NewPoolAddress(port);
+  return NewPoolAddress(owner().runtime_clusters.address_pool == kPortPool ? 0 : port);
 }
 
 StatusOr<std::string> RuntimeClusters::NewPoolAddress(uint16_t port) {
