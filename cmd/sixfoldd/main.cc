@@ -13,6 +13,7 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 
+#include "cmd/sixfoldd/development_mode.h"
 #include "core/base/disk/open_files.h"
 #include "core/base/disk/private_files.h"
 #include "core/base/json_text.h"
@@ -273,6 +274,15 @@ int RunCheck(const std::string& config_path, const std::string& host) {
   return status.ok() ? 0 : 1;
 }
 
+int RunForDevelopment(const std::string& config_path) {
+  if (const Status prepared = PrepareDevelopmentConfig(config_path); !prepared.ok()) {
+    fmt::print(stderr, "sixfoldd: {}\n", MessageOf(prepared));
+    return 1;
+  }
+  fmt::print(stderr, "{}\n", DevelopmentNotice(config_path));
+  return Main(config_path, /*host=*/"", {"--config", config_path});
+}
+
 int RunLiftLimits() {
   const Status lifted = LiftLimits();
   if (!lifted.ok()) fmt::print(stderr, "sixfoldd: {}\n", MessageOf(lifted));
@@ -298,7 +308,13 @@ int main(int argc, char** argv) {
   app.add_flag("--check", check,
                "Check that this program can run the configured clusters, print the result as JSON, "
                "then exit");
+  bool dev = false;
+  app.add_flag("--dev", dev,
+               "Run a small cluster for development, by default in the directory sixfold-dev")
+      ->excludes("--host", "--check", "--lift-limits");
   CLI11_PARSE(app, argc, argv);
+  if (dev && app.count("--config") == 0) config_path = sixfold::control::kDevelopmentConfig;
+  if (dev) return sixfold::control::RunForDevelopment(config_path);
   if (check) return sixfold::control::RunCheck(config_path, host);
   if (lift_limits) return sixfold::control::RunLiftLimits();
   return sixfold::control::Main(config_path, host, {argv + 1, argv + argc});
