@@ -3,6 +3,9 @@
 #include <fmt/ranges.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include <set>
 
 #include "core/base/clock.h"
 #include "core/base/disk/file_system.h"
@@ -12,6 +15,7 @@
 #include "core/cluster/config/network_range.h"
 #include "core/cluster/topology/listeners.h"
 #include "core/control/host/enrollment/host_ports.h"
+#include "core/control/host/enrollment/join_protocol.h"
 #include "core/control/host/peers/host_report.h"
 
 namespace sixfold::control {
@@ -51,6 +55,18 @@ Status CheckSourceAddress(const HostConfig& self, const HostConfig& other) {
       "{0} instead of {1}, so its clients would be refused. Use that address for the host, or add "
       "a route with `src {1}`",
       problem, self.address);
+}
+
+/// Accepts and closes the waiting connections, and returns the IP addresses that they came from.
+std::set<std::string> TakeCallers(int listener) {
+  constexpr int kMaxCallers = 1000;
+  std::set<std::string> callers;
+  for (int i = 0; i < kMaxCallers; ++i) {
+    SocketAddress peer{.length = sizeof(sockaddr_storage)};
+    if (!UniqueFd(::accept(listener, peer.get(), &peer.length)).valid()) break;
+    callers.insert(IpAddressOf(peer));
+  }
+  return callers;
 }
 
 }  // namespace
@@ -95,6 +111,29 @@ Status CheckReachesOtherHosts(const ClusterConfig& cluster, std::vector<std::str
     warnings->push_back(problem + ". Unless that host is down, check its address and the firewall");
   }
   return OkStatus();
+}
+
+Status AwaitJoiningHosts(const ClusterConfig& cluster, uint32_t timeout_s) {
+  HostConfig self = *cluster.FindHost(cluster.this_host);
+  self.port += kJoinPortOffset;
+  const std::string text = "tcp:" + HostAddress(self);
+  ASSIGN_OR_RETURN(SocketAddress address, ParseSocketAddress(text));
+  ASSIGN_OR_RETURN(const ListeningSocket listener, OpenListeningSocket(address, text));
+  std::vector<std::string> missing = cluster.HostNames();
+  std::erase(missing, self.name);
+  for (uint32_t waited_s = 0; waited_s < timeout_s; ++waited_s) {
+    ::sleep(1);
+    const std::set<std::string> callers = TakeCallers(listener.fd.get());
+    std::erase_if(missing, [&](const std::string& name) {
+      const auto host = ParseSocketAddress("tcp:" + HostAddress(*cluster.FindHost(name)));
+      return host.ok() && callers.contains(IpAddressOf(*host));
+    });
+    if (missing.empty()) return OkStatus();
+  }
+  return FailedPrecondition(
+      "no cluster was created, because these hosts are not waiting to join: {}. If they already "
+      "run a cluster, get a token there with `sixfoldctl host add`, and join it",
+      fmt::join(missing, ", "));
 }
 
 Status CheckClockAgainst(const std::string& host, int64_t time_us) {

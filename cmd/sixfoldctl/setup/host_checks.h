@@ -22,6 +22,9 @@ Status CheckEndpointsAreFree(const ClusterConfig& cluster);
 /// an address other than its configured one.
 Status CheckReachesOtherHosts(const ClusterConfig& cluster, std::vector<std::string>* warnings);
 
+/// Waits until every other host has tried to join this one, which shows that none of them belongs
+/// to a cluster. Returns FailedPrecondition after `timeout_s`. The names need not resolve at first.
+Status AwaitJoiningHosts(const ClusterConfig& cluster, uint32_t timeout_s);
 /// Compares this host's clock with `time_us`, which `host` has just reported.
 Status CheckClockAgainst(const std::string& host, int64_t time_us);
 

@@ -8,6 +8,7 @@
 #include <iostream>
 
 #include "cmd/sixfoldctl/command/outcome.h"
+#include "cmd/sixfoldctl/setup/host_checks.h"
 #include "cmd/sixfoldctl/setup/invitations.h"
 #include "core/aws/encryption/key_file.h"
 #include "core/base/clock.h"
@@ -98,6 +99,10 @@ InitCommand::InitCommand(CLI::App& app)
   command_->add_option("--prepared", prepared_, "Use the CA and the join tokens in this directory")
       ->type_name("DIRECTORY")
       ->excludes(prepare);
+  command_
+      ->add_option("--wait", wait_s_,
+                   "Create the cluster only if both other hosts try to join within this time")
+      ->needs("--prepared");
   command_->add_flag("--force", force_,
                      "Create an empty cluster, and move the existing one's files aside");
 }
@@ -182,6 +187,7 @@ Status InitCommand::CreateHostFiles(HostSetup& setup) const {
 Status InitCommand::Create(HostSetup& setup) const {
   RETURN_IF_ERROR(ConfigureNewCluster(setup));
   RETURN_IF_ERROR(ReadPreparedTokens(setup.cluster(), prepared_).status());
+  if (wait_s_ != 0) RETURN_IF_ERROR(AwaitJoiningHosts(setup.cluster(), wait_s_));
   RETURN_IF_ERROR(setup.CheckHost(/*is_new=*/true));
   RETURN_IF_ERROR(setup.CheckBackupDirectory());
   RETURN_IF_ERROR(setup.ReplaceFormerCluster());

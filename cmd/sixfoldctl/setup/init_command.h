@@ -45,6 +45,7 @@ class InitCommand final : public Command {
   std::string patch_file_;
   std::string prepare_;
   std::string prepared_;
+  uint32_t wait_s_ = 0;
   bool force_ = false;
 };
 
