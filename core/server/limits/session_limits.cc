@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/base/os/process_memory.h"
 #include "core/engine/sql/ast/ast.h"
 #include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/types/error/error_codes.h"
@@ -22,7 +23,10 @@ constexpr int64_t kGuaranteedStatementBytes = 256 << 10;
 uint64_t DefaultMemoryBytes() {
   const auto machine_bytes =
       static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES)) * static_cast<uint64_t>(::getpagesize());
-  return std::min(machine_bytes, kMaxDefaultMemoryBytes);
+  // A container sees its control group as the root. The instance's own group follows its class.
+  static const uint64_t container_bytes =
+      ControlGroupMemoryBytes("0::/\n1:memory:/", "/sys/fs/cgroup");
+  return std::min({machine_bytes, container_bytes, kMaxDefaultMemoryBytes});
 }
 
 int64_t ShareOfOneSession(uint64_t memory_bytes) {
