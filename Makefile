@@ -5,7 +5,7 @@
   test-sim test-asan test-asan-unit test-asan-cluster test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential fuzz-replication \
   sanitize lint tidy format bench \
   bench-control-plane bench-pause bench-insights bench-recovery bench-replication bench-report bench-scale-out bench-scaling bench-services bench-storage bench-upgrade \
-  deb test-deb test-systemd rpm test-rpm packages reproducible clean
+  image test-image bench-image dist test-dist deb test-deb test-systemd rpm test-rpm packages reproducible clean
 
 JOBS ?= $(shell nproc)
 CONFIG ?= conf/sixfold.yaml
@@ -202,6 +202,19 @@ bench-services: deps-test programs ## Measure encryption, S3 imports and exports
 bench-storage: deps-test build ## Compare the storage volume with raw disk writes and bare LMDB (SECONDS=n per run)
 	@$(PYTHON) test/bench/bench_storage.py --bin $(RELEASE)/bin $(if $(SECONDS),--seconds $(SECONDS))
 
+bench-image: deps-test image ## Compare the start of the image and the memory of `sixfoldd --dev` with MySQL (needs root)
+	@packaging/install_packages.sh podman
+	@$(PYTHON) test/bench/bench_image.py --build $(RELEASE) --archive build/image/sixfold.tar
+
+image: programs ## Build the container image `sixfold`, and save it as build/image/sixfold.tar (needs root)
+	@packaging/install_packages.sh image
+	@packaging/container/build_image.sh $(RELEASE) build/image
+
+test-image: deps-test image ## Test the image, the Compose files and the Helm chart with Podman (needs root)
+	@packaging/install_packages.sh podman
+	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py compose kubernetes
+	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier image
+
 deb: deps programs ## Build the Debian server and client packages into build/deb
 	@packaging/install_packages.sh package
 	@packaging/build_deb.sh $(RELEASE) build/deb
@@ -227,6 +240,13 @@ rpm: build-portable ## Build RPM packages for RHEL 9 and compatible systems into
 test-rpm: rpm ## Install, upgrade and remove the RPM packages, and run a cluster from them (needs root, 2 minutes)
 	@packaging/install_packages.sh package
 	@packaging/test_rpm.sh build/rpm
+
+dist: build-portable ## Build an archive that runs from any directory on Debian 12 and 13 into build/dist
+	@packaging/build_dist.sh $(PORTABLE) build/dist
+
+test-dist: dist ## Run the archive on fresh systems with Debian 12 and 13 (needs root)
+	@packaging/install_packages.sh image
+	@packaging/test_dist.sh build/dist
 
 packages: deb rpm
 

@@ -53,6 +53,8 @@ STAGES = {
     "test-asan-cluster": Stage("build-asan", NOTES),
     "test-fuzz": Stage("build-asan", DOCUMENTATION),
     "test-tsan": Stage("build-tsan", DOCUMENTATION + CLUSTER_TESTS),
+    "test-image": Stage("image", NOTES),
+    "test-dist": Stage("build-portable", CLUSTER_TESTS),
     "test-deb": Stage("programs", CLUSTER_TESTS),
     "test-systemd": Stage("programs", CLUSTER_TESTS),
     "test-rpm": Stage("build-portable", CLUSTER_TESTS),

@@ -15,13 +15,14 @@ model        the models of the quorum protocol, checked by SPIN (test/model)
 
 A unit test is slow if its name contains "Slow", an integration test if it is marked @slow. The tiers are:
 
-test      everything except slow tests, browser tests and long simulations (the default; `make test`)
+test      everything except slow tests, browser tests, image tests and long simulations (the default; `make test`)
 slow      the slow tests, and the SQL tests on a remote instance and on a second writer
 browser   the integration tests marked @browser
+image     the integration tests marked @image, which need `make image`
 long-sim  the remaining fixed seeds, coverage of the rare branches, and seeds that are drawn at random
 check     the quick part of `test`: without MySQL and the models, and only the integration tests marked @check
 sanitize  like `check`, but with the integration tests marked @sanitize
-all       `test`, `slow` and `browser` together
+all       `test`, `slow`, `browser` and `image` together
 
 A part is a share of a tier, by subject. Each part of the slow tier is a stage of `make test-full`.
 
@@ -59,7 +60,7 @@ MODEL_TIMEOUT_S = 1800
 SIM_TIMEOUT_S = 600
 KINDS = ("model", "mysql", "remote", "peer", "sql", "integration", "unit", "sim")  # Jobs of unknown length start in this order.
 KINDS_OF_TIER = {"test": tuple(kind for kind in KINDS if kind not in ("remote", "peer")), "all": KINDS,
-                 "slow": ("remote", "peer", "unit", "integration"), "browser": ("integration",),
+                 "slow": ("remote", "peer", "unit", "integration"), "browser": ("integration",), "image": ("integration",),
                  "long-sim": ("sim",), "check": ("unit", "sim", "sql", "integration"),
                  "sanitize": ("unit", "sim", "sql", "integration")}
 # The subjects of each part. A subject is a directory of test/integration, or else a kind. "control" has all the others.

@@ -17,7 +17,7 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 
-OUTSIDE_MAKE_TEST = {"slow", "browser"}
+OUTSIDE_MAKE_TEST = {"slow", "browser", "image"}
 
 
 class Report(unittest.TestResult):
@@ -87,7 +87,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("file", type=pathlib.Path)
     parser.add_argument("--build", type=pathlib.Path, required=True)
-    parser.add_argument("--tier", choices=("check", "test", "slow", "browser", "sanitize", "all"), default="all")
+    parser.add_argument("--tier", choices=("check", "test", "slow", "browser", "image", "sanitize", "all"), default="all")
     parser.add_argument("--filter")
     parser.add_argument("--report", type=pathlib.Path)
     options = parser.parse_args()

@@ -28,7 +28,7 @@ class Failure(AssertionError):
     pass
 
 
-def eventually(condition, timeout_s=20, what="the condition"):
+def eventually(condition, timeout_s=20, what="the condition", interval_s=0.01):
     """Polls condition() and returns its first true value. An exception counts as false.
 
     Raises Failure after `timeout_s` seconds. `what` describes the awaited condition in the failure message.
@@ -43,7 +43,7 @@ def eventually(condition, timeout_s=20, what="the condition"):
             last = error
         if time.monotonic() > deadline:
             raise Failure(f"timed out after {timeout_s} s waiting for {what}" + (f" (last error: {last!r})" if last else ""))
-        time.sleep(0.01)
+        time.sleep(interval_s)
 
 
 def remove_shared_memory(cluster_id):

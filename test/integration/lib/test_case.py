@@ -25,6 +25,7 @@ check = marked("check")  # Also runs in `make check`.
 sanitize = marked("sanitize")  # Also runs in `make test-asan`.
 slow = marked("slow")  # Takes over a minute: runs in `make test-slow` instead of `make test`.
 browser = marked("browser")  # Needs Chromium: runs in `make test-browser` instead of `make test`.
+image = marked("image")  # Needs the container image: runs in `make test-image` instead of `make test`.
 
 
 def enter_mount_namespace():
