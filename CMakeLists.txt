@@ -37,6 +37,9 @@ add_compile_options(-Wall -Wextra -Wno-unused-parameter -Wno-missing-field-initi
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options(-Wthread-safety -Werror=thread-safety)  # See core/base/mutex.h.
 endif()
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  add_compile_options(-ffp-contract=off)  # Fused multiply-add would change the results of SQL functions.
+endif()
 option(SIXFOLD_FUZZ "Build only the fuzzers, with full coverage instrumentation (needs Clang)" OFF)
 if(SIXFOLD_FUZZ)
   set(SIXFOLD_TESTS OFF)

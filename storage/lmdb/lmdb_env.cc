@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -38,6 +39,9 @@ void OrderAfter([[maybe_unused]] MDB_env* env) {
 void OrderBefore([[maybe_unused]] MDB_env* env) {
 #if defined(__SANITIZE_THREAD__)
   __tsan_release(env);
+#else
+  // LMDB frees the slot of a reader with a plain store, which must not overtake its reads.
+  std::atomic_thread_fence(std::memory_order_release);
 #endif
 }
 
@@ -159,6 +163,10 @@ Status LmdbStatus(int code, std::string_view attempted) {
 
 StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& directory,
                                                  const LmdbOptions& wanted) {
+  // LMDB adopts the page size of the kernel, but the code that reads and trims its files does not.
+  if (::getpagesize() != 4096)
+    return FailedPrecondition("this kernel has pages of {} bytes; use one with pages of 4096 bytes",
+                              ::getpagesize());
   LmdbOptions options = wanted;
 #if defined(SIXFOLD_SIM)
   // A simulated daemon and its readers share one process, so the first caller opens it for writing

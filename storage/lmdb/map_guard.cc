@@ -55,12 +55,13 @@ void OnBusError(int number, siginfo_t* info, void* context) {
   if (range != nullptr) {
     if (map_guard_jump != nullptr) siglongjmp(*map_guard_jump, 1);
     void* const page = reinterpret_cast<void*>(address & ~(kPageBytes - 1));
-    std::atomic<bool>* const faulted = range->faulted.load();
-    if (faulted != nullptr && ::mmap(page, kPageBytes, PROT_READ,
-                                     MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) == page) {
+    if (std::atomic<bool>* const faulted = range->faulted.load()) {
+      // Another thread can read the zeros as soon as they are mapped, and must then see the flags.
       any_range_faulted.store(true);
       faulted->store(true);
-      return;
+      if (::mmap(page, kPageBytes, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) ==
+          page)
+        return;
     }
   }
   HandleFatalSignal(number, info, context);

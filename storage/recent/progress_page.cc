@@ -229,6 +229,7 @@ void Progress::PublishPaths(std::string_view recent_directory, std::string_view 
   ProgressPage& p = page();
   uint64_t before = p.generation.load();
   p.generation.store(before | 1);  // It is already odd if a previous daemon died here.
+  std::atomic_thread_fence(std::memory_order_release);  // The paths must not change earlier.
   StorePath(p.recent_directory, recent_directory);
   StorePath(p.base_directory, base_directory);
   const uint64_t generation = (before | 1) + 1;
