@@ -5,6 +5,7 @@ The calling process moves to a network namespace of its own, so published ports 
 import contextlib
 import os
 import pathlib
+import re
 import secrets
 import subprocess
 import tempfile
@@ -42,6 +43,14 @@ def query(sql, host="127.0.0.1", port=3306, user="root", password="secret", **op
         cursor = session.cursor()
         cursor.execute(sql)
         return cursor.fetchall()
+
+
+def start_outside_dns():
+    """Stands in for the name servers of the machine, which containers inherit but cannot reach. It knows no names."""
+    for server in re.findall(r"^nameserver ([\d.]+)$", pathlib.Path("/etc/resolv.conf").read_text(), re.M):
+        output_of("ip", "address", "replace", f"{server}/32", "dev", "lo")
+    return subprocess.Popen(["dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null", "--pid-file=", "--no-resolv", "--address=/#/",
+                             "--interface=lo", "--bind-interfaces"])
 
 
 class Container:
@@ -86,6 +95,7 @@ class Engine(contextlib.ExitStack):
 
     def __enter__(self):
         Switch.create()
+        self.callback(self.enter_context(start_outside_dns()).terminate)
         self.name = "sixfold-test-" + secrets.token_hex(4)
         self.root = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory(prefix="sixfold-containers-")))
         (self.root / "containers.conf").write_text(PODMAN_SETTINGS)
