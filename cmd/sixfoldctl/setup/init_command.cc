@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <iostream>
 
+#include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/setup/host_checks.h"
 #include "cmd/sixfoldctl/setup/invitations.h"
@@ -99,10 +100,10 @@ InitCommand::InitCommand(CLI::App& app)
   command_->add_option("--prepared", prepared_, "Use the CA and the join tokens in this directory")
       ->type_name("DIRECTORY")
       ->excludes(prepare);
-  command_
-      ->add_option("--wait", wait_s_,
-                   "Create the cluster only if both other hosts try to join within this time")
-      ->needs("--prepared");
+  auto* const wait = command_->add_option(
+      "--wait", wait_s_,
+      "Create the cluster only if both other hosts try to join within this time");
+  AcceptUnits(wait->needs("--prepared"), units::kSeconds);
   command_->add_flag("--force", force_,
                      "Create an empty cluster, and move the existing one's files aside");
 }
