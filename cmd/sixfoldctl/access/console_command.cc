@@ -1,10 +1,13 @@
 #include "cmd/sixfoldctl/access/console_command.h"
 
+#include <absl/strings/str_replace.h>
+
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
+#include "core/cluster/config/endpoints/advertised_host.h"
 
 namespace sixfold::control {
 
@@ -21,7 +24,8 @@ int ConsoleCommand::Run(const Invocation& call) {
   auto status = RequestJson(call.cluster, "GET", "/v1/status");
   if (!status.ok()) status = RequestJson(call.owner, "GET", "/v1/status");
   if (!status.ok()) return ReportFailure(status.status());
-  const std::string address = status->value("console", "");
+  const std::string address = absl::StrReplaceAll(
+      status->value("console", ""), {{"//0.0.0.0:", "//" + AdvertisedHost(call.owner) + ":"}});
   if (address.empty())
     return ReportFailure(
         "the console is not enabled for this cluster. Set `console: \"127.0.0.1:8306\"` in the "
