@@ -6,6 +6,7 @@
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/resource_commands.h"
 #include "core/base/json_text.h"
+#include "core/cluster/messages/session_lock_wait.h"
 
 namespace sixfold::control {
 namespace {
@@ -30,6 +31,14 @@ std::string SessionCell(const Json& value, size_t max_bytes) {
   return cell;
 }
 
+/// Describes the wait of a session, such as "12, 15 (row lock)". It is empty if there is none.
+std::string BlockerCell(const Json& session) {
+  const auto wait = FindJsonMember<messages::SessionLockWait>(session, "lock_wait");
+  if (!wait) return "";
+  if (wait->blocked_by.empty()) return fmt::format("unknown ({} lock)", wait->lock);
+  return fmt::format("{} ({} lock)", fmt::join(wait->blocked_by, ", "), wait->lock);
+}
+
 /// Fetches all pages of the session list. They all come from the instance that sent the first one.
 StatusOr<Json> FetchSessions(const ClusterConfig& cluster, std::string instance) {
   Json sessions = Json::array();
@@ -51,12 +60,14 @@ int ListSessions(const ClusterConfig& cluster, const std::string& instance, bool
   const auto list = FetchSessions(cluster, instance);
   if (!list.ok()) return ReportFailure(MessageOf(list.status()));
   if (as_json) return ReportSuccess(as_json, *list, "");
-  std::vector<std::vector<std::string>> rows = {
-      {"ID", "USER", "HOST", "DATABASE", "COMMAND", "TIME", "TRANSACTION", "STATE", "STATEMENT"}};
-  for (const Json& session : list->at("sessions")) {
+  std::vector<std::vector<std::string>> rows = {{"ID", "USER", "HOST", "DATABASE", "COMMAND",
+                                                 "TIME", "TRANSACTION", "BLOCKED BY", "STATE",
+                                                 "STATEMENT"}};
+  for (Json session : list->at("sessions")) {
+    session["blocked_by"] = BlockerCell(session);
     rows.emplace_back();
     for (const char* key : {"id", "user", "host", "database", "command", "time_s", "transaction_s",
-                            "state", "statement"})
+                            "blocked_by", "state", "statement"})
       rows.back().push_back(SessionCell(session.at(key), kStatementColumnBytes));
   }
   fmt::print("Sessions of {} (times in seconds):\n", list->value("instance", ""));

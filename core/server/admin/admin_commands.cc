@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
+#include "core/base/clock.h"
 #include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/cluster/topology/control_socket.h"
@@ -15,6 +16,7 @@
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/protocol/password.h"
+#include "core/server/admin/lock_waits.h"
 #include "core/server/admin/master_account.h"
 #include "core/server/connection_registry.h"
 #include "core/server/instance.h"
@@ -64,7 +66,8 @@ std::vector<ListedSession> SessionsAfter(const ConnectionRegistry& connections, 
   return sessions;
 }
 
-nlohmann::ordered_json SessionJson(const ListedSession& session, const Clock& clock) {
+nlohmann::ordered_json SessionJson(const ListedSession& session, const SessionLockWaits& waits,
+                                   const Clock& clock) {
   const ProcessInfo& process = session.process;
   const uint64_t now_ms = clock.MonotonicMillis();
   nlohmann::ordered_json json{{"id", process.id},
@@ -75,10 +78,12 @@ nlohmann::ordered_json SessionJson(const ListedSession& session, const Clock& cl
                               {"time_s", (now_ms - std::min(now_ms, process.since_ms)) / 1000},
                               {"state", process.state},
                               {"transaction_s", nullptr},
+                              {"lock_wait", nullptr},
                               {"statement", process.has_info ? MaskedStatement(process.info) : ""}};
   if (session.transaction_since_us != 0)
     json["transaction_s"] =
         std::max<int64_t>(0, clock.WallMicros() - session.transaction_since_us) / 1'000'000;
+  if (waits.contains(process.id)) json["lock_wait"] = waits.at(process.id);
   return json;
 }
 
@@ -109,11 +114,12 @@ StatusOr<MasterAccountReset> CommitMasterAccount(Server& server, std::string_vie
 
 }  // namespace
 
-std::string ListSessions(const ConnectionRegistry& connections, Clock& clock, uint64_t after) {
-  const std::vector<ListedSession> sessions = SessionsAfter(connections, after);
+std::string ListSessions(Server& server, uint64_t after) {
+  const std::vector<ListedSession> sessions = SessionsAfter(server.connections(), after);
+  const SessionLockWaits waits = FindLockWaits(server);
   nlohmann::ordered_json page = nlohmann::ordered_json::array();
   for (size_t bytes = 0; page.size() < sessions.size() && bytes < kSessionPageBytes;) {
-    page.push_back(SessionJson(sessions[page.size()], clock));
+    page.push_back(SessionJson(sessions[page.size()], waits, server.clock()));
     bytes += FormatJsonLossy(page.back()).size();
   }
   const bool more = page.size() < sessions.size();

@@ -10,7 +10,6 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/clock.h"
 #include "core/base/status.h"
 
 namespace sixfold::server {
@@ -21,7 +20,7 @@ class Server;
 /// Lists the sessions with ids greater than `after`, in ascending order. The reply fits into one
 /// control line; its key "more" tells whether sessions were left out. Statements are truncated to
 /// 1 KiB and their passwords are masked. Does not block.
-std::string ListSessions(const ConnectionRegistry& connections, Clock& clock, uint64_t after);
+std::string ListSessions(Server& server, uint64_t after);
 
 /// Does the same as KILL CONNECTION or KILL QUERY. Returns NotFound for an unknown id. Does not
 /// block.

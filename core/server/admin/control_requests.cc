@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
@@ -13,6 +14,7 @@
 #include "core/engine/txn/lock/lock_table.h"
 #include "core/engine/txn/transaction_manager.h"
 #include "core/server/admin/admin_commands.h"
+#include "core/server/admin/lock_waits.h"
 #include "core/server/admin/scheduled_events.h"
 #include "core/server/backtrack/backtrack_requests.h"
 #include "core/server/bootstrap.h"
@@ -168,6 +170,19 @@ void AddForwardingCounters(const WriteForwarding::Counters& counters, json& coun
       counters.session_limit_errors + counters.terminated_sessions + counters.timeouts;
 }
 
+/// Each listed wait becomes a time series in Prometheus, so only a few long ones are listed.
+void AddLockWaitCounters(const SessionLockWaits& waits, json& counted) {
+  constexpr uint64_t kMinSeconds = 5;
+  constexpr size_t kMaxWaits = 10;
+  std::vector<messages::SessionLockWait> longest;
+  for (const auto& [id, wait] : waits)
+    if (wait.time_s >= kMinSeconds) longest.push_back(wait);
+  std::ranges::stable_sort(longest, std::greater(), &messages::SessionLockWait::time_s);
+  longest.resize(std::min(longest.size(), kMaxWaits));
+  counted["blocked_sessions"] = waits.size();
+  counted["long_lock_waits"] = longest;
+}
+
 }  // namespace
 
 ControlRequests::~ControlRequests() { promotion_.Join(); }
@@ -205,7 +220,7 @@ void ControlRequests::Execute(const ReceivedCommand& request, const Reply& reply
   if (const auto command = request.As<messages::ConfigureCommand>())
     return RunInBackground([=, this] { reply(ApplyConfiguration(server_, *command)); });
   if (const auto command = request.As<messages::SessionsCommand>())
-    return reply(ListSessions(server_.connections(), server_.clock(), command->after));
+    return reply(ListSessions(server_, command->after));
   if (const auto command = request.As<messages::KillCommand>())
     return answer(KillSession(server_.connections(), command->session, command->query_only));
   if (const auto command = request.As<messages::ResetPasswordCommand>())
@@ -285,6 +300,7 @@ std::string ControlRequests::Counters() const {
     blocked += connection.session().activity().waits_for() == txn::WaitFor::kRow ? 1 : 0;
   });
   AddResourceCounters(server_.capacity(), counted);
+  AddLockWaitCounters(FindLockWaits(server_), counted);
   AddReplicaCounters(server_.replica(), counted);
   AddForwardingCounters(server_.forwarding().counters(), counted);
   if (const WriterGroup* const writers = server_.writers())

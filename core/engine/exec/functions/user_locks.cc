@@ -62,6 +62,12 @@ class NamedLocks {
     const auto found = locks_.find(name);
     return found == locks_.end() ? 0 : found->second.owner;
   }
+  uint64_t Blocker(uint64_t waiter) {
+    MutexLock guard(mutex_);
+    const auto wait = waits_.find(waiter);
+    const auto lock = wait == waits_.end() ? locks_.end() : locks_.find(wait->second);
+    return lock == locks_.end() ? 0 : lock->second.owner;
+  }
   bool HasAny(uint64_t owner) {
     MutexLock guard(mutex_);
     return std::any_of(locks_.begin(), locks_.end(),
@@ -122,6 +128,7 @@ int64_t RunUserLockRequest(plan::SessionContext& session, const plan::UserLockRe
   return static_cast<int64_t>(Locks().Owner(request.name));
 }
 
+uint64_t UserLockBlocker(uint64_t waiter) { return Locks().Blocker(waiter); }
 uint64_t ReleaseNamedLocks(uint64_t connection) { return Locks().UnlockAll(connection); }
 bool HoldsNamedLocks(uint64_t connection) { return Locks().HasAny(connection); }
 

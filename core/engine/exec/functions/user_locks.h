@@ -15,4 +15,8 @@ namespace sixfold::exec {
 /// ER_USER_LOCK_DEADLOCK (3058), and the errors of an interrupted wait. Thread-safe.
 int64_t RunUserLockRequest(plan::SessionContext& session, const plan::UserLockRequest& request);
 
+/// Returns the connection that holds the user-level lock for which `waiter` waits, or 0 if there is
+/// none. Thread-safe.
+uint64_t UserLockBlocker(uint64_t waiter);
+
 }  // namespace sixfold::exec

@@ -881,6 +881,25 @@ std::vector<LockInfo> LockTable::All() const {
   return all;
 }
 
+std::multimap<ConnectionId, ConnectionId> LockTable::Blockers(size_t limit) const {
+  MutexLock lock(mutex_);
+  std::multimap<ConnectionId, ConnectionId> blockers;
+  for (const auto& [prefix, index] : indexes_) {
+    for (const auto& [key, request] : index->waiters) {
+      if (!request->waits()) continue;
+      const ConnectionId waiter = request->owner->connection_;
+      size_t holders = 0;
+      AnyBlockingHolder(*request, [&](const LockOwner* holder) {
+        blockers.emplace(waiter, holder->connection_);
+        return ++holders >= limit;
+      });
+      if (holders == 0 && request->blocker != nullptr)
+        blockers.emplace(waiter, request->blocker->connection_);
+    }
+  }
+  return blockers;
+}
+
 LockInfo LockTable::DescribeRequest(const Request& request) const {
   const bool range = request.IsRange();
   LockInfo shown{{range, request.kind == Request::Kind::kNextKey, request.mode,

@@ -238,6 +238,10 @@ class LockTable {
   std::vector<HeldLock> HeldBy(const LockOwner& owner) const;
   /// Returns a consistent snapshot of all granted and waiting locks.
   std::vector<LockInfo> All() const;
+  /// Returns the connections that each waiting connection waits for: up to `limit` holders of a
+  /// conflicting lock or, if there is none, the waiter ahead of it. An owner without a connection
+  /// appears as connection 0. Unlike All(), this does not copy the granted locks.
+  std::multimap<ConnectionId, ConnectionId> Blockers(size_t limit) const;
   /// Reinstates a lock of a prepared transaction during recovery. It does not check for conflicts
   /// and never waits.
   void Restore(LockOwner& owner, const HeldLock& held);
