@@ -88,7 +88,7 @@ void ShowMetrics(Exchange& call) {
   AddMetrics(call.cluster->publisher.Describe(), &own);
   CollectMetrics(
       call.deployment.clusters.loop(), call.cluster->calls, call.cluster->storage.monitor(),
-      call.cluster->view, call.cluster->monitoring.os_metrics(),
+      call.cluster->view, call.cluster->monitoring,
       [reply = call.reply, rest = own.text() + shared](auto text) { reply(200, text + rest); });
 }
 

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/disk/shared_memory_directories.h"
 #include "core/cluster/messages/instance_commands.h"
+#include "core/cluster/messages/session_lock_wait.h"
 #include "core/control/cluster/failover/election.h"
 #include "core/control/cluster/view/feature_metrics.h"
 #include "core/control/host/certificates/certificate_keeper.h"
@@ -53,6 +55,8 @@ constexpr CounterMetric kInstanceMetrics[] = {
     {"active_transactions", "sixfold_ActiveTransactions", "Number of open transactions."},
     {"blocked_transactions", "sixfold_BlockedTransactions",
      "Number of transactions waiting for a row lock."},
+    {"blocked_sessions", "sixfold_blocked_sessions",
+     "Number of sessions waiting for a row, metadata or user-level lock."},
     {"bytes_received", "sixfold_NetworkReceived_bytes_total", "Bytes received from clients."},
     {"bytes_sent", "sixfold_NetworkSent_bytes_total", "Bytes sent to clients."},
     {"worker_wait_ms", "sixfold_worker_wait_milliseconds_total",
@@ -270,6 +274,33 @@ void AddInstanceMetrics(const Sources& cluster, const MetricReplies& replies, Me
   }
 }
 
+void AddLockWaitMetrics(const MetricReplies& replies, MetricsText* text) {
+  using Waits = std::vector<messages::SessionLockWait>;
+  text->Begin("sixfold_lock_wait_seconds", "Duration so far of a session's long wait for a lock.");
+  for (const auto& [id, answer] : replies.instances) {
+    for (const auto& wait : FindJsonMember<Waits>(answer, "long_lock_waits").value_or(Waits())) {
+      const std::string blockers = fmt::format("{}", fmt::join(wait.blocked_by, ","));
+      text->Add({{"instance", id},
+                 {"session", std::to_string(wait.session)},
+                 {"blocked_by", blockers.empty() ? "unknown" : blockers},
+                 {"lock", wait.lock}},
+                wait.time_s);
+    }
+  }
+}
+
+void AddLoadMetrics(const Sources& cluster, const RecentLoad& load, MetricsText* text) {
+  constexpr int64_t kPeriodSeconds = 60;
+  text->Begin("sixfold_DBLoad", "Average active sessions in the last minute, by wait event.");
+  for (const auto& instance : cluster.supervisor.instances()) {
+    const RecentLoad::Coverage known = load.CoverageOf(instance->id());
+    const int64_t from_s = std::max(known.from_s, known.to_s - kPeriodSeconds);
+    if (!instance->ready() || from_s >= known.to_s) continue;
+    for (const LoadSeries& wait : load.Query({instance->id(), from_s, known.to_s, /*step_s=*/1}))
+      text->Add({{"instance", instance->id()}, {"wait", wait.name}}, wait.average);
+  }
+}
+
 void AddVolumeMetrics(const Sources& cluster, MetricsText* text) {
   if (const StorageStatus* sized = cluster.storage.monitor().Newest()) {
     text->Set("sixfold_VolumeBytesUsed", "Disk space used by one copy of the volume, in bytes.",
@@ -329,6 +360,11 @@ void AddDiskMetrics(const Sources& cluster, MetricsText* text) {
              &DiskStatus::groups);
   each_mount("sixfold_mount_data_bytes", "Size of the protection groups on the mount.",
              &DiskStatus::bytes);
+  each_mount("sixfold_mount_available_bytes", "Free space on the file system of the mount.",
+             [](const DiskStatus& disk) {
+               return disk.total_bytes == 0 ? std::nullopt
+                                            : std::optional<double>(disk.available_bytes);
+             });
   each_az("sixfold_moved_groups_total", "Number of protection groups moved between mounts.",
           &StorageStatus::moved_groups);
   each_az("sixfold_moved_bytes_total", "Bytes that moves of protection groups copied or verified.",
@@ -366,6 +402,7 @@ void AddOsMetrics(const Sources& cluster, const OsMetrics& os_metrics, MetricsTe
             memory_bytes("SwapTotal") - memory_bytes("SwapFree"));
   std::optional<uint64_t> lowest;
   for (const FileSystemUsage& file_system : sample->file_systems) {
+    if (file_system.path == SharedMemoryDirectories::kMemoryParent) continue;
     if (file_system.path != cluster.config.data_dir) {
       lowest = std::min(lowest.value_or(file_system.free_bytes), file_system.free_bytes);
       continue;
@@ -391,7 +428,7 @@ void AddEndpointMetrics(const json& proxy, MetricsText* text) {
       [](const json& endpoint) { return !endpoint.value("targets", json()).empty(); });
 }
 
-std::string FormatMetrics(const ClusterView& view, const OsMetrics& os_metrics,
+std::string FormatMetrics(const ClusterView& view, const Monitoring& monitoring,
                           const MetricReplies& replies) {
   const Sources& cluster = view.sources();
   MetricsText text(cluster.config.id);
@@ -400,6 +437,8 @@ std::string FormatMetrics(const ClusterView& view, const OsMetrics& os_metrics,
   AddMetrics(cluster.describe_encryption(), &text);
   AddMetrics(cluster.certificates.findings().certificates, &text);
   AddInstanceMetrics(cluster, replies, &text);
+  AddLockWaitMetrics(replies, &text);
+  AddLoadMetrics(cluster, monitoring.load_history().recent(), &text);
   AddCapacityMetrics(cluster, &text);
   AddRemoteReadMetrics(cluster, &text);
   if (cluster.backtracks.latest()) AddMetrics(*cluster.backtracks.latest(), &text);
@@ -410,20 +449,20 @@ std::string FormatMetrics(const ClusterView& view, const OsMetrics& os_metrics,
   if (cluster.config.HasAdditionalNodes()) AddMetrics(view.DescribeNodes(), &text);
   AddEndpointMetrics(replies.proxy, &text);
   AddProcessMetrics(cluster, &text);
-  AddOsMetrics(cluster, os_metrics, &text);
+  AddOsMetrics(cluster, monitoring.os_metrics(), &text);
   return text.text();
 }
 
 }  // namespace
 
 void CollectMetrics(EventLoop& loop, OpenCalls& calls, StorageMonitor& storage,
-                    const ClusterView& view, const OsMetrics& os_metrics,
+                    const ClusterView& view, const Monitoring& monitoring,
                     const std::function<void(const std::string& text)>& done) {
   constexpr uint64_t kTimeoutMs = 2'000;
   const InstanceList& instances = view.sources().supervisor.instances();
   const auto replies = std::make_shared<MetricReplies>();
-  const auto settle = Countdown(instances.size() + 2, [&view, &os_metrics, replies, done] {
-    done(FormatMetrics(view, os_metrics, *replies));
+  const auto settle = Countdown(instances.size() + 2, [&view, &monitoring, replies, done] {
+    done(FormatMetrics(view, monitoring, *replies));
   });
   const auto store_in = [settle](json* target) {
     return [settle, target](const StatusOr<std::string>& answer) {

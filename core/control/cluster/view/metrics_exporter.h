@@ -5,14 +5,14 @@
 #include <string>
 
 #include "core/control/cluster/view/cluster_view.h"
-#include "core/control/monitoring/load/os_metrics.h"
+#include "core/control/monitoring/load/monitoring.h"
 
 namespace sixfold::control {
 
 /// Asks the processes for their counters, and passes all metrics to `done` within about two
 /// seconds.
 void CollectMetrics(EventLoop& loop, OpenCalls& calls, StorageMonitor& storage,
-                    const ClusterView& view, const OsMetrics& os_metrics,
+                    const ClusterView& view, const Monitoring& monitoring,
                     const std::function<void(const std::string& text)>& done);
 
 }  // namespace sixfold::control

@@ -33,6 +33,21 @@ int64_t ProcessAgeSeconds(uint64_t start_time) {
       0, since_boot.tv_sec - static_cast<int64_t>(start_time) / ::sysconf(_SC_CLK_TCK));
 }
 
+/// Returns the free bytes of the fullest disk that holds a copy, among those that are reported.
+std::optional<uint64_t> LowestFreeSpace(ManagedCluster& cluster) {
+  std::vector<uint64_t> free_bytes;
+  const StorageMonitor& monitor = cluster.storage().monitor();
+  for (size_t az = 0; az < cluster.config().azs.size(); ++az) {
+    if (!monitor.answers(az)) continue;
+    for (const DiskStatus& disk : monitor.last(az)->disks)
+      if (disk.state == "ok" && disk.total_bytes != 0) free_bytes.push_back(disk.available_bytes);
+  }
+  for (const NodeDescription& node : cluster.view().DescribeNodes())
+    if (!node.first && node.state == "active") free_bytes.push_back(node.available_bytes);
+  if (free_bytes.empty()) return std::nullopt;
+  return std::ranges::min(free_bytes);
+}
+
 }  // namespace
 
 ClusterMeter::ClusterMeter(const Clock& clock, UsageLedger& ledger, MetricHistory& history,
@@ -70,6 +85,9 @@ void ClusterMeter::Measure(ManagedCluster* cluster, int64_t now_s) {
     SampleInstances(*cluster, now_s);
     SampleReplication(*cluster, now_s, written_bytes);
     if (requests) RequestCounters(*cluster);
+    if (const auto left = requests ? LowestFreeSpace(*cluster) : std::nullopt)
+      history_.Add({id_}, now_s,
+                   {MetricNamed("AuroraVolumeBytesLeftTotal"), static_cast<double>(*left)});
   }
   rates.push_back({kWrittenItem, written_bytes, now_s - 1});
   rates.push_back({kReadItem, read_bytes_, now_s - 1});

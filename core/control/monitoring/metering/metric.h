@@ -77,6 +77,7 @@ inline constexpr MetricDefinition kMetricDefinitions[] = {
     {"AuroraGlobalDBDataTransferBytes", "Bytes", /*is_amount=*/true},
     {"AuroraGlobalDBReplicatedWriteIO", "Count", /*is_amount=*/true},
     {"AuroraBinlogReplicaLag", "Seconds"},
+    {"AuroraVolumeBytesLeftTotal", "Bytes"},
 };
 inline constexpr size_t kMetricCount = std::size(kMetricDefinitions);
 
