@@ -566,7 +566,86 @@ paths:
                         time_s: {type: integer, description: Seconds since the command or the idle period began.}
                         state: {type: string}
                         transaction_s: {type: integer, nullable: true, description: Age of the open transaction in seconds.}
+                        lock_wait:
+                          type: object
+                          nullable: true
+                          description: Null unless the session is waiting for a lock.
+                          required: [session, lock, time_s, blocked_by]
+                          properties:
+                            session: {type: integer, format: int64}
+                            lock: {type: string, enum: [row, metadata, user]}
+                            time_s: {type: integer, description: Seconds since the wait began.}
+                            blocked_by:
+                              type: array
+                              items: {type: integer, format: int64}
+                              description: |
+                                Up to 16 sessions of this instance that hold a conflicting lock, or else the session that
+                                is ahead in the queue. It is empty if the blocker is unknown.
                         statement: {type: string, description: "The first 1 KiB, with passwords masked; empty if idle."}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/query:
+    post:
+      tags: [operations]
+      operationId: runQuery
+      summary: Run one SQL statement as a MySQL account
+      description: |
+        Runs the statement on the writer in a new session with autocommit, and resumes a paused cluster. The token gives
+        no SQL privileges. A statement that times out or loses its connection may have taken effect.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [user, sql]
+              additionalProperties: false
+              properties:
+                user: {type: string}
+                password: {type: string, format: password}
+                database: {type: string}
+                sql: {type: string}
+                read_only: {type: boolean, default: false, description: Makes the transactions of the session read-only.}
+                timeout_s: {type: integer, minimum: 1, maximum: 45, default: 45}
+      responses:
+        "200":
+          description: The first result set of the statement. `columns` is empty if it has none.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, columns, rows, truncated, matched_rows, elapsed_ms, warnings]
+                properties:
+                  ok: {type: boolean}
+                  columns:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        name: {type: string}
+                        type: {type: string}
+                  rows:
+                    type: array
+                    description: The values as text. A binary value is in hexadecimal, after `0x`.
+                    items: {type: array, items: {type: string, nullable: true}}
+                  truncated:
+                    type: boolean
+                    description: True if the session was ended after 1,000 rows or 1 MiB. The statement may not have finished.
+                  matched_rows: {type: integer, format: int64, description: The rows that a data change has matched.}
+                  elapsed_ms: {type: number}
+                  warnings: {type: array, items: {type: string}, maxItems: 20}
+        "400":
+          description: The request is invalid, or the login or the statement failed.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, error]
+                properties:
+                  ok: {type: boolean}
+                  error: {type: string}
+                  detail: {type: string, description: The message of the database. It is not logged.}
         default: {$ref: "#/components/responses/Error"}
 
   /v1/sessions/{session}/kill:

@@ -1,10 +1,13 @@
 // sixfold-rds-api serves the RDS API and the other AWS-compatible APIs. sixfoldd starts it with the
 // listening socket as descriptor 3. It exits when sixfoldd does.
+// With --query, it is a job that runs one statement of the console's query editor.
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
 #include <CLI/CLI.hpp>
 #include <csignal>
+#include <iostream>
+#include <iterator>
 
 #include "core/base/disk/open_files.h"
 #include "core/base/disk/private_files.h"
@@ -13,6 +16,7 @@
 #include "core/cluster/release/release.h"
 #include "core/cluster/topology/access_files.h"
 #include "core/rds/all_actions.h"
+#include "core/rds/query_editor/editor_query.h"
 #include "core/rds/server/aws_server.h"
 
 namespace sixfold::rds {
@@ -59,6 +63,19 @@ Status Serve(const std::string& config_path) {
   return Internal("the event loop has stopped");
 }
 
+/// Follows the protocol of core/control/store/operations/job.h, and returns the exit status.
+int RunQueryJob() {
+  std::signal(SIGPIPE, SIG_IGN);
+  const std::string input(std::istreambuf_iterator<char>(std::cin), {});
+  const auto job = ParseStruct<messages::QueryJob>(input, "the request on standard input");
+  if (!job.ok()) {
+    fmt::print(stderr, "sixfold-rds-api: {}\n", MessageOf(job.status()));
+    return 1;
+  }
+  fmt::print("{}\n", FormatJsonLossy(Json{{"result", ExecuteEditorQuery(*job)}}));
+  return 0;
+}
+
 }  // namespace
 }  // namespace sixfold::rds
 
@@ -67,8 +84,12 @@ int main(int argc, char** argv) {
   CLI::App app("Serve the RDS API and the other AWS-compatible APIs of Sixfold");
   app.set_version_flag("--version", sixfold::ThisRelease().ToString());
   std::string config_path;
-  app.add_option("--config", config_path, "Path of the configuration file")->required();
+  app.add_option("--config", config_path, "Path of the configuration file");
+  bool query = false;
+  app.add_flag("--query", query, "Run one statement of the console's query editor");
+  app.require_option(1);
   CLI11_PARSE(app, argc, argv);
+  if (query) return sixfold::rds::RunQueryJob();
   fmt::print(stderr, "sixfold-rds-api: {}\n", sixfold::MessageOf(sixfold::rds::Serve(config_path)));
   return 1;
 }

@@ -72,6 +72,7 @@ struct Deployment::FleetServices {
         global(global_clusters, lifecycle, operations),
         jobs(clusters.loop(), clusters.owner(), clusters.program_dir()),
         snapshots({clusters.loop(), clusters.clock(), clusters.owner(), operations, jobs, nullptr}),
+        queries(clusters.loop()),
         defaults_on_mounts(clusters.specs()) {}
 
   ClusterLifecycle lifecycle;
@@ -83,6 +84,7 @@ struct Deployment::FleetServices {
   GlobalService global;
   BackupJobs jobs;
   BackupService snapshots;
+  ShortJobs queries;
   /// Keeps a host that has lost the store from creating a deleted first cluster again.
   MountKeeper defaults_on_mounts;
 };
@@ -268,7 +270,8 @@ void Deployment::StartServices(std::unique_ptr<ClusterControl> first) {
       DeploymentServices{http_->tokens(), *events_, *resources_, *operations_, *clusters_,
                          fleet_->lifecycle, fleet_->adoptions, fleet_->table_restores,
                          fleet_->global, fleet_->parameter_groups, *metering_, fleet_->snapshots,
-                         *client_ca_, fleet_->growth, hosts_ ? &hosts_->service() : nullptr,
+                         *client_ca_, fleet_->growth, fleet_->queries,
+                         hosts_ ? &hosts_->service() : nullptr,
                          credentials_ ? &credentials_->access_keys() : nullptr,
                          credentials_ ? &credentials_->secrets() : nullptr});
   http_->Serve(*api_, *peers_);

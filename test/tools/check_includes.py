@@ -55,7 +55,7 @@ LAYERS = {
                     "host/certificates host/nodes monitoring/publishing fleet/credentials cluster/encryption cluster/backtrack cluster/backup cluster/pause "
                     "host/upgrade cluster/view fleet/lifecycle fleet/takeover fleet/growth fleet/import fleet/table_restore fleet/gateway fleet/global "
                     "monitoring/metering fleet/groups cluster/service api/console api .",
-    "core/rds": "protocol backend action groups secrets snapshots global clusters maintenance events metrics data_api sts server .",
+    "core/rds": "protocol backend action groups secrets snapshots global clusters maintenance events metrics data_api query_editor sts server .",
     "storage/recent": "env trie .",
     "storage/copy": "format checkpoint group split manifest . history transfer clone",
     "storage/client": ". writer",

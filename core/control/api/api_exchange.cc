@@ -1,5 +1,7 @@
 #include "core/control/api/api_exchange.h"
 
+#include <algorithm>
+
 #include "core/control/cluster/pause/pause_controller.h"
 #include "core/control/cluster/reconfigure/reconfigurer.h"
 
@@ -66,6 +68,16 @@ std::optional<std::string> QueryText(const Exchange& call, std::string_view key)
 
 bool HasFlag(const Exchange& call, const char* key) {
   return call.body.value(key, QueryText(call, key) == "true");
+}
+
+bool HasOnlyMembers(const Exchange& call, std::initializer_list<std::string_view> known) {
+  for (const auto& [name, value] : call.body.items()) {
+    if (std::ranges::count(known, name) != 0) continue;
+    SendError(call.reply, 400,
+              fmt::format("unknown member \"{}\"; expected {}", name, fmt::join(known, ", ")));
+    return false;
+  }
+  return true;
 }
 
 void HandleWhenRunning(Exchange& call, void (*handle)(Exchange& call)) {

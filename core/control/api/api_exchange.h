@@ -77,6 +77,8 @@ StatusCallback StatusReply(const Exchange& call, OrderedJson members = OrderedJs
 std::optional<std::string> QueryText(const Exchange& call, std::string_view key);
 /// Returns a flag of the body or the query, because many clients cannot send a body with DELETE.
 bool HasFlag(const Exchange& call, const char* key);
+/// Sends an error and returns false if the body has a member that is not in `known`.
+bool HasOnlyMembers(const Exchange& call, std::initializer_list<std::string_view> known);
 
 /// Calls a handler, and sends status 400 if a member of the body has the wrong type.
 void CallHandler(Exchange& call, void (*handle)(Exchange& call));
@@ -90,5 +92,6 @@ std::vector<RouteHandler> ResourceRoutes();
 std::vector<RouteHandler> BackupRoutes();
 std::vector<RouteHandler> ClusterRoutes();
 std::vector<RouteHandler> HostRoutes();
+std::vector<RouteHandler> QueryRoutes();
 
 }  // namespace sixfold::control

@@ -43,6 +43,7 @@ class ParameterGroups;
 class ResourceStore;
 class RuntimeClusters;
 class Secrets;
+class ShortJobs;
 class SpecEditor;
 class StorageDaemons;
 class Supervisor;
@@ -64,6 +65,7 @@ struct DeploymentServices {
   BackupService& snapshots;
   ClientCa& client_ca;
   GrowthService& growth;
+  ShortJobs& queries;
   HostService* hosts;       // Null on a single host.
   AccessKeys* access_keys;  // These two are null except in the first deployment of the file.
   Secrets* secrets;

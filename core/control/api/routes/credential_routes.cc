@@ -21,17 +21,6 @@ constexpr int64_t kTokenHours = 24;
 constexpr int64_t kTokenHoursMax = 24 * 366;
 constexpr uint64_t kSessionRequestTimeoutMs = 15'000;
 
-/// Sends an error and returns false if the body has a member that is not in `known`.
-bool HasOnlyMembers(const Exchange& call, std::initializer_list<std::string_view> known) {
-  for (const auto& [name, value] : call.body.items()) {
-    if (std::ranges::count(known, name) != 0) continue;
-    SendError(call.reply, 400,
-              fmt::format("unknown member \"{}\"; expected {}", name, fmt::join(known, ", ")));
-    return false;
-  }
-  return true;
-}
-
 // Access keys.
 
 OrderedJson AccessKeyJson(const AccessKeyEntry& entry) {

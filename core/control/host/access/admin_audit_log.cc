@@ -34,7 +34,7 @@ bool IsSecretMember(const std::string& name) {
   if (lower.ends_with("id") || lower.ends_with("arn")) return false;
   for (const char* word : {"password", "secret", "token"})
     if (lower.find(word) != std::string::npos) return true;
-  return lower == "text" || lower == "yaml";
+  return lower == "text" || lower == "yaml" || lower == "sql";
 }
 
 void RedactSecrets(AuditEntry& value) {

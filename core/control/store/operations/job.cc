@@ -20,7 +20,6 @@
 namespace sixfold::control {
 namespace {
 
-constexpr int kMaxJobAttempts = 3;
 constexpr uint64_t kJobRetryDelayUs = 200'000;
 constexpr size_t kMaxJobLineBytes = 64 << 20;
 constexpr int kCannotExecute = 127;
@@ -156,8 +155,8 @@ void Job::OnExit() {
   if (!abort_reason_.ok()) return Finish(abort_reason_);
   const Status crash =
       Internal("{} ended without a result: {} (attempt {} of {}); see {}", spec_.arguments[0],
-               end.ToString(), attempts_, kMaxJobAttempts, spec_.log_file);
-  if (attempts_ == kMaxJobAttempts) return Finish(crash);
+               end.ToString(), attempts_, spec_.max_attempts, spec_.log_file);
+  if (attempts_ >= spec_.max_attempts) return Finish(crash);
   log::Warning("{}", MessageOf(crash));
   next_attempt_ = loop_.After(kJobRetryDelayUs, [this] { StartAttempt(); });
 }

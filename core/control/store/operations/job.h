@@ -5,7 +5,8 @@
 // 1. The child is killed when sixfoldd exits or the Job object is destroyed.
 // 2. Two attempts with the same lock file never run at once, even across a restart of sixfoldd. The
 //    child waits for the lock before it executes the program.
-// 3. A child that ends without printing a result or an error is started again, twice at most.
+// 3. A child that ends without printing a result or an error is started again, until
+//    `max_attempts` is reached.
 // 4. The completion callback runs once, after the child has ended, and never from within a method
 //    of Job. It may destroy the Job.
 //
@@ -30,6 +31,7 @@ struct JobSpec {
   std::string lock_file;               // Empty if attempts may overlap.
   uint64_t timeout_ms = 0;             // The limit for all attempts together; 0 means none.
   std::string input = {};              // Standard input. Unlike the arguments, it may hold secrets.
+  int max_attempts = 3;                // It must be 1 for a job that is not safe to repeat.
 };
 
 class Job {
