@@ -8,10 +8,12 @@ import shutil
 import socket
 import ssl
 import subprocess
+import tempfile
 import threading
 import time
 
 from lib.backups import one_instance, snapshot_names, wait_until_backed_up
+from lib.clients.blocked_sessions import BlockedSessions
 from lib.clients.client_apps import APPLICATIONS, NODE_PATHS
 from lib.cluster import eventually
 from lib.http_client import http_request
@@ -170,8 +172,45 @@ class Monitoring(IntegrationTest):
                               timeout=60)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
+    def test_the_dashboard_answers_the_daily_questions(self):
+        if not shutil.which("promtool"):
+            self.skipTest("prometheus is not installed")
+        queries = {panel["title"]: panel["targets"][0]["expr"] for panel in json.loads((self.directory / "grafana.json").read_text())["panels"]}
+
+        def case(title, series, value, labels=""):
+            """Describes six hours of metrics, which two hosts report."""
+            inputs = [{"series": f'sixfold_{name}{{cluster="$cluster",job="{host}",{labels}}}', "values": values}
+                      for name, values in series.items() for host in "ab"]
+            samples = [] if value is None else [{"labels": f"{{{labels}}}", "value": value}]
+            return {"interval": "1m", "input_series": inputs,
+                    "promql_expr_test": [{"expr": f"round({queries[title]})", "eval_time": "6h", "exp_samples": samples}]}
+        cases = [*(case(title, {}, None) for title in queries),
+                 case("Blocked sessions", {"blocked_sessions": "3+0x360"}, 3),
+                 case("Who blocks whom", {"lock_wait_seconds": "9+0x360"}, 9, 'instance="db-1",session="8",blocked_by="7",lock="row"'),
+                 case("Load by wait", {"DBLoad": "2+0x360"}, 2, 'wait="CPU"'),
+                 case("Backup", {"backup_lag_seconds": "1+0x360"}, 0),
+                 case("Backup", {"backup_lag_seconds": "0+60x360"}, 1),
+                 case("Backup", {"backup_lag_seconds": "1+0x360", "backup_damaged": "1+0x360"}, 5),
+                 case("Time until a disk is full", {"mount_available_bytes": "28800-60x360"}, 7200),
+                 case("Time until a disk is full", {"mount_available_bytes": "100+0x239 10800-60x120"}, 3600),
+                 case("Time until a disk is full", {"mount_available_bytes": "100+1x360"}, 365 * 86400)]
+        with tempfile.NamedTemporaryFile("w") as file:
+            json.dump({"tests": cases}, file)
+            file.flush()
+            done = subprocess.run(["promtool", "test", "rules", file.name], capture_output=True, text=True, timeout=60)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
 
 class Console(IntegrationTest):
+    def test_the_free_space_is_that_of_the_mounts(self):
+        with self.cluster(settings={"os_metrics_interval_s": 1}, change=one_instance) as cluster:
+            def is_free_space(value):
+                return abs(float(value) / shutil.disk_usage(cluster.directory).free - 1) < 0.1
+            for name in ("mount_available_bytes", "AuroraVolumeBytesLeftTotal"):
+                eventually(lambda: is_free_space(re.search(rf"sixfold_{name}{{.*}} (.*)", cluster.api_text("GET", "/metrics")[1])[1]), what=name)
+            history = eventually(lambda: cluster.api("GET", "/v1/history?metrics=AuroraVolumeBytesLeftTotal")[1]["series"], what="the history")
+            self.assertTrue(is_free_space(history[0]["average"][-1]), history)
+
     def test_load_is_grouped_by_wait_statement_and_user(self):
         with self.cluster() as cluster:
             cluster.ctl("parameter", "set", "--instance", "db-2", "sixfold_performance_insights=OFF")
@@ -219,6 +258,16 @@ class ConsoleInBrowser(IntegrationTest):
             cluster.query("SELECT SLEEP(6)")
             (cluster.directory / "var/log/markup.log").write_text("<img src=x onerror=alert(1)>\nthe second line\n")
             self.run_script(cluster, "console_app.js", cluster.ctl("console").stdout.strip(), cluster.id)
+
+    def test_the_summary_the_sessions_and_the_query_editor(self):
+        with self.cluster(change=lambda c: c.update(console="127.0.0.1:0")) as cluster, BlockedSessions(cluster) as sessions:
+            holder = sessions.holding("CREATE DATABASE shop", "USE shop", "CREATE TABLE stock (id INT PRIMARY KEY, name TEXT, count INT)",
+                                      "INSERT INTO stock VALUES (1, '<img src=x>', 5), (2, NULL, 7)", "BEGIN", "DELETE FROM stock WHERE id = 2")
+            first = sessions.waiting("UPDATE shop.stock SET count = count + 1")
+            second = sessions.waiting("SELECT * FROM shop.stock WHERE id = 1 FOR UPDATE")
+            links = [cluster.ctl("console", "--role", role).stdout.strip() for role in ("admin", "viewer")]
+            self.run_script(cluster, "console_diagnosis_app.js", *links, cluster.id, *map(str, (holder, first, second)))
+            self.assertEqual(cluster.query("SELECT count FROM shop.stock ORDER BY id"), ((6,), (0,)))
 
     def test_creating_and_managing_databases(self):
         with self.cluster(change=lambda c: (one_instance(c), c.update(console="127.0.0.1:0"))) as cluster:

@@ -1,7 +1,7 @@
 // The entry point of the web console: logging in, choosing the page, and polling the API every two seconds.
 //
 // Each module in pages/ fills a part of index.html, and exports a function that refreshes it. Only the parts that are shown
-// are refreshed. None of their requests resumes a paused cluster.
+// are refreshed. No refresh resumes a paused cluster.
 
 import { refreshAccess } from "./pages/access.js";
 import { refreshBackups } from "./pages/backups.js";
@@ -20,8 +20,11 @@ import { refreshOperations } from "./pages/operations.js";
 import { refreshParameterGroups } from "./pages/parameter_groups.js";
 import { refreshParameters } from "./pages/parameters.js";
 import { refreshPublishing } from "./pages/publishing.js";
+import { showQueryEditor } from "./pages/query_editor.js";
 import { refreshScaling } from "./pages/scaling.js";
+import { refreshSessions } from "./pages/sessions.js";
 import { showSettings } from "./pages/settings.js";
+import { refreshSummary } from "./pages/summary.js";
 import { refreshUpgrade } from "./pages/upgrade.js";
 import { refreshUsage } from "./pages/usage.js";
 import { refreshZones } from "./pages/zones.js";
@@ -38,7 +41,9 @@ const kGlobalPages = {
   access: { title: "Access", parts: [refreshAccess] },
 };
 const kClusterPages = {
-  overview: { title: "Overview", parts: [showConnection, showEndpoints, refreshZones, refreshClusterHosts, showCertificates] },
+  overview: { title: "Overview", parts: [refreshSummary, showConnection, showEndpoints, refreshZones, refreshClusterHosts, showCertificates] },
+  query: { title: "Query editor", parts: [showQueryEditor] },
+  sessions: { title: "Sessions", parts: [refreshSessions] },
   monitoring: { title: "Monitoring", parts: [refreshHistory, refreshLoad, refreshHost] },
   scaling: { title: "Scaling", parts: [refreshScaling] },
   parameters: { title: "Parameters", parts: [refreshParameters] },

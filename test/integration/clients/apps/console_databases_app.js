@@ -7,7 +7,7 @@ const ui = require("./console_driver.js");
 const [, , adminLink, viewerLink, owner] = process.argv;
 const [serverless, provisioned] = [`${owner}-s`, `${owner}-p`];
 const kPasswords = { "Master password": "console secret", "Repeat the password": "console secret" };
-const kClusterPages = ["Monitoring", "Scaling", "Parameters", "Logs and events", "Backups", "Settings", "Overview"];
+const kClusterPages = ["Query editor", "Sessions", "Monitoring", "Scaling", "Parameters", "Logs and events", "Backups", "Settings", "Overview"];
 
 async function testCreation() {
   await ui.open(adminLink);
@@ -82,6 +82,16 @@ async function testPagesDoNotResume() {
   assert.deepStrictEqual(await pause(), before);
 }
 
+async function testAQueryResumes() {
+  await ui.visit(serverless, "Query editor");
+  await ui.page.locator("#query-password").fill(kPasswords["Master password"]);
+  await ui.page.getByLabel("SQL statement").fill("SELECT @@aurora_server_id");
+  await ui.button("Run").click();
+  await ui.shows("query-result", `${serverless}-1`);
+  await ui.shows("health", "Paused");
+  await ui.visit("Databases");
+}
+
 async function testStopStartAndDelete() {
   await ui.visit(serverless);
   await ui.button("Stop…").click();
@@ -132,5 +142,5 @@ async function testViewer() {
 }
 
 // A status request that crosses the stop of a cluster gets 404 or 503.
-ui.run([testCreation, testParameters, testParameterGroups, testServerless, testPagesDoNotResume, testStopStartAndDelete, testUsage, testAccess, testViewer],
+ui.run([testCreation, testParameters, testParameterGroups, testServerless, testPagesDoNotResume, testAQueryResumes, testStopStartAndDelete, testUsage, testAccess, testViewer],
   [400, 404, 409, 503]);

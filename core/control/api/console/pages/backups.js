@@ -16,7 +16,7 @@ const backtracks = new Polled(() => call("GET", "/v1/backtracks"), { backtrack: 
 
 // ---- the backup ----
 
-function backupWarnings(backup) {
+export function backupWarnings(backup) {
   return [
     backup.state === "disabled" &&
       "The cluster has no backup, because backup.enabled is false or backup.url is not set. Change that with sixfoldctl config export and sixfoldctl apply.",

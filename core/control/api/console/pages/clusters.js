@@ -6,6 +6,7 @@ import { capacityRange, counted } from "../shared/format.js";
 import { isPaused, state } from "../shared/state.js";
 import { clusterActions } from "./cluster_actions.js";
 import { createDatabase } from "./create_database.js";
+import { failOverButton } from "./instance_actions.js";
 
 const kStateTexts = {
   creating: "The cluster is being created. This page continues when it is available.",
@@ -73,7 +74,7 @@ export function showClusterHeader() {
   $("cluster-name").textContent = clusterId;
   $("cluster-pages").hidden = status === null;
   show($("health"), cluster !== null && healthBadge());
-  show($("cluster-actions"), ...(cluster === null ? [] : clusterActions(cluster)));
+  show($("cluster-actions"), status !== null && failOverButton(), ...(cluster === null ? [] : clusterActions(cluster)));
   show($("cluster-state"), stateText());
   show($("health-reasons"), ...reasons.map((reason) => element("li", { class: "bad-text" }, reason)),
     ...warnings.map((warning) => element("li", {}, `Warning: ${warning}`)));

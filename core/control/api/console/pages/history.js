@@ -18,6 +18,7 @@ const kCharts = [
   { metric: "AuroraReplicaLag", title: "Replica lag (ms)" },
   { metric: "FreeableMemory", title: "Free memory", format: bytes },
   { metric: "VolumeBytesUsed", title: "Volume size", format: bytes },
+  { metric: "AuroraVolumeBytesLeftTotal", title: "Free space on the fullest disk", format: bytes },
 ];
 
 const charts = kCharts.map((chart) => {

@@ -1,6 +1,6 @@
 // The dialogs that add, change, restart and remove instances.
 
-import { call, url } from "../shared/api.js";
+import { call, callOwner, clusterId, url } from "../shared/api.js";
 import { showDialog } from "../shared/dialog.js";
 import { actionButton } from "../shared/elements.js";
 import { counted } from "../shared/format.js";
@@ -87,10 +87,13 @@ function failOver(readers) {
   });
 }
 
-/** Returns the buttons for the actions that concern no single instance. */
-export function instanceListActions() {
+export function failOverButton() {
   const readers = () => state.status.instances.filter((instance) => !instance.coordinator).map((instance) => instance.id);
+  return actionButton("Fail over…", "operator", () => failOver(readers()), { obstacle: readers().length === 0 && "The cluster has no reader." });
+}
+
+/** Returns the buttons that change the list of instances. */
+export function instanceListActions() {
   return [actionButton(state.status.instances.length === 0 ? "Add the writer…" : "Add a reader…", "admin", addInstance),
-    ...(state.status.engine_mode === "multimaster" ? [actionButton("Choose the writers…", "admin", chooseWriters)] : []),
-    actionButton("Fail over…", "operator", () => failOver(readers()), { obstacle: readers().length === 0 && "The cluster has no reader." })];
+    ...(state.status.engine_mode === "multimaster" ? [actionButton("Choose the writers…", "admin", chooseWriters)] : [])];
 }

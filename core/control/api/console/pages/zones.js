@@ -2,20 +2,21 @@
 
 import { call, Polled, url } from "../shared/api.js";
 import { showDialog } from "../shared/dialog.js";
-import { $, actionButton, code, definitionList, element, show } from "../shared/elements.js";
+import { $, actionButton, code, definitionList, element, hint, show } from "../shared/elements.js";
 import { bytes, counted } from "../shared/format.js";
+import { requestMetrics, samples } from "../shared/metrics.js";
 import { isPaused, state, zoneNames } from "../shared/state.js";
 import { instanceListActions, rebootInstance, removeInstance } from "./instance_actions.js";
 import { showSessions } from "./sessions.js";
 
 const disks = new Polled(() => call("GET", "/v1/disks"), { disks: [] });
-const counters = new Polled(async () => statementCounters(await call("GET", "/metrics"), counters.value), { at: 0, byInstance: {} });
+const counters = new Polled(async () => statementCounters(await requestMetrics(), counters.value), { at: 0, byInstance: {} });
 
 /** Reads each instance's counters, and computes its statement rate and average latency since the `previous` ones. */
 function statementCounters(metrics, previous) {
   const sums = {};
-  for (const [, name, id, value] of metrics.matchAll(/^sixfold_(statements|statement_seconds)_total\{.*instance="([^"]+)".*\} (\S+)$/gm))
-    (sums[id] ??= { statements: 0, statement_seconds: 0 })[name] += Number(value);
+  for (const name of ["statements", "statement_seconds"])
+    for (const { instance, value } of samples(metrics, `sixfold_${name}_total`)) (sums[instance] ??= { statements: 0, statement_seconds: 0 })[name] += value;
   const at = performance.now() / 1000;
   for (const [id, sum] of Object.entries(sums)) {
     const before = previous.byInstance[id];
@@ -100,11 +101,13 @@ function nodeCard(node) {
 }
 
 function diskItem(disk) {
-  const usage = disk.total_bytes ? `, ${bytes(disk.available_bytes)} of ${bytes(disk.total_bytes)} free` : "";
-  const groups = disk.groups ? `, ${counted(disk.groups, "group")} (${bytes(disk.bytes)})` : "";
+  const { total_bytes: total, available_bytes: free } = disk;
+  const contents = [disk.groups > 0 && `${bytes(disk.bytes)} of data`, disk.holds_log && "a redo log"].filter(Boolean).join(" and ");
   return element("li", {}, code(disk.path),
-    element("div", { class: ["ok", "draining", "drained"].includes(disk.state) ? "hint" : "bad-text" },
-      `${disk.state}${disk.holds_log ? ", log" : ""}${groups}${usage}`),
+    total > 0 && element("meter", { value: (1 - free / total).toFixed(2), high: 0.9, optimum: 0, "aria-label": "Used space" }),
+    total > 0 && element("div", {}, `${bytes(free)} free of ${bytes(total)}`),
+    contents && hint(`Holds ${contents}.`),
+    disk.state !== "ok" && element("div", { class: disk.state.startsWith("drain") ? "hint" : "bad-text" }, `The disk is ${disk.state}.`),
     Boolean(disk.reason) && element("div", { class: "bad-text" }, disk.reason));
 }
 

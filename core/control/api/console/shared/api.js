@@ -34,7 +34,7 @@ export async function callOwner(method, path, body) {
     document.dispatchEvent(new CustomEvent("unauthorized", { detail: result.error }));
     throw new Unauthorized(result.error);
   }
-  if (!response.ok) throw new Error(result.error ?? result);
+  if (!response.ok) throw new Error(result.detail ?? result.error ?? result);
   return result;
 }
 

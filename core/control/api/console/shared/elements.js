@@ -44,18 +44,24 @@ export function definitionList(pairs) {
   return element("dl", {}, ...pairs.filter(Array.isArray).flatMap(([name, value]) => [element("dt", {}, name), element("dd", {}, value)]));
 }
 
-/** Returns a table. Each cell of a row is a string, a number or a `td` element. */
+/** Returns a table. Each cell of a row is a string, a number, a `td` or another element. */
 export function table(columns, rows) {
   const isNumber = (cell) => typeof cell === "number" || cell?.className === "number";
   const head = element("tr", {}, ...columns.map((name, i) => element("th", { scope: "col", class: isNumber(rows[0]?.[i]) && "number" }, name)));
   const body = rows.map((cells) => element("tr", {}, ...cells.map((cell) =>
-    (cell instanceof Node ? cell : element("td", { class: isNumber(cell) ? "number" : "text" }, String(cell))))));
+    (cell instanceof HTMLTableCellElement ? cell
+      : element("td", { class: isNumber(cell) ? "number" : "text" }, cell instanceof Node ? cell : String(cell))))));
   return element("div", { class: "scroll" }, element("table", {}, element("thead", {}, head), element("tbody", {}, ...body)));
 }
 
 /** Returns a table cell whose content does not wrap. */
 export function nowrapCell(...content) {
   return element("td", { class: "short" }, ...content);
+}
+
+/** Returns `content` indented as a node of a tree, whose roots have the depth 0. */
+export function treeNode(depth, content) {
+  return element("span", { class: "tree" }, depth > 0 && element("span", { "aria-hidden": true }, `${"    ".repeat(depth - 1)}└`), content);
 }
 
 export function numberCell(text) {

@@ -17,6 +17,12 @@ export function counted(count, noun) {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
+/** Formats seconds in the largest unit of which there are at least two, such as "90 minutes" or "3 days". */
+export function duration(seconds) {
+  const [unit, size] = [["day", 86400], ["hour", 3600], ["minute", 60]].find(([, length]) => seconds >= 2 * length) ?? ["second", 1];
+  return counted(Math.round(seconds / size), unit);
+}
+
 /** Formats a Unix time in milliseconds, in the browser's time zone. */
 export function localTime(ms) {
   return new Date(ms).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "medium" });
