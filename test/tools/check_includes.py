@@ -42,7 +42,7 @@ MODULES["storage/backup"] = MODULES["storage/node"] + ["storage/node", "core/clu
 # top of the module. Where it is not listed, those files are exempt: they hold the module's interfaces as well as the
 # classes that combine its parts.
 LAYERS = {
-    "core/base": "os runtime disk net",
+    "core/base": "input os runtime disk net",
     "core/engine/types": "error numeric weights text temporal geometry json xml",
     "core/engine/sql": "ast print parse",
     "core/engine/txn": "encoding binlog stats catalog lock overlay state table maintenance online_ddl xa outbox backtrack multi_writer",
