@@ -174,7 +174,7 @@ class ExplainPlan final : public Plan {
   std::string Tree(Execution& execution) const {
     if (inner_->root() == nullptr) return "<not executable by iterator executor>\n";
     plan::RunProfile profile;
-    if (analyze_) {
+    if (analyze_ && change_.empty()) {  // As in MySQL, an explained statement changes no rows.
       CountingSink sink;
       Execution own(execution.environment(), Subqueries(), execution.parameters(),
                     inner_->memory.constant_count, inner_->memory.state_count);

@@ -56,7 +56,7 @@ class QueryEditor(IntegrationTest):
         self.assertEqual(result["warnings"], ["Warning 1365: Division by 0"])
         self.assertEqual(self.send("INSERT INTO t VALUES " + ",".join(f"({n})" for n in range(1000)))["matched_rows"], 1000)
         self.assertIn("rolled back", self.send("BEGIN", 400)["detail"])
-        self.assertIn("READ ONLY", self.send("EXPLAIN ANALYZE DELETE FROM t", 400, read_only=True)["detail"])
+        self.assertIn("READ ONLY", self.send("DELETE FROM t", 400, read_only=True)["detail"])
         self.assertIn("1064", self.send("SELECT 1; DELETE FROM t", 400)["detail"])
         for sql, rows, truncated in (("SELECT * FROM t", 1000, False), ("SELECT * FROM t a, t b, t c, t e", 1000, True),
                                      ("SELECT REPEAT('x', 100000) FROM t", 10, True)):

@@ -88,7 +88,7 @@ async function testPlans() {
   const headers = () => ui.page.locator("#query-result th").allTextContents();
   await send("Explain", "DELETE FROM stock WHERE count > 1", "Explained");
   assert.deepStrictEqual(await headers(), ["Step", "Estimated rows", "Cost", "Share"]);
-  await send("Analyze", "DELETE FROM stock", "READ ONLY");
+  await send("Analyze", "SELECT * FROM stock FOR UPDATE", "READ ONLY");
   await send("Analyze", "SELECT a.name, SUM(b.count)\nFROM stock a JOIN stock b USING (id)\nWHERE a.count < 100 GROUP BY a.name ORDER BY 2", "Explained");
   const top = await ui.page.locator("#query-result tbody tr").first().locator("td").allTextContents();
   assert.strictEqual(top[(await headers()).indexOf("Rows per loop")], "2");
