@@ -114,6 +114,14 @@ std::vector<ParameterChange> RequestedParameters(const NewClusterRequest& reques
   return changes;
 }
 
+/// Refreshes the store `count` times in succession, but stops after a failure.
+void RefreshRepeatedly(StoreReplica& store, int count, const std::function<void()>& done) {
+  if (count == 0) return done();
+  store.Refresh([&store, count, done](const Status& refreshed) {
+    RefreshRepeatedly(store, refreshed.ok() ? count - 1 : 0, done);
+  });
+}
+
 }  // namespace
 
 Status CheckIdentifier(std::string_view what, const std::string& text) {
@@ -180,10 +188,9 @@ void ClusterLifecycle::Create(const NewClusterRequest& request, const Started& d
   const auto start = [=, this](const Status& checked) {
     const auto operation = checked.ok() ? StartCreation(request) : checked;
     if (!operation.ok()) return done(operation);
-    // The task queues the new record in the loop's next round, so the second refresh follows it.
-    clusters_.store().Refresh([=, this](const Status&) {
-      clusters_.store().Refresh([=](const Status&) { done(operation); });
-    });
+    // The task queues the new record in the loop's next round, but timers that are due together
+    // run in any order. That round is over after two refreshes, so the third follows the record.
+    RefreshRepeatedly(clusters_.store(), 3, [=] { done(operation); });
   };
   clusters_.store().Refresh([=, this](const Status& refreshed) {
     const auto cluster = refreshed.ok() ? CheckNewCluster(request) : refreshed;
