@@ -1,4 +1,4 @@
-# Builds and tests the files of a release, and attaches them to a draft, which a maintainer then publishes.
+# Builds and tests the files of a release, and attaches them to a release that a maintainer must still publish.
 name: Release
 on:
   push: {tags: ["v*"]}
@@ -24,13 +24,13 @@ jobs:
           cd build/files && sha256sum sixfold* >SHA256SUMS
       - uses: actions/upload-artifact@v4
         with: {name: files, path: build/files}
-  draft:
+  upload:
     needs: build
     runs-on: ubuntu-latest
     permissions: {contents: write}
     steps:
       - uses: actions/download-artifact@v4
         with: {name: files}
-      - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --draft --notes "See CHANGELOG.md." ./*
+      - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" -d --notes "See CHANGELOG.md." ./*
         env:
           GH_TOKEN: ${{ github.token }}
