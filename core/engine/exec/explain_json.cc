@@ -2,6 +2,7 @@
 
 #include "core/engine/plan/query/block.h"
 #include "core/engine/types/json/json_print.h"
+#include "core/engine/types/numeric/saturating_cast.h"
 
 namespace sixfold::exec {
 
@@ -30,8 +31,10 @@ Json TableObject(const ExplainStep& step, double* rows_so_far) {
   if (!step.key.empty()) table.SetMember("key", Json::String(step.key));
   if (!step.key_length.empty()) table.SetMember("key_length", Json::String(step.key_length));
   if (!step.ref.empty()) table.SetMember("ref", NameArray(step.ref));
-  table.SetMember("rows_examined_per_scan", Json::Int(static_cast<int64_t>(step.rows + 0.5)));
-  table.SetMember("rows_produced_per_join", Json::Int(static_cast<int64_t>(produced + 0.5)));
+  table.SetMember("rows_examined_per_scan",
+                  Json::Int(types::SaturatingCast<int64_t>(step.rows + 0.5)));
+  table.SetMember("rows_produced_per_join",
+                  Json::Int(types::SaturatingCast<int64_t>(produced + 0.5)));
   table.SetMember("filtered", CostText(step.filtered));
   if (step.extra.find("Using index") != std::string::npos)
     table.SetMember("using_index", Json::Bool(true));

@@ -17,6 +17,7 @@
 #include "core/engine/txn/transaction_manager.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/numeric/saturating_cast.h"
 
 namespace sixfold::txn {
 
@@ -297,7 +298,7 @@ uint64_t VolumeCatalogWriter::LargestAutoIncrement(const catalog::TableDef& tabl
     if (!reader.Next(&batch)) return 0;
     const types::Value largest = batch.at(0, 0);
     if (largest.kind() == types::ValueKind::kDouble) {
-      return static_cast<uint64_t>(std::max(0.0, largest.double_value()));
+      return types::SaturatingCast<uint64_t>(largest.double_value());
     }
     if (largest.kind() == types::ValueKind::kInt) {
       return static_cast<uint64_t>(std::max<int64_t>(0, largest.int_value()));

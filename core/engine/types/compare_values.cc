@@ -7,6 +7,7 @@
 #include "core/engine/types/enum_members.h"
 #include "core/engine/types/metadata.h"
 #include "core/engine/types/numeric/decimal.h"
+#include "core/engine/types/numeric/saturating_cast.h"
 #include "core/engine/types/result_type.h"
 #include "core/engine/types/temporal/time_zone.h"
 #include "core/engine/types/text/collation.h"
@@ -128,7 +129,7 @@ uint64_t ToCount(const Value& value) {
     case ValueKind::kUint:
       return value.uint_value();
     case ValueKind::kDouble:
-      return value.double_value() < 0 ? 0 : static_cast<uint64_t>(value.double_value());
+      return SaturatingCast<uint64_t>(value.double_value());
     case ValueKind::kDecimal: {
       uint64_t count = 0;
       value.decimal().ToUint64(&count);

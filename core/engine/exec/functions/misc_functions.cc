@@ -13,6 +13,7 @@
 #include "core/engine/types/error/error_classes.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/numeric/saturating_cast.h"
 #include "core/engine/types/text/charset.h"
 #include "core/engine/types/text/message_text.h"
 
@@ -77,11 +78,16 @@ Value EvalLastInsertId(const FunctionCall& call, EvalContext& context) {
   return Value::Uint(static_cast<uint64_t>(id));
 }
 
+/// Converts a timeout that is not negative. The result can be added to a time without overflow.
+uint64_t WaitMillis(double seconds) {
+  return static_cast<uint64_t>(types::SaturatingCast<int64_t>(seconds * 1000));
+}
+
 Value EvalSleep(const FunctionCall& call, EvalContext& context) {
   double seconds;
   if (!DoubleArg(call, 0, context, &seconds) || seconds < 0)
     throw MakeError(ErrorCode::kWrongArguments, "sleep");
-  context.session().WaitFor([] { return false; }, static_cast<uint64_t>(seconds * 1000),
+  context.session().WaitFor([] { return false; }, WaitMillis(seconds),
                             /*sleeps=*/true);
   return Value::Int(0);
 }
@@ -212,7 +218,7 @@ Value EvalGetLock(const FunctionCall& call, EvalContext& context) {
   LockNameArg(call, context, &name);
   if (!DoubleArg(call, 1, context, &seconds)) seconds = 0;
   // A negative timeout means an infinite wait.
-  const uint64_t timeout_ms = seconds < 0 ? UINT64_MAX / 2 : static_cast<uint64_t>(seconds * 1000);
+  const uint64_t timeout_ms = seconds < 0 ? INT64_MAX : WaitMillis(seconds);
   return Value::Int(RequestUserLock(context, {plan::UserLockOperation::kGet, name, timeout_ms}));
 }
 

@@ -1,5 +1,6 @@
 // Implements ST_Buffer and ST_Buffer_Strategy. A strategy value, which only ST_Buffer reads,
 // consists of a 32-bit Strategy followed by a 64-bit floating-point parameter.
+#include <algorithm>
 #include <cmath>
 #include <numbers>
 
@@ -14,6 +15,7 @@
 #include "core/engine/types/geometry/overlay.h"
 #include "core/engine/types/geometry/set_operations.h"
 #include "core/engine/types/names.h"
+#include "core/engine/types/numeric/saturating_cast.h"
 
 namespace sixfold::exec::spatial {
 namespace {
@@ -47,6 +49,18 @@ constexpr size_t kStrategyBytes = 12;
   throw MakeError(ErrorCode::kWrongArguments, call.def().name);
 }
 
+/// Throws an error if `number` is not a valid point count or miter limit for the strategy.
+void CheckStrategyNumber(const FunctionCall& call, EvalContext& context, const StrategyName& known,
+                         double number) {
+  if (!known.has_number) return;
+  if (!(number > 0)) ThrowWrongArguments(call);
+  const uint64_t points_max = context.environment->UnsignedVariable("max_points_in_geometry");
+  if (known.strategy != Strategy::kJoinMiter && number > static_cast<double>(points_max)) {
+    throw MakeError(ErrorCode::kGisMaxPointsInGeometryOverflowed, "points_per_circle", points_max,
+                    call.def().name);
+  }
+}
+
 void BindStrategy(FunctionCall& call, BindContext&) { BindBinary(call, kStrategyBytes); }
 
 Value EvalBufferStrategy(const FunctionCall& call, EvalContext& context) {
@@ -56,14 +70,8 @@ Value EvalBufferStrategy(const FunctionCall& call, EvalContext& context) {
   if (call.args().size() > 1 && !DoubleArg(call, 1, context, &number)) return Value::Null();
   for (const StrategyName& known : kStrategies) {
     if (!EqualNames(known.name, name)) continue;
-    if (known.has_number != (call.args().size() > 1) || (known.has_number && !(number > 0)))
-      ThrowWrongArguments(call);
-    const bool counts_points = known.has_number && known.strategy != Strategy::kJoinMiter;
-    const uint64_t points_max = context.environment->UnsignedVariable("max_points_in_geometry");
-    if (counts_points && number > static_cast<double>(points_max)) {
-      throw MakeError(ErrorCode::kGisMaxPointsInGeometryOverflowed, "points_per_circle", points_max,
-                      call.def().name);
-    }
+    if (known.has_number != (call.args().size() > 1)) ThrowWrongArguments(call);
+    CheckStrategyNumber(call, context, known, number);
     std::string bytes;
     PutFixed(&bytes, static_cast<uint32_t>(known.strategy));
     PutFixed(&bytes, number);
@@ -76,7 +84,7 @@ Value EvalBufferStrategy(const FunctionCall& call, EvalContext& context) {
 int CategoryOf(Strategy strategy) { return (static_cast<int>(strategy) - 1) / 2; }
 
 void Apply(Strategy strategy, double number, geometry::BufferStyle* style) {
-  const auto points = static_cast<uint32_t>(number);
+  const auto points = types::SaturatingCast<uint32_t>(number);
   switch (strategy) {
     case Strategy::kEndRound:
       style->end_round = points;
@@ -115,8 +123,10 @@ bool StyleArgs(const FunctionCall& call, EvalContext& context, const Shapes& sha
     ByteReader in(value.bytes());
     const auto strategy = static_cast<Strategy>(in.Fixed<uint32_t>());
     const auto number = in.Fixed<double>();
-    if (strategy < Strategy::kEndRound || strategy > Strategy::kPointSquare)
-      ThrowWrongArguments(call);
+    // The bytes need not come from ST_Buffer_Strategy().
+    const auto known = std::ranges::find(kStrategies, strategy, &StrategyName::strategy);
+    if (known == std::end(kStrategies)) ThrowWrongArguments(call);
+    CheckStrategyNumber(call, context, *known, number);
     const int category = CategoryOf(strategy);
     if (seen[category] || !fits[category]) ThrowWrongArguments(call);
     seen[category] = true;
