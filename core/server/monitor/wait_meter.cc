@@ -57,7 +57,7 @@ void WaitMeter::EndBlocking() {
   const txn::WaitFor what = last_.load(kRelaxed);
   const uint64_t duration_ns = clock_.MonotonicNanos() - began_ns_.load(kRelaxed);
   duration_ns_.store(duration_ns, kRelaxed);
-  in_progress_.store(false, kRelaxed);
+  in_progress_.store(false, std::memory_order_release);
   if (IsForLock(what)) statement_lock_ns_.fetch_add(duration_ns, kRelaxed);
   Kind& kind = kinds_[static_cast<size_t>(what)];
   kind.count.fetch_add(1, kRelaxed);

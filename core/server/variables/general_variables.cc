@@ -8,6 +8,11 @@ namespace {
 
 using namespace variable_columns;  // NOLINT
 
+#if defined(__aarch64__)
+constexpr std::string_view kMachine = "aarch64";
+#else
+constexpr std::string_view kMachine = "x86_64";
+#endif
 constexpr std::string_view kSqlModes =
     "REAL_AS_FLOAT,PIPES_AS_CONCAT,ANSI_QUOTES,IGNORE_SPACE,NOT_USED,ONLY_FULL_GROUP_BY,"
     "NO_UNSIGNED_SUBTRACTION,NO_DIR_IN_CREATE,NOT_USED_9,NOT_USED_10,NOT_USED_11,NOT_USED_12,"
@@ -398,7 +403,7 @@ constexpr VariableDef kGeneralVariables[] = {
     {"validate_password.special_char_count", U, G, kDynamic, "1", 0, kU32},
     {"version", S, G, kStatic, kServerVersion},
     {"version_comment", S, G, kStatic, "Sixfold"},
-    {"version_compile_machine", S, G, kStatic, "x86_64"},
+    {"version_compile_machine", S, G, kStatic, kMachine},
     {"version_compile_os", S, G, kStatic, "Linux"},
     {"version_compile_zlib", S, G, kStatic, "1.2.13"},
     {"wait_timeout", U, A, kDynamic, "28800", 1, 31536000},
