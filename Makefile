@@ -5,7 +5,7 @@
   test-sim test-asan test-asan-unit test-asan-cluster test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential fuzz-replication \
   sanitize lint tidy format bench \
   bench-control-plane bench-pause bench-insights bench-recovery bench-replication bench-report bench-scale-out bench-scaling bench-services bench-storage bench-upgrade \
-  image test-image bench-image dist test-dist deb test-deb test-systemd rpm test-rpm packages reproducible clean
+  image test-image bench-image dist test-dist check-debian13 check-arm64 deb test-deb test-systemd rpm test-rpm packages reproducible clean
 
 JOBS ?= $(shell nproc)
 CONFIG ?= conf/sixfold.yaml
@@ -247,6 +247,14 @@ dist: build-portable ## Build an archive that runs from any directory on Debian 
 test-dist: dist ## Run the archive on fresh systems with Debian 12 and 13 (needs root)
 	@packaging/install_packages.sh image
 	@packaging/test_dist.sh build/dist
+
+check-debian13: ## Build and run `make check` in a Debian 13 system, in build/debian13 (needs root)
+	@packaging/install_packages.sh image
+	@packaging/platforms/run_in_debian.sh trixie build/debian13 make check JOBS=$(JOBS)
+
+check-arm64: ## Cross-compile for arm64 in build/arm64, and run the unit tests of storage under QEMU (needs root)
+	@packaging/install_packages.sh image
+	@packaging/platforms/run_in_debian.sh bookworm build/arm64 packaging/platforms/check_arm64.sh $(JOBS)
 
 packages: deb rpm
 

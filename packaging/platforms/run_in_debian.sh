@@ -1,0 +1,29 @@
+#!/bin/sh
+# Usage: run_in_debian.sh CODENAME DIRECTORY COMMAND...
+#
+# Runs a command on these sources in another Debian system, which is created in DIRECTORY and kept for the next run.
+# The command has its own build directory, so it changes neither the packages nor the builds of this host. Needs root.
+set -eu
+sources="$(cd "$(dirname "$0")/../.." && pwd)"
+codename="$1" root="$(realpath -m "$2")"
+shift 2
+if [ ! -d "$root/build" ]; then
+  rm -rf --one-file-system "$root"
+  mkdir -p "$root" "$sources/build"
+  "$sources/packaging/bootstrap_debian.sh" "$codename" "$root" --include=make,netbase,procps,tzdata
+  mkdir -p "$root/usr/src/sixfold" "$root/build"
+fi
+cp /etc/hosts /etc/resolv.conf "$root/etc"
+
+# The namespaces end all processes and mounts when the command ends.
+# shellcheck disable=SC2016
+exec unshare --mount --pid --fork --kill-child sh -euc '
+  mount --bind "$0" "$0"
+  cd "$0"
+  mount -t proc proc proc
+  mount --rbind /dev dev
+  mount --rbind /sys sys
+  mount --bind "$1" usr/src/sixfold
+  mount --bind build usr/src/sixfold/build
+  shift
+  chroot . env --chdir=/usr/src/sixfold --unset=CI LC_ALL=C.UTF-8 "$@"' "$root" "$sources" "$@"
