@@ -99,7 +99,7 @@ class BackupIdentity(IntegrationTest):
                 insert(duplicate, 3)
                 self.check_foreign(duplicate)
                 for command in ("snapshot create new", "snapshot delete kept", "snapshot tag kept a=b", "snapshot copy kept new",
-                                "backup verify", f"restore {duplicate.id}-new --latest"):
+                                "backup verify", f"cluster restore {duplicate.id}-new --latest"):
                     self.assertIn("copied or moved", self.refusal(duplicate, *command.split()), command)
                 self.check_restore(duplicate, ["--snapshot", "kept"], [1])
                 self.assertEqual(contents_of(bucket), before)
