@@ -270,6 +270,7 @@ paths:
                 required: [ok, interval_s, metrics]
                 properties:
                   ok: {type: boolean}
+                  clock_us: {type: integer, description: "The current time of the host, in microseconds since 1970."}
                   interval_s: {type: integer, description: "The sampling interval in seconds, or 0 if sampling is disabled."}
                   metrics:
                     type: array

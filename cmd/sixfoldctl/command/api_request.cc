@@ -19,6 +19,10 @@ StatusOr<std::string> SendApiRequest(const ClusterConfig& cluster, const std::st
     return FailedPrecondition(
         "permission denied for {}. Run sixfoldctl as root or as the user that runs sixfoldd",
         ApiSocketOf(cluster));
+  if (absl::IsDeadlineExceeded(response.status()))
+    return Unavailable(
+        "cannot reach sixfoldd of cluster {}: {}. It is running, but is busy or hung; see its log",
+        cluster.id, MessageOf(response.status()));
   if (!response.ok())
     return Unavailable(
         "cannot reach sixfoldd of cluster {}: {}. Is it running? Start it with the same "

@@ -8,6 +8,7 @@
 #include "core/aws/encryption/cluster_layout.h"
 #include "core/base/disk/file_system.h"
 #include "core/base/disk/fscrypt.h"
+#include "core/control/fleet/lifecycle/cluster_directories.h"
 #include "core/control/host/enrollment/host_certificates.h"
 #include "core/control/store/state/preflight.h"
 
@@ -15,6 +16,7 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kLowFreeSpaceBytes = 1 << 30;
+constexpr uint64_t kClockTimeoutMs = 3'000;  // Less than the tolerated difference of the clocks.
 
 Status DiagnoseDirectory(const ClusterConfig& cluster, const std::string& directory,
                          std::vector<std::string>* warnings) {
@@ -46,7 +48,8 @@ std::vector<CheckResult> DiagnoseHost(const ClusterConfig& cluster, bool is_stop
   std::vector<CheckResult> results = {DiagnoseDisks(cluster)};
   if (cluster.is_multi_host()) {
     CheckResult& network = results.emplace_back(CheckResult{"network"});
-    network.Require(CheckReachesOtherHosts(cluster, &network.warnings));
+    for (const HostConfig& host : cluster.hosts)
+      network.Require(CheckReachesHost(cluster, host, &network.warnings));
   }
   if (is_stopped)
     results.emplace_back(CheckResult{"ports"}).Require(CheckEndpointsAreFree(cluster));
@@ -68,6 +71,34 @@ CheckResult DiagnoseCluster(const ClusterConfig& cluster, const Json& status) {
           fmt::format("{0} has changes pending a restart; run `sixfoldctl instance reboot {0}`",
                       Cell(instance, "id")));
   return result;
+}
+
+CheckResult DiagnoseClocks(const ClusterConfig& cluster) {
+  CheckResult result{"clocks"};
+  for (const HostConfig& host : cluster.hosts) {
+    if (host.name == cluster.this_host) continue;
+    const auto response =
+        RequestJson(cluster, "GET", OnHost("/v1/os-metrics", host.name), nullptr, kClockTimeoutMs);
+    if (response.ok() && response->contains("clock_us")) {
+      result.Require(CheckClockAgainst(host.name, response->at("clock_us")));
+    } else {
+      result.warnings.push_back(fmt::format("host {} did not report its time", host.name));
+    }
+  }
+  return result;
+}
+
+/// Fails if the cluster with this entry in the list of clusters is not healthy. The reasons are not
+/// quoted, because the commands that they suggest would act on the selected cluster.
+Status DiagnoseOtherCluster(const ClusterConfig& owner, const Json& entry) {
+  const std::string id = entry.at("id");
+  if (!entry.value("problem", "").empty())
+    return FailedPrecondition("it is failing; see `sixfoldctl cluster list`");
+  ASSIGN_OR_RETURN(const ClusterConfig cluster,
+                   id == owner.id ? owner : FindClusterOnDisk(owner, id));
+  ASSIGN_OR_RETURN(const Json status, RequestJson(cluster, "GET", "/v1/status"));
+  if (status.at("health").at("reasons").empty()) return OkStatus();
+  return FailedPrecondition("it is not healthy; run `sixfoldctl --cluster {} doctor`", id);
 }
 
 CheckResult DiagnoseRelease(const ClusterConfig& cluster) {
@@ -102,8 +133,23 @@ std::vector<CheckResult> CheckHostAndCluster(ClusterConfig cluster) {
   }
   results.emplace_back(CheckResult{"sixfoldd"}).Require(status.status());
   if (!status.ok()) return results;
+  if (cluster.is_multi_host()) results.push_back(DiagnoseClocks(cluster));
   results.push_back(DiagnoseCluster(cluster, *status));
   results.push_back(DiagnoseRelease(cluster));
+  return results;
+}
+
+std::vector<CheckResult> CheckOtherClusters(const SelectedCluster& selected) {
+  std::vector<CheckResult> results;
+  const auto response = RequestJson(selected.owner, "GET", "/v1/clusters");
+  if (!response.ok()) return results;  // The check `sixfoldd` reports this.
+  for (const Json& cluster : response->at("clusters")) {
+    const std::string id = cluster.at("id"), problem = cluster.value("problem", "");
+    const bool runs = cluster.at("state") == "available" || cluster.at("state") == "starting";
+    if (id == selected.cluster.id || (!runs && problem.empty())) continue;
+    results.emplace_back(CheckResult{"cluster " + id})
+        .Require(DiagnoseOtherCluster(selected.owner, cluster));
+  }
   return results;
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "cmd/sixfoldctl/command/selected_cluster.h"
 #include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::control {
@@ -26,5 +27,8 @@ struct CheckResult {
 
 /// Checks this host, and then asks sixfoldd about the cluster.
 std::vector<CheckResult> CheckHostAndCluster(ClusterConfig cluster);
+
+/// Checks the health of each other cluster of the deployment that is meant to run.
+std::vector<CheckResult> CheckOtherClusters(const SelectedCluster& selected);
 
 }  // namespace sixfold::control

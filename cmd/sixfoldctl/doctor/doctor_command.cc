@@ -31,7 +31,9 @@ DoctorCommand::DoctorCommand(CLI::App& app)
 int DoctorCommand::Run(const Invocation& call) {
   bool ok = true;
   Json checks = Json::object();
-  for (const CheckResult& result : CheckHostAndCluster(call.cluster)) {
+  std::vector<CheckResult> results = CheckHostAndCluster(call.cluster);
+  if (!call.named) std::ranges::move(CheckOtherClusters(call), std::back_inserter(results));
+  for (const CheckResult& result : results) {
     ok &= result.errors.empty();
     checks[result.name] = {
         {"state", result.state()}, {"errors", result.errors}, {"warnings", result.warnings}};

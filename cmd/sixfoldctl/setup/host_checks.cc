@@ -5,6 +5,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include <map>
 #include <set>
 
 #include "core/base/clock.h"
@@ -96,20 +97,19 @@ Status CheckEndpointsAreFree(const ClusterConfig& cluster) {
   return OkStatus();
 }
 
-Status CheckReachesOtherHosts(const ClusterConfig& cluster, std::vector<std::string>* warnings) {
-  for (const HostConfig& host : cluster.hosts) {
-    if (host.name == cluster.this_host) continue;
-    RETURN_IF_ERROR(CheckSourceAddress(*cluster.FindHost(cluster.this_host), host));
-    const std::vector<uint16_t> ports = InternalPortsOf(cluster, host);
-    ASSIGN_OR_RETURN(const PortProbe probe, ProbePorts(host, ports));
-    if (probe.silent.empty()) continue;
-    const std::string problem =
-        fmt::format("host {} cannot connect to these TCP ports of host {}: {}", cluster.this_host,
-                    host.name, fmt::join(probe.silent, ", "));
-    if (probe.silent.size() < ports.size())
-      return FailedPrecondition("{}. Open them in the firewall", problem);
-    warnings->push_back(problem + ". Unless that host is down, check its address and the firewall");
-  }
+Status CheckReachesHost(const ClusterConfig& cluster, const HostConfig& host,
+                        std::vector<std::string>* warnings) {
+  if (host.name == cluster.this_host) return OkStatus();
+  RETURN_IF_ERROR(CheckSourceAddress(*cluster.FindHost(cluster.this_host), host));
+  const std::vector<uint16_t> ports = InternalPortsOf(cluster, host);
+  ASSIGN_OR_RETURN(const PortProbe probe, ProbePorts(host, ports));
+  if (probe.silent.empty()) return OkStatus();
+  const std::string problem =
+      fmt::format("host {} cannot connect to these TCP ports of host {}: {}", cluster.this_host,
+                  host.name, fmt::join(probe.silent, ", "));
+  if (probe.silent.size() < ports.size())
+    return FailedPrecondition("{}. Open them in the firewall", problem);
+  warnings->push_back(problem + ". Unless that host is down, check its address and the firewall");
   return OkStatus();
 }
 
@@ -146,15 +146,17 @@ Status CheckClockAgainst(const std::string& host, int64_t time_us) {
 }
 
 void WarnOfSharedDisks(const ClusterConfig& cluster, std::vector<std::string>* warnings) {
+  std::map<std::string, std::vector<std::string>> mounts_by_disk;  // One mount for each copy.
   for (const AzConfig& az : cluster.azs) {
-    if (!cluster.IsLocal(az) ||
-        (az.mounts.size() > 1 && DiskHolding(az.mounts[0]) != DiskHolding(az.mounts[1])))
-      continue;
-    warnings->push_back(
-        fmt::format("both copies of AZ {} are on the same disk ({}), so its failure loses two of "
-                    "the six copies",
-                    az.name, fmt::join(az.mounts, ", ")));
+    if (!cluster.IsLocal(az) || az.mounts.empty()) continue;
+    for (const std::string& mount : {az.mounts[0], az.mounts[1 % az.mounts.size()]})
+      mounts_by_disk[DiskHolding(mount)].push_back(mount);
   }
+  for (const auto& [disk, mounts] : mounts_by_disk)
+    if (mounts.size() > 1)
+      warnings->push_back(
+          fmt::format("{} of the 6 copies are on the same disk, and would be lost together: {}",
+                      mounts.size(), fmt::join(mounts, ", ")));
 }
 
 }  // namespace sixfold::control

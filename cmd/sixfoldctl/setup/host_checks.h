@@ -17,10 +17,11 @@ StatusOr<std::vector<UniqueFd>> OccupyInternalPorts(const ClusterConfig& cluster
 
 Status CheckEndpointsAreFree(const ClusterConfig& cluster);
 
-/// Fails if another host responds on some of its ports and not on others. Adds a warning for a host
+/// Fails if `host` responds on some of its ports and not on others. Adds a warning for a host
 /// that responds on none, because it may only be down. Also fails if this host would connect from
 /// an address other than its configured one.
-Status CheckReachesOtherHosts(const ClusterConfig& cluster, std::vector<std::string>* warnings);
+Status CheckReachesHost(const ClusterConfig& cluster, const HostConfig& host,
+                        std::vector<std::string>* warnings);
 
 /// Waits until every other host has tried to join this one, which shows that none of them belongs
 /// to a cluster. Returns FailedPrecondition after `timeout_s`. The names need not resolve at first.
@@ -28,7 +29,7 @@ Status AwaitJoiningHosts(const ClusterConfig& cluster, uint32_t timeout_s);
 /// Compares this host's clock with `time_us`, which `host` has just reported.
 Status CheckClockAgainst(const std::string& host, int64_t time_us);
 
-/// Adds a warning if both copies of this host would be on one disk. The mounts must exist.
+/// Adds a warning for each disk of this host that holds several copies. The mounts must exist.
 void WarnOfSharedDisks(const ClusterConfig& cluster, std::vector<std::string>* warnings);
 
 }  // namespace sixfold::control

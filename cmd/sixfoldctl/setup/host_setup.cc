@@ -66,7 +66,9 @@ Status HostSetup::CheckNetwork() {
   if (RunsEtcdMember(cluster(), cluster().this_host)) RETURN_IF_ERROR(FindEtcdProgram().status());
   RETURN_IF_ERROR(OccupyInternalPorts(cluster()).status());
   if (!former_) RETURN_IF_ERROR(CheckEndpointsAreFree(cluster()));
-  return CheckReachesOtherHosts(cluster(), &warnings_);
+  for (const HostConfig& host : cluster().hosts)
+    RETURN_IF_ERROR(CheckReachesHost(cluster(), host, &warnings_));
+  return OkStatus();
 }
 
 Status HostSetup::CheckBackupDirectory() const {

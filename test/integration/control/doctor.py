@@ -4,8 +4,11 @@ import shutil
 import socket
 
 from lib.cluster import eventually
+from lib.hosts.host_faults import blocked_relay_ports
 from lib.runtime_clusters import ctl_json
+from lib.shifted_clock import ShiftedClock
 from lib.test_case import IntegrationTest
+from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
 
 PRIVATE = "do-not-share"
 ROW_KEY = PRIVATE.encode().hex()
@@ -28,7 +31,7 @@ class Doctor(IntegrationTest):
             cluster.ctl("wait", "--healthy")
             path = cluster.directory / "bundle.json"
             report = cluster.ctl("doctor", "--bundle", str(path)).stdout
-            self.assertRegex(report, f"both copies of AZ az-a are on the same disk .*{ROW_KEY}")
+            self.assertRegex(report, f"6 of the 6 copies are on the same disk, .*{ROW_KEY}")
             self.assertIn("the backup would be lost with the data", report)
             text = path.read_text()
             for secret in (PRIVATE, ROW_KEY, token, key, cluster.config["clusters"][0]["master_password"]):
@@ -58,3 +61,29 @@ class Doctor(IntegrationTest):
             self.assertIn(f"{mount} does not exist", " ".join(checks["disks"]["warnings"]))
             self.assertFalse(mount.exists())
             self.assertIn("cannot reach sixfoldd", json.loads(path.read_text())["status"]["error"])
+
+    def test_the_other_clusters_are_checked(self):
+        with self.cluster() as cluster:
+            clone = f"{cluster.id}-clone"
+            cluster.ctl("cluster", "clone", clone, timeout_s=180)
+            eventually(lambda: f"cluster {clone}: ok" in cluster.ctl("doctor", check=False).stdout, 60, "a healthy clone")
+            cluster.ctl("--cluster", clone, "copy", "detach", "1")
+            eventually(lambda: f"cluster {clone}: error" in cluster.ctl("doctor", check=False).stdout, what="the detached copy")
+            self.assertEqual(cluster.ctl("doctor", check=False).returncode, 1)
+            self.assertNotIn(f"cluster {clone}:", cluster.ctl("--cluster", cluster.id, "doctor", check=False).stdout)
+
+    def test_a_wrong_clock_and_every_blocked_host_are_named(self):
+        if reason := three_hosts_skip_reason():
+            self.skipTest(reason)
+        cluster = ThreeHosts(self.build)
+        a, _, c = cluster.hosts.values()
+        clock = ShiftedClock(self.build, c)
+
+        def check(name):
+            return json.loads(a.ctl("doctor", "--json", check=False).stdout)["checks"][name]
+        with cluster:
+            eventually(lambda: check("clocks")["state"] == "ok", what="the times of all hosts")
+            clock.set_error(7200)
+            self.assertRegex(eventually(lambda: check("clocks")["errors"])[0], r"7\d\d\d s behind that of host host-c")
+            with blocked_relay_ports(cluster, a):
+                self.assertRegex(" ".join(check("network")["errors"]), "ports of host host-b: .*ports of host host-c: ")

@@ -4,6 +4,7 @@
 
 #include <cmath>
 
+#include "core/base/clock.h"
 #include "core/base/disk/disk_guard.h"
 #include "core/base/log.h"
 #include "core/cluster/config/size_class.h"
@@ -151,7 +152,8 @@ void ShowOsMetrics(Exchange& call) {
   const std::string samples =
       *from_s || *to_s ? metrics.Documents(from_s->value_or(0), to_s->value_or(INT64_MAX))
                        : metrics.Newest();
-  call.reply(200, fmt::format(R"({{"ok":true,"interval_s":{},"metrics":{}}})",
+  call.reply(200, fmt::format(R"({{"ok":true,"clock_us":{},"interval_s":{},"metrics":{}}})",
+                              SystemClock().WallMicros(),
                               call.cluster->config.settings.os_metrics_interval_s, samples));
 }
 
