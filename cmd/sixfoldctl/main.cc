@@ -47,6 +47,11 @@ int RunParsedCommand(const std::vector<std::unique_ptr<Command>>& commands,
     if (command->parsed() && !command->needs_config())
       return command->Run({{.config_path = options.config_path}, options.as_json});
   const auto config = LoadConfig(options.config_path, MissingPassword::kIgnore);
+  if (absl::IsNotFound(config.status()) && options.config_path == kInstalledConfig)
+    return ReportFailure(
+        fmt::format("{}. To use another file, such as sixfold-dev/sixfold.yaml, pass --config or "
+                    "set SIXFOLD_CONFIG",
+                    MessageOf(config.status())));
   if (!config.ok()) return ReportFailure(config.status());
   const auto selected = SelectCluster(*config, options.cluster_id);
   if (!selected.ok()) return ReportFailure(selected.status());

@@ -83,7 +83,8 @@ std::string DevelopmentNotice(const std::string& path) {
       R"(Sixfold is starting in development mode. Do not use it for data that matters:
   - All six copies and the backup are on one disk. If that disk is lost, so is the data.
   - There is one instance, so no reader takes over while it restarts.
-  - The password and the access key are well known, so every user of this machine has full access.
+  - Every user of this machine can log in with the initial password, which is "sixfold", and use
+    the access key "sixfold", whose secret is "sixfold-secret".
 The configuration is in {}. Press Ctrl-C to stop the cluster.
 )",
       path);

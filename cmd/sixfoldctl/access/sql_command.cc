@@ -12,6 +12,7 @@
 
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
+#include "cmd/sixfoldctl/command/resource_commands.h"
 
 namespace sixfold::control {
 namespace {
@@ -42,7 +43,8 @@ StatusOr<std::string> InstanceAddress(const ClusterConfig& cluster, const Json& 
         "instance {} has no instance endpoint. Add one, or run this command on host {}", id,
         instance.value("host", ""));
   }
-  return NotFound("instance {} does not exist; `sixfoldctl instance list` shows those that do", id);
+  return NotFound("instance {} does not exist; `sixfoldctl instance list` shows those that do{}",
+                  id, SuggestResource(cluster, kInstanceKind, id));
 }
 
 std::vector<std::string> AddressOptions(const std::string& address) {
@@ -113,8 +115,9 @@ StatusOr<std::string> SqlCommand::FindAddress(const ClusterConfig& cluster) cons
   auto address = endpoint_.empty() ? EndpointAddress(status, "type", type)
                                    : EndpointAddress(status, "name", endpoint_);
   if (address) return *std::move(address);
-  return NotFound("cluster {} has no endpoint {}; `sixfoldctl endpoint list` shows its endpoints",
-                  cluster.id, endpoint_.empty() ? "of type " + type : endpoint_);
+  return NotFound("cluster {} has no endpoint {}; `sixfoldctl endpoint list` shows its endpoints{}",
+                  cluster.id, endpoint_.empty() ? "of type " + type : endpoint_,
+                  SuggestResource(cluster, kEndpointKind, endpoint_));
 }
 
 StatusOr<std::vector<std::string>> SqlCommand::ClientArguments(const ClusterConfig& cluster) const {

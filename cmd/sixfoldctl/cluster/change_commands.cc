@@ -99,10 +99,10 @@ void ChangeCommands::AddListCommand(CLI::App& app, const ResourceKind& kind,
   views_.emplace_back(*group, kind);
   group->require_subcommand(1);
   lists_.push_back(group);
-  const std::tuple<const char*, std::string_view, const char*> actions[] = {
-      {"create", "POST", "Add one to the cluster"},
+  const std::tuple<const char*, std::string_view, std::string> actions[] = {
+      {"create", "POST", "Create an " + command},
       {"modify", "PUT", "Change the given options and keep the others"},
-      {"delete", "DELETE", "Remove one from the cluster"}};
+      {"delete", "DELETE", "Delete an " + command}};
   for (const auto& [verb, method, help] : actions) {
     CLI::App* const sub = group->add_subcommand(verb, help);
     sub->callback([this, list, method = method] {
@@ -190,7 +190,9 @@ int ChangeCommands::Reboot(const ClusterConfig& cluster, bool as_json) {
         SendApiRequest(cluster, "POST", fmt::format("/v1/instances/{}/reboot", id),
                        FormatJson(Json{{"drain_timeout_s", drain_timeout_s_}}),
                        drain_timeout_s_ * 1000 + kRebootTimeoutMs, std::ref(progress));
-    if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+    if (!response.ok())
+      return ReportFailure(fmt::format("{}{}", MessageOf(response.status()),
+                                       SuggestResource(cluster, kInstanceKind, id)));
     if (!as_json) fmt::print("{} is ready\n", id);
   }
   return ReportSuccess(as_json, Json{{"ok", true}, {"instances", ids}}, "");

@@ -6,6 +6,7 @@
 #include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/progress.h"
+#include "cmd/sixfoldctl/command/resource_commands.h"
 #include "cmd/sixfoldctl/command/table.h"
 
 namespace sixfold::control {
@@ -30,7 +31,9 @@ int FailoverCommand::Run(const Invocation& call) {
   const auto response =
       RequestJson(call.cluster, "POST", "/v1/failover", body,
                   drain_timeout_s_ * 1000 + kFailoverTimeoutMs, Progress(call.cluster));
-  if (!response.ok()) return ReportFailure(response.status());
+  if (!response.ok())
+    return ReportFailure(fmt::format("{}{}", MessageOf(response.status()),
+                                     SuggestResource(call.cluster, kInstanceKind, to_)));
   return ReportSuccess(call.as_json, *response,
                        fmt::format("the writer is {} (epoch {})", Cell(*response, "writer"),
                                    Cell(*response, "epoch")));

@@ -38,6 +38,7 @@ class HelpFormatter final : public CLI::Formatter {
     if (const std::string type = option->get_type_name();
         type.starts_with("DURATION:") || type.starts_with("SIZE:"))
       return " " + type.substr(0, type.find(':'));
+    if (option->get_type_name().starts_with("UINT:")) return " NUMBER";
     const std::string text = Formatter::make_option_opts(option);
     return text.substr(0, std::min(text.find(" Needs:"), text.find(" Excludes:")));
   }

@@ -20,6 +20,19 @@ int ShowResource(const ResourceKind& kind, const Json& list, const std::string& 
                   name, DidYouMean(ClosestName(name, names))));
 }
 
+std::string SuggestResource(const ClusterConfig& cluster, const ResourceKind& kind,
+                            const std::string& typed) {
+  constexpr uint64_t kTimeoutMs = 3'000;
+  if (typed.empty()) return "";
+  const auto response = RequestJson(cluster, "GET", kind.path, nullptr, kTimeoutMs);
+  if (!response.ok()) return "";
+  std::vector<std::string> names;
+  for (const Json& resource : response->value(Json::json_pointer(kind.member), Json::array()))
+    names.push_back(Cell(resource, kind.key));
+  const std::string closest = ClosestName(typed, names);
+  return closest == typed ? "" : DidYouMean(closest);
+}
+
 ResourceCommands::ResourceCommands(CLI::App& parent, ResourceKind kind)
     : kind_(std::move(kind)),
       list_(kind_.columns.empty()

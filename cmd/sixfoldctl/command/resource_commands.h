@@ -23,6 +23,14 @@ struct ResourceKind {
 /// status.
 int ShowResource(const ResourceKind& kind, const Json& list, const std::string& name, bool as_json);
 
+/// Returns ". Did you mean NAME?" if no resource has the name `typed`, but one has a similar name.
+/// Returns an empty string otherwise, and if sixfoldd does not answer promptly.
+std::string SuggestResource(const ClusterConfig& cluster, const ResourceKind& kind,
+                            const std::string& typed);
+
+inline const ResourceKind kInstanceKind{"instance", "/v1/status", "/instances", "id"};
+inline const ResourceKind kEndpointKind{"endpoint", "/v1/status", "/endpoints", "name"};
+
 class ResourceCommands final : public Command {
  public:
   /// Adds the subcommands to `parent`.

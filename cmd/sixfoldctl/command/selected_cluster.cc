@@ -1,5 +1,6 @@
 #include "cmd/sixfoldctl/command/selected_cluster.h"
 
+#include "cmd/sixfoldctl/command/resource_commands.h"
 #include "core/base/disk/file_system.h"
 #include "core/control/fleet/lifecycle/cluster_directories.h"
 #include "core/control/store/spec/stored_spec.h"
@@ -31,8 +32,13 @@ StatusOr<SelectedCluster> SelectCluster(const Config& config, const std::string&
     if (id.empty() || (defined.ok() && owner.id == kDefaultsId))
       return SelectedCluster{owner, config.path, owner};
   }
-  return NotFound("cluster {} does not exist; `sixfoldctl cluster list` shows the clusters of {}",
-                  id, config.path);
+  std::string suggestion;
+  for (const ClusterConfig& in_file : config.clusters)
+    if (suggestion.empty())
+      suggestion =
+          SuggestResource(AsApplied(in_file), {"cluster", "/v1/clusters", "/clusters", "id"}, id);
+  return NotFound("cluster {} does not exist; `sixfoldctl cluster list` shows the clusters of {}{}",
+                  id, config.path, suggestion);
 }
 
 }  // namespace sixfold::control

@@ -34,6 +34,10 @@ std::string SuggestCommand(const CLI::App& command, const std::string& word) {
       with_noun.push_back(fmt::format("`{} {}`", noun->get_name(), word));
   if (with_noun.size() > 3) return fmt::format("`NOUN {}`, such as {}", word, with_noun.front());
   if (!with_noun.empty()) return fmt::format("{}", fmt::join(with_noun, " or "));
+  if (command.get_option_no_throw("--" + word) != nullptr) return "--" + word;
+  const CLI::App* const parent = command.get_parent();
+  if (parent != nullptr && std::ranges::count(SubcommandNames(*parent), word) != 0)
+    return fmt::format("`sixfoldctl {}`", word);
   const std::string closest = ClosestName(word, names);
   return closest.empty() ? "" : fmt::format("`{}`", closest);
 }

@@ -92,6 +92,11 @@ class CommandLine(IntegrationTest):
         self.assertRegex(pasted(banner[0]), "^http://.*#")
         self.assertIn("db-3", pasted(f"`SIXFOLD_CONFIG={cluster.config_path} {cluster.programs}/sixfoldctl instance list`"))
 
+    def test_mistyped_names_get_suggestions(self):
+        for line, name in (("failover --to db2", "db-2"), ("instance reboot db3", "db-3"), ("sql --instance db1", "db-1"),
+                           ("sql --endpoint mian", "main"), (f"--cluster {self.shared.id}x status", self.shared.id)):
+            self.assertIn(f"Did you mean {name}?", self.error(*line.split()))
+
     def test_errors_are_explained(self):
         self.assertIn("Did you mean max_connections?", self.error("parameter", "show", "max_conections"))
         self.assertIn("instance db-99 does not exist", self.error("instance", "delete", "db-99"))

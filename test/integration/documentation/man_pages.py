@@ -116,6 +116,8 @@ class ManPages(IntegrationTest):
                 ("", "sixfoldctl: specify a command, such as `status`"),
                 ("sttaus", "sixfoldctl: unknown command sttaus. Did you mean `status`?\n"),
                 ("reboot db-1", "sixfoldctl: unknown command reboot. Did you mean `instance reboot`?\n"),
+                ("version", "sixfoldctl: unknown command version. Did you mean --version?\n"),
+                ("cluster failover", "sixfoldctl cluster: unknown command failover. Did you mean `sixfoldctl failover`?\n"),
                 ("instance add db-4", "sixfoldctl instance: unknown command add. Did you mean `create`?\n"),
                 ("wait --timout=5", "sixfoldctl wait: unknown option --timout. Did you mean --timeout?\n"),
                 ("wait --timeout 5MiB", "sixfoldctl wait: --timeout: expected a whole number of seconds"),
