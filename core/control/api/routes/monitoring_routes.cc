@@ -153,7 +153,7 @@ void ShowOsMetrics(Exchange& call) {
       *from_s || *to_s ? metrics.Documents(from_s->value_or(0), to_s->value_or(INT64_MAX))
                        : metrics.Newest();
   call.reply(200, fmt::format(R"({{"ok":true,"clock_us":{},"interval_s":{},"metrics":{}}})",
-                              SystemClock().WallMicros(),
+                              call.clock.WallMicros(),
                               call.cluster->config.settings.os_metrics_interval_s, samples));
 }
 
