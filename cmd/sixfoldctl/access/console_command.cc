@@ -15,9 +15,10 @@ ConsoleCommand::ConsoleCommand(CLI::App& app)
     : command_(app.add_subcommand("console", "Print a login link for the web console")) {
   command_->add_option("--role", role_,
                        "Set the token's role: viewer, operator or admin (default: admin)");
-  AcceptUnits(command_->add_option("--hours", hours_,
-                                   "Expire the token after this many hours (default: 24)"),
-              units::kHours);
+  AcceptUnits(
+      command_->add_option("--valid-for", hours_,
+                           "Expire the token after this time, in whole hours (default: 24h)"),
+      units::kHours);
 }
 
 int ConsoleCommand::Run(const Invocation& call) {

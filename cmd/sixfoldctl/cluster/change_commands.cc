@@ -50,7 +50,7 @@ constexpr Option kOptions[] = {
      "Add these DNS names and IP addresses to the server certificate, or `none`", Option::kNames},
     {"endpoints", "--readiness-port", "readiness_port",
      "Answer the HTTP checks of load balancers on this port, or on `none`"},
-    {"endpoints", "--max-lag-ms", "max_lag_ms", "Skip readers whose replica lag exceeds this time"},
+    {"endpoints", "--max-lag", "max_lag_ms", "Skip readers whose replica lag exceeds this time"},
 };
 
 /// Returns the value of a scalar option. Null removes the key.

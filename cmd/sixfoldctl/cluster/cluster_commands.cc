@@ -155,7 +155,7 @@ void ClusterCommands::AddRestoreOptions() {
   restore_
       ->add_option("--time", time_,
                    R"(Restore to this time, such as "10 minutes ago" or 2026-03-01T14:30:00Z)")
-      ->type_name("TIMESTAMP");
+      ->type_name("TIME");
   restore_->add_flag("--latest", latest_, "Restore to the latest restorable time");
   restore_
       ->add_option("--from", url_,
@@ -204,7 +204,7 @@ int ClusterCommands::Create(const SelectedCluster& selected, bool as_json) const
         {"POST", clone_->parsed() ? "/v1/clones" : "/v1/clusters", FormatJsonLossy(body)},
         {as_json, no_wait_}, clone_->parsed() ? CopiedClusterText : AvailableClusterText);
   if (restore_->count("--snapshot") + restore_->count("--time") + latest_ != 1)
-    return ReportFailure("specify exactly one of --snapshot NAME, --time TIMESTAMP or --latest");
+    return ReportFailure("specify exactly one of --snapshot NAME, --time TIME or --latest");
   if (restore_->count("--snapshot") != 0) body["snapshot"] = snapshot_;
   if (restore_->count("--time") != 0) body["time"] = time_;
   if (latest_) body["latest"] = true;

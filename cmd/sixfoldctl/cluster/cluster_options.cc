@@ -93,7 +93,7 @@ void ClusterOptions::AddCommon(CLI::App& command) {
                "When to upgrade: immediate, maintenance_window or manual");
   AddKey<Text>(command, "--maintenance-window", "/maintenance_window", "WINDOW",
                "Weekly window in UTC, such as sun:03:00-sun:04:00");
-  AddKey<uint64_t>(command, "--retention-days", "/backup/retention_days", "DURATION",
+  AddKey<uint64_t>(command, "--retention", "/backup/retention_days", "DURATION",
                    "Retention period of the continuous backup");
   AddKey<uint64_t>(command, "--backtrack-window", "/settings/backtrack_window_s", "DURATION",
                    "Backtrack window; 0 disables backtracking");

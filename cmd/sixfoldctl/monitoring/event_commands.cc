@@ -33,7 +33,7 @@ void EventCommands::AddOptions(CLI::App& command) {
   auto* const category = command.add_option("--category", category_, "List only this category");
   auto* const limit =
       command.add_option("--limit", limit_, "List this many of the latest events (default: 200)");
-  command.add_option("--on", host_, "List only what this host has recorded");
+  command.add_option("--host", host_, "List only what this host has recorded");
   period_.AddTo(command, "14 days ago");
   all->excludes(of);
   category->check(CLI::IsMember(

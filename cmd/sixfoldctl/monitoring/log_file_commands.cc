@@ -140,7 +140,7 @@ LogFileCommands::LogFileCommands(CLI::App& app)
   CLI::App* const show = log_->add_subcommand("show", "Print the end of a log file");
   show->add_option("name", name_, "Name of a log file, an instance or an AZ")->required();
   for (CLI::App* const command : {list, show})
-    command->add_option("--on", host_, "Use the log files of this host");
+    command->add_option("--host", host_, "Use the log files of this host");
   AcceptUnits(show->add_option("--bytes", bytes_, "Print this much from the end (default: 16KiB)"),
               units::kBytes)
       ->check(CLI::Range(uint64_t{1}, kLogChunkBytes));

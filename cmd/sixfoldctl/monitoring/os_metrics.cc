@@ -53,7 +53,7 @@ OsMetricsCommand::OsMetricsCommand(CLI::App& app)
           app.add_subcommand("os-metrics", "Show the metrics of the operating system")
               ->require_subcommand(1)
               ->add_subcommand("show", "Show a host's CPU, memory, disk and network metrics")) {
-  command_->add_option("--on", host_, "Show this host (default: the local one)");
+  command_->add_option("--host", host_, "Show this host (default: the local one)");
 }
 
 int OsMetricsCommand::Run(const Invocation& call) {

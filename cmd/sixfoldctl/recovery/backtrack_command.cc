@@ -90,7 +90,7 @@ BacktrackCommand::BacktrackCommand(CLI::App& app)
   command_->require_subcommand(1);
   CLI::Option* const to = start_->add_option(
       "--to", to_, R"(Rewind to this time, such as "10 minutes ago" or 2026-03-01T14:30:00Z)");
-  to->type_name("TIMESTAMP")->required();
+  to->type_name("TIME")->required();
   start_->add_flag("--yes", confirmed_, "Do not ask for confirmation");
   AddNoWaitFlag(*start_, no_wait_);
 }

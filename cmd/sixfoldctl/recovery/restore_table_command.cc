@@ -21,7 +21,7 @@ RestoreTableCommand::RestoreTableCommand(CLI::App& app)
       command_
           ->add_option("--time", time_,
                        R"(Use this time, such as "10 minutes ago" or 2026-03-01T14:30:00Z)")
-          ->type_name("TIMESTAMP");
+          ->type_name("TIME");
   command_->add_option("--snapshot", snapshot_, "Use this snapshot")
       ->type_name("NAME")
       ->excludes(time);
@@ -37,7 +37,7 @@ RestoreTableCommand::RestoreTableCommand(CLI::App& app)
 
 int RestoreTableCommand::Run(const Invocation& call) {
   if (time_.empty() && snapshot_.empty())
-    return ReportFailure("specify --time TIMESTAMP or --snapshot NAME");
+    return ReportFailure("specify --time TIME or --snapshot NAME");
   Json body{{"cluster", call.cluster.id}, {"name", name_}, {"new_name", new_name_}};
   if (!time_.empty()) body["time"] = time_;
   if (!snapshot_.empty()) body["snapshot"] = snapshot_;

@@ -74,7 +74,7 @@ NodeCommands::NodeCommands(CLI::App& app)
   add_->add_option("--mount", wanted_.mounts, "Directory of one of its disks (repeatable)")
       ->required()
       ->allow_extra_args(false);
-  add_->add_option("--on", wanted_.host, "Host of the node (default: this host)");
+  add_->add_option("--host", wanted_.host, "Host of the node (default: this host)");
   add_->add_option("--port", wanted_.port,
                    "Port of its storage daemon (default: the next free one)");
   add_->add_option("--read-port", wanted_.read_port,

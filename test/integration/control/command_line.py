@@ -65,7 +65,7 @@ class CommandLine(IntegrationTest):
         cluster.rewrite(lambda c: c["settings"].update(max_replica_lag_ms="1m 5s", backtrack_bytes_max="2GiB"))
         cluster.ctl("apply")
         self.addCleanup(cluster.ctl, "tag", "unset", "lifetime_s")
-        cluster.ctl("cluster", "modify", cluster.id, "--retention-days", "48h", "--tag", "lifetime_s=5m")
+        cluster.ctl("cluster", "modify", cluster.id, "--retention", "48h", "--tag", "lifetime_s=5m")
         config = ctl_json(cluster, "cluster", "show", cluster.id)["config"]
         self.assertEqual((config["settings"]["max_replica_lag_ms"], config["settings"]["backtrack_bytes_max"]), (65_000, 2 << 30))
         self.assertEqual((config["backup"]["retention_days"], config["tags"]["lifetime_s"]), (2, "5m"))

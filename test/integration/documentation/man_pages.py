@@ -107,7 +107,7 @@ class ManPages(IntegrationTest):
             return subprocess.run([self.build / "bin/sixfoldctl", *words], capture_output=True, text=True, timeout=20, check=True).stdout
         for command in ([], ["cluster", "restore"], ["backtrack"], ["snapshot"], ["snapshot", "copy"]):
             self.assertEqual(printed("help", *command), printed(*command, "--help"))
-        self.assertIn("--time TIMESTAMP", printed("help", "cluster", "restore"))
+        self.assertIn("--time TIME", printed("help", "cluster", "restore"))
         self.assertRegex(printed("help"), r"\nMonitor:\n  session ")
         self.assertNotIn("Subcommands:", printed("help"))
 

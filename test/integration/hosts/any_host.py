@@ -21,8 +21,8 @@ class AnyHost(IntegrationTest):
             events = [(event["message"], event["host"]) for event in ctl_json(a, "event", "list")["events"]]
             self.assertIn(("The master password was reset.", c.name), events)
             self.assertEqual([host for message, host in events if message == "DB cluster started."], [a.name])
-            self.assertEqual(eventually(lambda: ctl_json(a, "os-metrics", "show", "--on", c.name))["instanceID"], c.name)
-            self.assertIn("there is no host other", a.ctl("os-metrics", "show", "--on", "other", check=False).stderr)
+            self.assertEqual(eventually(lambda: ctl_json(a, "os-metrics", "show", "--host", c.name))["instanceID"], c.name)
+            self.assertIn("there is no host other", a.ctl("os-metrics", "show", "--host", "other", check=False).stderr)
 
             c.kill()
             self.assertIn("the list may be incomplete: host host-c", a.ctl("operation", "list").stderr)
@@ -46,7 +46,7 @@ class AnyHost(IntegrationTest):
         self.assertIn(path.read_text(), a.ctl("log", "show", "db-3", "--all").stdout)
         path = path.with_name("latin1")
         path.write_bytes(b"caf\xe9\n")
-        command = a.inside("timeout", 60, a.programs / "sixfoldctl", "--config", a.config_path, "log", "show", "latin1", "--on", c.name, "--follow")
+        command = a.inside("timeout", 60, a.programs / "sixfoldctl", "--config", a.config_path, "log", "show", "latin1", "--host", c.name, "--follow")
         with subprocess.Popen(command, cwd=a.directory, stdout=subprocess.PIPE) as follower:
             self.assertEqual(follower.stdout.readline(), b"caf\xe9\n")
             path.write_bytes(b"new\n")

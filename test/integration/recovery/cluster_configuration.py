@@ -168,5 +168,5 @@ class ClusterConfiguration(IntegrationTest):
         self.owner.ctl("cluster", "create", new, "--minimal", "--master-user", "boss", "--master-password-file", str(password), "--database", "app",
                        "--instances", "1", "--tag", "a=1", "--tag", "b=2", "--parameter", "wait_timeout=5", "--backtrack-window", "30")
         self.assertEqual(self.api.query(new, "USE app", "SELECT @@global.wait_timeout", **LOGIN), ((5,),))
-        config = ctl_json(self.owner, "cluster", "modify", new, "--remove-tag", "a", "--retention-days", "9", "--data-api")["cluster"]["config"]
+        config = ctl_json(self.owner, "cluster", "modify", new, "--remove-tag", "a", "--retention", "9", "--data-api")["cluster"]["config"]
         self.assertEqual((config["tags"], config["backup"]["retention_days"], config["data_api"]), ({"b": "2"}, 9, True))

@@ -212,7 +212,7 @@ class SeveralHosts(FeatureTest):
             times = make_history(cluster)
             host_b = cluster.hosts["host-b"]
             new = cluster.join(cluster.new_host("host-a2"), host_b)
-            add_node(host_b, "a2", "az-a", "--on", new.name, mounts=new_mounts(new.directory, "a2"))
+            add_node(host_b, "a2", "az-a", "--host", new.name, mounts=new_mounts(new.directory, "a2"))
             self.check_past(cluster, times)
             self.check_backtrack(cluster, times, 60, host_b)
             self.check_equal(host_b, "a2")
@@ -235,7 +235,7 @@ class SeveralHosts(FeatureTest):
         with ManyHosts(self.build, settings=WINDOW, compute_hosts=0) as cluster:
             fill(cluster)
             host, clone = cluster.hosts["host-a"], cluster.id + "-c"
-            add_node(host, "a2", "az-a", "--on", host.name)
+            add_node(host, "a2", "az-a", "--host", host.name)
             # The clone inherits this rate, so its rebuild outlasts the test.
             apply_edited_export(host, lambda config: config["settings"].update(move_bytes_per_s=1024))
             with stopped(host, "a2"):

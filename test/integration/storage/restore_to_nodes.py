@@ -138,7 +138,7 @@ class RestoreToSeveralHosts(IntegrationTest):
         """Replaces the additional node of az-a with another one on the same host, as the guide describes."""
         host = cluster.hosts["host-b"]
         mounts = new_mounts(cluster.hosts["host-a2"].directory, "new")
-        host.ctl("--cluster", cluster_id, "node", "add", "new", "--az", "az-a", "--on", "host-a2", "--mount", mounts[0], timeout_s=240)
+        host.ctl("--cluster", cluster_id, "node", "add", "new", "--az", "az-a", "--host", "host-a2", "--mount", mounts[0], timeout_s=240)
         eventually(lambda: nodes_of(host, cluster_id)["new"]["state"] == "active", 120, "the new node")
 
         host.ctl("--cluster", cluster_id, "node", "remove", "az-a2", timeout_s=240)

@@ -258,7 +258,7 @@ class SeveralHosts(NodeTest):
             own = cluster.host_of("db-1")
             snapshot = cluster.connect(timeout_s=120)
             query(snapshot, "START TRANSACTION WITH CONSISTENT SNAPSHOT")
-            operation = add_node(host_b, "a2", "az-a", "--on", new.name, "--no-wait", mounts=new_mounts(new.directory, "a2"))["id"]
+            operation = add_node(host_b, "a2", "az-a", "--host", new.name, "--no-wait", mounts=new_mounts(new.directory, "a2"))["id"]
             eventually(lambda: nodes(own)["a2"]["ranges"] > 0, 120, "ranges on the new node")
             cluster.query(UPDATE, timeout_s=120)
             self.assertEqual(query(snapshot, CONTENTS), contents(0))

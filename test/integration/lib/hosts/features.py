@@ -165,7 +165,7 @@ def remote_instances(s):
 def storage_nodes(s):
     yield
     host = s.hosts[1]
-    node_tools.add_node(host, "b2", "az-b", "--on", host.name)
+    node_tools.add_node(host, "b2", "az-b", "--host", host.name)
     yield
     s.test.assertGreater(node_tools.nodes(s.host())["b2"]["bytes"], 0)
 
