@@ -46,16 +46,22 @@ rds_api:
 END
 }
 
-write_config() { { print_cluster && print_endpoints && print_rds_api; } | write_file "$SIXFOLD_CONFIG"; }
+print_config() { print_cluster && print_endpoints && print_rds_api; }
 
+# The output is a table of addresses that are not valid outside the container. The log goes to standard error.
 start_daemon() {
-  sixfoldd --config "$SIXFOLD_CONFIG" &
+  sixfoldd --config "$SIXFOLD_CONFIG" >/dev/null &
   daemon_pid=$!
 }
 
 # Runs a command until it succeeds, or until sixfoldd has exited.
 await() {
+  local next_note=$((SECONDS + 10))
   until "$@" &>/dev/null; do
+    if ((SECONDS >= next_note)); then
+      note "the cluster is not ready yet. To see why, run \`sixfoldctl doctor\` in the container"
+      next_note=$((SECONDS + 600))
+    fi
     kill -0 "$daemon_pid" 2>/dev/null || fail "the cluster did not start; see the messages above"
     sleep 0.05
   done
@@ -73,15 +79,20 @@ create_cluster() {
   initialize_database &  # In the background, so that a signal stops the container at once.
   wait $! || fail "the initialization failed; see the messages above. The next start begins again with an empty database"
   rm "$INITIALIZING"
-  write_config  # This also makes the removal durable.
+  print_config | write_file "$SIXFOLD_CONFIG"  # This also makes the removal durable.
   sixfoldctl apply >/dev/null
 }
 
 open_cluster() {
   [[ ! -e $SIXFOLD_CONFIG || $(head -n 1 "$SIXFOLD_CONFIG") == "$GENERATED_HEADER" ]] ||
     fail "$SIXFOLD_CONFIG was not generated for a single container. If the volume belongs to one of three hosts, set SIXFOLD_HOSTS"
-  write_config
-  sixfoldctl apply --at-next-start --force >/dev/null
+  if print_config | cmp --silent - "$SIXFOLD_CONFIG"; then
+    # The previous start may have ended before it applied the file. A full volume must not prevent this start.
+    sixfoldctl apply --at-next-start --force >/dev/null || note "warning: starting with the stored configuration"
+  else
+    print_config | write_file "$SIXFOLD_CONFIG"
+    sixfoldctl apply --at-next-start --force >/dev/null
+  fi
   start_daemon
 }
 
@@ -93,6 +104,7 @@ run_single_host() {
   await "$SCRIPTS/health_check.sh"
   # The MySQL modules of Testcontainers wait for these words, and some expect them twice.
   echo "cluster main: ready for connections." >&2
-  echo "endpoint main: ready for connections. port: $writer_port  MySQL Community Server - GPL clients are supported." >&2
+  echo "endpoint main: ready for connections. port: $writer_port  MySQL Community Server - GPL (this line is for tools that wait for MySQL)" >&2
+  note "connect to port $writer_port as root. \`sixfoldctl console\` in the container prints a link to the console"
   wait "$daemon_pid"
 }

@@ -2,6 +2,7 @@
 import gzip
 import lzma
 import re
+import subprocess
 
 from lib.cluster import eventually
 from lib.hosts.containers import ContainerTest, query
@@ -101,6 +102,16 @@ class ImageConventions(ContainerTest):
         self.assert_refused(self.start(command=["--no-such-option=1"]), "no_such_option")
         self.start(command=["--max-connections=88", "--skip-log-bin"]).await_health()
         self.assertEqual(query(variables), (("utf8mb4_0900_ai_ci", 88, 64 << 20, 0, 0, "SYSTEM"),))
+
+    def test_it_starts_on_a_full_volume(self):
+        disk = self.engine.root / "disk.img"
+        subprocess.run(f"truncate -s 1G {disk} && mkfs.ext4 -q -m 0 {disk} && mount -o loop {disk} {self.volume}", shell=True, check=True)
+        self.engine.callback(subprocess.run, ["umount", "--lazy", self.volume], check=True)
+        self.assertEqual(self.start(MYSQL_DATABASE="kept").await_health().stop(), 0)
+        filled = subprocess.run(["dd", "if=/dev/zero", f"of={self.volume}/fill", "bs=4k", "count=300000"], capture_output=True, text=True, check=False)
+        self.assertIn("No space left", filled.stderr)
+        self.start().await_health()
+        self.assertEqual(query("SHOW DATABASES LIKE 'kept'"), (("kept",),))
 
     def test_an_empty_password(self):
         self.start(MYSQL_ROOT_PASSWORD="", MYSQL_ALLOW_EMPTY_PASSWORD="yes").await_health()
