@@ -246,7 +246,8 @@ class ThreeHostFailover(IntegrationTest):
         with self.hosts() as cluster:
             leader = cluster.hosts[cluster.hosts["host-a"].leader()]
             follower = cluster.others(leader)[0]
-            self.assertEqual(follower.ctl("failover", "--to", "db-9", check=False).stderr, f"sixfoldctl: host {leader.name}: there is no instance db-9. Did you mean db-1?\n")
+            self.assertEqual(follower.ctl("failover", "--to", "db-9", check=False).stderr,
+                             f"sixfoldctl: host {leader.name}: there is no instance db-9. Did you mean db-1?\n")
             leader.daemon.send_signal(signal.SIGSTOP)
             try:
                 self.assertIn("the leader did not answer", follower.ctl("failover", "--to", "db-9", check=False).stderr)
