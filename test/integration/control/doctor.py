@@ -2,6 +2,7 @@
 import json
 import shutil
 import socket
+import subprocess
 
 from lib.cluster import eventually
 from lib.hosts.host_faults import blocked_relay_ports
@@ -80,7 +81,8 @@ class Doctor(IntegrationTest):
         clock = ShiftedClock(self.build, c)
 
         def check(name):
-            return json.loads(a.ctl("doctor", "--json", check=False).stdout)["checks"][name]
+            command = a.inside(a.programs / "sixfoldctl", "--config", a.config_path, "doctor", "--json")
+            return json.loads(subprocess.run(command, cwd=a.directory, stdout=subprocess.PIPE, timeout=120, check=False).stdout)["checks"][name]
         with cluster:
             eventually(lambda: check("clocks")["state"] == "ok", what="the times of all hosts")
             clock.set_error(7200)
