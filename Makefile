@@ -252,9 +252,10 @@ check-debian13: ## Build and run `make check` in a Debian 13 system, in build/de
 	@packaging/install_packages.sh image
 	@packaging/platforms/run_in_debian.sh trixie build/debian13 make check JOBS=$(JOBS)
 
+# The QEMU of Debian 12 cannot create the large memory maps of LMDB.
 check-arm64: ## Cross-compile for arm64 in build/arm64, and run the unit tests of storage under QEMU (needs root)
 	@packaging/install_packages.sh image
-	@packaging/platforms/run_in_debian.sh bookworm build/arm64 packaging/platforms/check_arm64.sh $(JOBS)
+	@packaging/platforms/run_in_debian.sh trixie build/arm64 packaging/platforms/check_arm64.sh $(JOBS)
 
 packages: deb rpm
 
