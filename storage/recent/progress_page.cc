@@ -16,6 +16,7 @@
 
 #include "core/base/check.h"
 #include "core/base/checksum.h"
+#include "core/base/os/process_stat.h"
 #include "core/base/os/spin_pause.h"
 #include "core/base/unique_fd.h"
 
@@ -273,25 +274,7 @@ StatusOr<Progress::ServedPaths> Progress::AwaitPaths() const {
 }
 
 uint64_t ProcessStartTime(int pid) {
-  char path[64];
-  std::snprintf(path, sizeof(path), "/proc/%d/stat", pid);
-  UniqueFd file(::open(path, O_RDONLY | O_CLOEXEC));
-  if (!file.valid()) return 0;
-  char text[1024];
-  ssize_t got = ::read(file.get(), text, sizeof(text) - 1);
-  if (got <= 0) return 0;
-  text[got] = '\0';
-  // The command name (field 2) may contain spaces and parentheses, so count fields from the last
-  // ")".
-  const char* at = std::strrchr(text, ')');
-  if (at == nullptr) return 0;
-  at += 2;
-  for (int field = 3; field < 22; ++field) {
-    at = std::strchr(at, ' ');
-    if (at == nullptr) return 0;
-    ++at;
-  }
-  return std::strtoull(at, nullptr, 10);
+  return ReadProcessStat(static_cast<uint64_t>(pid)).value_or(ProcessStat()).start_time;
 }
 
 }  // namespace sixfold::storage

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/resource.h>
 
 #include <filesystem>
 #include <map>
@@ -383,6 +384,17 @@ TEST_F(RecentLayerTest, SnapshotsAreCollectedInOrder) {
   SnapshotTable::Withdraw(*first);
   SnapshotTable::Withdraw(*second);
   EXPECT_TRUE(layer_->snapshots().Collect().empty());
+}
+
+TEST_F(RecentLayerTest, ASnapshotIsKeptIfItsProcessCannotBeInspected) {
+  ASSERT_TRUE(layer_->snapshots().Publish(Lsn(10), ConnectionId(7), 1).ok());
+  rlimit limit;
+  ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &limit), 0);
+  const rlimit no_files{.rlim_cur = 0, .rlim_max = limit.rlim_max};
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &no_files), 0);
+  const size_t live = layer_->snapshots().Collect().size();
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &limit), 0);
+  EXPECT_EQ(live, 1u);
 }
 
 TEST_F(RecentLayerTest, FindsEveryVersionOfAFrequentlyChangedKey) {

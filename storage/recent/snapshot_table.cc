@@ -6,6 +6,7 @@
 #include <map>
 
 #include "core/base/check.h"
+#include "core/base/os/process_stat.h"
 
 namespace sixfold::storage {
 
@@ -58,20 +59,27 @@ bool SnapshotTable::IsRegistered(const SnapshotSlot* slot, Lsn lsn, uint64_t sin
          slot->lsn.load() == lsn.value() && slot->since_ns.load() == since_ns;
 }
 
+/// Returns true if the slot certainly belongs to a dead process. It held `pid` before `process` was
+/// read, but another process may have claimed it since then.
+static bool IsAbandoned(const SnapshotSlot& slot, uint64_t pid,
+                        const StatusOr<ProcessStat>& process) {
+  const uint64_t start = slot.process_start.load();
+  const bool dead = process.ok() ? start != 0 && start != process->start_time
+                                 : absl::IsNotFound(process.status());
+  return dead && slot.pid.load() == pid && slot.process_start.load() == start;
+}
+
 std::vector<SnapshotTable::LiveSnapshot> SnapshotTable::Collect() {
   std::atomic_thread_fence(std::memory_order_seq_cst);
   std::vector<LiveSnapshot> live;
-  std::map<uint64_t, uint64_t> starts;  // The start time of each process seen so far.
+  std::map<uint64_t, StatusOr<ProcessStat>> processes;  // By pid.
   size_t used = std::min<size_t>(header().used.load(), kSlots);
   for (size_t i = 0; i < used; ++i) {
     SnapshotSlot& slot = slots()[i];
-    uint64_t pid = slot.pid.load();
+    const uint64_t pid = slot.pid.load();
     if (pid == 0) continue;
-    auto [known, fresh] = starts.try_emplace(pid, 0);
-    if (fresh) known->second = ProcessStartTime(static_cast<int>(pid));
-    uint64_t start = slot.process_start.load();
-    bool dead = known->second == 0 || (start != 0 && start != known->second);
-    if (dead) {
+    if (!processes.contains(pid)) processes[pid] = ReadProcessStat(pid);
+    if (IsAbandoned(slot, pid, processes[pid])) {
       Withdraw(&slot);
       continue;
     }

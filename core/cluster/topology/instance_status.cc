@@ -10,6 +10,7 @@
 
 #include "core/base/check.h"
 #include "core/base/clock.h"
+#include "core/base/os/process_stat.h"
 #include "core/base/unique_fd.h"
 #include "core/cluster/config/serverless_config.h"
 
@@ -45,21 +46,8 @@ std::string_view ToString(InstanceState state) {
 }
 
 uint64_t ProcessStartTime(uint64_t pid) {
-  const UniqueFd fd(::open(fmt::format("/proc/{}/stat", pid).c_str(), O_RDONLY | O_CLOEXEC));
-  char text[1024];
-  const ssize_t count = fd.valid() ? ::read(fd.get(), text, sizeof(text) - 1) : 0;
-  if (count <= 0) return 0;
-  text[count] = 0;
-  // The command name (field 2) may contain any character, so count the fields after its closing
-  // parenthesis.
-  const char* at = std::strrchr(text, ')');
-  if (at == nullptr) return 0;
-  char state = 0;
-  unsigned long long start = 0;
-  const int fields = std::sscanf(
-      at + 1, " %c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %*d %*d %llu",
-      &state, &start);
-  return fields == 2 && state != 'Z' && state != 'X' ? start : 0;
+  const auto stat = ReadProcessStat(pid);
+  return stat.ok() && stat->state != 'Z' && stat->state != 'X' ? stat->start_time : 0;
 }
 
 bool ProcessAlive(uint64_t pid, uint64_t start_time) {

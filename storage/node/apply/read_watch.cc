@@ -5,31 +5,13 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <cstring>
 
 #include "core/base/log.h"
+#include "core/base/os/process_stat.h"
 #include "core/base/unique_fd.h"
 
 namespace sixfold::storage {
-
-namespace {
-
-/// Returns the state letter from /proc/<pid>/stat, such as 'R', 'S' or 'T' (stopped). Returns 0 if
-/// there is no such process.
-char ProcessState(int pid) {
-  char path[64], text[512];
-  std::snprintf(path, sizeof(path), "/proc/%d/stat", pid);
-  FILE* const file = ::fopen(path, "re");
-  if (file == nullptr) return 0;
-  const size_t got = ::fread(text, 1, sizeof(text) - 1, file);
-  ::fclose(file);
-  text[got] = '\0';
-  const char* const after_name = std::strrchr(text, ')');
-  return after_name != nullptr && after_name[1] == ' ' ? after_name[2] : 0;
-}
-
-}  // namespace
 
 void ReadWatch::Check(const std::vector<std::shared_ptr<LmdbEnv>>& envs) {
   const uint64_t now_ms = clock_.MonotonicMillis();
@@ -53,7 +35,7 @@ void ReadWatch::CheckReaders(LmdbEnv& env, uint64_t now_ms) {
 
 bool ReadWatch::ExceedsLimit(int pid, uint64_t held_ms, std::string* why) const {
   if (held_ms < std::min(held_max_ms_, kStoppedMaxMs)) return false;
-  const char state = ProcessState(pid);
+  const char state = ReadProcessStat(static_cast<uint64_t>(pid)).value_or(ProcessStat()).state;
   const bool stopped = state == 'T' || state == 't';
   if (!stopped && held_ms < held_max_ms_) return false;
   *why = fmt::format("for {} s{}", held_ms / 1000, stopped ? " and is stopped" : "");
