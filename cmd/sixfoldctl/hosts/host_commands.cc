@@ -16,7 +16,7 @@ int PrintHosts(const Invocation& call) {
   if (!response.ok()) return ReportFailure(response.status());
   if (call.as_json) return ReportSuccess(call.as_json, *response, "");
   if (response->at("hosts").empty())
-    return ReportSuccess(false, *response, "this cluster has no list of hosts of its own");
+    return ReportSuccess(false, *response, "the configuration of this cluster lists no hosts");
   std::string problems;
   for (Json& host : response->at("hosts")) {
     if (host.at("state") != "up") continue;

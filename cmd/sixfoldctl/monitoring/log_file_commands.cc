@@ -13,6 +13,7 @@
 #include "cmd/sixfoldctl/command/table.h"
 #include "cmd/sixfoldctl/monitoring/log_follower.h"
 #include "core/base/disk/fscrypt.h"
+#include "core/base/input/spelling.h"
 #include "core/control/api/api_server.h"
 #include "core/control/host/access/admin_audit_log.h"
 #include "core/control/store/state/log_files.h"
@@ -86,7 +87,10 @@ StatusOr<HostLog> FindLog(const StatusOr<std::vector<HostLog>>& logs, const std:
     const auto found = std::ranges::find(*logs, file, &HostLog::name);
     if (found != logs->end()) return *found;
   }
-  return NotFound("there is no log {}; `sixfoldctl log list` shows the logs", name);
+  std::vector<std::string> names;
+  for (const HostLog& log : *logs) names.push_back(log.name.substr(0, log.name.rfind(".log")));
+  return NotFound("there is no log {}; `sixfoldctl log list` shows the logs{}", name,
+                  DidYouMean(ClosestName(name.substr(0, name.rfind(".log")), names)));
 }
 
 /// Prints the log of another host from `offset` on, and returns only after an error.

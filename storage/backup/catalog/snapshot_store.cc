@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/base/input/spelling.h"
 #include "storage/backup/catalog/recovery_points.h"
 
 namespace sixfold::storage::backup {
@@ -47,8 +48,12 @@ Status CheckSnapshotName(std::string_view name) {
 StatusOr<Snapshot> LoadSnapshot(ObjectStore& store, const std::string& name) {
   RETURN_IF_ERROR(CheckSnapshotName(name));
   ASSIGN_OR_RETURN(const auto snapshot, LoadSnapshotIfPresent(store, kSnapshotsPrefix + name));
-  if (!snapshot) return NotFound("snapshot {} does not exist in {}", name, store.url());
-  return *snapshot;
+  if (snapshot) return *snapshot;
+  std::vector<std::string> names;
+  for (const auto& object : store.List(kSnapshotsPrefix).value_or(std::vector<cloud::ObjectInfo>()))
+    names.push_back(object.name.substr(object.name.rfind('/') + 1));
+  return NotFound("snapshot {} does not exist in {}{}", name, store.url(),
+                  DidYouMean(ClosestName(name, names)));
 }
 
 StatusOr<SnapshotListing> ListSnapshots(ObjectStore& store, const std::string& prefix) {

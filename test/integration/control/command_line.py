@@ -93,7 +93,9 @@ class CommandLine(IntegrationTest):
         self.assertIn("db-3", pasted(f"`SIXFOLD_CONFIG={cluster.config_path} {cluster.programs}/sixfoldctl instance list`"))
 
     def test_mistyped_names_get_suggestions(self):
+        self.shared.ctl("snapshot", "create", "nightly")
         for line, name in (("failover --to db2", "db-2"), ("instance reboot db3", "db-3"), ("sql --instance db1", "db-1"),
+                           ("log show compute-db1", "compute-db-1"), ("snapshot show nigtly", "nightly"), ("snapshot delete nigtly", "nightly"),
                            ("sql --endpoint mian", "main"), (f"--cluster {self.shared.id}x status", self.shared.id)):
             self.assertIn(f"Did you mean {name}?", self.error(*line.split()))
 

@@ -1,4 +1,5 @@
 // The routes of the continuous backup, snapshots and backtracks.
+#include "core/base/input/spelling.h"
 #include "core/base/utc_time.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/cluster/backtrack/backtracks.h"
@@ -87,7 +88,10 @@ void ShowSnapshot(Exchange& call) {
     if (!listing.ok()) return SendError(reply, listing.status());
     if (const auto* snapshot = listing->FindSnapshot(name))
       return SendOk(reply, {{"snapshot", *snapshot}});
-    SendError(reply, NotFound("snapshot {} does not exist; see `sixfoldctl snapshot list`", name));
+    std::vector<std::string> names;
+    for (const auto& snapshot : listing->snapshots) names.push_back(snapshot.name);
+    SendError(reply, NotFound("snapshot {} does not exist; see `sixfoldctl snapshot list`{}", name,
+                              DidYouMean(ClosestName(name, names))));
   };
   SnapshotsOf(call).ListBackups("", send);
 }
