@@ -1,8 +1,8 @@
 #include "core/base/os/process_stat.h"
 
+#include <cerrno>
+#include <fstream>
 #include <sstream>
-
-#include "core/base/disk/text_file.h"
 
 namespace sixfold {
 
@@ -11,7 +11,10 @@ StatusOr<ProcessStat> ReadProcessStat(uint64_t pid) {
   // QEMU's user mode replaces a process's own /proc/PID/stat, and reports a different start time
   // to each thread. The file of the main thread always comes from the kernel.
   const std::string path = fmt::format("/proc/{0}/task/{0}/stat", pid);
-  ASSIGN_OR_RETURN(const std::string text, ReadTextFile(path));
+  std::ifstream file(path);
+  if (!file) return ErrnoStatus(errno, "open " + path);
+  std::string text;
+  std::getline(file, text, '\0');
   // The command name, which precedes the state in parentheses, may contain any character.
   std::istringstream fields(text.substr(text.rfind(')') + 1));
   ProcessStat stat;
