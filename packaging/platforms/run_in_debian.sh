@@ -26,4 +26,7 @@ exec unshare --mount --pid --fork --kill-child sh -euc '
   mount --bind "$1" usr/src/sixfold
   mount --bind build usr/src/sixfold/build
   shift
-  chroot . env --chdir=/usr/src/sixfold --unset=CI LC_ALL=C.UTF-8 "$@"' "$root" "$sources" "$@"
+  # After chroot, a test that enters a mount namespace would see the files of this host.
+  mkdir -p mnt
+  pivot_root . mnt
+  env --chdir=/usr/src/sixfold --unset=CI LC_ALL=C.UTF-8 "$@"' "$root" "$sources" "$@"

@@ -345,7 +345,7 @@ class StockClients(IntegrationTest):
             self.assertRegex(lines[1], r"^8\.0\.\d+-sixfold-")
             self.assertEqual(lines[2], "admin@%")
             self.assertIn("Uptime", self.run_client(cluster, "mysql", "-e", "status").stdout)
-            tables = self.run_client(cluster, "mysqlshow", "mysql").stdout
+            tables = self.run_client(cluster, "mariadb-show", "mysql").stdout
             self.assertIn("user", tables)
             wrong = subprocess.run(["mysql", "-h127.0.0.1", f"-P{cluster.port()}", "-uadmin", "-pwrong", "-e", "SELECT 1"],
                                    capture_output=True, text=True)
