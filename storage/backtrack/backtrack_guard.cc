@@ -19,6 +19,10 @@ class BacktrackGuard::GuardedView final : public ReadView {
   std::unique_ptr<RowCursor> NewCursor(std::string_view begin, std::string_view end) override {
     return view_->NewCursor(begin, end);
   }
+  Status Sample(std::string_view begin, std::string_view end, size_t keys,
+                KeySample* sample) override {
+    return view_->Sample(begin, end, keys, sample);
+  }
   Status Renew(Lsn lsn) override {
     RETURN_IF_ERROR(view_->Renew(lsn));
     Status admitted = guard_.Admit(*view_);

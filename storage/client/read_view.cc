@@ -104,6 +104,36 @@ StatusOr<bool> MappedReadView::Get(std::string_view key, RowView* row) {
   return found;
 }
 
+Status MappedReadView::Sample(std::string_view begin, std::string_view end, size_t keys,
+                              KeySample* sample) {
+  DCHECK(active_);
+  KeySample found;
+  RETURN_IF_ERROR(Reported(state_->base->Sample(begin, end, keys, &found)));
+  const size_t from_base = found.size();
+  if (state_->reads_recent)
+    RETURN_IF_ERROR(Reported(state_->envs->recent->Sample(begin, end, keys, &found)));
+  // A row that both layers have counts in the base store.
+  for (size_t i = 0; i < found.size(); ++i) {
+    const std::string& key = found[i].key;
+    RowView row;
+    StoredVersion stored;
+    ASSIGN_OR_RETURN(const bool exists, Get(key, &row));
+    ASSIGN_OR_RETURN(const bool is_in_base, reads_window()
+                                                ? PastView(*state_->base).Get(key, &stored)
+                                                : state_->base->Get(key, &stored));
+    const bool counts =
+        i < from_base ? (exists && is_in_base) || IsBucketKey(key) : exists && !is_in_base;
+    if (i < from_base && exists && is_in_base) {
+      // The row may have grown or shrunk since the checkpoint.
+      SampledKey& sampled = found[i];
+      sampled.bytes -= std::min(sampled.bytes, sampled.rows * stored.value.size());
+      sampled.bytes += sampled.rows * row.value.size();
+    }
+    if (counts) sample->push_back(std::move(found[i]));
+  }
+  return OkStatus();
+}
+
 std::unique_ptr<RowCursor> MappedReadView::NewCursor(std::string_view begin, std::string_view end) {
   if (reads_window())
     return std::make_unique<MergedCursor<PastCursor>>(*this, std::max(begin, kLocalKeysEnd), end);

@@ -45,6 +45,8 @@ class MappedReadView final : public ReadView {
   Lsn lsn() const override { return lsn_; }
   StatusOr<bool> Get(std::string_view key, RowView* row) override;
   std::unique_ptr<RowCursor> NewCursor(std::string_view begin, std::string_view end) override;
+  Status Sample(std::string_view begin, std::string_view end, size_t keys,
+                KeySample* sample) override;
   Status Renew(Lsn lsn) override;
   Status Verify() const override;
   void Release() override;

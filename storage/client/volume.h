@@ -24,6 +24,7 @@
 
 #include "core/base/ids.h"
 #include "core/base/status.h"
+#include "storage/log/key_sample.h"
 #include "storage/log/mutation.h"
 #include "storage/log/row_view.h"
 
@@ -76,6 +77,13 @@ class ReadView {
   /// Returns an unpositioned cursor over the keys in [begin, end). An empty `end` means that there
   /// is no upper bound. The cursor must be destroyed before the view.
   virtual std::unique_ptr<RowCursor> NewCursor(std::string_view begin, std::string_view end) = 0;
+  /// Appends about `keys` keys of the nonempty range [begin, end) to `*sample`. `end` must not be
+  /// empty. The cost does not depend on the size of the range. Fails as Get() does, and with
+  /// Unimplemented if the view cannot sample.
+  virtual Status Sample(std::string_view begin, std::string_view end, size_t keys,
+                        KeySample* sample) {
+    return Status(StatusCode::kUnimplemented, "this view cannot sample its keys");
+  }
   /// Renews the LMDB read transactions and moves the view to `lsn`, which may be its current LSN.
   /// Invalidates all rows returned so far and all cursor positions, so cursors must seek again.
   virtual Status Renew(Lsn lsn) = 0;

@@ -11,6 +11,7 @@
 #include "core/base/sim_hooks.h"
 #include "storage/copy/group/history_lookup.h"
 #include "storage/copy/row_run.h"
+#include "storage/lmdb/lmdb_tree.h"
 #include "storage/lmdb/lmdb_val.h"
 
 namespace sixfold::storage {
@@ -237,6 +238,26 @@ StatusOr<bool> BaseView::Get(std::string_view key, StoredVersion* version) {
     if (entry.suffix == SuffixOf(key)) return Resolve(*group, key, entry.payload, version);
   }
   return false;
+}
+
+Status BaseView::Sample(std::string_view begin, std::string_view end, size_t keys,
+                        KeySample* sample) {
+  if (!whole()) RETURN_IF_ERROR(RequireHeld(KeySpan{std::string(begin), std::string(end)}));
+  // Entering a group may replace the manifest.
+  RETURN_IF_ERROR(Enter(begin).status());
+  const std::shared_ptr<const Manifest> manifest = manifest_;
+  const GroupMap& groups = manifest->map;
+  const auto sample_group = [&](size_t index, SampleShare share) -> Status {
+    const GroupRange& range = groups.group(index);
+    const auto from = std::max<std::string_view>(begin, range.begin);
+    if (from >= end) return OkStatus();
+    ASSIGN_OR_RETURN(const Place place, Enter(from));
+    MDB_txn* const txn = place.group->txn->get();
+    return SampleTreeRange(LmdbEnv::Of(txn), txn, "rows", from, LowerEnd(end, range.end), share,
+                           sample);
+  };
+  const SampleShare all{.keys = keys, .has_begin = true, .has_end = true};
+  return all.Divide(groups.IndexOf(begin), groups.IndexOf(end) + 1, /*seed=*/1, sample_group);
 }
 
 StatusOr<bool> BaseView::Resolve(GroupView& group, std::string_view user_key,

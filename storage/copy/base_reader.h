@@ -35,6 +35,7 @@
 #include "storage/copy/manifest/group_cache.h"
 #include "storage/lmdb/scan_ahead.h"
 #include "storage/lmdb/version_key.h"
+#include "storage/log/key_sample.h"
 #include "storage/log/row_view.h"
 
 namespace sixfold::storage {
@@ -114,6 +115,8 @@ class BaseView {
   /// does not exist at the snapshot.
   StatusOr<bool> Get(std::string_view key, StoredVersion* version);
 
+  /// Works like ReadView::Sample(), but includes the keys of rows that the snapshot does not see.
+  Status Sample(std::string_view begin, std::string_view end, size_t keys, KeySample* sample);
   /// Returns true if the view's manifest holds all keys. A later read may load a newer manifest.
   bool whole() const { return map().whole(); }
   /// Returns the keys that the snapshot can read, according to the view's manifest.

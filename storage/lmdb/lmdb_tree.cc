@@ -28,6 +28,11 @@ struct TreeEntry {
   uint64_t page = 0;         // In a branch, the child. In a leaf, the first overflow page or 0.
   uint64_t value_bytes = 0;  // Only in a leaf.
   size_t page_bytes = 0;     // The space that the entry and its offset take in the page.
+
+  /// Returns the number of pages that the value of a leaf entry takes outside the leaf.
+  uint64_t overflow_pages() const {
+    return page == 0 ? 0 : (kPageHeaderBytes - 1 + value_bytes) / kTreePageBytes + 1;
+  }
 };
 
 class TreeWalk {
@@ -116,6 +121,30 @@ class TreeWalk {
     return below;
   }
 
+  /// Samples the keys of the range below a page. To be fast, it parses only the entries that it
+  /// uses.
+  Status Sample(uint64_t number, size_t levels_left, SampleShare share, KeySample* sample) {
+    char page[kTreePageBytes];
+    RETURN_IF_ERROR(Copy(number, kTreePageBytes, page));
+    const bool leaf = levels_left == 1;
+    ASSIGN_OR_RETURN(const size_t count, CountEntries(number, page, leaf));
+    size_t first = 0, end = count;
+    if (share.has_begin) first = CountKeysBelow(page, count, leaf, begin_) - (leaf ? 0 : 1);
+    if (share.has_end) end = CountKeysBelow(page, count, leaf, end_);
+    if (leaf) share.has_begin = share.has_end = false;
+    return share.Divide(first, end, number, [&](size_t i, SampleShare child) {
+      TreeEntry entry;
+      if (!ParseEntryAt(page, i, leaf, &entry))
+        return Corrupt("page {}: an entry is out of bounds", number);
+      if (!leaf) return Sample(entry.page, levels_left - 1, child, sample);
+      // A page that the range shares with other keys is not charged to it.
+      const size_t bytes = end - first == count ? kTreePageBytes / count : entry.page_bytes;
+      sample->push_back({std::string(entry.key), child.weight,
+                         child.weight * (bytes + entry.overflow_pages() * kTreePageBytes)});
+      return OkStatus();
+    });
+  }
+
  private:
   Status Copy(uint64_t number, size_t bytes, char* to) const {
     if (number < 2 || number > last_page_) return Corrupt("page number {} is out of range", number);
@@ -128,38 +157,65 @@ class TreeWalk {
     return OkStatus();
   }
 
-  static Status Parse(uint64_t number, const char* page, bool leaf,
-                      std::vector<TreeEntry>* entries) {
+  /// Validates the header of a page, and returns its number of entries, which is not 0.
+  static StatusOr<size_t> CountEntries(uint64_t number, const char* page, bool leaf) {
     const auto lower = LoadFixed<uint16_t>(page + 12), upper = LoadFixed<uint16_t>(page + 14);
     const uint16_t kind = LoadFixed<uint16_t>(page + 10) & kKinds;
     if (LoadFixed<uint64_t>(page) != number || kind != (leaf ? kLeaf : kBranch) ||
-        lower < kPageHeaderBytes || lower % 2 != 0 || lower > upper || upper > kTreePageBytes)
+        lower <= kPageHeaderBytes || lower % 2 != 0 || lower > upper || upper > kTreePageBytes)
       return Corrupt("page {} is corrupt", number);
+    return (lower - kPageHeaderBytes) / 2;
+  }
+
+  /// Parses entry `i` of a page. Returns false if it does not lie within the page.
+  static bool ParseEntryAt(const char* page, size_t i, bool leaf, TreeEntry* entry) {
+    const size_t offset = LoadFixed<uint16_t>(page + kPageHeaderBytes + 2 * i);
+    if (offset < LoadFixed<uint16_t>(page + 14) || offset + kEntryHeaderBytes > kTreePageBytes)
+      return false;
+    const size_t size = ParseEntry(page + offset, kTreePageBytes - offset, leaf, entry);
+    if (offset + size > kTreePageBytes) return false;
+    entry->key = {page + offset + kEntryHeaderBytes, LoadFixed<uint16_t>(page + offset + 6)};
+    entry->page_bytes = size + sizeof(uint16_t);
+    return true;
+  }
+
+  /// Returns the number of entries below `key`. The first entry of a branch page is always one of
+  /// them.
+  static size_t CountKeysBelow(const char* page, size_t count, bool leaf, std::string_view key) {
+    size_t low = leaf ? 0 : 1, high = count;
+    while (low < high) {
+      const size_t middle = (low + high) / 2;
+      if (TreeEntry entry; ParseEntryAt(page, middle, leaf, &entry) && entry.key < key) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  static Status Parse(uint64_t number, const char* page, bool leaf,
+                      std::vector<TreeEntry>* entries) {
+    ASSIGN_OR_RETURN(const size_t count, CountEntries(number, page, leaf));
     size_t bytes = 0;
-    for (size_t at = kPageHeaderBytes; at < lower; at += 2) {
-      const size_t offset = LoadFixed<uint16_t>(page + at);
-      if (offset < upper || offset + kEntryHeaderBytes > kTreePageBytes)
-        return Corrupt("page {}: an entry offset is out of bounds", number);
+    for (size_t i = 0; i < count; ++i) {
       TreeEntry entry;
-      const size_t size = ParseEntry(page + offset, leaf, &entry);
-      if (offset + size > kTreePageBytes)
-        return Corrupt("page {}: an entry extends beyond the end of the page", number);
-      entry.key = {page + offset + kEntryHeaderBytes, LoadFixed<uint16_t>(page + offset + 6)};
+      if (!ParseEntryAt(page, i, leaf, &entry))
+        return Corrupt("page {}: an entry is out of bounds", number);
       // The first key of a branch page is ignored: its child covers all smaller keys.
       const size_t first_compared = leaf ? 0 : 1;
       if (entries->size() > first_compared && entry.key <= entries->back().key)
         return Corrupt("page {}: keys are out of order", number);
-      entry.page_bytes = size + sizeof(uint16_t);
       entries->push_back(entry);
-      bytes += size;
+      bytes += entry.page_bytes - sizeof(uint16_t);
     }
-    if (bytes != kTreePageBytes - upper || entries->empty())
+    if (bytes != kTreePageBytes - LoadFixed<uint16_t>(page + 14))
       return Corrupt("page {}: the entry sizes do not match the page header", number);
     return OkStatus();
   }
 
-  /// Parses one entry and returns its size in bytes.
-  static size_t ParseEntry(const char* at, bool leaf, TreeEntry* entry) {
+  /// Parses one entry and returns its size in bytes. It reads at most `room` bytes.
+  static size_t ParseEntry(const char* at, size_t room, bool leaf, TreeEntry* entry) {
     const uint64_t low = LoadFixed<uint16_t>(at), high = LoadFixed<uint16_t>(at + 2);
     const uint64_t flags = LoadFixed<uint16_t>(at + 4);
     size_t size = kEntryHeaderBytes + LoadFixed<uint16_t>(at + 6);
@@ -168,8 +224,7 @@ class TreeWalk {
     } else if (entry->value_bytes = low | high << 16; (flags & kOnOverflowPages) == 0) {
       size += entry->value_bytes;
     } else {
-      if (size + sizeof(uint64_t) <= kTreePageBytes / 2)
-        entry->page = LoadFixed<uint64_t>(at + size);
+      if (size + sizeof(uint64_t) <= room) entry->page = LoadFixed<uint64_t>(at + size);
       size += sizeof(uint64_t);
     }
     return size + size % 2;
@@ -178,7 +233,7 @@ class TreeWalk {
   Status CheckOverflow(const TreeEntry& entry) const {
     char header[kPageHeaderBytes];
     RETURN_IF_ERROR(Copy(entry.page, sizeof(header), header));
-    const uint64_t pages = (kPageHeaderBytes - 1 + entry.value_bytes) / kTreePageBytes + 1;
+    const uint64_t pages = entry.overflow_pages();
     if (LoadFixed<uint64_t>(header) != entry.page ||
         (LoadFixed<uint16_t>(header + 10) & kKinds) != kOverflow ||
         LoadFixed<uint32_t>(header + 12) != pages || entry.page + pages - 1 > last_page_)
@@ -268,6 +323,15 @@ StatusOr<std::vector<std::string>> SampleKeys(const LmdbEnv& env, MDB_txn* txn,
   }
   for (size_t i = 1; i < level.size(); ++i) keys.push_back(std::move(level[i].key));
   return keys;
+}
+
+Status SampleTreeRange(const LmdbEnv& env, MDB_txn* txn, std::string_view table,
+                       std::string_view begin, std::string_view end, SampleShare share,
+                       KeySample* sample) {
+  ASSIGN_OR_RETURN(const TreeRoot root, RootOf(env, txn, table));
+  if (root.levels == 0) return OkStatus();
+  share.has_begin = share.has_end = true;
+  return TreeWalk(env, begin, end).Sample(root.page, root.levels, share, sample);
 }
 
 }  // namespace sixfold::storage

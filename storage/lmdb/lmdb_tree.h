@@ -29,6 +29,7 @@
 
 #include "core/base/status.h"
 #include "storage/lmdb/lmdb_env.h"
+#include "storage/log/key_sample.h"
 
 namespace sixfold::storage {
 
@@ -54,5 +55,11 @@ StatusOr<uint64_t> EstimateLeafSlackBytes(const LmdbEnv& env, MDB_txn* txn, std:
 /// reads only some of the branch pages.
 StatusOr<std::vector<std::string>> SampleKeys(const LmdbEnv& env, MDB_txn* txn,
                                               std::string_view table, size_t min_keys);
+
+/// Appends a sample of the stored keys in [begin, end) to `*sample`. Their bytes include the unused
+/// parts of their pages.
+Status SampleTreeRange(const LmdbEnv& env, MDB_txn* txn, std::string_view table,
+                       std::string_view begin, std::string_view end, SampleShare share,
+                       KeySample* sample);
 
 }  // namespace sixfold::storage

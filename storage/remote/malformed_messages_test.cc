@@ -29,6 +29,7 @@ class MalformedMessagesTest : public testing::Test {
             Encode(GetRequest{{lsn}, {"row00001", "row00002"}}),
             Encode(ScanRequest{{lsn}, {"row", "s"}, true, 100}),
             Encode(DescribeRequest{}),
+            Encode(SampleRequest{{lsn}, {"row", "s"}, 4}),
             Encode(EvaluateRequest{lsn, {"a", "b"}, "payload"})};
   }
   /// Returns the server's error, or OK.

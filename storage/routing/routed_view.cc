@@ -105,6 +105,21 @@ std::unique_ptr<RowCursor> RoutedView::NewCursor(std::string_view begin, std::st
   return std::make_unique<RoutedCursor>(static_cast<RangeRouter&>(*this), begin, end);
 }
 
+Status RoutedView::Sample(std::string_view begin, std::string_view end, size_t keys,
+                          KeySample* sample) {
+  for (KeyRange rest{std::string(begin), std::string(end)}; !rest.empty();) {
+    const size_t sampled = sample->size();
+    KeyRange part;
+    RETURN_IF_ERROR(Route({rest.begin}, [&](ReadView& view, const KeyRange& held) {
+      sample->resize(sampled);  // An earlier attempt may have failed halfway.
+      part = rest.Intersect(held);
+      return view.Sample(part.begin, part.end, keys, sample);
+    }));
+    rest.begin = part.end;
+  }
+  return OkStatus();
+}
+
 Status RoutedView::Route(const KeyPosition& position, Read read) {
   if (ReadFromOwner(position, read).ok()) return OkStatus();
   const uint64_t deadline_ms = clock_.MonotonicMillis() + kRouteTimeoutMs;

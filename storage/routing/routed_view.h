@@ -28,6 +28,8 @@ class RoutedView final : public ReadView, private RangeRouter {
   bool WantsPrefetch() const override;
   void Prefetch(std::span<const std::string> keys) override;
   std::unique_ptr<RowCursor> NewCursor(std::string_view begin, std::string_view end) override;
+  Status Sample(std::string_view begin, std::string_view end, size_t keys,
+                KeySample* sample) override;
   Status Renew(Lsn lsn) override;
   Status Verify() const override;
   void Release() override;

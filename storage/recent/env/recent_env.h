@@ -16,6 +16,7 @@
 
 #include "core/base/ids.h"
 #include "core/base/status.h"
+#include "storage/log/key_sample.h"
 #include "storage/recent/env/recent_cursor.h"
 
 namespace sixfold::storage {
@@ -50,6 +51,10 @@ class RecentEnv {
   /// Returns an iterator, which must not outlive the environment. The versions of the range must
   /// not be trimmed while it is used.
   virtual StatusOr<std::unique_ptr<RecentHistory>> ReadHistory(RecentRange range) const = 0;
+
+  /// Works like ReadView::Sample(), but includes the keys of tombstones and of versions at any LSN.
+  virtual Status Sample(std::string_view begin, std::string_view end, size_t keys,
+                        KeySample* sample) const = 0;
 
   /// Returns true if this process has found corruption, or a page that cannot be read.
   bool faulted() const { return corrupt_.load(std::memory_order_relaxed) || HasUnreadablePage(); }

@@ -28,6 +28,8 @@ class TrieEnv final : public RecentEnv {
   uint64_t commits() const override { return index_.header().commits.load(); }
   std::unique_ptr<RecentCursor> NewCursor() const override;
   StatusOr<std::unique_ptr<RecentHistory>> ReadHistory(RecentRange range) const override;
+  Status Sample(std::string_view begin, std::string_view end, size_t keys,
+                KeySample* sample) const override;
 
   /// Stores the newest version of `key` at or below `snapshot` in `*version`. Returns false if
   /// there is none.

@@ -7,6 +7,7 @@
 
 #include <absl/container/inlined_vector.h>
 
+#include <span>
 #include <string_view>
 
 #include "storage/recent/trie/trie_env.h"
@@ -32,6 +33,7 @@ class TriePath {
   bool valid() const { return !steps_.empty(); }
   /// Returns the newest version of the key at the end of the path.
   const LoggedVersion& head() const { return head_; }
+  std::span<const TrieStep> steps() const { return {steps_.data(), steps_.size()}; }
 
   // The writer uses the remaining functions to find the place of a key.
   /// Returns to the root.

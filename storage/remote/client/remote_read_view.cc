@@ -46,6 +46,12 @@ std::unique_ptr<RowCursor> RemoteReadView::NewCursor(std::string_view begin, std
   return std::make_unique<RemoteCursor>(*this, KeyRange{std::string(begin), std::string(end)});
 }
 
+Status RemoteReadView::Sample(std::string_view begin, std::string_view end, size_t keys,
+                              KeySample* sample) {
+  HoldSnapshot();
+  return parts_.fetcher.Sample({point_, {std::string(begin), std::string(end)}, keys}, sample);
+}
+
 // ---- blocks ----
 
 const RowBlock* RemoteReadView::Keep(RowBlockPtr block) {

@@ -25,6 +25,8 @@ class RemoteReadView final : public ReadView {
   bool WantsPrefetch() const override { return wants_prefetch_; }
   void Prefetch(std::span<const std::string> keys) override;
   std::unique_ptr<RowCursor> NewCursor(std::string_view begin, std::string_view end) override;
+  Status Sample(std::string_view begin, std::string_view end, size_t keys,
+                KeySample* sample) override;
   Status Renew(Lsn lsn) override;
   void Release() override;
 

@@ -62,6 +62,21 @@ StatusOr<FetchedRows> RowFetcher::ListChangedKeys(const ChangedKeysRequest& requ
   return fetched;
 }
 
+Status RowFetcher::Sample(SampleRequest request, KeySample* sample) {
+  for (KeyRange& rest = request.range; !rest.empty();) {
+    ASSIGN_OR_RETURN(const std::string body, router_.Send(request, rest.Start(/*backward=*/false)));
+    ASSIGN_OR_RETURN(SampleReply reply, DecodeMessage<SampleReply>(body));
+    if (!rest.Covers(reply.covered) || !reply.covered.Contains(rest.begin))
+      return MismatchedReply();
+    for (SampledKey& sampled : reply.sample) {
+      if (!reply.covered.Contains(sampled.key)) return MismatchedReply();
+      sample->push_back(std::move(sampled));
+    }
+    rest.begin = reply.covered.end;
+  }
+  return OkStatus();
+}
+
 void RowFetcher::FillCounters(RemoteReaderCounters* counters) const {
   counters->misses = requests_.load();
   counters->miss_ns = duration_ns_.load();

@@ -28,6 +28,8 @@ class RowFetcher {
   /// Returns the changed keys at the start of the request's range.
   StatusOr<FetchedRows> ListChangedKeys(const ChangedKeysRequest& request);
 
+  /// Appends the samples of all nodes that hold a part of the range to `*sample`.
+  Status Sample(SampleRequest request, KeySample* sample);
   /// Sets the counters that concern requests.
   void FillCounters(RemoteReaderCounters* counters) const;
 

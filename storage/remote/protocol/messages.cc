@@ -34,6 +34,9 @@ SIXFOLD_MESSAGE_FIELDS(DescribeReply, m.lsn, m.time_us, m.groups, m.bytes)
 SIXFOLD_MESSAGE_FIELDS(ChangedKeysRequest, m.since, m.now, m.range)
 SIXFOLD_MESSAGE_FIELDS(EvaluateRequest, m.lsn, m.range, m.payload)
 SIXFOLD_MESSAGE_FIELDS(EvaluateReply, m.covered, m.payload)
+SIXFOLD_MESSAGE_FIELDS(SampleRequest, m.point, m.range, m.keys)
+SIXFOLD_MESSAGE_FIELDS(SampledKey, m.key, m.rows, m.bytes)
+SIXFOLD_MESSAGE_FIELDS(SampleReply, m.covered, m.sample)
 #undef SIXFOLD_MESSAGE_FIELDS
 
 constexpr uint64_t kMaxListElements = 1 << 20;
@@ -134,6 +137,8 @@ SIXFOLD_MESSAGE(DescribeReply);
 SIXFOLD_MESSAGE(ChangedKeysRequest);
 SIXFOLD_MESSAGE(EvaluateRequest);
 SIXFOLD_MESSAGE(EvaluateReply);
+SIXFOLD_MESSAGE(SampleRequest);
+SIXFOLD_MESSAGE(SampleReply);
 #undef SIXFOLD_MESSAGE
 
 }  // namespace sixfold::storage::remote

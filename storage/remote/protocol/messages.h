@@ -13,6 +13,7 @@
 #include "core/base/status.h"
 #include "core/base/uuid.h"
 #include "storage/client/volume.h"
+#include "storage/log/key_sample.h"
 #include "storage/remote/protocol/key_range.h"
 
 namespace sixfold::storage::remote {
@@ -27,6 +28,7 @@ enum class RequestType : uint16_t {
   kDescribe = 5,
   kChangedKeys = 6,
   kEvaluate = 7,
+  kSample = 8,
 };
 
 enum class ReplyType : uint16_t {
@@ -175,6 +177,20 @@ struct EvaluateReply {
   /// The range that was evaluated. It ends before the requested one if the rest is on other nodes.
   KeyRange covered;
   std::string payload;
+};
+
+/// Requests the result of ReadView::Sample().
+struct SampleRequest {
+  static constexpr RequestType kType = RequestType::kSample;
+  static constexpr uint64_t kMaxKeys = 256;
+  ReadPoint point;
+  KeyRange range;
+  uint64_t keys = 0;
+};
+
+struct SampleReply {
+  KeyRange covered;  // It ends before the requested range if the rest is on other nodes.
+  KeySample sample;
 };
 
 /// Appends `message`, which is one of the structs above, to `*out`.

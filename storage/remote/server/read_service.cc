@@ -88,6 +88,8 @@ StatusOr<ReplyType> ReadService::Dispatch(RequestType type, std::string_view bod
       return DecodeAndAnswer<DescribeRequest>(body, reply);
     case RequestType::kChangedKeys:
       return DecodeAndAnswer<ChangedKeysRequest>(body, reply);
+    case RequestType::kSample:
+      return DecodeAndAnswer<SampleRequest>(body, reply);
     case RequestType::kEvaluate:
       return DecodeAndAnswer<EvaluateRequest>(body, reply);
   }
@@ -205,6 +207,19 @@ StatusOr<ReplyType> ReadService::Answer(EvaluateRequest request, std::string* re
     return OkStatus();
   };
   return ReadIfStored({request.lsn}, request.range.Start(/*backward=*/false), reply, read);
+}
+
+StatusOr<ReplyType> ReadService::Answer(const SampleRequest& request, std::string* reply) {
+  RETURN_IF_ERROR(CheckRequestedRange(request.range));
+  if (request.range.end.empty()) return InvalidArgument("a sampled range must have an end");
+  const auto read = [&](ReadView& view, const KeyRange& stored) -> Status {
+    SampleReply result{request.range.Intersect(stored)};
+    const size_t keys = std::clamp<uint64_t>(request.keys, 1, SampleRequest::kMaxKeys);
+    RETURN_IF_ERROR(view.Sample(result.covered.begin, result.covered.end, keys, &result.sample));
+    EncodeMessage(result, reply);
+    return OkStatus();
+  };
+  return ReadIfStored(request.point, request.range.Start(/*backward=*/false), reply, read);
 }
 
 // ---- the size and the backtrack window ----

@@ -74,6 +74,7 @@ class ReadService {
   StatusOr<ReplyType> Answer(const DescribeRequest& request, std::string* reply);
   StatusOr<ReplyType> Answer(ChangedKeysRequest request, std::string* reply);
   StatusOr<ReplyType> Answer(EvaluateRequest request, std::string* reply);
+  StatusOr<ReplyType> Answer(const SampleRequest& request, std::string* reply);
   StatusOr<DescribeReply> Describe(const DescribeRequest& request);
 
   using Read = absl::FunctionRef<Status(ReadView& view, const KeyRange& stored)>;

@@ -72,6 +72,12 @@ Status RemoteChecker::ScanRange(storage::ReadView& view, std::string_view begin,
     if (!rows->Add(row.key, row.value, row.lsn)) oracle_.Fail("a remote scan repeats a row");
     RETURN_IF_ERROR(backward ? cursor->Prev() : cursor->Next());
   }
+  storage::KeySample sample;
+  if (backward && begin < end) RETURN_IF_ERROR(view.Sample(begin, end, 4, &sample));
+  for (const storage::SampledKey& sampled : sample) {
+    if (sampled.key < begin || sampled.key >= end)
+      oracle_.Fail("a sampled key is outside its range");
+  }
   return OkStatus();
 }
 
