@@ -96,6 +96,7 @@ void AlterItemApplier::RenameKeys(AlterItems items) {
     const auto twice = [&](const auto& other) { return other.first == &*key; };
     if (key == keys.end() || std::any_of(renamed.begin(), renamed.end(), twice))
       throw MakeError(ErrorCode::kKeyDoesNotExist, item->old_name, table_->name);
+    CheckNameLength(item->new_name);
     renamed.emplace_back(&*key, item->new_name);
   }
   for (const auto& [key, name] : renamed) {

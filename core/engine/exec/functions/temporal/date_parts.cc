@@ -298,7 +298,15 @@ Value EvalExtract(const FunctionCall& call, EvalContext& context) {
 
 Value EvalDate(const FunctionCall& call, EvalContext& context) {
   DateTime t;
-  return StrictDateArg(call, 0, context, &t) ? DateResult(t) : Value::Null();
+  const bool rejects_zeros = call.arg(0).type().IsString() &&
+                             (context.environment->sql_mode() & types::kSqlModeNoZeroInDate) != 0;
+  if (!rejects_zeros) return StrictDateArg(call, 0, context, &t) ? DateResult(t) : Value::Null();
+  const Value text = call.EvalArg(0, context);
+  const types::DateRules rules = types::DateRulesOf(context.environment->sql_mode());
+  return !text.is_null() &&
+                 types::ToDatetime(text, call.arg(0).type(), rules, ConversionOf(context), &t)
+             ? DateResult(t)
+             : Value::Null();
 }
 
 Value EvalTime(const FunctionCall& call, EvalContext& context) {
