@@ -26,6 +26,15 @@ uint32_t GridOf(double coordinate) {
   return coordinate < 0 ? 0x7fffffff - size : 0x80000000u + size;
 }
 
+/// Returns the coordinate at which a position of the grid begins, limited so that areas stay
+/// finite.
+double CoordinateOf(uint64_t grid) {
+  constexpr uint64_t kZero = 0x80000000, kMaxSize = uint64_t{400} << 21;
+  const uint64_t size = std::min(grid < kZero ? kZero - grid : grid - kZero, kMaxSize);
+  const double distance = std::bit_cast<double>(std::bit_cast<uint64_t>(1.0) + (size << 31)) - 1;
+  return grid < kZero ? -distance : distance;
+}
+
 struct Square {
   uint32_t x, y;
 };
@@ -58,22 +67,22 @@ struct Window {
   }
 };
 
-/// Covers a window with a small number of cell ranges. It repeatedly divides the largest block that
-/// extends outside the window into quarters, until the limit on blocks is reached. Covering squares
-/// outside the window is harmless: it only costs extra exact tests.
+/// Covers a window with a small number of cell ranges. It repeatedly divides the block with the
+/// largest area outside the window into quarters, until the limit on blocks is reached. Covering
+/// squares outside the window is harmless: it only costs extra exact tests.
 class Cover {
  public:
-  explicit Cover(const Window& window) : window_(window) {}
+  Cover(const Window& window, int level) : window_(window), level_(level) {}
 
-  void AppendRuns(int level, std::vector<CellRange>* out) {
-    constexpr size_t kBlocksMax = 12;
+  void AppendRuns(std::vector<CellRange>* out) {
+    const int level = level_;
+    // All points are on the lowest level.
+    const size_t max_blocks = level == 0 ? 32 : 12;
     const int bits = std::max(kCoordinateBits - level, 0);
-    std::vector<Block> blocks{{0, 0, bits}};
-    while (blocks.size() < kBlocksMax) {
-      const auto largest = std::max_element(
-          blocks.begin(), blocks.end(),
-          [this](const Block& a, const Block& b) { return SplitPriority(a) < SplitPriority(b); });
-      if (SplitPriority(*largest) == 0) break;
+    std::vector<Block> blocks{NewBlock(0, 0, bits)};
+    while (blocks.size() < max_blocks) {
+      const auto largest = std::ranges::max_element(blocks, {}, &Block::waste);
+      if (largest->waste < 0) break;
       const Block block = *largest;
       blocks.erase(largest);
       Quarter(block, &blocks);
@@ -103,11 +112,21 @@ class Cover {
  private:
   struct Block {
     uint64_t x, y;
-    int bits;  // The block is 2^bits squares wide.
+    int bits;      // The block is 2^bits squares wide.
+    double waste;  // Its area outside the window in real coordinates, or -1 if it lies inside.
   };
 
-  uint64_t SplitPriority(const Block& block) const {
-    return window_.Contains(block.x, block.y, uint64_t{1} << block.bits) ? 0 : block.bits;
+  Block NewBlock(uint64_t x, uint64_t y, int bits) const {
+    const uint64_t size = uint64_t{1} << bits;
+    if (window_.Contains(x, y, size)) return {x, y, bits, -1};
+    const auto length = [&](uint64_t begin, uint64_t min, uint64_t max) {
+      return CoordinateOf(std::min(begin + size, max + 1) << level_) -
+             CoordinateOf(std::max(begin, min) << level_);
+    };
+    const double area = length(x, 0, UINT32_MAX) * length(y, 0, UINT32_MAX);
+    return {
+        x, y, bits,
+        area - length(x, window_.min_x, window_.max_x) * length(y, window_.min_y, window_.max_y)};
   }
   void Quarter(const Block& block, std::vector<Block>* out) const {
     const int bits = block.bits - 1;
@@ -115,12 +134,13 @@ class Cover {
     for (const uint64_t dy : {uint64_t{0}, size}) {
       for (const uint64_t dx : {uint64_t{0}, size}) {
         if (!window_.IsDisjoint(block.x + dx, block.y + dy, size))
-          out->push_back({block.x + dx, block.y + dy, bits});
+          out->push_back(NewBlock(block.x + dx, block.y + dy, bits));
       }
     }
   }
 
   Window window_;
+  int level_;
 };
 
 /// Returns true if the coordinates may be geographic. User-defined reference systems are not
@@ -155,14 +175,15 @@ std::vector<CellRange> CellsIntersecting(const Box& box) {
   std::vector<CellRange> ranges;
   if (box.empty) return ranges;
   for (int level = 0;; level = NextLevel(level)) {
-    // A geometry that starts one square before the box may still extend into it.
+    // A geometry that starts one square before the box may still extend into it, unless it is a
+    // point.
     const auto before = [level](double coordinate) {
       const uint32_t square = SquareAt(GridOf(coordinate), level);
-      return square == 0 ? 0 : square - 1;
+      return square == 0 || level == 0 ? square : square - 1;
     };
     const Window window{before(box.min_x), before(box.min_y), SquareAt(GridOf(box.max_x), level),
                         SquareAt(GridOf(box.max_y), level)};
-    Cover(window).AppendRuns(level, &ranges);
+    Cover(window, level).AppendRuns(&ranges);
     if (level == kCoordinateBits) return ranges;
   }
 }
