@@ -14,6 +14,7 @@
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/topology/control_socket.h"
 #include "core/cluster/topology/instance_status.h"
+#include "core/engine/plan/advice/plan_advisor.h"
 #include "core/engine/txn/transaction_manager.h"
 #include "core/protocol/key_pair.h"
 #include "core/protocol/server_auth.h"
@@ -89,6 +90,7 @@ Server::Server(ClusterConfig cluster, InstanceConfig self)
                                                         LoopCount(cluster_.settings))),
       monitoring_(std::make_unique<Monitoring>(clock_, *instance_, globals(), *connections_)),
       shared_plans_(std::make_unique<SharedPlans>(memory_limits_.cache_bytes)),
+      plan_advisor_(std::make_unique<plan::PlanAdvisor>()),
       program_cache_(std::make_unique<ProgramCache>(memory_limits_.cache_bytes)),
       sha2_cache_(std::make_unique<protocol::Sha2Cache>()),
       accounts_(std::make_unique<Accounts>(clock_, random_, *instance_, globals(),
@@ -263,6 +265,7 @@ void Server::GlobalsChanged() {
   connections_->limit().ClampVariable();
   monitoring_->ConfigureLogs(globals());
   variables_->UpdateReadOnlyScope();
+  plan_advisor_->SetPinnedHints(globals().Get(vars::SixfoldPinnedHints()).text);
   binlog_->Configure();
 }
 

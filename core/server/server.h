@@ -33,8 +33,9 @@
 #include "core/server/limits/session_limits.h"
 
 namespace sixfold::plan {
+class PlanAdvisor;
 class VirtualTables;
-}
+}  // namespace sixfold::plan
 namespace sixfold::protocol {
 class KeyPair;
 class Sha2Cache;
@@ -102,6 +103,7 @@ class Server {
   WriteForwarding& forwarding() { return *forwarding_; }
   Replica& replica() { return *replica_; }
   SharedPlans& shared_plans() { return *shared_plans_; }
+  plan::PlanAdvisor& plan_advisor() { return *plan_advisor_; }
   ProgramCache& program_cache() { return *program_cache_; }
   plan::VirtualTables& virtual_tables() { return *virtual_tables_; }
   protocol::Sha2Cache& sha2_cache() { return *sha2_cache_; }
@@ -154,6 +156,7 @@ class Server {
   std::unique_ptr<ConnectionRegistry> connections_;
   std::unique_ptr<Monitoring> monitoring_;
   std::unique_ptr<SharedPlans> shared_plans_;
+  std::unique_ptr<plan::PlanAdvisor> plan_advisor_;
   std::unique_ptr<ProgramCache> program_cache_;
   std::unique_ptr<protocol::KeyPair> keys_;
   std::unique_ptr<protocol::Sha2Cache> sha2_cache_;

@@ -21,7 +21,8 @@ only in a line that begins with END.
 
 A blank line ends a list of rows. NULL is written as NULL, the empty string as '', and bytes that
 are not valid UTF-8 as 0x followed by hexadecimal digits. A '|' or newline inside a value is escaped
-with a backslash. Paths in LOAD DATA LOCAL INFILE are relative to test/sql.
+with a backslash. A value `~N` stands for an estimate within 30% of N, and --record does not keep it.
+Paths in LOAD DATA LOCAL INFILE are relative to test/sql.
 
 A file can use several connections:
 
@@ -174,6 +175,15 @@ class Connection:
         return self.thread is not None and self.thread.is_alive()
 
 
+def row_matches(expected, actual):
+    def value_matches(want, got):
+        if re.fullmatch(r"~[\d.]+", want) and re.fullmatch(r"[\d.]+", got):
+            return abs(float(got) / float(want[1:]) - 1) <= 0.3
+        return want == got
+    wanted, values = expected.rstrip().split(" | "), actual.rstrip().split(" | ")
+    return len(wanted) == len(values) and all(map(value_matches, wanted, values))
+
+
 def matches(expected, actual):
     """Returns true if the actual result lines satisfy the expected ones. An empty expectation matches any result."""
     if not expected:
@@ -190,7 +200,7 @@ def matches(expected, actual):
         want_rows, got_rows = expected[1:], actual[1:]
         if is_sorted:
             want_rows, got_rows = sorted(want_rows), sorted(got_rows)
-        return [r.rstrip() for r in want_rows] == [r.rstrip() for r in got_rows]
+        return len(want_rows) == len(got_rows) and all(map(row_matches, want_rows, got_rows))
     if want.startswith("--> error"):
         return got == want or (got + " ").startswith(want + " ")
     if want == "--> ok":

@@ -46,7 +46,7 @@ LAYERS = {
     "core/engine/types": "error numeric weights text temporal geometry json xml",
     "core/engine/sql": "ast print parse",
     "core/engine/txn": "encoding binlog stats catalog lock overlay state table maintenance online_ddl xa outbox backtrack multi_writer",
-    "core/engine/plan": ". services query expression physical optimize bind/state bind/call bind",
+    "core/engine/plan": ". services advice query expression physical optimize bind/state bind/call bind",
     "core/engine/exec": "functions operators parallel pushdown dml ddl maintenance",
     "core/server": "limits capacity variables monitor logs backtrack remote admin services session auth dispatch replication/source programs "
                    "mysql handoff replication/forwarding replication/multi_writer system_tables replication/replica statements export",

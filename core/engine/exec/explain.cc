@@ -7,6 +7,7 @@
 #include "core/engine/exec/plan.h"
 #include "core/engine/exec/pushdown/pushed_query.h"
 #include "core/engine/exec/subquery_run.h"
+#include "core/engine/plan/advice/plan_advisor.h"
 #include "core/engine/plan/physical/plan_node.h"
 #include "core/engine/plan/query/block.h"
 #include "core/engine/plan/session_context.h"
@@ -50,6 +51,8 @@ class ExplainPlan final : public Plan {
   StatementResult Run(Execution& execution, ResultSink& sink) const override {
     StatementResult result;
     result.has_rows = true;
+    if (!pinned_note_.empty())
+      execution.session().diagnostics().Add(types::Severity::kNote, ErrorCode::kYes, pinned_note_);
     sink.BeginRows(columns);
     if (format_ == sql::ExplainFormat::kTraditional) {
       SendTable(sink, ScanNoteOf(execution));
@@ -68,6 +71,7 @@ class ExplainPlan final : public Plan {
   std::unique_ptr<Plan> inner_;
   sql::ExplainFormat format_ = sql::ExplainFormat::kTraditional;
   bool analyze_ = false;
+  std::string pinned_note_;
   std::string change_;  // The DML keyword, such as "INSERT". Empty for a query.
 
  private:
@@ -188,16 +192,18 @@ class ExplainPlan final : public Plan {
 
   /// Formats the measurements of EXPLAIN ANALYZE for `node`. As in MySQL, times and row counts are
   /// averages per loop.
-  std::string FormatActualStats(const PlanNode& node, const plan::RunProfile& profile) const {
+  std::string FormatActualStats(const PlanNode& node, const plan::RunProfile& profile,
+                                bool before_filter) const {
     if (!analyze_) return "";
     const auto found = profile.find(&node);
     if (found == profile.end() || found->second.loops == 0) return " (never executed)";
     const plan::NodeProfile& measured = found->second;
+    const uint64_t rows = std::max(measured.rows, before_filter ? measured.examined : 0);
     const auto loops = static_cast<double>(measured.loops);
     return fmt::format(" (actual time={:.3g}..{:.3g} rows={:.3g} loops={})",
                        static_cast<double>(measured.first_ns) / loops / 1e6,
                        static_cast<double>(measured.total_ns) / loops / 1e6,
-                       static_cast<double>(measured.rows) / loops, measured.loops);
+                       static_cast<double>(rows) / loops, measured.loops);
   }
 
   void AppendTree(const PlanNode& node, int depth, const plan::RunProfile& profile,
@@ -206,9 +212,11 @@ class ExplainPlan final : public Plan {
     const std::string lines[] = {condition.empty() ? "" : "Filter: " + condition, node.Describe()};
     for (const std::string& line : lines) {
       if (line.empty()) continue;
+      const bool before_filter = !condition.empty() && &line != lines;
       text->append(static_cast<size_t>(depth) * 4, ' ');
       text->append(fmt::format("-> {}  (cost={:.2f} rows={:.0f}){}\n", line, node.estimated_cost,
-                               node.estimated_rows, FormatActualStats(node, profile)));
+                               node.estimated_rows,
+                               FormatActualStats(node, profile, before_filter)));
       depth++;
     }
     for (const PlanNode* child : node.children()) AppendTree(*child, depth, profile, text);
@@ -218,6 +226,19 @@ class ExplainPlan final : public Plan {
     }
   }
 };
+
+void DescribePinnedHints(const plan::PinnedHints& pinned, ExplainPlan* plan) {
+  plan->pinned_note_ = "Hints from sixfold_pinned_hints: " + pinned.text;
+  for (const sql::OptimizerHint& hint : pinned.hints.all) {
+    for (const sql::HintedTable& table : hint.tables) {
+      if (std::ranges::count(plan->inner_->memory.aliases, table.alias) > 0) continue;
+      plan->memory.unresolved_hints.push_back(
+          fmt::format("Unresolved name `{}` for pinned {} hint; use the alias that the table has "
+                      "in the statement",
+                      table.alias, hint.type->name));
+    }
+  }
+}
 
 void SetTraditionalColumns(Plan* plan) {
   constexpr std::pair<const char*, uint32_t> kTexts[] = {
@@ -253,7 +274,10 @@ std::unique_ptr<Plan> PlanExplain(SessionContext& session, const sql::Statement&
   if (explain.statement == nullptr)
     throw MakeError(ErrorCode::kNotSupportedYet, "EXPLAIN FOR CONNECTION");
   auto plan = std::make_unique<ExplainPlan>();
-  plan->inner_ = MakePlan(session, *explain.statement, text, known);
+  plan::KnownParameters explained = known;
+  explained.is_explained = true;
+  plan->inner_ = MakePlan(session, *explain.statement, text, explained);
+  plan->memory.constant_count = plan->inner_->memory.constant_count;
   plan->memory.privileges = plan->inner_->memory.privileges;
   plan->memory.is_explained = true;
   plan->memory.used_tables = plan->inner_->memory.used_tables;
@@ -262,6 +286,8 @@ std::unique_ptr<Plan> PlanExplain(SessionContext& session, const sql::Statement&
   plan->memory.parameter_count = plan->inner_->memory.parameter_count;
   plan->memory.volatile_plan = plan->inner_->memory.volatile_plan;
   plan->memory.session_only = plan->inner_->memory.session_only;
+  if (known.advice != nullptr && known.advice->pinned != nullptr)
+    DescribePinnedHints(*known.advice->pinned, plan.get());
   plan->analyze_ = explain.analyze;
   plan->format_ = explain.format;
   if (plan->format_ == sql::ExplainFormat::kDefault) {

@@ -1,10 +1,11 @@
 #include "core/engine/exec/index_dives.h"
 
-#include <absl/cleanup/cleanup.h>
-
 #include "core/engine/exec/operators/scan/key_ranges.h"
 #include "core/engine/exec/subquery_run.h"
 #include "core/engine/plan/expression/nodes.h"
+#include "core/engine/plan/expression/quiet_evaluation.h"
+#include "core/engine/plan/query/block.h"
+#include "core/engine/plan/query/plan_memory.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/txn/catalog/catalog_view.h"
 #include "core/engine/txn/stats/row_sample.h"
@@ -32,21 +33,6 @@ bool HasAllValues(const AccessPath& path, size_t parameter_count) {
   bool has_all = true;
   path.ForEachBound([&](Expression* bound) { has_all &= HasAllValues(bound, parameter_count); });
   return has_all;
-}
-
-/// Runs `evaluate` and discards its errors and warnings, which execution reports if it evaluates
-/// the same expressions. Returns false if there was an error.
-template <typename Function>
-bool EvaluateQuietly(SessionContext& session, Function evaluate) {
-  types::Diagnostics conditions = std::exchange(session.diagnostics(), {});
-  const absl::Cleanup restore = [&] { session.diagnostics() = std::move(conditions); };
-  try {
-    evaluate();
-  } catch (const SqlError& error) {
-    if (!IsStatementError(error.code())) throw;
-    return false;
-  }
-  return true;
 }
 
 }  // namespace
@@ -90,6 +76,30 @@ std::optional<plan::SampleOutcome> IndexDives::TestSample(const catalog::TableDe
       outcome.matches[context.row] = IsTrue(condition->Eval(context));
   });
   return succeeded ? std::optional(outcome) : std::nullopt;
+}
+
+bool IndexDives::Confirms(const plan::CountAssumption& assumption, uint32_t constant_count) const {
+  // Counts are too rough, and plans for a few rows too cheap, for a finer distinction.
+  constexpr double kTableFactor = 2, kRangeFactor = 3, kFewRows = 16;
+  const auto is_within = [&](double rows, double factor, double least) {
+    const double ratio = std::max(rows, least) / std::max(*assumption.rows, least);
+    return ratio <= factor && ratio >= 1 / factor;
+  };
+  if (assumption.path == nullptr)
+    return is_within(
+        static_cast<double>(session_.transaction().catalog().EstimatedRows(*assumption.table)),
+        kTableFactor, 1);
+  const std::optional<double> rows = Rows(*assumption.table, *assumption.path, constant_count);
+  return !rows || (assumption.rows && is_within(*rows, kRangeFactor, kFewRows));
+}
+
+bool IndexDives::ConfirmsAssumptions(const PlanMemory& memory) const {
+  for (const QueryBlock* block : memory.blocks) {
+    for (const plan::CountAssumption& assumption : block->assumptions) {
+      if (!Confirms(assumption, memory.constant_count)) return false;
+    }
+  }
+  return true;
 }
 
 }  // namespace sixfold::exec

@@ -5,6 +5,7 @@
 #include "core/engine/exec/plan_names.h"
 #include "core/engine/plan/expression/execution.h"
 #include "core/engine/plan/known_parameters.h"
+#include "core/engine/plan/query/block.h"
 
 namespace sixfold::exec {
 
@@ -23,7 +24,13 @@ class IndexDives final : public plan::RangeCounter {
                                                 Expression* condition,
                                                 uint32_t constant_count) const override;
 
+  /// Returns true if the row counts on which a plan is based still hold, roughly, for these
+  /// parameters.
+  bool ConfirmsAssumptions(const PlanMemory& memory) const;
+
  private:
+  bool Confirms(const plan::CountAssumption& assumption, uint32_t constant_count) const;
+
   SessionContext& session_;
   std::span<const Parameter> parameters_;
 };

@@ -1,7 +1,9 @@
 // Implements PreparedStatement. The plan is cached, and is rebuilt when a definition that it
-// depends on changes or when the parameter types differ from those it was built for.
+// depends on changes, or when the parameter types, the row counts or the advice differ from those
+// it was built for.
 #include "core/base/check.h"
 #include "core/base/memory_account.h"
+#include "core/engine/exec/advice_tracker.h"
 #include "core/engine/exec/as_of_times.h"
 #include "core/engine/exec/explain_json.h"
 #include "core/engine/exec/index_dives.h"
@@ -86,7 +88,8 @@ class PreparedPlan final : public PreparedStatement {
  public:
   PreparedPlan(SessionContext& session, const sql::Statement& tree, std::string_view text,
                std::span<const types::DataType> types)
-      : tree_(tree), text_(text), types_(types.begin(), types.end()) {
+      : tree_(tree), text_(text), advice_(tree, text), types_(types.begin(), types.end()) {
+    advice_.Refresh(session);
     try {
       DeferringResolver resolver;
       plan_ = NewPlan(session, types, {}, &resolver);
@@ -201,9 +204,11 @@ class PreparedPlan final : public PreparedStatement {
   StatementResult PlanAndRun(SessionContext& session, std::span<const Parameter> parameters,
                              bool outdated, ResultSink& sink) {
     const PlanMemory& memory = plan_->memory;
-    if (outdated || !types_known_ || memory.volatile_plan || !memory.optimized ||
-        !TypesMatch(parameters) || !plan::IsOptimizerEnabled(session) ||
-        StatisticsVersion(session) != statistics_version_) {
+    if (advice_.Refresh(session) || outdated || !types_known_ || memory.volatile_plan ||
+        !memory.optimized || !TypesMatch(parameters) || !plan::IsOptimizerEnabled(session) ||
+        StatisticsVersion(session) != statistics_version_ ||
+        !IndexDives(session, parameters).ConfirmsAssumptions(memory)) {
+      types_known_ = false;  // If planning fails, the old plan must not be used.
       Replan(session, parameters);
       if (outdated) ++outdated_plans_;
       AcquireDefinitionLocks(session);
@@ -212,7 +217,7 @@ class PreparedPlan final : public PreparedStatement {
   }
 
   StatementResult RunPlan(SessionContext& session, std::span<const Parameter> parameters,
-                          ResultSink& sink) const {
+                          ResultSink& sink) {
     RequirePrivileges(session);
     RequireConvertibleParameters(parameters);
     for (const std::string& text : plan_->memory.unresolved_hints)
@@ -225,7 +230,17 @@ class PreparedPlan final : public PreparedStatement {
     const bool strict = plan_->strict && (session.sql_mode() & types::kSqlModeStrict) != 0;
     const types::StrictScope scope(&session.diagnostics(), strict);
     RequireValidDates(plan_->memory, strict, execution);
-    return plan_->Run(execution, sink);
+    const auto record = [&, before = execution.work().rows_examined] {
+      advice_.RecordExecution(session, execution.overrun, execution.work().rows_examined - before);
+    };
+    try {
+      StatementResult result = plan_->Run(execution, sink);
+      record();
+      return result;
+    } catch (const SqlError&) {
+      record();  // The worst plans end in a timeout.
+      throw;
+    }
   }
 
   StatementResult ExecuteAsOf(SessionContext& session, std::span<const Parameter> parameters,
@@ -252,7 +267,8 @@ class PreparedPlan final : public PreparedStatement {
                                       plan::AsOfResolver* as_of) const {
     const IndexDives dives(session, values);
     const MemoryGrowth growth;
-    std::unique_ptr<Plan> plan = MakePlan(session, tree_, text_, {types, &dives, as_of});
+    std::unique_ptr<Plan> plan =
+        MakePlan(session, tree_, text_, {types, &dives, as_of, &advice_.advice()});
     for (const PlanMemory::UsedTable& used : plan->memory.used_tables)
       plan->tables.push_back(
           {used.schema, used.name, used.alias, used.writes, used.is_view, used.is_past});
@@ -319,6 +335,7 @@ class PreparedPlan final : public PreparedStatement {
 
   const sql::Statement& tree_;
   std::string_view text_;
+  AdviceTracker advice_;
   std::shared_ptr<const Plan> plan_;
   uint32_t plans_made_ = 0;
   uint32_t outdated_plans_ = 0;
@@ -338,7 +355,7 @@ class PreparedPlan final : public PreparedStatement {
 }  // namespace
 
 std::unique_ptr<Plan> MakePlan(SessionContext& session, const sql::Statement& tree,
-                               std::string_view text, const plan::KnownParameters& known) {
+                               std::string_view text, const plan::KnownParameters& known) try {
   using Kind = sql::Statement::Kind;
   switch (tree.kind) {
     case Kind::kSelect:
@@ -358,6 +375,11 @@ std::unique_ptr<Plan> MakePlan(SessionContext& session, const sql::Statement& tr
     default:
       throw MakeError(ErrorCode::kNotSupportedYet, "this statement");
   }
+} catch (const SqlError& error) {
+  if (error.code() != ErrorCode::kTooManyTables || known.has_many_tables) throw;
+  plan::KnownParameters with_fewer_merges = known;
+  with_fewer_merges.has_many_tables = true;
+  return MakePlan(session, tree, text, with_fewer_merges);
 }
 
 bool IsRowCountParameter(const PreparedStatement& statement, uint32_t ordinal) {

@@ -94,10 +94,12 @@ class SelectPlan final : public Plan {
     EvalContext context = execution.Context(batch.arena());
     std::array<Value, 16> key;
     const std::span<Value> parts(key.data(), point_->path.parts.size());
+    const PointState state = EvaluatePoint(point_->path, context, batch.arena(), key.data());
+    if (state == PointState::kRanges) return RunOperators(execution, sink);
     sink.BeginRows(columns);
     StatementResult result;
     result.has_rows = true;
-    if (EvaluatePoint(point_->path, context, batch.arena(), key.data()) == PointState::kKey) {
+    if (state == PointState::kKey) {
       auto reader = execution.instance().transaction().NewReader(point_->table);
       if (!point_->stores.empty()) reader->SelectStores(point_->stores);
       if (reader->Get(point_->path.index, parts, point_columns_, point_->lock, point_->wait,
@@ -106,10 +108,8 @@ class SelectPlan final : public Plan {
         result.affected_rows = 1;
         sink.AddRows(batch);
       }
-      sink.EndRows();
-    } else {
-      sink.EndRows();
     }
+    sink.EndRows();
     execution.session().set_found_rows(result.affected_rows);
     return result;
   }
@@ -242,7 +242,7 @@ double RowsExamined(const BoundQuery& query) {
     double joined = 1;
     for (const plan::ExplainStep& step : block.steps) {
       max_rows = std::max(max_rows, joined * step.rows);
-      joined *= step.rows * step.filtered / 100;
+      joined *= step.rows;
     }
   }
   return max_rows;

@@ -23,6 +23,7 @@ namespace sixfold::plan {
 
 class Expression;
 struct AccessPath;
+struct PlanAdvice;
 
 /// The outcome of a condition for each row of a sample of a table.
 struct SampleOutcome {
@@ -69,6 +70,11 @@ struct KnownParameters {
   std::span<const types::DataType> types;  // The types of the first parameters.
   const RangeCounter* counter = nullptr;   // If null, row counts come from the cost model.
   AsOfResolver* as_of = nullptr;           // If null, AS OF TIMESTAMP is refused.
+  const PlanAdvice* advice = nullptr;      // May be null.
+  bool is_explained = false;               // True if the plan is built for EXPLAIN.
+  /// True if merging all views would exceed the limit on the tables of a join. Those with computed
+  /// columns are then not merged into outer joins.
+  bool has_many_tables = false;
 };
 
 }  // namespace sixfold::plan

@@ -25,6 +25,7 @@ namespace sixfold::plan {
 class ModelEndpoints;
 class ObjectStorage;
 class ParallelWorkers;
+class PlanAdvisor;
 class ReadServers;
 class RemoteFunctions;
 class ReplicationProgress;
@@ -67,6 +68,8 @@ class SessionContext : public InstanceEnvironment, public AccessControl {
   /// Returns the object that tracks the size of the instance's temporary files, or null if their
   /// size is not limited.
   virtual TemporarySpace* temporary_space() { return nullptr; }
+  /// Returns the instance's pinned hints and corrected estimates, or null if it keeps none.
+  virtual PlanAdvisor* plan_advisor() { return nullptr; }
   /// Returns the source of threads for parallel query, or null if the session has none.
   virtual ParallelWorkers* parallel_workers() { return nullptr; }
   /// Returns the servers to which scans can be pushed down, or null if storage is local.

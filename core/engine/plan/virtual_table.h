@@ -22,6 +22,8 @@ class SessionContext;
 struct VirtualScanHint {
   uint32_t column;
   std::string_view text;
+  /// If set, this replaces `text`. It tests a value against any other condition on the column.
+  std::function<bool(std::string_view)> accepts;
 };
 
 /// Receives one row with all columns in definition order, and copies the values.
@@ -34,6 +36,8 @@ class VirtualTable {
   virtual const catalog::TablePtr& definition() const = 0;
   /// Returns true if MySQL implements this table as a view over its data dictionary.
   virtual bool is_view() const = 0;
+  /// Returns true if, given values for these columns, Fill() takes time only for the matching rows.
+  virtual bool FindsRowsBy(std::span<const uint32_t> columns) const { return false; }
   /// Generates the rows and passes each to `receive`. `read` lists the ordinals of the columns that
   /// the statement uses. The other columns may hold any value.
   virtual void Fill(SessionContext& session, std::span<const VirtualScanHint> hints,

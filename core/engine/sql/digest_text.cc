@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/base/text.h"
 #include "core/engine/sql/lexer.h"
 
 namespace sixfold::sql {
@@ -130,6 +131,11 @@ std::string DigestOf(std::string_view digest_text) {
   std::string hex;
   for (unsigned int i = 0; i < size; ++i) hex += fmt::format("{:02x}", digest[i]);
   return hex;
+}
+
+std::string SummaryDigestText(std::string_view text, uint64_t sql_mode) {
+  constexpr size_t kMaxSummaryTokens = 2'000, kMaxSummaryBytes = 4096;
+  return std::string(TruncateUtf8(DigestText(text, sql_mode, kMaxSummaryTokens), kMaxSummaryBytes));
 }
 
 }  // namespace sixfold::sql

@@ -19,6 +19,7 @@ struct Level {
   // arguments of a function.
   bool keep_literals = false;
   bool value_list = false;  // True in an IN list or a row of VALUES.
+  bool is_search = false;   // True in the parentheses of AGAINST.
 };
 
 /// Scans a statement with a window of five tokens and builds its cache key.
@@ -57,6 +58,7 @@ class LiteralScanner {
   Level levels_[kMaxNesting];
   size_t depth_ = 0;
   size_t copied_ = 0;
+  size_t search_end_ = 0;  // The end of the last AGAINST (...).
   bool insert_ = false;
   bool in_values_ = false;       // True after the VALUES keyword of an INSERT.
   bool between_ = false;         // True between BETWEEN and its AND.
@@ -131,7 +133,8 @@ bool LiteralScanner::IsLiteralContext() const {
   const Token& left = negative ? second_previous_ : previous_;
   const Token& before_left = negative ? third_previous_ : second_previous_;
   if (here.value_list) return left.type == T::kLeftParen || left.type == T::kComma;
-  if (IsComparison(left)) return IsOperand(before_left);
+  // The bound on a relevance decides whether the full-text index can be used.
+  if (IsComparison(left)) return IsOperand(before_left) && before_left.end != search_end_;
   if (negative) return false;
   if (left.keyword == K::kBetween) return next_.keyword == K::kAnd;
   return left.keyword == K::kAnd && and_of_between_;
@@ -186,7 +189,7 @@ void LiteralScanner::Replace() {
 // Enters a nesting level at '('. Returns false if the nesting is too deep.
 bool LiteralScanner::OpenLevel() {
   if (depth_ + 1 >= kMaxNesting) return false;
-  Level inner;
+  Level inner{.is_search = previous_.keyword == K::kAgainst};
   const bool row = in_values_ && depth_ == 0 &&
                    (previous_.type == T::kComma || previous_.keyword == K::kValues ||
                     previous_.keyword == K::kValue);
@@ -291,6 +294,7 @@ bool LiteralScanner::Run() {
         break;
       case T::kRightParen:
         if (depth_ == 0) return false;
+        if (level().is_search) search_end_ = token_.end;
         --depth_;
         break;
       case T::kIdentifier:

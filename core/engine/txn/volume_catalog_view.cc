@@ -4,6 +4,7 @@
 
 #include "core/engine/catalog/partitioning.h"
 #include "core/engine/txn/catalog/catalog_store.h"
+#include "core/engine/txn/encoding/keyspace.h"
 #include "core/engine/txn/state/past_views.h"
 #include "core/engine/txn/state/pending_changes.h"
 #include "core/engine/txn/state/read_views.h"
@@ -105,6 +106,11 @@ std::vector<catalog::SchemaPtr> VolumeCatalogView::ListSchemas() {
 }
 
 std::vector<catalog::TablePtr> VolumeCatalogView::ListTables(std::string_view schema) {
+  if (!changes_.catalog_changed()) {
+    const auto tables = context_.manager().catalog().Tables(schema);
+    if (!views_.has_snapshot() || context_.manager().CatalogLsn() <= views_.Snapshot().lsn())
+      return tables == nullptr ? std::vector<catalog::TablePtr>() : *tables;
+  }
   return ListWith([schema](CatalogReader& reader) { return reader.Tables(schema); });
 }
 
@@ -162,17 +168,28 @@ uint64_t VolumeCatalogView::RowsOfStore(const catalog::TableDef& store) {
   return context_.manager().EstimatedRows(store);
 }
 
-double VolumeCatalogView::RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index,
-                                     size_t parts) {
-  if (table.temporary || table.merge.active || parts == 0) return 0;
-  if (!table.stores.empty()) {  // Use the largest partition as a sample of all.
-    const auto largest = std::max_element(
-        table.stores.begin(), table.stores.end(),
-        [&](const auto& a, const auto& b) { return RowsOfStore(*a) < RowsOfStore(*b); });
-    return RowsPerKey(**largest, index, parts);
-  }
-  const auto rows = static_cast<double>(RowsOfStore(table));
-  return StatisticsOf(table).RowsPerKey(table, index, parts, rows);
+std::optional<KeyDistribution> VolumeCatalogView::DistributionOf(const catalog::TableDef& table,
+                                                                 const catalog::IndexDef& index,
+                                                                 size_t parts) {
+  if (table.temporary || table.merge.active || parts == 0) return std::nullopt;
+  const auto rows = static_cast<double>(EstimatedRows(table));
+  if (table.stores.empty()) return StatisticsOf(table).Distribution(table, index, parts, rows);
+  // The largest partition serves as a sample of all.
+  const auto rows_of = [&](const auto& store) { return static_cast<double>(RowsOfStore(*store)); };
+  const catalog::TablePtr& largest = *std::ranges::max_element(table.stores, {}, rows_of);
+  KeyDistribution distribution =
+      StatisticsOf(table).Distribution(*largest, index, parts, rows_of(largest));
+  distribution.distinct *= std::max(1.0, rows / std::max(1.0, rows_of(largest)));
+  return distribution;
+}
+
+uint64_t VolumeCatalogView::IndexBytes(const catalog::TableDef& table, uint32_t index) {
+  if (table.temporary || table.merge.active) return 0;
+  uint64_t bytes = 0;
+  for (const catalog::TablePtr& store : table.stores) bytes += IndexBytes(*store, index);
+  if (!table.stores.empty()) return bytes;
+  if (index == 0) bytes = StatisticsOf(table).IndexBytes(table.id, kBlobIndex);
+  return bytes + StatisticsOf(table).IndexBytes(table.id, table.indexes[index].id);
 }
 
 std::optional<double> VolumeCatalogView::RowsInRange(const catalog::TableDef& table, uint32_t index,
@@ -184,7 +201,7 @@ std::optional<double> VolumeCatalogView::RowsInRange(const catalog::TableDef& ta
     std::string begin, end;
     if (EncodeRange(store, store.indexes[index], lower, upper, &begin, &end) == RangeShape::kEmpty)
       return 0.0;
-    return StatisticsOf(table).KeysBetween(begin, end);
+    return static_cast<double>(StatisticsOf(table).KeysBetween(begin, end));
   };
   if (table.stores.empty()) return count(table);
   double rows = 0;

@@ -44,8 +44,10 @@ class VolumeCatalogView final : public CatalogView {
   catalog::AccountSetPtr Accounts() override;
   uint64_t EstimatedRows(const catalog::TableDef& table) override;
   uint64_t StatisticsVersion() override;
-  double RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index,
-                    size_t parts) override;
+  std::optional<KeyDistribution> DistributionOf(const catalog::TableDef& table,
+                                                const catalog::IndexDef& index,
+                                                size_t parts) override;
+  uint64_t IndexBytes(const catalog::TableDef& table, uint32_t index) override;
   std::optional<double> RowsInRange(const catalog::TableDef& table, uint32_t index,
                                     const KeyBound& lower, const KeyBound& upper) override;
   std::shared_ptr<const RowSample> SampleRows(const catalog::TableDef& table) override;

@@ -13,8 +13,6 @@ namespace {
 
 constexpr double kBucketsPerDoubling = 3;
 constexpr size_t kMaxSampleBytes = 1024;
-constexpr size_t kMaxTokens = 2'000;
-constexpr size_t kMaxDigestBytes = 4096;
 
 size_t BucketOf(uint64_t us) {
   const double place =
@@ -74,8 +72,7 @@ void StatementDigest::Reset() {
 
 StatementDigest& StatementDigests::Find(std::string_view schema, std::string_view text,
                                         uint64_t sql_mode) {
-  std::string digest_text(
-      TruncateUtf8(sql::DigestText(text, sql_mode, kMaxTokens), kMaxDigestBytes));
+  std::string digest_text = sql::SummaryDigestText(text, sql_mode);
   std::string key = fmt::format("{}\n{}", schema, digest_text);
   {
     MutexLock lock(mutex_);

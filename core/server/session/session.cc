@@ -196,6 +196,8 @@ uint64_t Session::memory_limit_bytes() const {
 }
 plan::TemporarySpace* Session::temporary_space() { return &server_.temporary_space(); }
 
+plan::PlanAdvisor* Session::plan_advisor() { return &server_.plan_advisor(); }
+
 bool Session::IsConnected(ConnectionId connection) const {
   return server_.connections().HasConnection(connection);
 }

@@ -161,6 +161,7 @@ class Session final : public plan::SessionContext {
   }
   uint64_t memory_limit_bytes() const override;
   plan::TemporarySpace* temporary_space() override;
+  plan::PlanAdvisor* plan_advisor() override;
   plan::ParallelWorkers* parallel_workers() override { return &workers_; }
   plan::ReadServers* read_servers() override;
   types::Value UserVariable(std::string_view name, types::DataType* type) override;

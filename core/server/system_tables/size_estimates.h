@@ -6,9 +6,9 @@
 namespace sixfold::server {
 
 class Session;
+class VirtualHints;
+class VirtualRow;
 
-/// The row size that is assumed when a row count is converted to a size in bytes.
-inline constexpr uint64_t kAssumedRowBytes = 100;
 /// InnoDB's page size, in which the system tables report sizes for compatibility.
 inline constexpr uint64_t kPageBytes = 16384;
 
@@ -16,5 +16,14 @@ inline constexpr uint64_t kPageBytes = 16384;
 /// table of `rows` rows. Assumes 10 rows per value if the index has no statistics.
 double DistinctValues(Session& session, const catalog::TableDef& table,
                       const catalog::IndexDef& index, size_t parts, uint64_t rows);
+
+/// Returns the estimated size of the index with ordinal `index` in pages, at least 1.
+uint64_t IndexPages(Session& session, const catalog::TableDef& table, uint32_t index);
+/// Returns the sum of IndexPages() over the secondary indexes.
+uint64_t SecondaryIndexPages(Session& session, const catalog::TableDef& table);
+
+/// Appends the columns from TABLE_ROWS to DATA_FREE. It estimates only those that are read.
+void AppendSizes(Session& session, const catalog::TableDef& table, const VirtualHints& hints,
+                 VirtualRow& row);
 
 }  // namespace sixfold::server

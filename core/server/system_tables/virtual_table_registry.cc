@@ -84,6 +84,11 @@ constexpr std::string_view kComputedTables[] = {
 constexpr std::string_view kInnodbViews[] = {"INNODB_DATAFILES", "INNODB_FIELDS", "INNODB_FOREIGN",
                                              "INNODB_FOREIGN_COLS", "INNODB_TABLESPACES_BRIEF"};
 
+/// The fill functions of these tables look up the schema and table that the conditions name.
+constexpr std::string_view kTablesReadByName[] = {
+    "COLUMNS",    "KEY_COLUMN_USAGE", "PARTITIONS",        "REFERENTIAL_CONSTRAINTS",
+    "STATISTICS", "TABLES",           "TABLE_CONSTRAINTS", "VIEWS"};
+
 bool IsView(const VirtualTableSpec& spec) {
   if (spec.schema != kInformationSchema) return false;
   if (spec.name.starts_with("INNODB_"))
@@ -143,6 +148,15 @@ class SpecTable final : public plan::VirtualTable {
 
   const catalog::TablePtr& definition() const override { return definition_; }
   bool is_view() const override { return is_view_; }
+
+  bool FindsRowsBy(std::span<const uint32_t> columns) const override {
+    const auto has = [&](std::string_view name) {
+      return std::ranges::any_of(columns,
+                                 [&](uint32_t c) { return spec_.columns[c].name == name; });
+    };
+    return std::ranges::count(kTablesReadByName, spec_.name) > 0 && has("TABLE_NAME") &&
+           (has("TABLE_SCHEMA") || has("CONSTRAINT_SCHEMA"));
+  }
   void Fill(plan::SessionContext& session, std::span<const plan::VirtualScanHint> hints,
             std::span<const uint32_t> read, const plan::RowReceiver& receive) const override {
     if (spec_.fill == nullptr) return;
@@ -245,9 +259,24 @@ void VirtualRow::Send() {
 
 std::string_view VirtualHints::Get(std::string_view column) const {
   for (const plan::VirtualScanHint& hint : hints_) {
-    if (hint.column < columns_.size() && columns_[hint.column].name == column) return hint.text;
+    if (!hint.accepts && hint.column < columns_.size() && columns_[hint.column].name == column)
+      return hint.text;
   }
   return {};
+}
+
+bool NameFilter::Accepts(std::string_view name) const {
+  return std::ranges::all_of(conditions, [&](const auto* hint) { return hint->accepts(name); });
+}
+
+NameFilter VirtualHints::Names(std::string_view column, std::string_view same) const {
+  NameFilter filter;
+  for (const plan::VirtualScanHint& hint : hints_) {
+    if (columns_[hint.column].name != column && columns_[hint.column].name != same) continue;
+    if (hint.accepts) filter.conditions.push_back(&hint);
+    if (filter.only.empty()) filter.only = hint.text;
+  }
+  return filter;
 }
 
 bool VirtualHints::Reads(std::string_view column) const {

@@ -81,6 +81,16 @@ class VirtualRow {
   std::vector<std::unique_ptr<std::string>> strings_;
 };
 
+/// The names of schemas or tables that a statement can use. By default, it can use all.
+struct NameFilter {
+  std::string_view only;  // If not empty, no other name is needed.
+  std::vector<const plan::VirtualScanHint*> conditions;
+
+  /// Returns false if a condition other than `only` rejects `name`. The conditions are written by
+  /// the user and can reveal `name`, so it must be one that the user may see.
+  bool Accepts(std::string_view name) const;
+};
+
 /// Tells a fill function which rows and columns the statement needs, so that it can skip work.
 class VirtualHints {
  public:
@@ -90,6 +100,8 @@ class VirtualHints {
   /// Returns the value that the WHERE clause requires `column` to equal, or an empty string if
   /// there is none.
   std::string_view Get(std::string_view column) const;
+  /// Returns the conditions on `column`, and on `same`, a column with the same values.
+  NameFilter Names(std::string_view column, std::string_view same = {}) const;
   /// Returns true if the statement reads `column`. Expensive values need not be computed otherwise.
   bool Reads(std::string_view column) const;
 

@@ -43,15 +43,16 @@ void WithPlan(Session& session, const std::string& query,
 std::string QueryOver(std::string_view schema, std::string_view view);
 
 /// Calls `visit(table, is_virtual)` for each table that the session can see, including virtual
-/// tables. `is_virtual` is true only in information_schema and performance_schema. A non-empty
-/// `wanted_schema` or `wanted_table` restricts the enumeration to that name.
+/// tables. `is_virtual` is true only in information_schema and performance_schema.
 template <typename Visit>
-void ForEachTable(Session& session, std::string_view wanted_schema, std::string_view wanted_table,
+void ForEachTable(Session& session, const NameFilter& schemas, const NameFilter& tables,
                   Visit visit) {
-  const auto can_see = [&session](std::string_view schema, std::string_view table) {
-    return session.server().accounts().CanSeeTable(session, schema, table);
+  const std::string_view wanted_table = tables.only;
+  const auto can_see = [&](std::string_view schema, std::string_view table) {
+    return session.server().accounts().CanSeeTable(session, schema, table) && tables.Accepts(table);
   };
-  for (const std::string& schema : SchemaNames(session, wanted_schema)) {
+  for (const std::string& schema : SchemaNames(session, schemas.only)) {
+    if (!schemas.Accepts(schema)) continue;
     const bool all_virtual = IsVirtualSchema(schema);
     for (const plan::VirtualTable* table : session.server().virtual_tables().List(schema)) {
       const catalog::TableDef& definition = *table->definition();
@@ -60,7 +61,8 @@ void ForEachTable(Session& session, std::string_view wanted_schema, std::string_
       }
       // The virtual tables of `mysql` and `sys` share their schema with stored tables, and are
       // listed like them.
-      if (all_virtual || can_see(schema, definition.name)) visit(definition, all_virtual);
+      if (all_virtual ? tables.Accepts(definition.name) : can_see(schema, definition.name))
+        visit(definition, all_virtual);
     }
     if (all_virtual) continue;
     if (!wanted_table.empty()) {
@@ -74,18 +76,22 @@ void ForEachTable(Session& session, std::string_view wanted_schema, std::string_
   }
 }
 
-/// Calls `visit` for each view that the session can see, including the built-in `sys` views. A
-/// non-empty `wanted_schema` or `wanted_view` restricts the enumeration to that name.
+/// Calls `visit` for each view that the session can see, including the built-in `sys` views.
 template <typename Visit>
-void ForEachView(Session& session, std::string_view wanted_schema, std::string_view wanted_view,
+void ForEachView(Session& session, const NameFilter& schemas, const NameFilter& names,
                  Visit visit) {
-  for (const std::string& schema : SchemaNames(session, wanted_schema)) {
+  for (const std::string& schema : SchemaNames(session, schemas.only)) {
+    if (!schemas.Accepts(schema)) continue;
     if (IsVirtualSchema(schema)) continue;
-    for (const auto& views : {CatalogOf(session).ListViews(schema),
-                              session.server().virtual_tables().ListViews(schema)}) {
+    const std::vector<catalog::ViewPtr> stored =
+        names.only.empty() ? CatalogOf(session).ListViews(schema)
+                           : std::vector{CatalogOf(session).FindView(schema, names.only)};
+    for (const auto& views : {stored, session.server().virtual_tables().ListViews(schema)}) {
       for (const catalog::ViewPtr& view : views) {
-        if (!wanted_view.empty() && view->name != wanted_view) continue;
-        if (session.server().accounts().CanSeeTable(session, schema, view->name)) visit(*view);
+        if (view == nullptr || (!names.only.empty() && view->name != names.only)) continue;
+        if (session.server().accounts().CanSeeTable(session, schema, view->name) &&
+            names.Accepts(view->name))
+          visit(*view);
       }
     }
   }

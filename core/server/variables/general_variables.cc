@@ -321,6 +321,7 @@ constexpr VariableDef kGeneralVariables[] = {
     {"sixfold_max_temporary_bytes", U, G, kDynamic, "0", 0, kU64},
     {"sixfold_optimizer", B, A, kDynamic, "ON"},
     {"sixfold_performance_insights", B, G, kDynamic, "ON"},
+    {"sixfold_pinned_hints", S, G, kDynamic, ""},
     {"sixfold_pushdown", B, A, kDynamic, "ON"},
     {"sixfold_pushdown_min_rows", U, A, kDynamic, "20000", 0, kU64},
     {"sixfold_s3_file_bytes", U, A, kDynamic, "6442450944", 1 << 20, 64ull << 30},

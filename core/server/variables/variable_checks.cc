@@ -11,6 +11,7 @@
 #include <string>
 
 #include "core/engine/catalog/storage_engines.h"
+#include "core/engine/plan/advice/pinned_hints.h"
 #include "core/engine/txn/binlog/binary_log.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -82,6 +83,11 @@ void CheckAuditedUsers(const VariableDef& def, VariableValue* value) {
   RequireText(def, *value);
   if (value->text.size() > kMaxBytes)
     throw MakeError(ErrorCode::kWrongValueForVar, def.name, value->text);
+}
+
+void CheckPinnedHints(const VariableDef& def, VariableValue* value) {
+  RequireText(def, *value);
+  plan::ParsePinnedHints(value->text);
 }
 
 void CheckReadConsistency(const VariableDef& def, VariableValue* value) {
@@ -163,6 +169,7 @@ void CheckBooleanSyntax(const VariableDef& def, VariableValue* value) {
 const std::map<std::string_view, Check>& Checks() {
   static const std::map<std::string_view, Check> kChecks = {
       {"server_audit_excl_users", CheckAuditedUsers},
+      {"sixfold_pinned_hints", CheckPinnedHints},
       {"server_audit_incl_users", CheckAuditedUsers},
       {"aurora_replica_read_consistency", CheckReadConsistency},
       {"character_set_client", CheckCharset},

@@ -120,6 +120,7 @@ constexpr std::string_view kEffectiveVariables[] = {
     "sixfold_max_temporary_bytes",
     "sixfold_optimizer",
     "sixfold_performance_insights",
+    "sixfold_pinned_hints",
     "sixfold_pushdown",
     "sixfold_pushdown_min_rows",
     "sixfold_s3_file_bytes",

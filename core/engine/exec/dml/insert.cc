@@ -391,6 +391,8 @@ class InsertBinder {
       CollectSourcesOfSubqueries(*assignment.value);
     }
     const auto* select = sql::TryAs<sql::QuerySpecification>(insert_.query->body);
+    if (const auto* whole = sql::TryAs<sql::TableStatementBody>(insert_.query->body))
+      select = plan::SelectAllOf(*whole, binder_.arena());
     // A grouped query has no single source row to take the values from.
     if (select != nullptr &&
         (!select->group_by.empty() ||
@@ -406,7 +408,7 @@ class InsertBinder {
       sql::SelectItem item;
       item.expression = const_cast<sql::ColumnReference*>(name);
       if (select->distinct) item.expression = AnyValueOf(item.expression);
-      item.name = name->column;
+      item.has_alias = true;  // The alias is empty, so that ORDER BY cannot refer to the item.
       copy->items.Add(binder_.arena(), item);
     }
     if (select->distinct) GroupByInsertedColumns(copy);

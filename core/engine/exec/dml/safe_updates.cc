@@ -4,7 +4,7 @@
 
 #include "core/engine/exec/operators/scan/key_ranges.h"
 #include "core/engine/plan/execution_environment.h"
-#include "core/engine/plan/optimize/sargs.h"
+#include "core/engine/plan/optimize/access/sargs.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 

@@ -21,7 +21,8 @@ void MakeTarget(Binder& binder, TableRef* ref) {
     if (named && used.schema == ref->schema && used.name == ref->name) used.writes = true;
   }
   ref->lock = txn::LockMode::kExclusive;
-  plan::ReadWithRowKey(ref);
+  ref->read_all = true;
+  plan::RowKeyColumn(ref);
 }
 
 void OutputTarget(Binder& binder, QueryBlock* block, ChangeTarget* target) {

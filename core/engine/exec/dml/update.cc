@@ -240,6 +240,7 @@ class UpdatePlan final : public Plan {
     if (node->kind == Kind::kFilter) node = node->children()[0];
     if (node->kind != Kind::kTableScan) return nullptr;
     const TableAccess& access = static_cast<const plan::TableScan*>(node)->access;
+    if (!access.branches.empty()) return nullptr;
     const catalog::IndexDef& read = access.table->indexes[access.path.index];
     const UpdateTarget& target = targets_[0];
     return MovesRows(target) || AssignsPartOf(read, target) ? nullptr : node;

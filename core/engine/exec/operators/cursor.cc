@@ -30,8 +30,6 @@ std::unique_ptr<Cursor> NewPlainCursor(const PlanNode& node, Execution& executio
       return MakeCursor(static_cast<const plan::ValuesRows&>(node), execution);
     case NodeKind::kTableScan:
       return MakeCursor(static_cast<const plan::TableScan&>(node), execution);
-    case NodeKind::kIndexMerge:
-      return MakeCursor(static_cast<const plan::IndexMerge&>(node), execution);
     case NodeKind::kVirtualScan:
       return MakeCursor(static_cast<const plan::VirtualScan&>(node), execution);
     case NodeKind::kDerivedScan:

@@ -20,7 +20,6 @@ std::unique_ptr<Cursor> MakeCursor(const plan::SingleRow& node, Execution& execu
 std::unique_ptr<Cursor> MakeCursor(const plan::LeftRow& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::ValuesRows& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::TableScan& node, Execution& execution);
-std::unique_ptr<Cursor> MakeCursor(const plan::IndexMerge& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::VirtualScan& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::DerivedScan& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::WorkingScan& node, Execution& execution);

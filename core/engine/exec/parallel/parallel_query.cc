@@ -18,7 +18,7 @@ bool MayHaveLargeFragment(const PlanMemory& memory) {
     double joined = 1;
     for (const ExplainStep& step : block->steps) {
       rows_read += joined * step.rows;
-      joined *= step.rows * step.filtered / 100;
+      joined *= step.rows;
     }
   }
   return rows_read * kIndexLookupWork >= kMinParallelWork;

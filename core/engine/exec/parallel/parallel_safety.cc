@@ -80,7 +80,10 @@ bool IsParallelSafe(const TableAccess& access) {
   const catalog::TableDef& table = *access.table;
   const AccessPath& path = access.path;
   return access.lock == txn::LockMode::kNone && !table.temporary && !table.as_of &&
-         !table.merge.active && path.match == nullptr && !path.group_ends &&
+         !table.merge.active && path.ReadsRanges() &&
+         std::ranges::all_of(
+             path.alternatives,
+             [](const auto& parts) { return std::ranges::all_of(parts, IsParallelSafeKeyPart); }) &&
          std::ranges::all_of(path.parts, IsParallelSafeKeyPart) &&
          std::ranges::all_of(path.partition_parts, IsParallelSafeKeyPart);
 }

@@ -20,7 +20,11 @@ std::vector<std::string> HintedIndexes(const sql::OptimizerHint& hint,
       indexes.emplace_back(name);
       continue;
     }
-    std::string warning = sql::UnresolvedHintText(hint, name);
+    // Only pinned hints belong to no block.
+    std::string warning = hint.block.empty()
+                              ? fmt::format("Unresolved name `{}` `{}` for pinned {} hint",
+                                            hint.table(), name, hint.type->name)
+                              : sql::UnresolvedHintText(hint, name);
     // A subquery may be bound more than once.
     if (std::ranges::count(memory->unresolved_hints, warning) == 0)
       memory->unresolved_hints.push_back(std::move(warning));
@@ -86,6 +90,21 @@ void RequireSequence(const std::vector<TableMask>& sequence, std::deque<TableRef
 
 }  // namespace
 
+const sql::OptimizerHints* WithPinnedHints(const sql::OptimizerHints& pinned,
+                                           const sql::OptimizerHints* written, Arena* arena) {
+  if (written == nullptr) return &pinned;
+  auto* both = arena->New<sql::OptimizerHints>();
+  for (const sql::OptimizerHint& hint : pinned.all) both->all.Add(arena, hint);
+  for (const sql::OptimizerHint& hint : written->all) {
+    const auto replaces = [&](const sql::OptimizerHint& other) {
+      return other.type->shape == sql::HintShape::kIndexes &&
+             other.type->shape == hint.type->shape && other.table() == hint.table();
+    };
+    if (std::ranges::none_of(pinned.all, replaces)) both->all.Add(arena, hint);
+  }
+  return both;
+}
+
 void ApplyIndexHints(const sql::OptimizerHints& hints, TableRef* table, PlanMemory* memory) {
   IndexHints for_rows, for_order;
   bool hinted = false;
@@ -93,6 +112,8 @@ void ApplyIndexHints(const sql::OptimizerHints& hints, TableRef* table, PlanMemo
     if (hint.table() != table->alias) continue;
     const std::vector<std::string> indexes = HintedIndexes(hint, *table->table, memory);
     const HintKind kind = hint.type->kind;
+    if (kind == HintKind::kIndexMerge) table->allows_index_merge = !hint.type->forbids();
+    if (kind == HintKind::kSkipScan) table->allows_skip_scan = !hint.type->forbids();
     const bool of_rows = kind == HintKind::kIndex || kind == HintKind::kJoinIndex;
     const bool of_order = kind == HintKind::kIndex || kind == HintKind::kOrderIndex;
     if (of_rows) AddHinted(hint, indexes, &for_rows);

@@ -11,9 +11,14 @@
 
 namespace sixfold::plan {
 
-/// Applies the [NO_]INDEX, [NO_]JOIN_INDEX and [NO_]ORDER_INDEX hints, which override the table's
-/// USE, FORCE and IGNORE INDEX clauses. Adds a warning to `memory` for each index that a hint names
-/// and the table does not have.
+/// Returns the `pinned` hints, followed by those of `written`, which may be null. A pinned hint for
+/// the indexes of a table replaces the written ones.
+const sql::OptimizerHints* WithPinnedHints(const sql::OptimizerHints& pinned,
+                                           const sql::OptimizerHints* written, Arena* arena);
+
+/// Applies NO_INDEX_MERGE, NO_SKIP_SCAN, and the [NO_]INDEX, [NO_]JOIN_INDEX and [NO_]ORDER_INDEX
+/// hints, which override the table's USE, FORCE and IGNORE INDEX clauses. Adds a warning to
+/// `memory` for each index that a hint names and the table does not have.
 void ApplyIndexHints(const sql::OptimizerHints& hints, TableRef* table, PlanMemory* memory);
 
 /// Applies the JOIN_FIXED_ORDER, JOIN_ORDER, JOIN_PREFIX and JOIN_SUFFIX hints. All tables must

@@ -160,4 +160,13 @@ bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& funct
   });
 }
 
+sql::QuerySpecification* SelectAllOf(const sql::TableStatementBody& body, Arena* arena) {
+  auto* table = arena->New<sql::BaseTable>();
+  table->name = body.name;
+  auto* select = arena->New<sql::QuerySpecification>();
+  select->items.Add(arena, {.expression = arena->New<sql::Wildcard>()});
+  select->from = table;
+  return select;
+}
+
 }  // namespace sixfold::plan

@@ -28,4 +28,7 @@ bool ContainsWindowCall(const sql::Expression& expression);
 /// Returns true if `written` itself is a window function call. Returns false if it is null.
 bool IsWindowCall(const sql::Expression* written);
 
+/// Returns the SELECT * that a TABLE statement stands for.
+sql::QuerySpecification* SelectAllOf(const sql::TableStatementBody& body, Arena* arena);
+
 }  // namespace sixfold::plan

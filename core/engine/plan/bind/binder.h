@@ -80,6 +80,8 @@ class Binder final : public OptimizerContext {
   // The methods of OptimizerContext that only the optimizer calls.
   const FunctionLibrary& functions() const override { return state_.functions; }
   const RangeCounter* range_counter() const override { return range_counter_; }
+  const Corrections* corrections() const override { return state_.advice.corrections.get(); }
+  bool is_explained() const override { return is_explained_; }
   void set_level(uint32_t level) override { state_.position.level = level; }
   Expression* NewColumn(TableRef* table, uint32_t ordinal) override;
   Expression* GeneratedColumnPattern(QueryBlock* block, TableRef* table, uint32_t ordinal) override;
@@ -91,6 +93,7 @@ class Binder final : public OptimizerContext {
   Expression* Conjunction(const std::vector<Expression*>& conjuncts) override;
 
   const RangeCounter* const range_counter_;
+  const bool is_explained_;
   BindState state_;
   RequiredPrivileges privileges_;
   LiteralBuilder literals_;

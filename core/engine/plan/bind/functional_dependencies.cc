@@ -3,12 +3,15 @@
 #include <algorithm>
 #include <span>
 
+#include "core/base/arena.h"
 #include "core/base/work_monitor.h"
+#include "core/engine/plan/bind/ast_walk.h"
 #include "core/engine/plan/bind/call/call_builder.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/expression/subquery.h"
-#include "core/engine/plan/optimize/sargs.h"
+#include "core/engine/plan/optimize/access/sargs.h"
+#include "core/engine/sql/parser.h"
 
 namespace sixfold::plan {
 namespace {
@@ -95,6 +98,7 @@ void FunctionalDependencies::Close() {
     FromOuterJoins(block_.joins);
     for (const TableRef& table : block_.tables) {
       if (table.kind == TableKind::kBase) FromKeys(table);
+      if (table.kind == TableKind::kBase && !table.inner_of_outer_join) FromGenerated(table);
       if (table.kind == TableKind::kDerived) FromDerived(table);
     }
     grown = known_.size() > before;
@@ -130,6 +134,24 @@ void FunctionalDependencies::FromKeys(const TableRef& table) {
     if (!index.unique() || index.parts.empty() || !std::ranges::all_of(index.parts, is_known))
       continue;
     for (uint32_t c = 0; c < table.columns.size(); c++) known_.insert({&table, c});
+  }
+}
+
+void FunctionalDependencies::FromGenerated(const TableRef& table) {
+  const std::vector<catalog::ColumnDef>& columns = table.table->columns;
+  bool is_determined = true;
+  const std::function<void(const sql::Expression&)> visit = [&](const sql::Expression& node) {
+    if (const auto* name = sql::TryAs<sql::ColumnReference>(&node))
+      is_determined &=
+          known_.contains({&table, table.table->FindColumn(name->column) - columns.data()});
+    ForEachOperand(node, visit);
+  };
+  for (uint32_t c = 0; c < columns.size(); c++) {
+    if (!columns[c].generated || columns[c].hidden || known_.contains({&table, c})) continue;
+    Arena arena;
+    is_determined = true;
+    visit(*sql::ParseExpression(*columns[c].generated, {}, &arena));
+    if (is_determined) known_.insert({&table, c});
   }
 }
 

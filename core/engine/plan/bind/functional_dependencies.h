@@ -2,6 +2,7 @@
 // "Detection of Functional Dependence" in the MySQL manual. A column is dependent if:
 //
 // - it equals a dependent column or a constant,
+// - it is generated from dependent columns,
 // - a unique key of its table is dependent and cannot be NULL, or
 // - it belongs to a derived table whose query makes it depend on other dependent columns.
 #pragma once
@@ -32,6 +33,7 @@ class FunctionalDependencies {
   void FromEquality(Expression* condition);
   void FromOuterJoins(const JoinNest& nest);
   void FromKeys(const TableRef& table);
+  void FromGenerated(const TableRef& table);
   void FromDerived(const TableRef& table);
   /// Returns true if all columns of this block that `expression` reads are in the set.
   bool Determines(Expression* expression) const;

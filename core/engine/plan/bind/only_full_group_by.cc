@@ -2,9 +2,10 @@
 
 #include "core/engine/plan/bind/functional_dependencies.h"
 #include "core/engine/plan/expression/function.h"
+#include "core/engine/plan/expression/if_present.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/expression/subquery.h"
-#include "core/engine/plan/optimize/sargs.h"
+#include "core/engine/plan/optimize/access/sargs.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 
@@ -26,6 +27,12 @@ class DependencyChecker {
     }
     for (const Expression* key : block_.group_by) {
       if (SameExpression(expression, key)) return;
+    }
+    if (IsCallOf(expression, kIfPresent.name))
+      return Check(static_cast<FunctionCall*>(expression)->args()[1], number, clause);
+    for (const WindowCall& window : block_.windows) {
+      if (std::ranges::count(window.references, expression) == 0) continue;
+      for (Expression* argument : window.args) Check(argument, number, clause);
     }
     if (const auto* column = dynamic_cast<ColumnExpr*>(expression))
       CheckColumn(*column, number, clause);

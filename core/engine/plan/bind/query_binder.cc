@@ -145,13 +145,7 @@ void QueryBinder::BindBody(const sql::QueryBody& body, const sql::QueryExpressio
       return;
     }
     case sql::QueryBody::Kind::kTable: {
-      auto* select = state_.arena()->New<sql::QuerySpecification>();
-      auto* table = state_.arena()->New<sql::BaseTable>();
-      table->name = sql::As<sql::TableStatementBody>(body).name;
-      sql::SelectItem item;
-      item.expression = state_.arena()->New<sql::Wildcard>();
-      select->items.Add(state_.arena(), item);
-      select->from = table;
+      const auto* select = SelectAllOf(sql::As<sql::TableStatementBody>(body), state_.arena());
       return selects_.BindSelect(*select, owner, parent, level, ctes, query);
     }
     case sql::QueryBody::Kind::kValues:

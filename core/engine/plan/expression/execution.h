@@ -50,6 +50,7 @@ struct TableAccess;
 struct NodeProfile {
   /// The number of times that it was opened, and the rows returned.
   uint64_t loops = 0, rows = 0;
+  uint64_t examined = 0;  // The rows that a table scan has read before its filter.
   uint64_t first_ns = 0;  // The time until the first rows, summed over all loops.
   uint64_t total_ns = 0;
 };
@@ -132,6 +133,12 @@ class Execution {
   /// The number of rows that each GROUP_CONCAT has concatenated so far, over all groups. Its
   /// truncation warning reports this as the row number.
   std::unordered_map<const Aggregate*, uint64_t> concatenated;
+  /// Describes a read of a table that has examined far more rows than the plan expected. Of the
+  /// tables of a join, it is the first with that problem.
+  struct Overrun {
+    const TableAccess* access = nullptr;  // Null if there was none.
+    uint64_t reads = 0, rows = 0;
+  } overrun;
   /// True for a statement with IGNORE, which turns certain errors into warnings.
   bool ignores_errors = false;
   /// True once LAST_INSERT_ID() was called with an argument, which the OK packet then reports.

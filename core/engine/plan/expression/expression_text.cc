@@ -31,7 +31,7 @@ std::string ListText(std::span<Expression* const> items, std::string_view separa
 }
 
 /// Returns the original form of a condition that was rewritten to use a multi-valued index (see
-/// optimize/array_conditions.h).
+/// optimize/access/array_conditions.h).
 std::string ArrayConditionText(const FunctionCall& call) {
   const std::string array = ExpressionText(*call.args()[0]);
   const std::string searched = ExpressionText(*call.args()[1]);

@@ -1,5 +1,6 @@
 // Defines how the probe plan of an IN subquery reads the left operands of IN. A probe plan looks up
-// one set of operands instead of reading the whole subquery (see bind/subquery/probe_planner.cc).
+// one set of operands instead of reading the whole subquery (see bind/subquery/probe_planner.cc). A
+// derived or virtual table that is read for each row of a join receives its keys in the same way.
 #pragma once
 
 #include <vector>
@@ -15,7 +16,7 @@ struct ProbeOperands final : RunState {
   std::vector<types::Value> values;
 };
 
-/// Reads operand `ordinal` of the IN expression `in` from its ProbeOperands.
+/// Reads operand `ordinal` from the ProbeOperands of the expression `in`.
 class ProbeOperandExpr final : public Expression {
  public:
   ProbeOperandExpr(const Expression* in, uint32_t ordinal, types::DataType type)

@@ -1,4 +1,8 @@
 // Computes the EXPLAIN columns type, possible_keys, key, key_len and ref for an access path.
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/optimize/join_plan.h"
 #include "core/engine/types/numeric/decimal.h"
@@ -72,13 +76,18 @@ void JoinPlanner::ExplainAccess(const catalog::TableDef& table, const AccessChoi
       break;
     }
   }
-  if (!access.merged.empty()) {
+  if (!access.path.branches.empty()) {
     explain_row->access = "index_merge";
-    for (const AccessPath& path : access.merged) {
-      if (!explain_row->key.empty()) explain_row->key += ",";
-      explain_row->key += table.indexes[path.index].name;
+    std::vector<std::string_view> names;
+    for (const AccessPath& path : access.path.branches) {
+      const std::string& name =
+          table.indexes[path.match != nullptr ? path.match_index : path.index].name;
+      if (std::ranges::count(names, name) == 0) names.push_back(name);
     }
-    explain_row->extra = "Using union(" + explain_row->key + ")";
+    explain_row->key = fmt::format("{}", fmt::join(names, ","));
+    if (explain_row->possible_keys.empty()) explain_row->possible_keys = explain_row->key;
+    explain_row->extra = fmt::format(
+        "Using {}({})", access.path.is_intersection ? "intersect" : "union", explain_row->key);
     return;
   }
   if (access.path.match != nullptr) {
@@ -105,12 +114,13 @@ void JoinPlanner::ExplainAccess(const catalog::TableDef& table, const AccessChoi
     if (!explain_row->ref.empty()) explain_row->ref += ",";
     explain_row->ref += RefText(part.predicates[0][0].lower);
   }
-  if (access.path.parts.empty()) {
+  if (access.path.parts.empty() || access.path.groups || !access.path.alternatives.empty()) {
+    bytes = 0;
     for (const catalog::KeyPart& part : index.parts)
       bytes += KeyBytes(table.columns[part.column].key_type(), part.prefix_length);
   }
   explain_row->key_length = std::to_string(bytes);
-  if (access.path.group_ends) {
+  if (access.path.groups || !access.path.alternatives.empty()) {
     explain_row->access = "range";
     explain_row->ref.clear();
   } else if (access.path.parts.empty()) {

@@ -1,8 +1,11 @@
 // Builds the plan nodes for the chosen join order: scans, joins and the filters above outer joins.
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
+#include "core/engine/plan/optimize/access/estimates.h"
+#include "core/engine/plan/optimize/access/match_access.h"
+#include "core/engine/plan/optimize/condition_order.h"
 #include "core/engine/plan/optimize/join_plan.h"
-#include "core/engine/plan/optimize/match_access.h"
+#include "core/engine/plan/optimize/keyed_tables.h"
 #include "core/engine/plan/optimize/optimizer_context.h"
 #include "core/engine/plan/physical/row_nodes.h"
 #include "core/engine/plan/physical/scans.h"
@@ -12,6 +15,33 @@
 #include "core/engine/types/error/sql_error.h"
 
 namespace sixfold::plan {
+
+namespace {
+
+/// Returns the type to which both operands of an equality are converted for hashing, if there is
+/// one.
+std::optional<types::DataType> HashKeyType(const Expression& a, const Expression& b) {
+  if (HashComparable(a.type(), b.type())) return HashType(a.type(), b.type());
+  for (const auto& [one, other] : {std::pair(&a, &b), std::pair(&b, &a)}) {
+    const types::DataType& type = one->type();
+    if (!other->type().IsString()) continue;
+    if (type.IsInteger())
+      return types::DataType{.id = types::TypeId::kDouble, .scale = types::kNotFixedScale};
+    const bool decides_collation =
+        one->coercibility() == 2 ? UsesColumnCollation(type, *other) : one->coercibility() == 0;
+    if (type.IsString() && decides_collation)
+      return types::DataType{.id = types::TypeId::kLongText, .collation = type.collation};
+  }
+  return std::nullopt;
+}
+
+EstimateId::Kind EstimateKindOf(const AccessChoice& access) {
+  if (!access.path.branches.empty()) return EstimateId::kMergeRows;
+  if (access.path.groups) return EstimateId::kSkipScanRows;
+  return access.depends_on_tables ? EstimateId::kLookupRows : EstimateId::kScanRows;
+}
+
+}  // namespace
 
 bool MatchHashKey(Expression* conjunct, const QueryBlock* block, TableMask left, TableMask right,
                   HashJoin::Key* key) {
@@ -25,10 +55,11 @@ bool MatchHashKey(Expression* conjunct, const QueryBlock* block, TableMask left,
     std::swap(ma, mb);
   }
   if (ma == 0 || (ma & ~left) != 0 || mb == 0 || (mb & ~right) != 0) return false;
-  if (!HashComparable(a->type(), b->type())) return false;
+  const std::optional<types::DataType> type = HashKeyType(*a, *b);
+  if (!type) return false;
   key->left = a;
   key->right = b;
-  key->type = HashType(a->type(), b->type());
+  key->type = *type;
   key->null_safe = call->def().name == "<=>";
   return true;
 }
@@ -40,15 +71,14 @@ uint32_t TableRef::SlotOf(uint32_t column_ordinal) const {
 }
 
 std::vector<Expression*> JoinPlanner::TakeLocalConditions(std::vector<Conjunct>* conjuncts,
-                                                          TableMask mask,
-                                                          const std::set<size_t>& exact) {
+                                                          TableMask mask, bool only_safe) {
   std::vector<Expression*> taken;
-  for (size_t i = 0; i < conjuncts->size(); i++) {
-    Conjunct& conjunct = (*conjuncts)[i];
+  for (Conjunct& conjunct : *conjuncts) {
     if (conjunct.applied || conjunct.is_volatile || conjunct.tables == 0) continue;
     if ((conjunct.tables & ~mask) != 0) continue;
+    if (only_safe && !CannotFail(conjunct.expression)) continue;
     conjunct.applied = true;
-    if (!exact.contains(i)) taken.push_back(conjunct.expression);
+    taken.push_back(conjunct.expression);
   }
   return taken;
 }
@@ -60,12 +90,16 @@ void JoinPlanner::Explain(const Nest* nest, const Step& step, bool filtered) {
                           ? fmt::format("<derived{}>", table.derived->select_number)
                           : table.alias;
   explain_row.rows = std::max(1.0, step.access.rows);
-  explain_row.access = "ALL";
+  explain_row.filtered = 100 * step.selectivity;
+  explain_row.access = table.lookup_keys.empty() ? "ALL" : "ref";
   if (table.kind == TableKind::kBase) ExplainAccess(*table.table, step.access, nest, &explain_row);
   std::vector<std::string_view> extras;
   if (filtered) extras.push_back("Using where");
-  if (step.access.path.group_ends)
-    extras.push_back("Using index for group-by");
+  if (step.is_sorted) extras.push_back("Using filesort");
+  if (!table.lookup_keys.empty()) extras.push_back("Rematerialize");
+  if (step.access.path.groups)
+    extras.push_back(step.access.path.IsLooseScan() ? "Using index for group-by"
+                                                    : "Using index for skip scan");
   else if (step.access.path.covering && explain_row.access != "ALL" && step.access.path.index != 0)
     extras.push_back("Using index");
   if (step.access.path.match != nullptr && step.access.path.ordered)
@@ -84,7 +118,7 @@ ScanOutput JoinPlanner::OutputOf(const TableRef& table, std::vector<Expression*>
   return {table.alias, table.used, table.slot_begin, block_->joined_width, std::move(filters)};
 }
 
-TableAccess JoinPlanner::AccessOf(const Step& step) const {
+TableAccess JoinPlanner::AccessOf(const Step& step, const Step* previous) const {
   const TableRef& table = *step.table;
   TableAccess access;
   access.alias = table.alias;
@@ -92,11 +126,28 @@ TableAccess JoinPlanner::AccessOf(const Step& step) const {
   access.columns = table.used;
   access.slot_begin = table.slot_begin;
   access.width = block_->joined_width;
-  access.path = step.access.path;
   access.stores = table.stores;
   access.lock = table.lock;
   access.wait = table.wait;
+  const AccessPath& path = step.access.path;
+  std::vector<TableAccess> branches(path.branches.size(), access);
+  for (size_t i = 0; i < branches.size(); ++i) {
+    branches[i].path = path.branches[i];
+    if (path.is_intersection) branches[i].columns = RowKeyColumns(*table.table);
+  }
+  access.branches = std::move(branches);
+  access.path = path;
   access.semi_consistent = table.semi_consistent;
+  if (!optimized_ || path.is_intersection || path.match != nullptr || path.IsLooseScan())
+    return access;
+  const EstimateId rows{
+      table, step.ends_at_limit ? EstimateId::kRowsUntilLimit : EstimateKindOf(step.access),
+      path.index};
+  access.expected = {.reads = previous == nullptr ? 1 : previous->joined_rows,
+                     .rows_per_read = std::max(1.0, step.access.rows),
+                     .rows_name = rows.Name()};
+  if (previous != nullptr && previous->table != nullptr)
+    access.expected.reads_name = EstimateId{*previous->table, EstimateId::kSelectivity}.Name();
   return access;
 }
 
@@ -117,59 +168,20 @@ const PlanNode* JoinPlanner::BuildLateralScan(const TableRef& table) {
   return BuildDerivedScan(table, {}, UINT32_MAX);
 }
 
-const PlanNode* JoinPlanner::BuildIndexMerge(const Step& step, std::vector<Expression*> filters) {
-  const TableRef& table = *step.table;
-  std::vector<TableAccess> parts;
-  for (const AccessPath& path : step.access.merged) {
-    parts.push_back(AccessOf(step));
-    parts.back().path = path;
-  }
-  auto* merge = context_.arena()->New<IndexMerge>(std::move(parts), std::move(filters));
-  auto add_key = [&](uint32_t ordinal, types::DataType type) {
-    merge->key_columns.push_back(table.SlotOf(ordinal) - table.slot_begin);
-    merge->key_types.push_back(std::move(type));
-  };
-  for (const catalog::KeyPart& part : table.table->indexes[0].parts)
-    add_key(part.column, table.table->columns[part.column].type);
-  if (table.table->implicit_row_id) {
-    types::DataType row_id;
-    row_id.id = types::TypeId::kBigInt;
-    row_id.is_unsigned = true;
-    add_key(static_cast<uint32_t>(table.table->columns.size()), row_id);
-  }
-  merge->estimated_rows = step.access.rows;
-  merge->estimated_cost = step.access.cost;
-  return merge;
-}
-
 const PlanNode* JoinPlanner::BuildLeaf(const Step& step, std::vector<Expression*> filters) {
   TableRef& table = *step.table;
   Arena* arena = context_.arena();
   switch (table.kind) {
     case TableKind::kBase: {
-      if (!step.access.merged.empty()) return BuildIndexMerge(step, std::move(filters));
-      TableAccess access = AccessOf(step);
+      TableAccess access = AccessOf(step, nullptr);
       access.one_at_a_time = table.lock != txn::LockMode::kNone && block_->limit != nullptr;
       auto* scan = arena->New<TableScan>(std::move(access), std::move(filters));
       scan->estimated_rows = step.access.rows;
       scan->estimated_cost = step.access.cost;
       return scan;
     }
-    case TableKind::kVirtual: {
-      std::vector<VirtualScan::Hint> hints;
-      for (Expression* filter : filters) {
-        auto* call = dynamic_cast<FunctionCall*>(filter);
-        if (call == nullptr || call->def().name != "=" || !optimized_) continue;
-        for (int side = 0; side < 2; side++) {
-          const ColumnExpr* column = ColumnOf(call->args()[side], block_);
-          if (column != nullptr && call->args()[1 - side]->IsConstant()) {
-            hints.push_back({column->ordinal(), call->args()[1 - side]});
-          }
-        }
-      }
-      return arena->New<VirtualScan>(table.virtual_table, OutputOf(table, std::move(filters)),
-                                     std::move(hints));
-    }
+    case TableKind::kVirtual:
+      return BuildVirtualScan(context_, table, OutputOf(table, std::move(filters)));
     case TableKind::kDerived: {
       // A recursion must be read row by row, so that its own LIMIT can end it.
       const bool again = block_->level > 0 && !table.derived->volatile_result &&
@@ -177,7 +189,7 @@ const PlanNode* JoinPlanner::BuildLeaf(const Step& step, std::vector<Expression*
       const bool keep = table.derived->outer_references.empty() && (again || table.shared);
       DerivedScan* scan =
           BuildDerivedScan(table, std::move(filters), keep ? table.temporary_id : UINT32_MAX);
-      scan->estimated_rows = TableRows(table);
+      scan->estimated_rows = TableRows(context_, table);
       scan->estimated_cost = std::max(scan->estimated_rows, table.derived->root->estimated_cost);
       return scan;
     }
@@ -192,9 +204,7 @@ const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNod
   Step& step = nest->steps[ordinal];
   Arena* arena = context_.arena();
   const bool outer = step.outer;
-  auto& conjuncts =
-      outer ? nest->outer_joins[nest->outer_join_of_step[ordinal]].on : nest->conjuncts;
-  const std::set<size_t> exact;
+  auto& conjuncts = nest->ConjunctsOf(ordinal);
   const JoinKind kind =
       outer ? nest->outer_joins[nest->outer_join_of_step[ordinal]].kind : JoinKind::kInner;
 
@@ -205,7 +215,9 @@ const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNod
   layout.right_end = step.table != nullptr ? step.table->slot_end : step.nest->slot_end;
   layout.left_end = layout.right_begin;
 
-  const bool lateral = step.table != nullptr && step.table->lateral;
+  std::vector<Expression*> lookup_keys;
+  if (step.table != nullptr) lookup_keys = step.table->lookup_keys;
+  bool lateral = step.table != nullptr && (step.table->lateral || !lookup_keys.empty());
   const bool indexed = step.table != nullptr && !step.hash && !lateral;
   const LeftRow* start = nullptr;
   const PlanNode* right = nullptr;
@@ -214,11 +226,19 @@ const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNod
     right = BuildLookup(step.nest, start, before);
   } else if (lateral) {
     right = BuildLateralScan(*step.table);
+  } else if (optimized_ && step.table != nullptr && step.table->kind == TableKind::kVirtual) {
+    VirtualScan* scan = BuildVirtualScan(
+        context_, *step.table, OutputOf(*step.table, TakeLocalConditions(&conjuncts, step.mask)));
+    lookup_keys = LookUpVirtualBy(context_, scan, FindJoinKeys(*step.table, conjuncts, before));
+    lateral = !lookup_keys.empty();
+    right = scan;
   } else if (!indexed) {
+    // MySQL would use the lookup, and never evaluate a condition for a row without a match.
     right = step.table != nullptr
-                ? BuildLeaf(step, TakeLocalConditions(&conjuncts, step.mask, exact))
+                ? BuildLeaf(step, TakeLocalConditions(&conjuncts, step.mask, step.has_lookup))
                 : Build(step.nest);
   }
+  if (!lookup_keys.empty()) step.hash = false;
   std::vector<HashJoin::Key> keys;
   if (step.hash && !lateral && optimized_) {
     for (Conjunct& conjunct : conjuncts) {
@@ -226,7 +246,8 @@ const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNod
       if (conjunct.applied || conjunct.is_volatile) continue;
       if ((conjunct.tables & ~(before | step.mask)) != 0) continue;
       if (!MatchHashKey(conjunct.expression, block_, before, step.mask, &key)) continue;
-      conjunct.applied = true;
+      // A conversion to DOUBLE may make different numbers equal.
+      conjunct.applied = HashComparable(key.left->type(), key.right->type());
       keys.push_back(key);
     }
   }
@@ -238,16 +259,22 @@ const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNod
     conditions.push_back(conjunct.expression);
   }
   if (step.table != nullptr) Explain(nest, step, !conditions.empty());
+  layout.row_by_row = NeedsRowByRow(conditions, MayStopEarly());
   PlanNode* joined = nullptr;
   if (indexed) {
-    joined = arena->New<IndexJoin>(left, AccessOf(step), kind, layout, std::move(conditions));
+    joined = arena->New<IndexJoin>(
+        left, AccessOf(step, ordinal == 0 ? nullptr : &nest->steps[ordinal - 1]), kind, layout,
+        std::move(conditions));
   } else if (lateral || start != nullptr) {
     auto* loop = arena->New<LateralJoin>(left, right, kind, layout, std::move(conditions));
     loop->start = start;
+    loop->keys = std::move(lookup_keys);
     joined = loop;
   } else {
+    const bool reads_left_lazily =
+        step.has_lookup && MayStopEarly() && NeedsRowByRow(block_->conditions, true);
     joined = arena->New<HashJoin>(left, right, kind, layout, std::move(keys), std::move(conditions),
-                                  ordered_ || groups_in_order_);
+                                  ordered_ || groups_in_order_ || reads_left_lazily);
   }
   joined->estimated_rows = step.joined_rows;
   joined->estimated_cost =
@@ -263,8 +290,48 @@ const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNod
     above.push_back(conjunct.expression);
   }
   if (above.empty()) return joined;
-  auto* filter = arena->New<Filter>(joined, std::move(above), nest->slot_begin, layout.right_end);
+  auto* filter = arena->New<Filter>(joined, above, nest->slot_begin, layout.right_end,
+                                    NeedsRowByRow(above, MayStopEarly()));
+  filter->estimated_cost = joined->estimated_cost;
   filter->estimated_rows = joined->estimated_rows;
+  return filter;
+}
+
+const PlanNode* JoinPlanner::BuildSortOfFirst(const Nest& nest, const PlanNode* scan) {
+  std::vector<SortColumn> columns;
+  for (const QueryBlock::OrderColumn& order : block_->order_by) {
+    const ColumnExpr* key = ColumnOf(block_->output[order.output], block_);
+    columns.push_back({key->slot(), order.descending, key->type()});
+  }
+  const auto is_left = [](const Nest::OuterJoin& join) { return join.kind == JoinKind::kLeft; };
+  const bool keeps_all_rows =
+      nest.tables.size() == 1 && std::ranges::all_of(nest.outer_joins, is_left) &&
+      std::ranges::all_of(nest.conjuncts, &Conjunct::applied) && !has_later_conditions_ &&
+      !block_->distinct && block_->having.empty() && block_->offset == nullptr;
+  auto* sort = context_.arena()->New<Sort>(scan, nest.steps[0].table->slot_end, std::move(columns),
+                                           keeps_all_rows ? block_->limit : nullptr, nullptr);
+  sort->estimated_rows = nest.steps[0].joined_rows;
+  sort->estimated_cost = scan->estimated_cost;
+  return sort;
+}
+
+const PlanNode* JoinPlanner::BuildFirst(Nest* nest) {
+  const Step& first = nest->steps[0];
+  std::vector<Expression*> filters = TakeLocalConditions(&nest->conjuncts, first.mask);
+  if (first.is_sorted) return BuildSortOfFirst(*nest, BuildLeaf(first, std::move(filters)));
+  const bool stops_early = MayStopEarly() && first.table->kind != TableKind::kVirtual;
+  const auto late =
+      std::ranges::find_if(filters, [&](Expression* e) { return NeedsRowByRow(e, stops_early); });
+  // A locking read returns one row at a time anyway.
+  if (late == filters.end() || first.table->lock != txn::LockMode::kNone ||
+      first.access.path.unique_point)
+    return BuildLeaf(first, std::move(filters));
+  const PlanNode* scan = BuildLeaf(first, {filters.begin(), late});
+  auto* filter =
+      context_.arena()->New<Filter>(scan, std::vector(late, filters.end()), first.table->slot_begin,
+                                    first.table->slot_end, /*each_row=*/true);
+  filter->estimated_rows = scan->estimated_rows;
+  filter->estimated_cost = scan->estimated_cost;
   return filter;
 }
 
@@ -282,11 +349,11 @@ const PlanNode* JoinPlanner::Build(Nest* nest) {
     layout.width = block_->joined_width;
     layout.left_begin = layout.left_end = layout.right_begin = first.table->slot_begin;
     layout.right_end = first.table->slot_end;
-    root = context_.arena()->New<LateralJoin>(
-        context_.arena()->New<SingleRow>(), scan, JoinKind::kInner, layout,
-        TakeLocalConditions(&nest->conjuncts, first.mask, {}));
+    root = context_.arena()->New<LateralJoin>(context_.arena()->New<SingleRow>(), scan,
+                                              JoinKind::kInner, layout,
+                                              TakeLocalConditions(&nest->conjuncts, first.mask));
   } else {
-    root = BuildLeaf(first, TakeLocalConditions(&nest->conjuncts, first.mask, {}));
+    root = BuildFirst(nest);
   }
   TableMask before = first.mask;
   for (size_t s = 1; s < nest->steps.size(); s++) {

@@ -2,12 +2,13 @@
 
 #include <cmath>
 
+#include "core/base/work_monitor.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
+#include "core/engine/plan/optimize/access/estimates.h"
 #include "core/engine/plan/optimize/cost.h"
-#include "core/engine/plan/optimize/index_merge.h"
 #include "core/engine/plan/optimize/join_variables.h"
-#include "core/engine/plan/optimize/match_access.h"
+#include "core/engine/plan/optimize/keyed_tables.h"
 #include "core/engine/plan/optimize/movable_condition.h"
 #include "core/engine/plan/optimize/optimizer_context.h"
 #include "core/engine/plan/optimize/or_factors.h"
@@ -31,11 +32,23 @@ namespace {
 /// The estimated fraction of rows that pass a semijoin or antijoin.
 constexpr double kSemiJoinSelectivity = 0.5;
 /// In a join of up to this many tables, every table is tried as the first one.
-constexpr size_t kMaxStarts = 10;
+constexpr size_t kMaxStarts = 20;
+/// Nothing could make a plan of this cost noticeably faster.
+constexpr double kCheapPlanCost = 500;
+
+/// Adds the columns that the reader of `path` needs for itself.
+void AddColumnsOfPath(const catalog::TableDef& table, const AccessPath& path,
+                      std::set<uint32_t>* columns) {
+  if (path.groups) columns->insert(path.groups->columns.begin(), path.groups->columns.end());
+  for (const AccessPath& branch : path.branches) AddColumnsOfPath(table, branch, columns);
+  if (!path.branches.empty())
+    std::ranges::copy(RowKeyColumns(table), std::inserter(*columns, columns->end()));
+}
 
 TableMask LateralTables(const TableRef& table) {
   TableMask mask = 0;
-  if (!table.lateral) return 0;
+  for (Expression* key : table.lookup_keys) mask |= TablesOf(key, table.block);
+  if (!table.lateral) return mask;
   for (const OuterReference& reference : table.derived->outer_references) {
     if (reference.level == table.block->level && reference.column != nullptr &&
         reference.column->table() != nullptr) {
@@ -50,24 +63,11 @@ TableMask LateralTables(const TableRef& table) {
 JoinPlanner::JoinPlanner(OptimizerContext& context, QueryBlock* block)
     : context_(context), block_(block), optimized_(context.memory().optimized) {}
 
-double JoinPlanner::TableRows(const TableRef& table) const {
-  switch (table.kind) {
-    case TableKind::kBase:
-      return std::max<double>(
-          1, static_cast<double>(
-                 context_.session().transaction().catalog().EstimatedRows(*table.table)));
-    case TableKind::kDerived:
-      return std::max(1.0, table.derived->root->estimated_rows);
-    case TableKind::kVirtual:
-    case TableKind::kRecursive:
-      break;
-  }
-  return 100;
-}
-
-txn::CatalogView* JoinPlanner::StatisticsCatalog(const TableRef& table) const {
-  if (table.kind != TableKind::kBase) return nullptr;
-  return &context_.session().transaction().catalog();
+bool JoinPlanner::MayStopEarly() const {
+  const bool is_limited =
+      (block_->limit != nullptr && !block_->calc_found_rows) || block_->level > 0;
+  return is_limited && (block_->order_by.empty() || ordered_) &&
+         (!block_->grouped || groups_in_order_) && block_->windows.empty();
 }
 
 std::unique_ptr<JoinPlanner::Nest> JoinPlanner::Simplify(JoinNest& from,
@@ -177,12 +177,16 @@ const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
   root_ = Simplify(block_->joins, &conjuncts);
   root_->conjuncts = std::move(conjuncts);
   Order(root_.get(), 0);
+  const double unlimited_cost = root_->cost;
+  has_later_conditions_ = !std::ranges::all_of(*rest, &Expression::IsConstant);
   if (optimized_) {
-    if (std::ranges::all_of(*rest, &Expression::IsConstant)) UseMinMaxOrLooseScan(root_.get());
+    if (!has_later_conditions_) UseMinMaxOrLooseScan(root_.get());
     UseIndexOrder(root_.get());
     ReplanIfLarge(root_.get());
   }
   AdoptLookups(root_.get());
+  if (context_.is_explained()) samples_.emplace(context_);
+  Finish(root_.get(), 0, unlimited_cost > kCheapPlanCost || root_->steps[0].ends_at_limit);
   CollectUnneededReferences(root_.get());
   uint32_t next = 0;
   AssignSlots(root_.get(), &next);
@@ -193,6 +197,22 @@ const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
   }
   rows_ = root_->rows;
   return root;
+}
+
+void JoinPlanner::Finish(Nest* nest, TableMask available, bool weighs_all) {
+  for (size_t s = 0; s < nest->steps.size(); available |= nest->steps[s++].mask) {
+    Step& step = nest->steps[s];
+    if (step.table == nullptr) {
+      Finish(step.nest, step.hash ? 0 : available, weighs_all);
+      continue;
+    }
+    const std::vector<Conjunct>& conjuncts = nest->ConjunctsOf(s);
+    PathsOf(*step.table).RecordAssumptions(step.access, weighs_all);
+    if (context_.is_explained())
+      step.selectivity = LocalSelectivity(conjuncts, *step.table, step.access, available, {});
+    if (step.table->kind == TableKind::kDerived && step.access.depends_on_tables)
+      LookUpDerivedBy(context_, step.table, FindJoinKeys(*step.table, conjuncts, available));
+  }
 }
 
 void JoinPlanner::OrderAsWritten(Nest* nest) {
@@ -237,6 +257,7 @@ void JoinPlanner::ChooseOrder(Nest* nest, TableMask outside) {
       best = start;
       least = cost;
     }
+    if (nest->tables.size() > kMaxStarts / 2 && least < kCheapPlanCost) break;
   }
   OrderFrom(nest, outside, best);
 }
@@ -259,15 +280,18 @@ double JoinPlanner::OrderRest(Nest* nest, TableMask available, const TableRef* s
   return nest->cost = cost;
 }
 
-double JoinPlanner::LocalSelectivity(std::span<const Sarg> sargs,
-                                     const std::vector<Conjunct>& conjuncts, const TableRef& table,
+double JoinPlanner::LocalSelectivity(const std::vector<Conjunct>& conjuncts, const TableRef& table,
                                      const AccessChoice& access, TableMask available,
                                      std::set<size_t> used) const {
+  const TablePaths& paths = PathsOf(table);
+  used.insert(access.used_conjuncts.begin(), access.used_conjuncts.end());
+  // Further equalities with the same key part usually follow from the first.
   for (const KeyPartAccess& part : access.path.parts) {
-    for (const Sarg& sarg : sargs) {
-      if (sarg.table == &table && sarg.column == part.column) used.insert(sarg.conjunct);
+    for (const Sarg& sarg : paths.Request(available).sargs) {
+      if (sarg.column == part.column && sarg.single_equality) used.insert(sarg.conjunct);
     }
   }
+  const double counted = paths.TakeCountedSelectivity(&used);
   double selectivity = 1;
   std::optional<SampleOutcome> sampled;  // The rows that satisfy all the sampled conditions.
   for (size_t i = 0; i < conjuncts.size(); i++) {
@@ -287,7 +311,9 @@ double JoinPlanner::LocalSelectivity(std::span<const Sarg> sargs,
     }
   }
   if (sampled) selectivity *= ConditionSamples::Selectivity(*sampled);
-  return std::max(selectivity, 0.0005);
+  const double factor =
+      EstimateId{table, EstimateId::kSelectivity}.FactorIn(context_.corrections());
+  return std::min(1.0, std::max(selectivity, 0.0005) * counted * factor);
 }
 
 /// Estimates the number of distinct values of a column from the table size and the indexes that
@@ -297,74 +323,104 @@ double JoinPlanner::DistinctValues(Expression* side) const {
   const ColumnExpr* column = ColumnOf(side, block_);
   if (column == nullptr || column->table() == nullptr) return kGuess;
   const TableRef& table = *column->table();
+  const double rows = TableRows(context_, table);
+  if (table.kind == TableKind::kDerived) return std::max(kGuess, rows);
   if (table.kind != TableKind::kBase) return kGuess;
-  const double rows = TableRows(table);
   double most = std::min(rows, kGuess);
   for (const catalog::IndexDef& index : table.table->indexes) {
     if (!index.stored() || index.parts.empty() || index.parts[0].column != column->ordinal())
       continue;
     if (index.unique() && index.parts.size() == 1) return rows;
-    const double rows_per_key = StatisticsCatalog(table)->RowsPerKey(*table.table, index, 1);
-    if (rows_per_key > 0) most = std::max(most, rows / rows_per_key);
+    if (const auto keys =
+            context_.session().transaction().catalog().DistributionOf(*table.table, index, 1))
+      most = std::max(most, keys->distinct);
   }
   return most;
 }
 
-AccessChoice JoinPlanner::ChooseIndependentAccess(const AccessRequest& request,
-                                                  const std::vector<Conjunct>& conjuncts) const {
-  AccessChoice access;
-  access.rows = access.cost = request.table_rows;
-  if (request.table->kind != TableKind::kBase) return access;
-  if (!optimized_) return AccessThrough(request, 0, false);
-  access = ChooseAccess(request, false);
-  ConsiderIndexMerge(request, conjuncts, block_, &access);
-  ConsiderMatch(*request.table, conjuncts, &access);
-  return access;
+const TablePaths& JoinPlanner::PathsOf(const TableRef& table, std::span<const Sarg> sargs,
+                                       const std::vector<Conjunct>& conjuncts) {
+  return paths_.try_emplace(&table, context_, table, sargs, conjuncts).first->second;
 }
 
-JoinPlanner::Step JoinPlanner::EstimateStep(const Nest& nest, const StepInput& input, double* cost,
-                                            double* fanout) {
-  TableRef* const table = input.table;
+void JoinPlanner::AllowForMissingKeys(double table_rows, AccessChoice* lookup) const {
+  constexpr double kFewRows = 100;
+  if (lookup->rows <= kFewRows || lookup->path.parts.empty() || !lookup->path.parts[0].single_value)
+    return;
+  Expression* const key = lookup->path.parts[0].predicates[0][0].lower;
+  if (ColumnOf(key, block_) != nullptr)
+    lookup->SetRows(std::clamp(table_rows / DistinctValues(key), kFewRows, lookup->rows));
+}
+
+const JoinPlanner::JoinOptions& JoinPlanner::OptionsOf(const StepInput& input) {
+  const TableRef& table = *input.table;
   const std::vector<Conjunct>& conjuncts = input.conjuncts;
-  const TableMask available = input.available;
-  const double rows = input.rows;
-  Step step{.table = table, .outer = input.kind != JoinKind::kInner, .mask = table->mask()};
-  const AccessRequest request = MakeAccessRequest(*table, input.sargs, available);
-  const AccessChoice leaf = ChooseIndependentAccess(request, conjuncts);
-  const bool first = available == 0;
+  const TablePaths& paths = PathsOf(table, input.sargs, conjuncts);
+  const TableMask available = input.available & paths.neighbors();
+  JoinOptions& options = options_[{&table, available}];
+  if (options.paths != nullptr) return options;
+  options.paths = &paths;
+  const AccessChoice& scan = paths.scan();
+  options.scan_rows = options.hash_fanout =
+      scan.rows * LocalSelectivity(conjuncts, table, scan, 0, {});
+  if (available == 0) return options;
+
   std::set<size_t> equalities;  // The conjuncts that become hash keys.
-  step.access = leaf;
-  if (first) {
-    *cost = leaf.cost;
-    *fanout = leaf.rows;
-  } else {
-    double matches = 1;  // The fraction of row pairs that satisfy the equalities.
-    for (size_t i = 0; i < conjuncts.size(); ++i) {
-      HashJoin::Key key;
-      if (!MatchHashKey(conjuncts[i].expression, block_, available, table->mask(), &key)) continue;
-      equalities.insert(i);
+  std::set<uint64_t> columns;   // Further equalities with a column usually follow from the first.
+  double matches = 1;           // The fraction of row pairs that satisfy the equalities.
+  for (size_t i = 0; i < conjuncts.size(); ++i) {
+    HashJoin::Key key;
+    if ((conjuncts[i].tables & table.mask()) == 0 ||
+        !MatchHashKey(conjuncts[i].expression, block_, available, table.mask(), &key))
+      continue;
+    equalities.insert(i);
+    if (columns.insert(HashExpression(key.right)).second)
       matches /= std::max(DistinctValues(key.left), DistinctValues(key.right));
-    }
-    step.hash = true;
-    *cost =
-        leaf.cost + (equalities.empty() ? PairingCost(rows, leaf.rows) : leaf.rows + 0.5 * rows);
-    *fanout = leaf.rows * matches;
-    if (table->kind == TableKind::kBase) {
-      AccessChoice dependent = ChooseAccess(request, true);
-      const double index_cost = rows * (dependent.cost + 0.5);
-      if (dependent.depends_on_tables && index_cost < *cost) {
-        step.access = dependent;
-        step.hash = false;
-        *cost = index_cost;
-        *fanout = dependent.rows;
-        equalities.clear();
-      }
-    }
   }
-  *fanout *= LocalSelectivity(input.sargs, conjuncts, *table, step.access, available, equalities);
-  if (samples_) ReviseLargeStep(nest, input, &step, cost, fanout);
-  if (step.outer) *fanout = std::max(*fanout, 1.0);
-  return step;
+  options.has_hash_key = !equalities.empty();
+  options.hash_fanout =
+      scan.rows * matches * LocalSelectivity(conjuncts, table, scan, available, equalities);
+  if (!optimized_) return options;
+
+  const bool is_base = table.kind == TableKind::kBase;
+  options.lookup =
+      is_base ? paths.Lookup(available)
+              : EstimateDerivedLookup(context_, table, FindJoinKeys(table, conjuncts, available));
+  if (!options.lookup) return options;
+  AccessChoice& lookup = *options.lookup;
+  if (!is_base) lookup.used_conjuncts.assign(equalities.begin(), equalities.end());
+  if (is_base && context_.corrections() == nullptr)
+    AllowForMissingKeys(paths.table_rows(), &lookup);
+  options.lookup_fanout = lookup.rows * LocalSelectivity(conjuncts, table, lookup, available, {});
+  // A semijoin or antijoin stops at the first match, which may come later than on average.
+  constexpr double kMatchesRead = 4;
+  if (input.kind == JoinKind::kSemi || input.kind == JoinKind::kAnti)
+    lookup.cost *= std::min(1.0, kMatchesRead / options.lookup_fanout);
+  return options;
+}
+
+JoinPlanner::Candidate JoinPlanner::EstimateStep(const Nest& nest, const StepInput& input) {
+  CountWork();
+  const JoinOptions& options = OptionsOf(input);
+  if (samples_) return EstimateLargeStep(nest, input, options);
+  const AccessChoice& scan = options.paths->scan();
+  if (input.available == 0)
+    return {.access = &scan, .cost = scan.cost, .fanout = options.scan_rows};
+  const double hash_cost = scan.cost + (options.has_hash_key ? scan.rows + 0.5 * input.rows
+                                                             : PairingCost(input.rows, scan.rows));
+  if (options.lookup) {
+    const double cost = input.rows * (options.lookup->cost + 0.5);
+    if (cost < hash_cost)
+      return {.access = &*options.lookup,
+              .has_lookup = true,
+              .cost = cost,
+              .fanout = options.lookup_fanout};
+  }
+  return {.access = &scan,
+          .hash = true,
+          .has_lookup = options.lookup.has_value(),
+          .cost = hash_cost,
+          .fanout = options.hash_fanout};
 }
 
 /// Returns true if no condition connects `table` with the joined tables. Such tables come last.
@@ -390,25 +446,25 @@ bool JoinPlanner::IsDeferredByHint(const Nest& nest, TableMask available,
 
 double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* only,
                                double* rows) {
-  Step best;
+  Candidate best;
+  TableRef* best_table = nullptr;
   bool best_pairs = false;
-  double best_cost = 0, best_fanout = 1;
+  double best_cost = 0;
   bool found = false;
   size_t best_outer = SIZE_MAX;
   for (TableRef* table : nest->tables) {
     if ((available & table->mask()) != 0 || (only != nullptr && table != only)) continue;
     if ((LateralTables(*table) & ~available) != 0 || IsDeferredByHint(*nest, available, *table))
       continue;
-    double cost = 0, fanout = 1;
     const StepInput input{table, nest->sargs, nest->conjuncts, available, *rows, JoinKind::kInner};
-    Step step = EstimateStep(*nest, input, &cost, &fanout);
-    const double weight = cost + *rows * fanout;
+    const Candidate step = EstimateStep(*nest, input);
+    const double weight = step.cost + *rows * step.fanout;
     const bool pairs = IsCrossProduct(*nest, available, *table);
     if (!found || (pairs == best_pairs ? weight < best_cost : best_pairs)) {
-      best = std::move(step);
+      best = step;
+      best_table = table;
       best_pairs = pairs;
       best_cost = weight;
-      best_fanout = fanout;
       found = true;
     }
     if (nest->straight) break;
@@ -421,24 +477,17 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
     for (const TableRef* table : join.inner->tables) needed |= LateralTables(*table);
     needed &= ~join.inner->mask;
     if ((needed & ~available) != 0) continue;
-    double cost = 0, fanout = 1;
-    Step step;
-    if (join.inner->tables.size() == 1 && join.inner->outer_joins.empty()) {
-      const StepInput input{
-          join.inner->tables[0], join.sargs, join.on, available, *rows, join.kind};
-      step = EstimateStep(*nest, input, &cost, &fanout);
-    } else {
-      step = EstimateInnerSide(join, *rows, &cost, &fanout);
-    }
-    if (join.kind != JoinKind::kLeft) fanout = kSemiJoinSelectivity;
-    step.nest = join.inner.get();
-    step.outer = true;
-    step.mask = join.inner->mask;
-    const double weight = cost + *rows * fanout;
+    const bool is_single = join.inner->tables.size() == 1 && join.inner->outer_joins.empty();
+    TableRef* const table = is_single ? join.inner->tables[0] : nullptr;
+    Candidate step =
+        is_single ? EstimateStep(*nest, {table, join.sargs, join.on, available, *rows, join.kind})
+                  : EstimateInnerSide(join, *rows);
+    step.fanout = join.kind == JoinKind::kLeft ? std::max(step.fanout, 1.0) : kSemiJoinSelectivity;
+    const double weight = step.cost + *rows * step.fanout;
     if (!found || weight < best_cost) {
-      best = std::move(step);
+      best = step;
+      best_table = table;
       best_cost = weight;
-      best_fanout = fanout;
       best_outer = i;
       found = true;
     }
@@ -453,8 +502,17 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
   }
   if (best_outer != SIZE_MAX) nest->outer_joins[best_outer].is_placed = true;
   nest->outer_join_of_step.push_back(best_outer);
-  *rows = best.joined_rows = std::max(1.0, *rows * best_fanout);
-  nest->steps.push_back(std::move(best));
+  *rows = std::max(1.0, *rows * best.fanout);
+  Nest* const inner = best_outer == SIZE_MAX ? nullptr : nest->outer_joins[best_outer].inner.get();
+  nest->steps.push_back({.table = best_table,
+                         .access = best.access != nullptr ? *best.access : AccessChoice(),
+                         .nest = inner,
+                         .outer = inner != nullptr,
+                         .hash = best.hash,
+                         .joined_rows = *rows,
+                         .mask = inner != nullptr ? inner->mask : best_table->mask(),
+                         .in_key_order = best.in_key_order,
+                         .has_lookup = best.has_lookup});
   return best_cost;
 }
 
@@ -462,8 +520,7 @@ void JoinPlanner::CollectUnneededReferences(Nest* nest) {
   for (size_t s = 0; s < nest->steps.size(); s++) {
     const Step& step = nest->steps[s];
     if (step.table == nullptr) continue;
-    auto& conjuncts =
-        step.outer ? nest->outer_joins[nest->outer_join_of_step[s]].on : nest->conjuncts;
+    auto& conjuncts = nest->ConjunctsOf(s);
     for (size_t c : step.access.exact_conjuncts) {
       if (conjuncts[c].applied) continue;
       conjuncts[c].applied = true;
@@ -493,13 +550,7 @@ void JoinPlanner::AssignSlots(Nest* nest, uint32_t* next) {
       if (table.table->implicit_row_id)
         used.insert(static_cast<uint32_t>(table.table->columns.size()));
     }
-    if (!step.access.merged.empty()) {
-      if (table.table->implicit_row_id)
-        used.insert(static_cast<uint32_t>(table.table->columns.size()));
-      for (const catalog::KeyPart& part : table.table->indexes[0].parts) used.insert(part.column);
-    }
-    if (const auto& ends = step.access.path.group_ends)
-      used.insert(ends->columns.begin(), ends->columns.end());
+    if (table.kind == TableKind::kBase) AddColumnsOfPath(*table.table, step.access.path, &used);
     for (const ColumnExpr* reference : table.references) {
       if (reference->table() == &table && !unneeded_references_.contains(reference))
         used.insert(reference->ordinal());

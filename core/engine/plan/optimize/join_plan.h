@@ -28,8 +28,9 @@
 #include <set>
 #include <vector>
 
-#include "core/engine/plan/optimize/access_choice.h"
-#include "core/engine/plan/optimize/sargs.h"
+#include "core/engine/plan/optimize/access/access_choice.h"
+#include "core/engine/plan/optimize/access/sargs.h"
+#include "core/engine/plan/optimize/access/table_paths.h"
 #include "core/engine/plan/optimize/selectivity.h"
 #include "core/engine/plan/physical/joins.h"
 #include "core/engine/plan/query/block.h"
@@ -63,6 +64,8 @@ class JoinPlanner {
   double rows() const { return rows_; }
   /// Returns true if the block's only aggregate is a MIN or MAX that the first row determines.
   bool first_row_suffices() const { return first_row_suffices_; }
+  /// Returns true if LIMIT or an enclosing query may need only the first joined rows.
+  bool MayStopEarly() const;
 
  private:
   struct Nest;
@@ -82,6 +85,11 @@ class JoinPlanner {
     TableMask mask = 0;
     /// True if the rows of `table` are read in the order of its index. Set only in large joins.
     bool in_key_order = false;
+    bool has_lookup = false;  // True if an index lookup was possible, whether or not it was chosen.
+    /// True if the estimates assume that LIMIT ends the scan of this first table.
+    bool ends_at_limit = false;
+    bool is_sorted = false;  // True if this first table is sorted before the others are joined.
+    double selectivity = 1;  // The fraction of its rows that pass the conditions. Set for EXPLAIN.
   };
   /// Describes a table that could be joined next, and the rows to which it would be joined.
   struct StepInput {
@@ -91,6 +99,21 @@ class JoinPlanner {
     TableMask available;
     double rows;  // The estimated rows of the available tables.
     JoinKind kind;
+  };
+  /// The ways to join a table after certain others. The fanouts are output rows for each input row.
+  struct JoinOptions {
+    const TablePaths* paths = nullptr;
+    double scan_rows = 0;  // The rows of the scan that pass the table's own conditions.
+    bool has_hash_key = false;
+    double hash_fanout = 0;
+    std::optional<AccessChoice> lookup;
+    double lookup_fanout = 0;
+  };
+  /// A step that could come next. It is cheap to copy, and becomes a Step if it is chosen.
+  struct Candidate {
+    const AccessChoice* access = nullptr;  // Null if the step adds several tables.
+    bool hash = false, has_lookup = false, in_key_order = false;
+    double cost = 0, fanout = 1;
   };
   /// An alternative join order for the inner side of an outer join. It starts with an index lookup
   /// and runs once for each row of the preceding tables. The members have the same meaning as those
@@ -128,16 +151,14 @@ class JoinPlanner {
     uint32_t slot_begin = 0, slot_end = 0;
     /// The estimated result size and cost of `steps`.
     double rows = 1, cost = 0;
+
+    /// Returns the conjuncts of the join that step `ordinal` performs.
+    std::vector<Conjunct>& ConjunctsOf(size_t ordinal) {
+      return steps[ordinal].outer ? outer_joins[outer_join_of_step[ordinal]].on : conjuncts;
+    }
   };
   /// A row order that would make a sort or a hash table for grouping unnecessary.
   struct WantedOrder;
-  /// Cached information about a table that does not depend on the join order.
-  struct TableFacts {
-    /// The ordinals of the columns that the query refers to.
-    std::vector<uint32_t> used_columns;
-    /// For each index, the number of rows in its constant key ranges. See CountRanges().
-    std::vector<std::optional<double>> counted_rows;
-  };
 
   /// Converts the binder's `nest` to a Nest. A LEFT JOIN becomes an inner join if one of
   /// `conjuncts` rejects the rows that it fills with NULL. Its ON conditions are then appended to
@@ -167,23 +188,29 @@ class JoinPlanner {
   /// Appends the cheapest next step, updates `*rows` and returns the added cost. If `only` is not
   /// null, no other inner-joined table is considered.
   double ChooseNext(Nest* nest, TableMask available, const TableRef* only, double* rows);
-  /// Returns the best step for joining a table. Sets `*cost`, and sets `*fanout` to the number of
-  /// output rows for each input row.
-  Step EstimateStep(const Nest& nest, const StepInput& input, double* cost, double* fanout);
-  /// Returns the cheapest way to read a table without the help of the other tables.
-  AccessChoice ChooseIndependentAccess(const AccessRequest& request,
-                                       const std::vector<Conjunct>& conjuncts) const;
+  /// Returns the best way to join a table.
+  Candidate EstimateStep(const Nest& nest, const StepInput& input);
+  const JoinOptions& OptionsOf(const StepInput& input);
+  /// Lowers a high estimate if more values are looked up than the index has, so that most find
+  /// nothing.
+  void AllowForMissingKeys(double table_rows, AccessChoice* lookup) const;
+  /// Returns the paths of `table`. The other arguments must be the same in every call for it.
+  const TablePaths& PathsOf(const TableRef& table, std::span<const Sarg> sargs,
+                            const std::vector<Conjunct>& conjuncts);
+  /// Returns the paths of a table that is part of the current order.
+  const TablePaths& PathsOf(const TableRef& table) const { return paths_.at(&table); }
+  /// Completes the steps of the final order, and records the counts on which it depends.
+  void Finish(Nest* nest, TableMask available, bool weighs_all);
 
   // The second planning of expensive joins (large_joins.cc).
 
   /// Chooses the order of `nest` again if its cost justifies the sampling of its tables.
   void ReplanIfLarge(Nest* nest);
-  /// Revises the method, cost and fanout that EstimateStep() has found, with the costs of large
-  /// joins.
-  void ReviseLargeStep(const Nest& nest, const StepInput& input, Step* step, double* cost,
-                       double* fanout);
-  /// Returns the cost of a hash join with the rows of `scan`, without the cost of reading them.
-  double LargeHashJoinCost(const StepInput& input, const AccessChoice& scan) const;
+  /// Works like EstimateStep(), with the costs of large joins.
+  Candidate EstimateLargeStep(const Nest& nest, const StepInput& input,
+                              const JoinOptions& options) const;
+  /// Returns the cost of a hash join without the cost of reading the table.
+  double LargeHashJoinCost(const StepInput& input, const JoinOptions& options) const;
   /// Returns true if the preceding steps of `nest` supply the keys of `access` in index order.
   bool LooksUpInKeyOrder(const Nest& nest, const AccessChoice& access) const;
 
@@ -193,9 +220,8 @@ class JoinPlanner {
   /// If ON allows an index lookup, also stores a second order in `join->lookup`.
   void OrderInnerSide(Nest::OuterJoin* join);
   /// Returns the cheaper way to join the inner side of `join` to `rows` rows: a hash join or
-  /// lookups. Sets `*cost` and `*fanout` as EstimateStep() does.
-  static Step EstimateInnerSide(const Nest::OuterJoin& join, double rows, double* cost,
-                                double* fanout);
+  /// lookups.
+  static Candidate EstimateInnerSide(const Nest::OuterJoin& join, double rows);
   /// Replaces the order of each inner side with its LookupOrder if lookups were chosen for it. Must
   /// be called once the order of `nest` is final.
   static void AdoptLookups(Nest* nest);
@@ -208,17 +234,6 @@ class JoinPlanner {
   /// Adds the sargs that the block's subqueries imply, and drops each sarg whose subquery would
   /// cost more than it saves.
   void WeighSubquerySargs(Nest* nest);
-
-  // Index dives (count_ranges.cc).
-
-  /// Returns the inputs for choosing an access path to `table`. `sargs` must be the same in every
-  /// call for that table, because the row counts are cached.
-  AccessRequest MakeAccessRequest(const TableRef& table, std::span<const Sarg> sargs,
-                                  TableMask available);
-  /// Estimates the rows in the constant key ranges of each index by probing the index, which MySQL
-  /// calls an index dive. The result has one element per index, which is nullopt if the index was
-  /// not probed. It is empty if probing is not possible or not worth its cost.
-  std::vector<std::optional<double>> CountRanges(const AccessRequest& request);
 
   // Use of the index order (index_order.cc).
 
@@ -234,6 +249,15 @@ class JoinPlanner {
   /// Plans the nest again, starting from an index that has the wanted order. `part` is the result
   /// of FractionUntilLimit(). Returns false if no such plan is possible or a sort is cheaper.
   bool ReadInOrder(Nest* nest, const WantedOrder& wanted, double part);
+  /// Looks up the wanted table in order if all tables before it have one row. Returns true if it
+  /// did.
+  bool LookUpInOrder(Nest* nest, const WantedOrder& wanted, double part);
+  /// Moves a table with one row to the front if LookUpInOrder() then succeeds. Returns true if it
+  /// did.
+  bool LookUpFromSingleRow(Nest* nest);
+  /// Sorts the wanted table before the others are joined if LIMIT makes that cheaper. Returns true
+  /// if it did.
+  bool SortBeforeJoin(Nest* nest, const WantedOrder& wanted, double part);
   /// Returns true if outer joins, STRAIGHT_JOIN and hints allow `table` to be read first.
   bool MayComeFirst(const Nest& nest, const TableRef& table) const;
   /// Replaces the order of `nest` with one that first reads `table` through `access`. `part` is the
@@ -242,14 +266,12 @@ class JoinPlanner {
 
   // MIN, MAX and loose index scans (index_ends.cc).
 
-  /// Tries the next two optimizations if the query has grouping or DISTINCT and reads one table.
+  /// Tries UseIndexForMinMax() and a loose index scan if the query has grouping or DISTINCT and
+  /// reads one table.
   void UseMinMaxOrLooseScan(Nest* nest);
   /// Reads only the first or last row of an index range if the only aggregate is a MIN or MAX that
   /// this row determines. Returns true if it changed the access path.
   bool UseIndexForMinMax(Nest* nest);
-  /// Switches to a loose index scan if that is possible and cheaper. Such a scan reads only the
-  /// first or last rows of each group and skips the others.
-  void UseLooseIndexScan(Nest* nest);
 
   /// Marks the conjuncts that index ranges fully enforce as applied, and collects their column
   /// references, which do not have to be read.
@@ -263,9 +285,11 @@ class JoinPlanner {
   /// Fills in the columns of `*explain_row` that describe the access path.
   void ExplainAccess(const catalog::TableDef& table, const AccessChoice& access, const Nest* nest,
                      ExplainStep* explain_row) const;
-  TableAccess AccessOf(const Step& step) const;
-  /// Builds a scan that combines the rows from several indexes of one table.
-  const PlanNode* BuildIndexMerge(const Step& step, std::vector<Expression*> filters);
+  /// `previous` is the step before a lookup, and null for a scan.
+  TableAccess AccessOf(const Step& step, const Step* previous) const;
+  /// Builds the node that reads the first table of `nest`.
+  const PlanNode* BuildFirst(Nest* nest);
+  const PlanNode* BuildSortOfFirst(const Nest& nest, const PlanNode* scan);
   /// Builds the scan of a LATERAL derived table, whose rows are never cached.
   const PlanNode* BuildLateralScan(const TableRef& table);
   /// Builds the scan of a derived table. Its rows are cached in the execution state `state_id`,
@@ -279,19 +303,13 @@ class JoinPlanner {
   /// `before` holds their tables.
   const PlanNode* BuildStep(Nest* nest, size_t ordinal, const PlanNode* left, TableMask before);
   /// Returns the unapplied, deterministic conjuncts that use only the tables in `mask`, and marks
-  /// them as applied. `exact` lists the positions of conjuncts that need no filter because the key
-  /// ranges enforce them. Those are marked but not returned.
-  std::vector<Expression*> TakeLocalConditions(std::vector<Conjunct>* conjuncts, TableMask mask,
-                                               const std::set<size_t>& exact);
-  /// Returns the estimated number of rows in `table` before any condition is applied.
-  double TableRows(const TableRef& table) const;
-  /// Returns the catalog, which supplies the index statistics of `table`. Returns null if it is not
-  /// a base table, because only base tables have statistics.
-  txn::CatalogView* StatisticsCatalog(const TableRef& table) const;
+  /// them as applied. If `only_safe` is true, it leaves those that can fail.
+  static std::vector<Expression*> TakeLocalConditions(std::vector<Conjunct>* conjuncts,
+                                                      TableMask mask, bool only_safe = false);
   /// Returns the estimated fraction of the rows from `access` that pass the remaining conjuncts on
   /// `table`. `used` lists the positions of conjuncts that the caller has already accounted for.
-  double LocalSelectivity(std::span<const Sarg> sargs, const std::vector<Conjunct>& conjuncts,
-                          const TableRef& table, const AccessChoice& access, TableMask available,
+  double LocalSelectivity(const std::vector<Conjunct>& conjuncts, const TableRef& table,
+                          const AccessChoice& access, TableMask available,
                           std::set<size_t> used) const;
   /// Returns the estimated number of distinct values of `side`, one operand of a hash key.
   double DistinctValues(Expression* side) const;
@@ -302,12 +320,15 @@ class JoinPlanner {
   std::unique_ptr<Nest> root_;
   /// The column references that need no slot. See CollectUnneededReferences().
   std::set<const Expression*> unneeded_references_;
-  std::map<const TableRef*, TableFacts> facts_;
+  std::map<const TableRef*, TablePaths> paths_;
+  /// A cache, by the table and its neighbors among the available tables.
+  std::map<std::pair<const TableRef*, TableMask>, JoinOptions> options_;
   /// Set while a large join is planned again. It is a cache, which estimates may fill.
   mutable std::optional<ConditionSamples> samples_;
   bool ordered_ = false;
   bool groups_in_order_ = false;
   bool first_row_suffices_ = false;
+  bool has_later_conditions_ = false;  // True if conditions are evaluated above the joins.
   double rows_ = 1;
 };
 

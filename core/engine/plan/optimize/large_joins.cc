@@ -25,12 +25,14 @@ namespace sixfold::plan {
 namespace {
 
 /// A join of this cost takes a few times as long as sampling its tables and planning it again.
-constexpr double kCostOfLargeJoin = 20'000;
+constexpr double kCostOfLargeJoin = 4000;
 
 /// Returns the number of searches that one read through `access` makes in addition to its first:
 /// one in the clustered index for each row, unless the index that it reads is covering.
 double RowLookups(const AccessChoice& access) {
-  return access.path.index == 0 || access.path.covering ? 0 : access.rows;
+  return (access.path.index == 0 && access.path.branches.empty()) || access.path.covering
+             ? 0
+             : access.rows;
 }
 
 bool KeepsFirstPlan(const QueryBlock& block) {
@@ -58,6 +60,7 @@ double StoredRowBytes(const QueryBlock& block, TableMask tables) {
 void JoinPlanner::ReplanIfLarge(Nest* nest) {
   if (nest->steps.size() < 2 || nest->cost < kCostOfLargeJoin || KeepsFirstPlan(*block_)) return;
   samples_.emplace(context_);
+  options_.clear();
   ordered_ = groups_in_order_ = false;
   ChooseOrder(nest, 0);
   UseIndexOrder(nest);
@@ -74,11 +77,11 @@ bool JoinPlanner::LooksUpInKeyOrder(const Nest& nest, const AccessChoice& access
          });
 }
 
-double JoinPlanner::LargeHashJoinCost(const StepInput& input, const AccessChoice& scan) const {
+double JoinPlanner::LargeHashJoinCost(const StepInput& input, const JoinOptions& options) const {
+  const AccessChoice& scan = options.paths->scan();
   // See core/engine/exec/operators/join/hash_join.cc for the rows that each strategy stores.
   const double left = input.rows;
-  const double right =
-      scan.rows * LocalSelectivity(input.sargs, input.conjuncts, *input.table, scan, 0, {});
+  const double right = options.scan_rows;
   const bool may_keep_order = !block_->grouped && !block_->order_by.empty();
   const bool stores_right = left > scan.rows || may_keep_order || input.kind == JoinKind::kLeft;
   const double stored_left = std::min(left, scan.rows), stored_right = stores_right ? right : 0;
@@ -87,38 +90,39 @@ double JoinPlanner::LargeHashJoinCost(const StepInput& input, const AccessChoice
   return HashJoinCost(stored_left + stored_right, bytes, std::max(left, right));
 }
 
-void JoinPlanner::ReviseLargeStep(const Nest& nest, const StepInput& input, Step* step,
-                                  double* cost, double* fanout) {
-  const AccessRequest request = MakeAccessRequest(*input.table, input.sargs, input.available);
-  const double search_cost = SearchCost(request.table_rows);
-  const AccessChoice scan = ChooseIndependentAccess(request, input.conjuncts);
-  const double scan_cost = scan.cost + RowLookups(scan) * search_cost;
+JoinPlanner::Candidate JoinPlanner::EstimateLargeStep(const Nest& nest, const StepInput& input,
+                                                      const JoinOptions& options) const {
+  const double search_cost = SearchCost(options.paths->table_rows());
+  const AccessChoice& scan = options.paths->scan();
+  Candidate step{.access = &scan,
+                 .cost = scan.cost + RowLookups(scan) * search_cost,
+                 .fanout = options.hash_fanout};
   if (input.available == 0) {
-    step->in_key_order = input.table->kind == TableKind::kBase && scan.merged.empty();
-    *cost = scan_cost;
-    return;
+    step.in_key_order = input.table->kind == TableKind::kBase && scan.path.branches.empty();
+    return step;
   }
-  const bool has_hash_key = std::ranges::any_of(input.conjuncts, [&](const Conjunct& conjunct) {
-    HashJoin::Key key;
-    return MatchHashKey(conjunct.expression, block_, input.available, step->mask, &key);
-  });
-  const double hash_cost = scan_cost + (has_hash_key ? LargeHashJoinCost(input, scan)
-                                                     : PairingCost(input.rows, scan.rows));
-  *cost = hash_cost;
-  if (input.table->kind != TableKind::kBase) return;
-  const AccessChoice lookup = ChooseAccess(request, true);
-  if (!lookup.depends_on_tables) return;
-  const bool in_key_order = LooksUpInKeyOrder(nest, lookup);
-  const double lookups_cost =
-      input.rows * (lookup.cost + (in_key_order ? kNearbySearchCost : search_cost) +
-                    RowLookups(lookup) * search_cost);
-  step->hash = hash_cost < lookups_cost;
-  step->access = step->hash ? scan : lookup;
-  step->in_key_order = !step->hash && in_key_order;
-  *cost = std::min(hash_cost, lookups_cost);
+  step.hash = true;
+  step.cost +=
+      options.has_hash_key ? LargeHashJoinCost(input, options) : PairingCost(input.rows, scan.rows);
+  if (!options.lookup) return step;
+  const AccessChoice& lookup = *options.lookup;
+  step.has_lookup = true;
   // The statistics of the index give the better estimate, whichever method is used.
-  *fanout = lookup.rows * LocalSelectivity(input.sargs, input.conjuncts, *input.table, lookup,
-                                           input.available, {});
+  step.fanout = options.lookup_fanout;
+  const bool in_key_order = LooksUpInKeyOrder(nest, lookup);
+  // The cost of a semijoin's lookup accounts for the rows that it does not reach.
+  double row_lookups = std::min(RowLookups(lookup), lookup.cost);
+  // The size of one range is only guessed. It costs a few scans at worst, and often almost nothing.
+  if (input.rows <= 1 && lookup.path.IsRange()) row_lookups = 0;
+  const double lookups_cost =
+      input.rows *
+      (lookup.cost + (in_key_order ? kNearbySearchCost : search_cost) + row_lookups * search_cost);
+  if (step.cost < lookups_cost) return step;
+  return {.access = &lookup,
+          .has_lookup = true,
+          .in_key_order = in_key_order,
+          .cost = lookups_cost,
+          .fanout = step.fanout};
 }
 
 }  // namespace sixfold::plan

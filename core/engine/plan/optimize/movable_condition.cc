@@ -26,6 +26,14 @@ bool IsMovableOperand(const Expression* operand, const FunctionCall& predicate) 
 
 }  // namespace
 
+bool IsConnective(const FunctionCall& call) {
+  return std::ranges::count(kConnectives, call.def().name) > 0;
+}
+
+bool IsPredicate(const FunctionCall& call) {
+  return std::ranges::count(kPredicates, call.def().name) > 0;
+}
+
 bool ComparesAsColumn(const ColumnExpr& column, const Expression& other) {
   const types::DataType& type = column.type();
   if (type.id == TypeId::kJson || type.id == TypeId::kGeometry) return false;
@@ -40,11 +48,10 @@ bool IsMovable(Expression* condition) {
   if (condition->IsConstant()) return true;
   const auto* call = dynamic_cast<const FunctionCall*>(condition);
   if (call == nullptr) return false;
-  if (std::ranges::count(kConnectives, call->def().name) > 0)
-    return std::ranges::all_of(call->args(), IsMovable);
-  return std::ranges::count(kPredicates, call->def().name) > 0 &&
-         std::ranges::all_of(call->args(),
-                             [&](const Expression* e) { return IsMovableOperand(e, *call); });
+  if (IsConnective(*call)) return std::ranges::all_of(call->args(), IsMovable);
+  return IsPredicate(*call) && std::ranges::all_of(call->args(), [&](const Expression* e) {
+           return IsMovableOperand(e, *call);
+         });
 }
 
 bool DistinguishesEqualValues(Expression* movable) {

@@ -11,6 +11,12 @@ namespace sixfold::plan {
 
 class OptimizerContext;
 class ColumnExpr;
+class FunctionCall;
+
+/// Returns true for AND, OR and NOT.
+bool IsConnective(const FunctionCall& call);
+/// Returns true for comparisons, BETWEEN, IN, LIKE and NULL tests.
+bool IsPredicate(const FunctionCall& call);
 
 /// Returns true if a comparison with `other` has the same result for all values of `column` that
 /// are equal to each other. For strings, it must use the column's collation.

@@ -59,18 +59,14 @@ void JoinPlanner::OrderInnerSide(Nest::OuterJoin* join) {
   OrderFrom(inner, 0, first);
 }
 
-JoinPlanner::Step JoinPlanner::EstimateInnerSide(const Nest::OuterJoin& join, double rows,
-                                                 double* cost, double* fanout) {
-  Step step;
-  step.hash = true;
-  *cost = join.inner->cost + rows;
-  *fanout = std::max(1.0, join.inner->rows * kNestSelectivity);
-  if (!join.lookup) return step;
+JoinPlanner::Candidate JoinPlanner::EstimateInnerSide(const Nest::OuterJoin& join, double rows) {
+  const double hash_cost = join.inner->cost + rows;
+  if (!join.lookup)
+    return {.hash = true, .cost = hash_cost, .fanout = join.inner->rows * kNestSelectivity};
   const double lookups_cost = rows * (kNestStartCost + join.lookup->cost);
-  step.hash = *cost < lookups_cost;
-  *cost = std::min(*cost, lookups_cost);
-  *fanout = join.lookup->rows;
-  return step;
+  return {.hash = hash_cost < lookups_cost,
+          .cost = std::min(hash_cost, lookups_cost),
+          .fanout = join.lookup->rows};
 }
 
 void JoinPlanner::AdoptLookups(Nest* nest) {

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/engine/plan/advice/plan_advisor.h"
 #include "core/engine/plan/expression/expression.h"
 #include "core/engine/plan/known_parameters.h"
 #include "core/engine/plan/query/block.h"
@@ -33,6 +34,10 @@ class OptimizerContext {
   virtual Arena* arena() = 0;
   /// Returns the object that counts the rows of index ranges, or null if they must be estimated.
   virtual const RangeCounter* range_counter() const = 0;
+  /// Returns the corrections that earlier executions of the statement call for, or null.
+  virtual const Corrections* corrections() const = 0;
+  /// Returns true if the plan is for EXPLAIN, which shows estimates that no decision needs.
+  virtual bool is_explained() const = 0;
 
   /// Returns the nesting level of the query block for which expressions are being created.
   virtual uint32_t level() const = 0;

@@ -10,12 +10,6 @@ namespace {
 
 using Branches = std::vector<std::vector<Expression*>>;
 
-void Flatten(Expression* expression, std::string_view name, std::vector<Expression*>* out) {
-  Expression* bare = Unwrap(expression);
-  if (!IsCallOf(bare, name)) return out->push_back(expression);
-  for (Expression* arg : static_cast<FunctionCall*>(bare)->args()) Flatten(arg, name, out);
-}
-
 /// Returns true if the conditions are the same, or differ only in the order of the operands of =.
 bool SameCondition(const Expression* a, const Expression* b) {
   if (SameExpression(a, b)) return true;

@@ -8,7 +8,7 @@
 
 #include <vector>
 
-#include "core/engine/plan/optimize/sargs.h"
+#include "core/engine/plan/optimize/access/sargs.h"
 
 namespace sixfold::plan {
 

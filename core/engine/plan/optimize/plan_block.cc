@@ -6,8 +6,9 @@
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/expression/stored_call.h"
+#include "core/engine/plan/optimize/access/hidden_columns.h"
+#include "core/engine/plan/optimize/condition_order.h"
 #include "core/engine/plan/optimize/has_node.h"
-#include "core/engine/plan/optimize/hidden_columns.h"
 #include "core/engine/plan/optimize/join_plan.h"
 #include "core/engine/plan/optimize/join_variables.h"
 #include "core/engine/plan/optimize/optimizer_context.h"
@@ -59,7 +60,11 @@ void AddExplainExtras(QueryBlock* block, const JoinPlanner& planner) {
 
 const PlanNode* PlanLimit(Arena* arena, const PlanNode* root, const QueryBlock* block) {
   if (block->limit == nullptr) return root;
-  return Stack<Limit>(arena, root, 1, block->limit, block->offset, block->calc_found_rows);
+  const auto* count = dynamic_cast<const LiteralExpr*>(block->limit);
+  const double rows = std::max(1.0, root->estimated_rows);
+  const double factor =
+      count == nullptr ? 1 : std::min(1.0, static_cast<double>(count->value().uint_value()) / rows);
+  return Stack<Limit>(arena, root, factor, block->limit, block->offset, block->calc_found_rows);
 }
 
 const PlanNode* PlanSort(Arena* arena, const PlanNode* root, const QueryBlock* block,
@@ -158,11 +163,12 @@ bool SharesVariables(const QueryBlock& block, const std::vector<Expression*>& co
 /// `selectivity` is the estimated fraction of the rows that pass.
 const PlanNode* PlanFilters(Arena* arena, const PlanNode* root, const QueryBlock& block,
                             std::vector<Expression*> conditions, double selectivity,
-                            uint32_t* width, PredictionPlanner& predictions) {
+                            bool stops_early, uint32_t* width, PredictionPlanner& predictions) {
   const std::vector<Expression*> last = predictions.TakeModelConditions(&conditions);
   if (!conditions.empty()) {
-    root = Stack<Filter>(arena, root, selectivity, conditions, 0, *width,
-                         SharesVariables(block, conditions));
+    root =
+        Stack<Filter>(arena, root, selectivity, conditions, 0, *width,
+                      SharesVariables(block, conditions) || NeedsRowByRow(conditions, stops_early));
   }
   return predictions.PlanConditions(root, last, width);
 }
@@ -180,7 +186,8 @@ const PlanNode* PlanNodes(OptimizerContext& context, QueryBlock* block,
   const bool is_ordered = block->order_by.empty() || planner.ordered();
   if (is_ordered && !block->grouped && block->windows.empty() && !block->calc_found_rows)
     predictions.set_streams_to_limit();
-  root = PlanFilters(arena, root, *block, std::move(rest), 1, &width, predictions);
+  root = PlanFilters(arena, root, *block, std::move(rest), 1, planner.MayStopEarly(), &width,
+                     predictions);
   if (planner.first_row_suffices()) {
     root = Stack<Limit>(arena, root, 0, context.IntLiteral(1), static_cast<Expression*>(nullptr),
                         false);
@@ -192,7 +199,8 @@ const PlanNode* PlanNodes(OptimizerContext& context, QueryBlock* block,
     width = static_cast<uint32_t>(block->group_by.size() + block->aggregates.size() +
                                   block->first_values.size());
   }
-  root = PlanFilters(arena, root, *block, block->having, 0.5, &width, predictions);
+  root = PlanFilters(arena, root, *block, block->having, 0.5, is_ordered && block->limit != nullptr,
+                     &width, predictions);
   root = predictions.PlanWindowInputs(root, &width);
   root = PlanWindows(arena, root, block, &width);
   AddExplainExtras(block, planner);
@@ -201,6 +209,9 @@ const PlanNode* PlanNodes(OptimizerContext& context, QueryBlock* block,
   if (root != nullptr && !ends_early && SortsBeforeOutput(*block, predictions))
     return PlanOrderThenOutput(arena, root, block, width, predictions);
   if (ends_early) root = PlanLimit(arena, root, block);
+  if (root != nullptr && block->distinct && block->limit != nullptr && planner.MayStopEarly() &&
+      ComputesMoreThanSortKeys(*block))
+    root = Stack<Filter>(arena, root, 1, std::vector<Expression*>(), 0, width, /*each_row=*/true);
   std::vector<Expression*> output = block->output;
   root = predictions.PlanExpressions(root, output, &width);
   root = Stack<Project>(arena, root, 1, std::move(output));
@@ -219,8 +230,10 @@ const PlanNode* PlanNodes(OptimizerContext& context, QueryBlock* block,
 const PlanNode* PlanBlock(OptimizerContext& context, QueryBlock* block) {
   if (block->root == nullptr) context.memory().blocks.push_back(block);
   block->steps.clear();
+  block->assumptions.clear();
   PredictionPlanner predictions(context, block);
   if (context.memory().optimized) SubstituteHiddenColumns(context, block);
+  OrderConditions(block);
   block->root = PlanNodes(context, block, predictions);
   predictions.Explain();
   return block->root;

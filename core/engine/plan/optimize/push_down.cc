@@ -20,18 +20,23 @@ Expression* ResultColumnExpr(OptimizerContext& context, uint32_t ordinal,
   return context.arena()->New<ColumnExpr>(nullptr, ordinal, 0, type);
 }
 
+/// Returns the table column that an expression reads after any grouping, or null if it is not a
+/// column or not a group key.
+const ColumnExpr* ColumnBeforeGrouping(const QueryBlock& block, const Expression* expression) {
+  const auto* column = dynamic_cast<const ColumnExpr*>(expression);
+  if (column == nullptr || column->depth() != 0) return nullptr;
+  if (!block.grouped) return column;
+  return column->slot() < block.group_by.size() ? ColumnOf(block.group_by[column->slot()], &block)
+                                                : nullptr;
+}
+
 /// Translates an expression that is evaluated after grouping to one that is evaluated before it.
 /// Returns null unless it is a literal or a table column, which must be a key in a grouped block.
 Expression* BeforeGrouping(OptimizerContext& context, const QueryBlock& block,
                            const Expression* expression) {
   if (const auto* literal = dynamic_cast<const LiteralExpr*>(expression))
     return literal->is_hex() ? nullptr : context.arena()->New<LiteralExpr>(*literal);
-  const auto* column = dynamic_cast<const ColumnExpr*>(expression);
-  if (column == nullptr || column->depth() != 0) return nullptr;
-  if (block.grouped) {
-    if (column->slot() >= block.group_by.size()) return nullptr;
-    column = ColumnOf(block.group_by[column->slot()], &block);
-  }
+  const ColumnExpr* column = ColumnBeforeGrouping(block, expression);
   return column == nullptr ? nullptr : context.NewColumn(column->table(), column->ordinal());
 }
 
@@ -52,7 +57,6 @@ bool AddToWhere(Expression* condition, QueryBlock* block) {
 
 const PlanNode* PushIntoBlock(OptimizerContext& context, QueryBlock* block,
                               std::span<Expression* const> conditions) {
-  if (block->limit != nullptr || block->rollup || block->tables.empty()) return block->root;
   const bool unites_equals = block->grouped || block->distinct || !block->windows.empty();
   const auto source = [&](const ColumnExpr& column) {
     const Expression* output = block->output[column.ordinal()];
@@ -116,17 +120,33 @@ const PlanNode* PushConditionsInto(OptimizerContext& context, const PlanNode* ro
   if (conditions.empty()) return root;
   if (root->kind == NodeKind::kSetOperation)
     return PushIntoSetOperation(context, static_cast<const SetOperation&>(*root), conditions);
+  QueryBlock* const block = PushableBlock(context, root);
+  return block == nullptr ? root : PushIntoBlock(context, block, conditions);
+}
+
+QueryBlock* PushableBlock(OptimizerContext& context, const PlanNode* root) {
   const std::vector<QueryBlock*>& blocks = context.memory().blocks;
   CountWork(blocks.size());
-  const auto block = std::ranges::find(blocks, root, &QueryBlock::root);
-  return block == blocks.end() ? root : PushIntoBlock(context, *block, conditions);
+  const auto found = std::ranges::find(blocks, root, &QueryBlock::root);
+  if (found == blocks.end()) return nullptr;
+  QueryBlock* const block = *found;
+  return block->limit != nullptr || block->rollup || block->tables.empty() ? nullptr : block;
+}
+
+const ColumnExpr* PushableColumn(const QueryBlock& block, uint32_t ordinal) {
+  const Expression* output = block.output[ordinal];
+  return PartitionsAllWindows(block, output) ? ColumnBeforeGrouping(block, output) : nullptr;
+}
+
+bool AcceptsConditions(const TableRef& table) {
+  return table.kind == TableKind::kDerived && table.allows_pushdown &&
+         !table.derived->HasLocalSideEffects() && table.derived->readers <= 1;
 }
 
 void PushIntoDerived(OptimizerContext& context, const TableRef& table,
                      std::span<const Conjunct> own, std::span<const Conjunct> later) {
-  if (table.kind != TableKind::kDerived || !table.allows_pushdown) return;
+  if (!AcceptsConditions(table)) return;
   BoundQuery& query = *table.derived;
-  if (query.HasLocalSideEffects() || query.readers > 1) return;
   std::vector<Expression*> conditions;
   const auto add = [&](const Conjunct& conjunct) {
     Expression* condition = conjunct.expression;

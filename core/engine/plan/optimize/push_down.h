@@ -16,7 +16,7 @@
 
 #include <span>
 
-#include "core/engine/plan/optimize/sargs.h"
+#include "core/engine/plan/optimize/access/sargs.h"
 
 namespace sixfold::plan {
 
@@ -40,5 +40,12 @@ void PushHavingIntoWhere(OptimizerContext& context, QueryBlock* block);
 /// plan.
 const PlanNode* PushConditionsInto(OptimizerContext& context, const PlanNode* root,
                                    std::span<Expression* const> conditions);
+
+/// Returns the block whose plan is `root` if conditions can be pushed into it, and otherwise null.
+QueryBlock* PushableBlock(OptimizerContext& context, const PlanNode* root);
+/// Returns the table column to which a condition on result column `ordinal` is pushed, or null.
+const ColumnExpr* PushableColumn(const QueryBlock& block, uint32_t ordinal);
+/// Returns true if `table` is a derived table into which conditions may be pushed.
+bool AcceptsConditions(const TableRef& table);
 
 }  // namespace sixfold::plan

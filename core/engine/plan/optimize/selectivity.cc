@@ -4,10 +4,10 @@
 
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
+#include "core/engine/plan/optimize/access/sargs.h"
 #include "core/engine/plan/optimize/cost.h"
 #include "core/engine/plan/optimize/has_node.h"
 #include "core/engine/plan/optimize/optimizer_context.h"
-#include "core/engine/plan/optimize/sargs.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/txn/catalog/catalog_view.h"
 #include "core/engine/types/key_codec.h"

@@ -2,6 +2,9 @@
 // table's rows, or the rows are found in another way and the subquery is evaluated for each.
 #include "core/engine/plan/expression/subquery.h"
 #include "core/engine/plan/optimize/join_plan.h"
+#include "core/engine/plan/optimize/optimizer_context.h"
+#include "core/engine/plan/session_context.h"
+#include "core/engine/txn/transaction.h"
 
 namespace sixfold::plan {
 namespace {
@@ -38,8 +41,9 @@ void JoinPlanner::WeighSubquerySargs(Nest* nest) {
   });
   for (Sarg& sarg : optional) {
     const TableRef& table = *sarg.table;
-    const AccessRequest without{&table,           nest->sargs, 0,
-                                TableRows(table), {},          StatisticsCatalog(table)};
+    const AccessRequest without{&table, nest->sargs,
+                                0,      TableRows(context_, table),
+                                {},     &context_.session().transaction().catalog()};
     if (ChooseAccess(without, false).rows * *CostOfTesting(sarg) < WholeCost(sarg)) continue;
     if (sarg.conjunct == kNoConjunct) sarg.cost = WholeCost(sarg);
     nest->sargs.push_back(std::move(sarg));

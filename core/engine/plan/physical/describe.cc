@@ -16,12 +16,17 @@ std::string TableAccess::Describe() const {
     return fmt::format("Full-text index search on {} using {}", alias,
                        table->indexes[path.match_index].name);
   const catalog::IndexDef& index = table->indexes[path.index];
-  if (path.group_ends)
+  if (!path.branches.empty())
+    return path.is_intersection ? "Intersect rows sorted by row ID"
+                                : "Deduplicate rows sorted by row ID";
+  if (path.groups && !path.IsLooseScan())
+    return fmt::format("Index skip scan on {} using {}", alias, index.name);
+  if (path.IsLooseScan())
     return fmt::format("Index skip scan for grouping on {} using {}", alias, index.name);
   if (path.unique_point)
     return fmt::format("Single-row index lookup on {} using {}", alias, index.name);
   if (!path.parts.empty()) {
-    bool points = true;
+    bool points = path.alternatives.empty();
     for (const KeyPartAccess& part : path.parts) points = points && part.single_value;
     return fmt::format("{} on {} using {}", points ? "Index lookup" : "Index range scan", alias,
                        index.name);
@@ -73,15 +78,14 @@ std::string Predict::Describe() const {
 
 std::string Filter::Condition() const { return ConditionText(conditions); }
 std::string TableScan::Condition() const { return ConditionText(filters); }
-std::string IndexMerge::Condition() const { return ConditionText(filters); }
 std::string VirtualScan::Condition() const { return ConditionText(output.filters); }
 std::string DerivedScan::Condition() const { return ConditionText(output.filters); }
 std::string IndexJoin::Condition() const { return ConditionText(conditions); }
 std::string LateralJoin::Condition() const { return ConditionText(conditions); }
 
-std::vector<std::string> IndexMerge::access_descriptions() const {
+std::vector<std::string> TableScan::access_descriptions() const {
   std::vector<std::string> notes;
-  for (const TableAccess& part : parts) notes.push_back(part.Describe());
+  for (const TableAccess& part : access.branches) notes.push_back(part.Describe());
   return notes;
 }
 

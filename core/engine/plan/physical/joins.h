@@ -19,6 +19,8 @@ struct JoinLayout {
   uint32_t width = 0;
   uint32_t left_begin = 0, left_end = 0;
   uint32_t right_begin = 0, right_end = 0;
+  /// True if each row is returned before the conditions are evaluated for the next one.
+  bool row_by_row = false;
 };
 
 /// An index nested-loop join, which reads the right table for each left row with a key that depends
@@ -75,6 +77,9 @@ struct LateralJoin final : PlanNode {
   const PlanNode* left;
   const PlanNode* right;
   const LeftRow* start = nullptr;
+  /// If not empty, `right` sees only these values of the left row, as the ProbeOperands of the
+  /// first.
+  std::vector<Expression*> keys;
   JoinKind join;
   JoinLayout layout;
   std::vector<Expression*> conditions;

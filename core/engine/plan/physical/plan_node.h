@@ -21,7 +21,6 @@ enum class NodeKind : uint8_t {
   kLeftRow,
   kValues,
   kTableScan,
-  kIndexMerge,
   kVirtualScan,
   kDerivedScan,
   kWorkingScan,

@@ -16,30 +16,16 @@ namespace sixfold::plan {
 
 class VirtualTable;
 
-/// Reads one table through one index, by a full scan, a range scan or a key lookup.
+/// Reads one base table through an access path.
 struct TableScan final : PlanNode {
   TableScan(TableAccess read, std::vector<Expression*> conditions)
       : PlanNode(NodeKind::kTableScan), access(std::move(read)), filters(std::move(conditions)) {}
   std::string Describe() const override { return access.Describe(); }
+  std::vector<std::string> access_descriptions() const override;
   std::string Condition() const override;
 
   TableAccess access;
   std::vector<Expression*> filters;
-};
-
-/// Reads one table through several indexes and returns each row once. All parts read the same
-/// columns, which include the primary key.
-struct IndexMerge final : PlanNode {
-  IndexMerge(std::vector<TableAccess> reads, std::vector<Expression*> conditions)
-      : PlanNode(NodeKind::kIndexMerge), parts(std::move(reads)), filters(std::move(conditions)) {}
-  std::string Describe() const override { return "Deduplicate rows sorted by row ID"; }
-  std::string Condition() const override;
-  std::vector<std::string> access_descriptions() const override;
-
-  std::vector<TableAccess> parts;
-  std::vector<Expression*> filters;
-  std::vector<uint32_t> key_columns;  // The positions of the primary key among the columns read.
-  std::vector<types::DataType> key_types;
 };
 
 /// Specifies the columns that a scan reads, the slots in which it stores them, and its filters.
@@ -69,6 +55,8 @@ struct VirtualScan final : PlanNode {
   const VirtualTable* table;
   ScanOutput output;
   std::vector<Hint> hints;
+  /// The filters that read only one column, as `value`. The table may test them early.
+  std::vector<Hint> column_filters;
 };
 
 /// Reads a derived table. Rows that are read once are streamed. Rows that are read repeatedly, such

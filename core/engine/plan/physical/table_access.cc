@@ -17,14 +17,29 @@ void ForEachBoundOf(const IntervalSpec& spec, const std::function<void(Expressio
   for (size_t i = 1; i < spec.like->args().size(); ++i) visit(spec.like->args()[i]);
 }
 
-}  // namespace
-
-void AccessPath::ForEachBound(const std::function<void(Expression*)>& visit) const {
+void ForEachBoundOf(const std::vector<KeyPartAccess>& parts,
+                    const std::function<void(Expression*)>& visit) {
   for (const KeyPartAccess& part : parts) {
     for (const std::vector<IntervalSpec>& predicate : part.predicates) {
       for (const IntervalSpec& spec : predicate) ForEachBoundOf(spec, visit);
     }
   }
+}
+
+}  // namespace
+
+void AccessPath::ForEachBound(const std::function<void(Expression*)>& visit) const {
+  ForEachBoundOf(parts, visit);
+  for (const auto& alternative : alternatives) ForEachBoundOf(alternative, visit);
+  if (groups) ForEachBoundOf(groups->parts, visit);
+  for (const AccessPath& branch : branches) branch.ForEachBound(visit);
+}
+
+std::vector<uint32_t> RowKeyColumns(const catalog::TableDef& table) {
+  if (table.implicit_row_id) return {static_cast<uint32_t>(table.columns.size())};
+  std::vector<uint32_t> columns;
+  for (const catalog::KeyPart& part : table.indexes[0].parts) columns.push_back(part.column);
+  return columns;
 }
 
 }  // namespace sixfold::plan

@@ -39,6 +39,9 @@ struct IntervalSpec {
   bool is_null = false;
   bool not_null = false;   // col IS NOT NULL
   bool null_safe = false;  // col <=> expr
+  /// True for an equality that ignores trailing spaces, although the collation of the column does
+  /// not.
+  bool ignores_trailing_spaces = false;
   /// For col IN (subquery), the subquery that returns the values.
   SubqueryExpr* in_subquery = nullptr;
   /// For a multi-valued index, the expression whose elements are the values
@@ -74,13 +77,21 @@ struct KeyPartAccess {
   bool single_value = false;
 };
 
-/// Describes a loose index scan. Rows that are equal in the first parts of the index form a group.
-/// The scan reads only the first row of each group and, if `least` or `greatest` is set, the rows
-/// with the minimum or maximum of `next_column`.
-struct GroupEnds {
-  std::vector<uint32_t> columns;  // The columns of those parts. If empty, all rows form one group.
-  uint32_t next_column = 0;
+/// Describes the rows that a loose index scan takes from each range: the first row that satisfies
+/// the conditions, and the rows with the minimum or maximum of a column.
+struct RangeEnds {
+  uint32_t equal_parts = 0;  // The number of key parts that have one value in each range.
+  uint32_t next_column = 0;  // The column that follows them.
   bool least = false, greatest = false;
+};
+
+/// Describes a skip scan or a loose index scan. Rows that are equal in the first parts of the index
+/// form a group. The scan seeks from group to group, and reads the same ranges of the following
+/// parts in each.
+struct GroupScan {
+  std::vector<uint32_t> columns;  // The columns of the first parts. If empty, there is one group.
+  std::vector<KeyPartAccess> parts;  // The predicates on the following parts.
+  std::optional<RangeEnds> ends;     // Set for a loose index scan.
 };
 
 /// Specifies the index, the key ranges and the direction in which a table is read.
@@ -101,14 +112,37 @@ struct AccessPath {
   /// ranges. If `ordered` is also set, the most relevant rows come first.
   const FunctionCall* match = nullptr;
   uint32_t match_index = 0;
-  /// Set for a loose index scan.
-  std::optional<GroupEnds> group_ends;
+  /// The predicates of each branch of an OR. The union of their ranges is read instead of the wider
+  /// ranges of `parts`. If there are any, `table` is set.
+  std::vector<std::vector<KeyPartAccess>> alternatives;
+  const catalog::TableDef* table = nullptr;
+  std::optional<GroupScan> groups;
+  /// The paths of an index merge, which returns the union or the intersection of their rows. The
+  /// other members are then unused.
+  std::vector<AccessPath> branches;
+  bool is_intersection = false;
+
+  /// Returns true if the path reads all rows in some ranges of one index.
+  bool ReadsRanges() const { return match == nullptr && !groups && branches.empty(); }
+  bool IsFullScan() const { return ReadsRanges() && parts.empty(); }
+  bool IsLooseScan() const { return groups && groups->ends; }
 
   /// Returns true if the path reads intervals or several values of a key, rather than one value or
   /// the whole index.
-  bool IsRange() const { return !parts.empty() && !parts.back().single_value; }
-  /// Calls `visit` for every expression that is evaluated to compute the ranges of `parts`.
+  bool IsRange() const {
+    return groups || !branches.empty() || !alternatives.empty() ||
+           (!parts.empty() && !parts.back().single_value);
+  }
+  /// Calls `visit` for every expression that is evaluated to compute the key ranges.
   void ForEachBound(const std::function<void(Expression*)>& visit) const;
+};
+
+/// The estimates for one run of the node that reads a table. The names identify them in Corrections
+/// (plan_advisor.h).
+struct ExpectedRows {
+  double reads = 0;  // The number of times that the path is read, or 0 if it is not monitored.
+  double rows_per_read = 0;
+  std::string reads_name, rows_name;
 };
 
 /// Specifies one read of a base table: its columns, access path, partitions and locks.
@@ -125,9 +159,16 @@ struct TableAccess {
   /// True for UPDATE, which under READ COMMITTED does not wait for locked rows that do not match.
   bool semi_consistent = false;
   bool one_at_a_time = false;  // True if a locking read may stop early and must not read ahead.
+  /// The reads of an index merge. For a union, `columns` includes the clustered key. The branches
+  /// of an intersection read only that key.
+  std::vector<TableAccess> branches;
+  ExpectedRows expected;
 
   /// Returns the line that EXPLAIN FORMAT=TREE shows for this access.
   std::string Describe() const;
 };
+
+/// Returns the ordinals of the columns of the clustered key, or that of the implicit row ID.
+std::vector<uint32_t> RowKeyColumns(const catalog::TableDef& table);
 
 }  // namespace sixfold::plan

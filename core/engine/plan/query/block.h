@@ -21,6 +21,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -35,6 +36,7 @@
 
 namespace sixfold::plan {
 
+struct AccessPath;
 class ColumnExpr;
 class Expression;
 struct PlanNode;
@@ -131,6 +133,7 @@ struct TableRef {
   bool semi_consistent = false;  // See TableAccess::semi_consistent.
   IndexHints hints;              // The hints for finding rows.
   IndexHints order_hints;        // The hints for reading rows in ORDER BY order.
+  bool allows_index_merge = true, allows_skip_scan = true;
   TableMask after = 0;           // The tables that hints require to be read first.
   std::vector<uint32_t> stores;  // The ordinals that PARTITION (...) selects, or empty for all.
 
@@ -138,6 +141,8 @@ struct TableRef {
   std::vector<ColumnExpr*> references;  // Every reference to one of its columns.
   std::vector<uint32_t> used;           // The ordinals of the columns read, in ascending order.
   uint32_t slot_begin = 0, slot_end = 0;
+  /// The values of other tables by which the plan of a derived table now looks up its rows.
+  std::vector<Expression*> lookup_keys;
 
   TableMask mask() const { return TableMask{1} << ordinal; }
   /// Returns the slot of a column in the joined layout. The column must be in `used`, and slots
@@ -236,6 +241,13 @@ struct ExplainStep {
   std::string extra;
 };
 
+/// A row count on which a plan is based. The plan is rebuilt once the count is very different.
+struct CountAssumption {
+  const catalog::TableDef* table = nullptr;
+  const AccessPath* path = nullptr;  // Null for the whole table.
+  std::optional<double> rows;        // Nullopt if the parameters had no values yet.
+};
+
 /// One bound SELECT.
 struct QueryBlock {
   std::string role = "SIMPLE";  // The select_type in EXPLAIN.
@@ -290,6 +302,7 @@ struct QueryBlock {
   bool calc_found_rows = false;
 
   const PlanNode* root = nullptr;  // The root of its plan, or null before planning.
+  std::vector<CountAssumption> assumptions;
   /// The number of slots in the joined layout.
   uint32_t joined_width = 0;
   bool single_group = false;  // True if there are aggregates but no GROUP BY.

@@ -130,6 +130,8 @@ struct PlanMemory {
   /// The messages of the ER_UNRESOLVED_HINT_NAME (3128) warnings that each execution raises for
   /// hints that name unknown indexes.
   std::vector<std::string> unresolved_hints;
+  /// The names in all FROM clauses. They are collected only if the statement has pinned hints.
+  std::vector<std::string> aliases;
 
   std::vector<QueryBlock*> blocks;  // All blocks of the statement, in planning order.
 

@@ -106,6 +106,14 @@ CachedDefinition<catalog::TablePtr> CatalogCache::Table(std::string_view schema,
       [&](CatalogReader& reader, Lsn* row_lsn) { return reader.Table(schema, table, row_lsn); });
 }
 
+CatalogCache::TableList CatalogCache::Tables(std::string_view schema) {
+  const auto load = [&](CatalogReader& reader, Lsn*) -> TableList {
+    auto tables = std::make_shared<const std::vector<catalog::TablePtr>>(reader.Tables(schema));
+    return tables->empty() ? nullptr : tables;
+  };
+  return Find<TableList>(&Generation::table_lists, schema, load).definition;
+}
+
 catalog::TablePtr CatalogCache::FindCachedTable(TableId id) {
   const auto has_rows = [id](const catalog::TableDef& table) {
     for (uint32_t i = 0; i < table.partitioning.store_count(); ++i)

@@ -42,6 +42,9 @@ class CatalogCache {
   /// cannot be read.
   CachedDefinition<catalog::SchemaPtr> Schema(std::string_view schema);
   CachedDefinition<catalog::TablePtr> Table(std::string_view schema, std::string_view table);
+  using TableList = std::shared_ptr<const std::vector<catalog::TablePtr>>;
+  /// Returns the tables of a schema, or null if it has none.
+  TableList Tables(std::string_view schema);
   /// Returns the cached table that has this id or a partition with this id, or null. Never reads
   /// the volume.
   catalog::TablePtr FindCachedTable(TableId id);
@@ -65,6 +68,7 @@ class CatalogCache {
     Mutex mutex;
     Definitions<catalog::SchemaPtr> schemas ABSL_GUARDED_BY(mutex);
     Definitions<catalog::TablePtr> tables ABSL_GUARDED_BY(mutex);
+    Definitions<TableList> table_lists ABSL_GUARDED_BY(mutex);
     Definitions<catalog::ViewPtr> views ABSL_GUARDED_BY(mutex);
     Definitions<catalog::RoutinePtr> routines ABSL_GUARDED_BY(mutex);
     Definitions<geometry::ReferenceSystemPtr> reference_systems ABSL_GUARDED_BY(mutex);

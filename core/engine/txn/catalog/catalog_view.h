@@ -13,6 +13,7 @@
 #include "core/engine/catalog/accounts.h"
 #include "core/engine/catalog/definitions.h"
 #include "core/engine/catalog/histogram.h"
+#include "core/engine/txn/stats/key_distribution.h"
 #include "core/engine/types/geometry/reference_systems.h"
 
 namespace sixfold::txn {
@@ -59,10 +60,14 @@ class CatalogView {
   virtual catalog::AccountSetPtr Accounts() = 0;
   /// Returns the estimated number of rows in a table, for the planner and information_schema.
   virtual uint64_t EstimatedRows(const catalog::TableDef& table) = 0;
-  /// Returns the estimated number of rows that share a value of the first `parts` columns of an
-  /// index, or 0 if it is unknown.
-  virtual double RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index,
-                            size_t parts) = 0;
+  /// Returns the estimated distribution of the first `parts` columns of an index, or nullopt if it
+  /// is unknown. In a partitioned table, a value counts once for each partition that has it.
+  virtual std::optional<KeyDistribution> DistributionOf(const catalog::TableDef& table,
+                                                        const catalog::IndexDef& index,
+                                                        size_t parts) = 0;
+  /// Returns the estimated bytes that the index with ordinal `index` takes in one copy of the
+  /// volume. The clustered index includes the values that are stored out of row.
+  virtual uint64_t IndexBytes(const catalog::TableDef& table, uint32_t index) = 0;
   /// Returns the estimated number of entries between the bounds in the index with ordinal `index`,
   /// or nullopt if it is unknown.
   virtual std::optional<double> RowsInRange(const catalog::TableDef& table, uint32_t index,

@@ -1,9 +1,8 @@
-// IndexStatistics gives the planner two estimates, the number of rows that share a value of an
-// index and the number of keys in a range, and a sample of the rows of a table (row_sample.h).
+// IndexStatistics gives the planner estimates from the newest rows (range_sampler.h) and samples of
+// those rows (row_sample.h), and caches them.
 //
-// Rows per value are estimated by sampling a few positions, spread evenly over the index's key
-// range, and counting the equal neighbours at each. Values between these positions are not seen.
-// Results and samples are cached for a minute, or until the table has halved or doubled in size.
+// Distributions and samples are cached for a minute, or until the table has halved or doubled in
+// size. The size of a range is cached until enough log has been written to change it noticeably.
 //
 // Threads: all members are thread-safe.
 #pragma once
@@ -13,12 +12,17 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
+#include <string>
 #include <string_view>
+#include <tuple>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "core/base/ids.h"
 #include "core/base/mutex.h"
+#include "core/engine/txn/stats/key_distribution.h"
 
 namespace sixfold {
 class Clock;
@@ -42,14 +46,14 @@ class IndexStatistics {
   IndexStatistics(storage::VolumeReader& reader, Clock& clock, std::function<Lsn()> newest)
       : reader_(reader), clock_(clock), newest_(std::move(newest)) {}
 
-  /// Returns the estimated number of rows, at least 1, that share a value of the first `parts`
-  /// columns of the index. `table_rows` is used to estimate groups that are too large to count. The
-  /// table must not be temporary.
-  double RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index, size_t parts,
-                    double table_rows);
-  /// Returns the estimated number of keys in [begin, end). It counts the first few keys, and
-  /// assumes the same density up to the last key.
-  double KeysBetween(std::string_view begin, std::string_view end);
+  /// Returns the distribution of the first `parts` columns of an index. The table, which has
+  /// `table_rows` rows, must not be temporary.
+  KeyDistribution Distribution(const catalog::TableDef& table, const catalog::IndexDef& index,
+                               size_t parts, double table_rows);
+  /// Returns the estimated number of keys in [begin, end).
+  uint64_t KeysBetween(std::string_view begin, std::string_view end);
+  /// Returns the estimated bytes that an index takes in one copy of the volume.
+  uint64_t IndexBytes(TableId store, IndexId index);
 
   /// Returns a sample of the rows of `table`, which must not be temporary or partitioned.
   std::shared_ptr<const RowSample> SampleRows(const catalog::TableDef& table, double table_rows);
@@ -71,18 +75,23 @@ class IndexStatistics {
     uint64_t table_version = 0;
   };
   struct Sampled {
-    std::vector<double> rows;  // Rows per value, indexed by the number of key parts minus 1.
+    KeyDistribution distribution;
     Origin origin;
   };
-  std::vector<double> Sample(const catalog::TableDef& table, const catalog::IndexDef& index,
-                             double table_rows);
+  struct RangeSize {
+    uint64_t size = 0;
+    Lsn valid_until;
+  };
+  std::optional<uint64_t> FindSize(const std::string& name, Lsn now);
+  void StoreSize(std::string name, RangeSize size);
 
   storage::VolumeReader& reader_;
   Clock& clock_;
   std::function<Lsn()> newest_;
   std::atomic<uint64_t> version_ = 0;
   Mutex mutex_;
-  std::map<std::pair<TableId, IndexId>, Sampled> sampled_ ABSL_GUARDED_BY(mutex_);
+  std::map<std::tuple<TableId, IndexId, size_t>, Sampled> sampled_ ABSL_GUARDED_BY(mutex_);
+  std::unordered_map<std::string, RangeSize> sizes_ ABSL_GUARDED_BY(mutex_);
   std::map<TableId, SampledRows> row_samples_ ABSL_GUARDED_BY(mutex_);
 };
 

@@ -30,7 +30,7 @@ class IndexStatisticsTest : public TxnTest {
 
   double RowsPerKey(const catalog::TablePtr& table, size_t index, size_t parts) {
     auto t = Begin();
-    return t->catalog().RowsPerKey(*table, table->indexes[index], parts);
+    return t->catalog().DistributionOf(*table, table->indexes[index], parts)->rows_per_key;
   }
 };
 
@@ -47,14 +47,22 @@ TEST_F(IndexStatisticsTest, CountsEqualNeighbours) {
 TEST_F(IndexStatisticsTest, EstimatesGroupsTooLargeToCount) {
   const auto table = Fill(
       "t", 4000, [](int) { return 7; }, [](int id) { return id < 3900 ? "" : "rare"; });
-  EXPECT_DOUBLE_EQ(RowsPerKey(table, 1, 1), 200);  // a twentieth of the table
-  EXPECT_GE(RowsPerKey(table, 2, 1), 64);
+  EXPECT_NEAR(RowsPerKey(table, 1, 1), 4000, 400);
+  EXPECT_NEAR(RowsPerKey(table, 2, 1), 2000, 200);
 }
 
 TEST_F(IndexStatisticsTest, ExtrapolatesWithinLargeGroups) {
   const auto table = Fill(
       "t", 4000, [](int id) { return id % 40; }, [](int) { return ""; });
   EXPECT_NEAR(RowsPerKey(table, 1, 1), 100, 5);
+}
+
+TEST_F(IndexStatisticsTest, ADominantValueDoesNotHideTheOthers) {
+  const auto table = Fill(
+      "t", 8000, [](int id) { return id % 40 == 0 ? id : 4001; }, [](int) { return ""; });
+  const auto keys = Begin()->catalog().DistributionOf(*table, table->indexes[1], 1);
+  EXPECT_NEAR(keys->distinct, 201, 40);
+  EXPECT_NEAR(keys->most_rows, 7800, 1500);
 }
 
 TEST_F(IndexStatisticsTest, HandlesEmptyAndTinyTables) {

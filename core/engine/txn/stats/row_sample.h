@@ -1,7 +1,7 @@
 // Defines RowSample, a few rows from all parts of a table, on which the planner tests conditions.
 //
 // The sample consists of short runs of consecutive rows. The runs start at positions that are
-// spread evenly over the range of the clustered key. A small table is read completely.
+// spread evenly over the rows of the table. A small table is read completely.
 //
 // Threads: a sample is immutable.
 #pragma once

@@ -20,8 +20,8 @@ using types::Value;
 // ---- reading ----
 
 struct PartitionedReader::ReadAhead {
-  ReadAhead(VolumeTableReader& from, size_t columns, uint32_t rows)
-      : reader(from), batch(static_cast<uint32_t>(columns), rows) {}
+  ReadAhead(VolumeTableReader& from, size_t columns)
+      : reader(from), batch(static_cast<uint32_t>(columns), 1) {}
 
   const std::string& key() const { return keys[at]; }
 
@@ -68,12 +68,11 @@ void PartitionedReader::Open(const ScanRequest& request) {
   ahead_.clear();
   merging_ = (request.ordered || request.backward) && selected_.size() > 1;
   if (!merging_) return;
-  // A locking scan reads ahead only one row per store, because unused rows would stay locked.
-  const uint32_t rows = request.lock == LockMode::kNone ? 64 : 1;
+
   for (const uint32_t store : selected_) {
     VolumeTableReader& reader = ReaderOf(store);
     reader.Open(request_);
-    ahead_.push_back(std::make_unique<ReadAhead>(reader, columns_.size(), rows));
+    ahead_.push_back(std::make_unique<ReadAhead>(reader, columns_.size()));
   }
 }
 
@@ -96,7 +95,11 @@ bool PartitionedReader::Next(types::RowBatch* batch) {
 }
 
 void PartitionedReader::Refill(ReadAhead* ahead) {
+  constexpr uint32_t kMaxRows = 64;
   ahead->batch.Reset();
+  // Many scans need only their first rows. In a locking scan, unused rows would also stay locked.
+  if (ahead->at > 0 && request_.lock == LockMode::kNone && ahead->batch.capacity() < kMaxRows)
+    ahead->batch.Reserve(4 * ahead->batch.capacity());
   ahead->keys.clear();
   ahead->at = 0;
   ahead->reader.set_row_keys(&ahead->keys);

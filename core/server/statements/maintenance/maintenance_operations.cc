@@ -7,6 +7,7 @@
 
 #include "core/engine/catalog/partitioning.h"
 #include "core/engine/exec/maintenance/check_table.h"
+#include "core/engine/plan/advice/plan_advisor.h"
 #include "core/engine/sql/ast/ast.h"
 #include "core/engine/sql/printer.h"
 #include "core/engine/txn/catalog/catalog_view.h"
@@ -173,6 +174,7 @@ void AnalyzeBaseTable(StatementRunner& runner, const MaintenanceTarget& target) 
     for (const uint32_t store : stores)
       session.transaction().RefreshStatistics(*all[store], persist);
   });
+  runner.server().plan_advisor().DiscardCorrections();
 }
 
 void RebuildBaseTable(StatementRunner& runner, const MaintenanceTarget& target) {

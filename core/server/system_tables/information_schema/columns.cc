@@ -173,8 +173,8 @@ void FillViewColumn(const catalog::ViewDef& view, const plan::ResultColumn& colu
 }
 
 void FillColumns(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  const std::string_view schema = hints.Get("TABLE_SCHEMA");
-  const std::string_view name = hints.Get("TABLE_NAME");
+  const NameFilter schema = hints.Names("TABLE_SCHEMA");
+  const NameFilter name = hints.Names("TABLE_NAME");
   const std::string_view wanted = hints.Get("COLUMN_NAME");
   ForEachTable(session, schema, name, [&](const TableDef& table, bool) {
     for (uint32_t i = HidesGeneratedKey(session, table) ? 1 : 0; i < table.columns.size(); ++i) {
@@ -200,7 +200,7 @@ constexpr Column kColumnStatistics[] = {
     {"SCHEMA_NAME"}, {"TABLE_NAME"}, {"COLUMN_NAME"}, {"HISTOGRAM", Type::kLongText}};
 
 void FillColumnStatistics(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  ForEachTable(session, hints.Get("SCHEMA_NAME"), hints.Get("TABLE_NAME"),
+  ForEachTable(session, hints.Names("SCHEMA_NAME"), hints.Names("TABLE_NAME"),
                [&](const TableDef& table, bool is_virtual) {
                  for (const catalog::ColumnDef& column : table.columns) {
                    if (is_virtual) return;

@@ -69,7 +69,7 @@ constexpr Column kTablesExtensions[] = {Name("TABLE_CATALOG"),
                                         {"SECONDARY_ENGINE_ATTRIBUTE", Type::kLongText}};
 
 void FillTablesExtensions(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  ForEachTable(session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"),
+  ForEachTable(session, hints.Names("TABLE_SCHEMA"), hints.Names("TABLE_NAME"),
                [&row](const TableDef& table, bool) {
                  row.Text("def").Text(table.schema).Text(table.name);
                  row.Nulls(1).TextOrNull(table.secondary_engine_attribute).Send();
@@ -84,7 +84,7 @@ constexpr Column kColumnsExtensions[] = {Name("TABLE_CATALOG"),
                                          {"SECONDARY_ENGINE_ATTRIBUTE", Type::kLongText}};
 
 void FillColumnsExtensions(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  const std::string_view schema = hints.Get("TABLE_SCHEMA"), name = hints.Get("TABLE_NAME");
+  const NameFilter schema = hints.Names("TABLE_SCHEMA"), name = hints.Names("TABLE_NAME");
   const auto add = [&](const auto& owner, std::string_view column, std::string_view attribute) {
     if (!session.server().accounts().CanSeeColumn(session, owner.schema, owner.name, column))
       return;
@@ -109,7 +109,7 @@ constexpr Column kConstraintsExtensions[] = {Name("CONSTRAINT_CATALOG"),
                                              {"SECONDARY_ENGINE_ATTRIBUTE", Type::kLongText}};
 
 void FillConstraintsExtensions(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  ForEachTable(session, hints.Get("CONSTRAINT_SCHEMA"), hints.Get("TABLE_NAME"),
+  ForEachTable(session, hints.Names("CONSTRAINT_SCHEMA"), hints.Names("TABLE_NAME"),
                [&row](const TableDef& table, bool is_virtual) {
                  for (const auto& index : table.indexes) {
                    if (is_virtual) continue;
@@ -173,7 +173,8 @@ bool CanSeeUsedFunction(Session& session, std::string_view schema, std::string_v
 /// Sends a row for each visible object that a view uses. An invalid view produces no rows.
 template <UsedNames (*kNamedBy)(const catalog::ViewDef&, const exec::PreparedStatement&),
           bool (*kCanSee)(Session&, std::string_view, std::string_view)>
-void FillUsage(Session& session, std::string_view schema, std::string_view name, VirtualRow& row) {
+void FillUsage(Session& session, const NameFilter& schema, const NameFilter& name,
+               VirtualRow& row) {
   ForEachView(session, schema, name, [&](const catalog::ViewDef& view) {
     if (!session.server().accounts().CanSeeViewDefinition(session, view)) return;
     UsedNames names;
@@ -201,13 +202,13 @@ void FillUsage(Session& session, std::string_view schema, std::string_view name,
 }
 
 void FillViewTableUsage(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  FillUsage<TablesNamedBy, CanSeeUsedTable>(session, hints.Get("VIEW_SCHEMA"),
-                                            hints.Get("VIEW_NAME"), row);
+  FillUsage<TablesNamedBy, CanSeeUsedTable>(session, hints.Names("VIEW_SCHEMA"),
+                                            hints.Names("VIEW_NAME"), row);
 }
 
 void FillViewRoutineUsage(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  FillUsage<FunctionsNamedBy, CanSeeUsedFunction>(session, hints.Get("TABLE_SCHEMA"),
-                                                  hints.Get("TABLE_NAME"), row);
+  FillUsage<FunctionsNamedBy, CanSeeUsedFunction>(session, hints.Names("TABLE_SCHEMA"),
+                                                  hints.Names("TABLE_NAME"), row);
 }
 
 // ---- InnoDB dictionary tables ----
@@ -229,7 +230,7 @@ constexpr int64_t kDynamicFlag = 33;
 
 template <typename Visit>
 void ForEachStored(Session& session, Visit visit) {
-  ForEachTable(session, "", "", [&visit](const TableDef& table, bool is_virtual) {
+  ForEachTable(session, {}, {}, [&visit](const TableDef& table, bool is_virtual) {
     if (!is_virtual && !table.engine.empty()) visit(table);
   });
 }

@@ -47,10 +47,11 @@ constexpr int64_t kBoxBytes = 4 * sizeof(double);
 
 void FillStatistics(Session& session, const VirtualHints& hints, VirtualRow& row) {
   ForEachTable(
-      session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"),
+      session, hints.Names("TABLE_SCHEMA"), hints.Names("TABLE_NAME"),
       [&](const TableDef& table, bool is_virtual) {
         if (is_virtual) return;
-        const uint64_t rows = CatalogOf(session).EstimatedRows(table);
+        const uint64_t rows =
+            hints.Reads("CARDINALITY") ? CatalogOf(session).EstimatedRows(table) : 0;
         for (const IndexDef& index : table.indexes) {
           if (!IsShownIndex(session, table, index)) continue;
           for (size_t part = 0; part < index.parts.size(); ++part) {
@@ -112,9 +113,8 @@ void FillKeyColumnsOf(Session& session, const TableDef& table, VirtualRow& row) 
 }
 
 void FillKeyColumnUsage(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  std::string_view schema = hints.Get("TABLE_SCHEMA");
-  if (schema.empty()) schema = hints.Get("CONSTRAINT_SCHEMA");
-  ForEachTable(session, schema, hints.Get("TABLE_NAME"),
+  const NameFilter schema = hints.Names("TABLE_SCHEMA", "CONSTRAINT_SCHEMA");
+  ForEachTable(session, schema, hints.Names("TABLE_NAME"),
                [&](const TableDef& table, bool is_virtual) {
                  if (!is_virtual) FillKeyColumnsOf(session, table, row);
                });
@@ -129,10 +129,9 @@ constexpr Column kTableConstraints[] = {{"CONSTRAINT_CATALOG", Type::kText, 64, 
                                         {"ENFORCED", Type::kText, 3, false}};
 
 void FillTableConstraints(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  std::string_view schema = hints.Get("TABLE_SCHEMA");
-  if (schema.empty()) schema = hints.Get("CONSTRAINT_SCHEMA");
+  const NameFilter schema = hints.Names("TABLE_SCHEMA", "CONSTRAINT_SCHEMA");
   ForEachTable(
-      session, schema, hints.Get("TABLE_NAME"), [&](const TableDef& table, bool is_virtual) {
+      session, schema, hints.Names("TABLE_NAME"), [&](const TableDef& table, bool is_virtual) {
         if (is_virtual) return;
         const auto add = [&](std::string_view name, std::string_view type, bool enforced) {
           row.Text("def").Text(table.schema).Text(name).Text(table.schema).Text(table.name);
@@ -153,7 +152,7 @@ constexpr Column kCheckConstraints[] = {{"CONSTRAINT_CATALOG", Type::kText, 64, 
                                         {"CHECK_CLAUSE", Type::kLongText, 0, false}};
 
 void FillCheckConstraints(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  ForEachTable(session, hints.Get("CONSTRAINT_SCHEMA"), "", [&](const TableDef& table, bool) {
+  ForEachTable(session, hints.Names("CONSTRAINT_SCHEMA"), {}, [&](const TableDef& table, bool) {
     for (const auto& check : table.checks) {
       row.Text("def")
           .Text(table.schema)
@@ -210,7 +209,7 @@ std::string ReferencedKey(Session& session, const catalog::ForeignKeyDef& key) {
 
 void FillReferentialConstraints(Session& session, const VirtualHints& hints, VirtualRow& row) {
   ForEachTable(
-      session, hints.Get("CONSTRAINT_SCHEMA"), hints.Get("TABLE_NAME"),
+      session, hints.Names("CONSTRAINT_SCHEMA"), hints.Names("TABLE_NAME"),
       [&](const TableDef& table, bool) {
         for (const auto& key : table.foreign_keys) {
           row.Text("def").Text(table.schema).Text(key.name).Text("def");

@@ -14,19 +14,18 @@ using Column = VirtualColumn;
 using Type = VirtualColumn::Type;
 
 void SendRows(Session& session, const TableDef& rows_of, std::string_view comment,
-              VirtualRow& row) {
-  const uint64_t rows = session.transaction().catalog().EstimatedRows(rows_of);
-  row.Uint(rows).Uint(rows == 0 ? 0 : kAssumedRowBytes);
-  row.Uint(std::max(kPageBytes, rows * kAssumedRowBytes)).Uint(0).Uint(0).Uint(0);
+              const VirtualHints& hints, VirtualRow& row) {
+  AppendSizes(session, rows_of, hints, row);
   row.Datetime(LocalDatetime(session, rows_of.create_time_s)).Nulls(3);
   row.Text(comment).Text("").Null().Send();
 }
 
-void FillPartitionsOf(Session& session, const TableDef& table, VirtualRow& row) {
+void FillPartitionsOf(Session& session, const TableDef& table, const VirtualHints& hints,
+                      VirtualRow& row) {
   const catalog::Partitioning& partitioning = table.partitioning;
   if (!partitioning.active()) {
     row.Text("def").Text(table.schema).Text(table.name).Nulls(9);
-    return SendRows(session, table, "", row);
+    return SendRows(session, table, "", hints, row);
   }
   const bool sub = partitioning.sub_by.method != PartitionMethod::kNone;
   const uint32_t each = partitioning.stores_per_partition();
@@ -43,7 +42,7 @@ void FillPartitionsOf(Session& session, const TableDef& table, VirtualRow& row) 
     sub ? row.Text(exec::PartitionExpressionText(table, partitioning.sub_by)) : row.Null();
     row.TextOrNull(exec::PartitionValuesText(partition, partitioning.by.method));
     SendRows(session, *table.stores[i], store.comment.empty() ? partition.comment : store.comment,
-             row);
+             hints, row);
   }
 }
 
@@ -74,10 +73,10 @@ constexpr Column kPartitions[] = {{"TABLE_CATALOG", Type::kText, 64, false},
                                   {"TABLESPACE_NAME", Type::kText, 268}};
 
 void FillPartitions(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  ForEachTable(session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"),
+  ForEachTable(session, hints.Names("TABLE_SCHEMA"), hints.Names("TABLE_NAME"),
                [&](const TableDef& table, bool is_virtual) {
                  if (is_virtual) return;
-                 FillPartitionsOf(session, table, row);
+                 FillPartitionsOf(session, table, hints, row);
                });
 }
 

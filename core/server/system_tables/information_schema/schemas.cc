@@ -91,23 +91,21 @@ std::string CreateOptions(const TableDef& table) {
   return absl::StrJoin(shown, " ");
 }
 
-void FillBaseTable(Session& session, const TableDef& table, VirtualRow& row) {
-  const uint64_t rows = CatalogOf(session).EstimatedRows(table);
+void FillBaseTable(Session& session, const TableDef& table, const VirtualHints& hints,
+                   VirtualRow& row) {
   row.Text("def").Text(table.schema).Text(table.name).Text("BASE TABLE");
   std::string format = LowerName(table.row_format.empty() ? "Dynamic" : table.row_format);
   format[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(format[0])));
   row.Text(table.engine).Int(10).Text(format);
-  row.Uint(rows).Uint(rows == 0 ? 0 : kAssumedRowBytes);
-  row.Uint(std::max(kPageBytes, rows * kAssumedRowBytes)).Uint(0);
-  row.Uint(table.indexes.size() > 1 ? (table.indexes.size() - 1) * kPageBytes : 0).Uint(0);
-  if (table.AutoIncrementColumn() >= 0) {
+  AppendSizes(session, table, hints, row);
+  if (table.AutoIncrementColumn() >= 0 && hints.Reads("AUTO_INCREMENT")) {
     row.Uint(session.server().instance().transactions()->NextAutoIncrement(table));
   } else {
     row.Null();
   }
   row.Datetime(LocalDatetime(session, table.create_time_s)).Null().Null();
   row.TextOrNull(table.collation == nullptr ? "" : table.collation->name).Null();
-  row.Text(CreateOptions(table)).Text(table.comment);
+  row.Text(hints.Reads("CREATE_OPTIONS") ? CreateOptions(table) : "").Text(table.comment);
   row.Send();
 }
 
@@ -128,10 +126,10 @@ std::string ViewComment(Session& session, const catalog::ViewDef& view) {
 }
 
 void FillTables(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  const std::string_view schema = hints.Get("TABLE_SCHEMA");
-  const std::string_view name = hints.Get("TABLE_NAME");
+  const NameFilter schema = hints.Names("TABLE_SCHEMA");
+  const NameFilter name = hints.Names("TABLE_NAME");
   ForEachTable(session, schema, name, [&](const TableDef& table, bool is_virtual) {
-    if (!is_virtual) return FillBaseTable(session, table, row);
+    if (!is_virtual) return FillBaseTable(session, table, hints, row);
     row.Text("def").Text(table.schema).Text(table.name).Text("SYSTEM VIEW").Null().Int(10);
     row.Nulls(13).Text("").Text("");
     row.Send();
@@ -156,7 +154,7 @@ constexpr Column kViews[] = {{"TABLE_CATALOG", Type::kText, 64, false},
                              {"COLLATION_CONNECTION", Type::kText, 64, false}};
 
 void FillViews(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  ForEachView(session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"),
+  ForEachView(session, hints.Names("TABLE_SCHEMA"), hints.Names("TABLE_NAME"),
               [&](const catalog::ViewDef& view) {
                 row.Text("def").Text(view.schema).Text(view.name);
                 row.Text(session.server().accounts().CanSeeViewDefinition(session, view)

@@ -17,24 +17,22 @@ using Type = VirtualColumn::Type;
 /// Calls `visit(table, store, name)` for each InnoDB table, or for each of its partitions if it is
 /// partitioned. `name` has InnoDB's format, such as "t#p#p0#sp#p0sp1".
 template <typename Visit>
-void ForEachStore(Session& session, Visit visit) {
-  ForEachTable(session, "", "", [&](const TableDef& table, bool is_virtual) {
-    if (is_virtual || !EqualNames(table.engine, "InnoDB") || IsVirtualSchema(table.schema)) return;
-    const catalog::Partitioning& partitioning = table.partitioning;
-    if (!partitioning.active()) return visit(table, table, table.name);
-    const bool sub = partitioning.sub_by.method != catalog::PartitionMethod::kNone;
-    for (uint32_t i = 0; i < partitioning.store_count(); ++i) {
-      const std::string& partition =
-          partitioning.partitions[i / partitioning.stores_per_partition()].name;
-      std::string name = table.name + "#p#" + LowerName(partition);
-      if (sub) name += "#sp#" + LowerName(partitioning.store(i).name);
-      visit(table, *table.stores[i], name);
-    }
-  });
-}
-
-uint64_t PagesOf(uint64_t rows) {
-  return std::max<uint64_t>(1, rows * kAssumedRowBytes / kPageBytes);
+void ForEachStore(Session& session, const VirtualHints& hints, Visit visit) {
+  ForEachTable(
+      session, hints.Names("database_name"), {}, [&](const TableDef& table, bool is_virtual) {
+        if (is_virtual || !EqualNames(table.engine, "InnoDB") || IsVirtualSchema(table.schema))
+          return;
+        const catalog::Partitioning& partitioning = table.partitioning;
+        if (!partitioning.active()) return visit(table, table, table.name);
+        const bool sub = partitioning.sub_by.method != catalog::PartitionMethod::kNone;
+        for (uint32_t i = 0; i < partitioning.store_count(); ++i) {
+          const std::string& partition =
+              partitioning.partitions[i / partitioning.stores_per_partition()].name;
+          std::string name = table.name + "#p#" + LowerName(partition);
+          if (sub) name += "#sp#" + LowerName(partitioning.store(i).name);
+          visit(table, *table.stores[i], name);
+        }
+      });
 }
 
 constexpr Column kTableStats[] = {{"database_name", Type::kText, 64, false},
@@ -44,12 +42,16 @@ constexpr Column kTableStats[] = {{"database_name", Type::kText, 64, false},
                                   {"clustered_index_size", Type::kUint, 0, false},
                                   {"sum_of_other_index_sizes", Type::kUint, 0, false}};
 
-void FillTableStats(Session& session, const VirtualHints&, VirtualRow& row) {
-  ForEachStore(session, [&](const TableDef& table, const TableDef& store, const std::string& name) {
-    const uint64_t rows = CatalogOf(session).EstimatedRows(store);
-    row.Text(table.schema).Text(name).Datetime(LocalDatetime(session, table.create_time_s));
-    row.Uint(rows).Uint(PagesOf(rows)).Uint((table.indexes.size() - 1) * PagesOf(rows)).Send();
-  });
+void FillTableStats(Session& session, const VirtualHints& hints, VirtualRow& row) {
+  ForEachStore(
+      session, hints, [&](const TableDef& table, const TableDef& store, const std::string& name) {
+        const uint64_t rows = CatalogOf(session).EstimatedRows(store);
+        row.Text(table.schema).Text(name).Datetime(LocalDatetime(session, table.create_time_s));
+        row.Uint(rows)
+            .Uint(IndexPages(session, store, 0))
+            .Uint(SecondaryIndexPages(session, store))
+            .Send();
+      });
 }
 
 constexpr Column kIndexStats[] = {{"database_name", Type::kText, 64, false},
@@ -78,36 +80,39 @@ std::vector<std::string> DistinctParts(const TableDef& table, const IndexDef& in
   return names;
 }
 
-void FillIndexStats(Session& session, const VirtualHints&, VirtualRow& row) {
-  ForEachStore(session, [&](const TableDef& table, const TableDef& store, const std::string& name) {
-    const uint64_t rows = CatalogOf(session).EstimatedRows(store);
-    const auto send = [&](const IndexDef& index, std::string_view stat, uint64_t value,
-                          bool sampled, std::string_view about) {
-      row.Text(table.schema)
-          .Text(name)
-          .Text(table.implicit_row_id && &index == &table.indexes[0]
-                    ? std::string_view("GEN_CLUST_INDEX")
-                    : std::string_view(index.name));
-      row.Datetime(LocalDatetime(session, table.create_time_s)).Text(stat).Uint(value);
-      sampled ? row.Uint(1) : row.Null();
-      row.Text(about).Send();
-    };
-    for (const IndexDef& index : table.indexes) {
-      if (!index.stored()) continue;
-      const std::vector<std::string> names = DistinctParts(table, index);
-      std::string columns;
-      for (size_t part = 0; part < names.size(); ++part) {
-        columns += (part == 0 ? "" : ",") + names[part];
-        const double values = part < index.parts.size()
-                                  ? DistinctValues(session, store, index, part + 1, rows)
-                                  : static_cast<double>(rows);
-        send(index, fmt::format("n_diff_pfx{:02}", part + 1), static_cast<uint64_t>(values), true,
-             columns);
-      }
-      send(index, "n_leaf_pages", PagesOf(rows), false, "Number of leaf pages in the index");
-      send(index, "size", PagesOf(rows), false, "Number of pages in the index");
-    }
-  });
+void FillIndexStats(Session& session, const VirtualHints& hints, VirtualRow& row) {
+  ForEachStore(
+      session, hints, [&](const TableDef& table, const TableDef& store, const std::string& name) {
+        const uint64_t rows = CatalogOf(session).EstimatedRows(store);
+        const auto send = [&](const IndexDef& index, std::string_view stat, uint64_t value,
+                              bool sampled, std::string_view about) {
+          row.Text(table.schema)
+              .Text(name)
+              .Text(table.implicit_row_id && &index == &table.indexes[0]
+                        ? std::string_view("GEN_CLUST_INDEX")
+                        : std::string_view(index.name));
+          row.Datetime(LocalDatetime(session, table.create_time_s)).Text(stat).Uint(value);
+          sampled ? row.Uint(1) : row.Null();
+          row.Text(about).Send();
+        };
+        for (const IndexDef& index : table.indexes) {
+          if (!index.stored()) continue;
+          const std::vector<std::string> names = DistinctParts(table, index);
+          std::string columns;
+          for (size_t part = 0; part < names.size(); ++part) {
+            columns += (part == 0 ? "" : ",") + names[part];
+            const double values = part < index.parts.size()
+                                      ? DistinctValues(session, store, index, part + 1, rows)
+                                      : static_cast<double>(rows);
+            send(index, fmt::format("n_diff_pfx{:02}", part + 1), static_cast<uint64_t>(values),
+                 true, columns);
+          }
+          const uint64_t pages =
+              IndexPages(session, store, static_cast<uint32_t>(&index - table.indexes.data()));
+          send(index, "n_leaf_pages", pages, false, "Number of leaf pages in the index");
+          send(index, "size", pages, false, "Number of pages in the index");
+        }
+      });
 }
 
 constexpr VirtualTableSpec kTableStatistics[] = {

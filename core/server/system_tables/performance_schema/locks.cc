@@ -92,7 +92,7 @@ struct LockedIndex {
 
 std::map<std::string, LockedIndex> LockedIndexes(Session& session) {
   std::map<std::string, LockedIndex> names;
-  ForEachTable(session, "", "", [&](const catalog::TableDef& table, bool is_virtual) {
+  ForEachTable(session, {}, {}, [&](const catalog::TableDef& table, bool is_virtual) {
     if (is_virtual) return;
     const auto add = [&](TableId id, const std::string& partition) {
       for (const catalog::IndexDef& index : table.indexes) {

@@ -160,7 +160,7 @@ void SendCounts(const txn::TableUse& use, VirtualRow& row) {
 template <typename Visit>
 void ForEachUse(Session& session, Visit visit) {
   const auto all = session.server().instance().transactions()->table_uses().All();
-  ForEachTable(session, "", "", [&](const catalog::TableDef& table, bool is_virtual) {
+  ForEachTable(session, {}, {}, [&](const catalog::TableDef& table, bool is_virtual) {
     if (is_virtual) return;
     const auto use_of = [&](IndexId index) {
       txn::TableUse sum{table.id, index};

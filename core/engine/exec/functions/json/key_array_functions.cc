@@ -1,7 +1,7 @@
 // Implements the internal functions behind multi-valued indexes. CAST(... AS type ARRAY) computes
 // the value of the index's hidden column (see core/engine/types/key_array.h). Conditions that the
 // index can answer are rewritten as conditions on that column (see
-// core/engine/plan/optimize/array_conditions.h).
+// core/engine/plan/optimize/access/array_conditions.h).
 //
 // - "cast array" (document, index) builds the key array of a document. The binder stores the
 //   element type in the call's type before binding. `index` is the index name for error messages.

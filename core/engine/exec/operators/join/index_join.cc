@@ -6,6 +6,7 @@
 #include "core/engine/exec/operators/rows/hash_index.h"
 #include "core/engine/exec/operators/scan/access_reader.h"
 #include "core/engine/plan/expression/nodes.h"
+#include "core/engine/plan/expression/probe_operand.h"
 #include "core/engine/types/compare_values.h"
 
 namespace sixfold::exec {
@@ -22,6 +23,11 @@ class IndexJoinCursor final : public JoinCursor {
         later_rows_(first_rows_.column_count(),
                     op.access.path.unique_point ? 1 : types::kFirstBatchRows) {}
 
+  void Open(const EvalContext* outer) override {
+    reader_.BeginRun();
+    JoinCursor::Open(outer);
+  }
+
  private:
   /// Returns the number of rows to read first. One row decides a semijoin without conditions.
   static uint32_t FirstCapacity(const plan::IndexJoin& op) {
@@ -34,7 +40,8 @@ class IndexJoinCursor final : public JoinCursor {
   /// if it depends on anything else, as it does for a locking read, which sees new commits.
   static std::vector<uint32_t> KeySlots(const TableAccess& access) {
     std::vector<uint32_t> slots;
-    bool is_repeatable = access.lock == txn::LockMode::kNone && access.path.partition_parts.empty();
+    bool is_repeatable = access.lock == txn::LockMode::kNone &&
+                         access.path.partition_parts.empty() && access.branches.empty();
     access.path.ForEachBound([&](Expression* bound) {
       const auto* column = dynamic_cast<const ColumnExpr*>(bound);
       if (column != nullptr && column->depth() == 0) return slots.push_back(column->slot());
@@ -101,7 +108,7 @@ class IndexJoinCursor final : public JoinCursor {
 
 std::unique_ptr<Cursor> MakeCursor(const plan::IndexJoin& node, Execution& execution) {
   if (node.access.path.IsRange()) ++execution.work().range_joins;
-  if (node.access.path.parts.empty()) ++execution.work().full_joins;
+  if (node.access.path.IsFullScan()) ++execution.work().full_joins;
   return std::make_unique<IndexJoinCursor>(node, execution);
 }
 
@@ -144,6 +151,7 @@ class LateralJoinCursor final : public JoinCursor {
  public:
   LateralJoinCursor(const plan::LateralJoin& op, Execution& execution)
       : JoinCursor(*op.left, op.layout, op.join, op.conditions, execution),
+        keys_(op.keys),
         right_(NewCursor(*op.right, execution)),
         current_(op.start == nullptr ? nullptr : &execution.StateOf<CurrentLeftRow>(op.start)) {}
 
@@ -156,13 +164,18 @@ class LateralJoinCursor final : public JoinCursor {
       return right_->Open(outer_);
     }
     outer_row_ = output_.ContextOf(left_batch(), left_row());
-    right_->Open(&outer_row_);
+    if (keys_.empty()) return right_->Open(&outer_row_);
+    std::vector<Value>& values = execution_.StateOf<plan::ProbeOperands>(keys_[0]).values;
+    values.clear();
+    for (const Expression* key : keys_) values.push_back(key->Eval(outer_row_));
+    has_null_key_ = std::ranges::any_of(values, &Value::is_null);
+    if (!has_null_key_) right_->Open(outer_);
   }
 
   void JoinRow() override {
     while (!output_.full()) {
       if (right_batch_ == nullptr || right_row_ >= right_batch_->rows()) {
-        right_batch_ = right_->Next();
+        right_batch_ = has_null_key_ ? nullptr : right_->Next();
         right_row_ = 0;
         if (right_batch_ == nullptr) return FinishRow();
       }
@@ -176,9 +189,11 @@ class LateralJoinCursor final : public JoinCursor {
     }
   }
 
+  const std::vector<Expression*>& keys_;
   std::unique_ptr<Cursor> right_;
   CurrentLeftRow* current_;  // If null, the left row is passed as the outer row instead.
   EvalContext outer_row_;
+  bool has_null_key_ = false;
   RowBatch* right_batch_ = nullptr;
   uint32_t right_row_ = 0;
 };

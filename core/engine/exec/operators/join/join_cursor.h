@@ -17,7 +17,10 @@ class JoinOutput {
  public:
   JoinOutput(const JoinLayout& layout, const std::vector<Expression*>& conditions,
              Execution& execution)
-      : layout_(layout), conditions_(conditions), execution_(execution), batch_(layout.width) {}
+      : layout_(layout),
+        conditions_(conditions),
+        execution_(execution),
+        batch_(layout.width, layout.row_by_row ? 1 : types::kFirstBatchRows) {}
 
   void Start(const EvalContext* outer) { context_ = execution_.Context(&scratch_, outer); }
   RowBatch& batch() { return batch_; }
@@ -28,7 +31,7 @@ class JoinOutput {
   void Clear(bool grow) {
     batch_.Reset();
     scratch_.Reset();
-    if (grow) GrowBatch(&batch_);
+    if (grow && !layout_.row_by_row) GrowBatch(&batch_);
   }
   /// Starts an output row with the values of a left row and returns its position. The caller then
   /// sets the right values and calls Accept().

@@ -2,6 +2,8 @@
 
 #include "core/base/work_monitor.h"
 #include "core/engine/exec/functions/fulltext/match_rows.h"
+#include "core/engine/exec/operators/scan/group_reader.h"
+#include "core/engine/exec/operators/scan/index_merge_reader.h"
 #include "core/engine/exec/operators/scan/partition_pruning.h"
 #include "core/engine/plan/execution_environment.h"
 #include "core/engine/plan/expression/nodes.h"
@@ -25,7 +27,7 @@ bool IsEqualityWithColumns(const AccessPath& path) {
     return type.id == part.type.id || (type.IsInteger() && part.type.IsInteger());
   };
   return !path.unique_point && !path.parts.empty() && path.partition_parts.empty() &&
-         path.match == nullptr && !path.group_ends &&
+         path.ReadsRanges() && path.alternatives.empty() &&
          std::ranges::all_of(path.parts, equals_column);
 }
 
@@ -33,11 +35,11 @@ bool IsEqualityWithColumns(const AccessPath& path) {
 
 AccessReader::AccessReader(const TableAccess& access, Execution& execution)
     : access_(access),
+      execution_(execution),
       reader_(execution.instance().transaction().NewReader(access.table)),
       is_equality_(IsEqualityWithColumns(access.path)) {
   if (access.path.unique_point || is_equality_) key_.resize(access.path.parts.size());
-  if (access.path.group_ends)
-    one_row_ = std::make_unique<RowBatch>(static_cast<uint32_t>(access.columns.size()), 1);
+  if (access.path.groups) groups_ = std::make_unique<GroupReader>(access, *reader_, row_test_);
   if (!access.stores.empty()) reader_->SelectStores(access.stores);
   if (execution.sliced_scan.access == &access)
     slice_ = std::exchange(execution.sliced_scan, {}).current;
@@ -46,6 +48,11 @@ AccessReader::AccessReader(const TableAccess& access, Execution& execution)
 AccessReader::~AccessReader() = default;
 
 void AccessReader::Open(EvalContext& context) {
+  ++reads_;
+  if (!access_.branches.empty()) {
+    if (merge_ == nullptr) merge_ = IndexMergeReader::Create(access_, row_test_, execution_);
+    return merge_->Open(context);
+  }
   arena_.Reset();
   range_open_ = false;
   next_range_ = 0;
@@ -66,6 +73,7 @@ void AccessReader::Open(EvalContext& context) {
   if (!access_.path.partition_parts.empty())
     reader_->SelectStores(StoresToRead(access_, own, &arena_));
   if (access_.path.backward) std::reverse(ranges_.begin(), ranges_.end());
+  if (groups_ != nullptr) groups_->Open(std::exchange(ranges_, {}), own);
 }
 
 bool AccessReader::OpenEquality(EvalContext& context) {
@@ -88,27 +96,22 @@ bool AccessReader::OpenEquality(EvalContext& context) {
 bool AccessReader::OpenNextRange() {
   if (next_range_ >= ranges_.size()) return false;
   const KeyRange& range = ranges_[next_range_++];
-  OpenRange(range.Lower(), range.Upper(), access_.path.backward);
-  range_open_ = true;
-  return true;
-}
-
-void AccessReader::OpenRange(const txn::KeyBound& lower, const txn::KeyBound& upper,
-                             bool backward) {
   txn::ScanRequest request;
   request.rows = rows_;
   if (access_.path.repeats_rows) request.returned_keys = &returned_rows_;
   request.index = access_.path.index;
-  request.backward = backward;
+  request.backward = access_.path.backward;
   request.ordered = access_.path.ordered;
   request.columns = access_.columns;
   request.lock = access_.lock;
   request.wait = access_.wait;
-  if (worth_waiting_) request.semi_consistent_filter = &worth_waiting_;
+  if (access_.semi_consistent && row_test_) request.semi_consistent_filter = &row_test_;
   if (slice_ != nullptr) request.slice = *slice_;
-  request.lower = lower;
-  request.upper = upper;
+  request.lower = range.Lower();
+  request.upper = range.Upper();
   reader_->Open(request);
+  range_open_ = true;
+  return true;
 }
 
 bool AccessReader::NextPoint(RowBatch* batch) {
@@ -125,10 +128,37 @@ bool AccessReader::NextPoint(RowBatch* batch) {
   return true;
 }
 
+void AccessReader::UnlockLast() {
+  merge_ != nullptr ? merge_->UnlockLast() : reader_->UnlockLast();
+}
+
 bool AccessReader::Next(RowBatch* batch) {
+  // Fewer rows take less time than a new plan would.
+  constexpr uint64_t kMinOverrunRows = 2000;
+  const uint64_t before = execution_.work().rows_examined;
+  const bool found = Read(batch);
+  rows_examined_ += execution_.work().rows_examined - before;
+  if (rows_examined_ + reads_ > kMinOverrunRows) ReportOverrun();
+  return found;
+}
+
+void AccessReader::ReportOverrun() {
+  constexpr double kOverrunFactor = 10;
+  const double expected = access_.expected.reads * access_.expected.rows_per_read;
+  if (expected == 0 ||
+      static_cast<double>(std::max(rows_examined_, reads_)) < kOverrunFactor * expected)
+    return;
+  Execution::Overrun& overrun = execution_.overrun;
+  if (overrun.access == nullptr || overrun.access == &access_ ||
+      access_.slot_begin < overrun.access->slot_begin)
+    overrun = {&access_, reads_, rows_examined_};
+}
+
+bool AccessReader::Read(RowBatch* batch) {
   filtered_ = false;
   if (point_ != PointState::kRanges) return NextPoint(batch);
-  if (access_.path.group_ends) return NextGroupEnds(batch);
+  if (merge_ != nullptr) return merge_->Next(batch);
+  if (groups_ != nullptr) return groups_->Next(batch);
   while (true) {
     if (!range_open_ && !OpenNextRange()) return false;
     filtered_ = filter_ != nullptr && reader_->PushDown(*filter_);

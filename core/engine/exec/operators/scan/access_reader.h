@@ -13,8 +13,11 @@
 
 namespace sixfold::exec {
 
-/// Reads the rows of a TableAccess by point lookup, range scan, full-text match or loose index
-/// scan. It can be reopened with new bounds, for example for each left row of an index join.
+class GroupReader;
+class IndexMergeReader;
+
+/// Reads the rows of a TableAccess, and reports an overrun of its estimates to the execution.
+/// It can be reopened with new bounds, for example for each left row of an index join.
 class AccessReader {
  public:
   AccessReader(const TableAccess& access, Execution& execution);
@@ -25,41 +28,39 @@ class AccessReader {
   /// Fills the first `access.columns.size()` columns of the empty `batch` with the next rows.
   /// Returns false at the end.
   bool Next(RowBatch* batch);
-  /// Sets the test that a semi-consistent read uses to decide whether to wait for a locked row. See
-  /// txn::ScanRequest.
-  void set_worth_waiting(txn::RowTest test) { worth_waiting_ = std::move(test); }
+  /// Sets the conditions of the scan, before the first Open(). A semi-consistent read (see
+  /// txn::ScanRequest) and a loose index scan test single rows with them.
+  void set_row_test(txn::RowTest test) { row_test_ = std::move(test); }
+  /// Begins another run of the plan node, to which TableAccess::expected applies again.
+  void BeginRun() { reads_ = rows_examined_ = 0; }
   /// Lets the table reader omit the rows that fail `filter`, which must outlive this object. Next()
   /// may then return true with an empty batch.
   void set_filter(const txn::ChunkFilter& filter) { filter_ = &filter; }
   /// Calls TableReader::SkipRejectedRows() if a range is being read row by row.
   uint32_t SkipRejectedRows(const txn::ChunkFilter& filter) {
-    return range_open_ && !access_.path.group_ends ? reader_->SkipRejectedRows(filter) : 0;
+    const uint32_t skipped = range_open_ ? reader_->SkipRejectedRows(filter) : 0;
+    rows_examined_ += skipped;
+    return skipped;
   }
   /// Returns true if the filter has been applied to the last batch.
   bool filtered() const { return filtered_; }
-  txn::TableReader& reader() { return *reader_; }
+  /// Works like TableReader::UnlockLast().
+  void UnlockLast();
 
  private:
   /// Evaluates the key of a path for which `is_equality_` is true. Returns false if the caller must
   /// evaluate the ranges instead.
   bool OpenEquality(EvalContext& context);
   bool OpenNextRange();
-  void OpenRange(const txn::KeyBound& lower, const txn::KeyBound& upper, bool backward);
   bool NextPoint(RowBatch* batch);
 
-  // The loose index scan, which is defined in aggregate/loose_index_scan.cc.
-  bool NextGroupEnds(RowBatch* batch);
-  /// Appends the boundary rows of the next group in `range`. Returns false if no more groups
-  /// follow.
-  bool AppendGroup(const KeyRange& range, RowBatch* batch);
-  /// Appends the first row between the bounds and also leaves it in `one_row_`. Returns false if
-  /// there is no such row.
-  bool AppendOne(const txn::KeyBound& lower, const txn::KeyBound& upper, bool backward,
-                 RowBatch* batch);
+  bool Read(RowBatch* batch);
+  void ReportOverrun();
 
   const TableAccess& access_;
+  Execution& execution_;
   std::unique_ptr<txn::TableReader> reader_;
-  txn::RowTest worth_waiting_;                   // May be empty.
+  txn::RowTest row_test_;                        // May be empty.
   const txn::KeySlice* const* slice_ = nullptr;  // See Execution::sliced_scan.
   const txn::ChunkFilter* filter_ = nullptr;
   bool filtered_ = false;
@@ -76,10 +77,9 @@ class AccessReader {
   PointState point_ = PointState::kRanges;
   Arena arena_;
 
-  /// The remaining members are used only by the loose index scan.
-  std::unique_ptr<RowBatch> one_row_;
-  std::vector<Value> group_;  // The key of the group that was read last.
-  Arena group_arena_;
+  std::unique_ptr<GroupReader> groups_;
+  std::unique_ptr<IndexMergeReader> merge_;
+  uint64_t reads_ = 0, rows_examined_ = 0;  // Since BeginRun().
 };
 
 }  // namespace sixfold::exec

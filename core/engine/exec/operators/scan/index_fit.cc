@@ -58,8 +58,10 @@ IndexFit TextToInteger(const Value& text, const DataType& from, const DataType& 
   size_t consumed = 0;
   bool overflow = false;
   const types::Integer number = types::ParseInteger(text.bytes(), &consumed, &overflow);
+  types::ConversionContext quiet = context;
+  quiet.diagnostics = nullptr;  // The comparison warns if it finds a row.
   if (from.IsHexLiteral() || consumed == 0 || consumed != text.bytes().size() || overflow)
-    return DoubleToInteger(types::ToDouble(text, from, context), column, out);
+    return DoubleToInteger(types::ToDouble(text, from, quiet), column, out);
   const __int128 wanted =
       number.IsNegative() ? __int128{number.bits} : __int128{static_cast<uint64_t>(number.bits)};
   return ToIntegerColumn(wanted, IndexFit::kExact, column, out);
@@ -225,6 +227,11 @@ IndexFit StringFit(const Value& value, const DataType& from, const DataType& col
 /// index is ordered by member number.
 IndexFit EnumFit(const Value& value, const DataType& from, const DataType& column,
                  const types::ConversionContext& context, Value* out) {
+  if (from.IsInteger()) {
+    if (value.uint_value() > column.members->size()) return IndexFit::kNone;
+    *out = types::EnumValue(column, static_cast<uint16_t>(value.uint_value()));
+    return IndexFit::kExact;
+  }
   Value text;
   if (column.collation == nullptr ||
       StringFit(value, from, column, context, &text) != IndexFit::kExact)

@@ -6,6 +6,7 @@
 #include "core/engine/exec/subquery_run.h"
 #include "core/engine/plan/expression/subquery.h"
 #include "core/engine/plan/query/block.h"
+#include "core/engine/txn/table/index_range.h"
 #include "core/engine/types/compare_values.h"
 #include "core/engine/types/geometry/cells.h"
 #include "core/engine/types/geometry/column_type.h"
@@ -31,10 +32,21 @@ bool AddEqual(const Value& value, const types::DataType& from, const types::Data
   return fit != IndexFit::kUnusable;
 }
 
+/// Returns an interval that includes all strings that differ from `text` only in trailing spaces.
+Interval WithAnyTrailingSpaces(std::string_view text, Arena* arena) {
+  text = text.substr(0, text.find_last_not_of(' ') + 1);
+  return {{.present = true, .value = Value::String(text)},
+          {.present = true,
+           .is_string_prefix = true,
+           .value = Value::String(arena->Copy(std::string(text) + ' '))}};
+}
+
 void AddPoint(const IntervalSpec& spec, const types::DataType& type, EvalContext& context,
               Arena* arena, Intervals* out) {
   const Value value = spec.lower->Eval(context);
   if (value.is_null() && spec.null_safe) out->push_back(Interval::Point(value));
+  if (spec.ignores_trailing_spaces && value.is_string())
+    return out->push_back(WithAnyTrailingSpaces(value.bytes(), arena));
   if (!AddEqual(value, spec.lower->type(), type, context, arena, out))
     out->push_back(Interval::NotNull());
 }
@@ -221,22 +233,66 @@ KeyRange Extended(KeyRange range, const Interval& i, Arena* arena) {
   return range;
 }
 
+/// Returns the union of the ranges of all alternatives. Returns nullopt if two of them overlap
+/// partly in an index with descending parts, because no KeyRange may describe their union.
+std::optional<std::vector<KeyRange>> UniteAlternatives(const AccessPath& path, EvalContext& context,
+                                                       Arena* arena) {
+  struct EncodedRange {
+    KeyRange range;
+    std::string begin, end;
+  };
+  std::vector<EncodedRange> all;
+  bool has_descending = false;
+  for (const std::vector<KeyPartAccess>& parts : path.alternatives) {
+    has_descending |= std::ranges::any_of(parts, &KeyPartAccess::descending);
+    for (KeyRange& range : RangesOfParts(parts, context, arena)) {
+      EncodedRange one{std::move(range)};
+      if (txn::EncodeRange(*path.table, path.table->indexes[path.index], one.range.Lower(),
+                           one.range.Upper(), &one.begin, &one.end) != txn::RangeShape::kEmpty)
+        all.push_back(std::move(one));
+    }
+  }
+  std::ranges::sort(all, [](const auto& a, const auto& b) {
+    return std::tie(a.begin, b.end) < std::tie(b.begin, a.end);
+  });
+  std::vector<KeyRange> united;
+  std::string_view end;
+  for (EncodedRange& next : all) {
+    if (next.end <= end) continue;
+    if (next.begin >= std::exchange(end, next.end)) {
+      united.push_back(std::move(next.range));
+      continue;
+    }
+    if (has_descending) return std::nullopt;
+    united.back().upper = std::move(next.range.upper);
+    united.back().upper_inclusive = next.range.upper_inclusive;
+    united.back().upper_is_prefix = next.range.upper_is_prefix;
+  }
+  return united;
+}
+
 }  // namespace
+
+std::vector<KeyRange> RangesOfParts(std::span<const KeyPartAccess> parts, EvalContext& context,
+                                    Arena* arena) {
+  std::vector<KeyRange> ranges(1);
+  for (const KeyPartAccess& part : parts) {
+    const Intervals list = EvaluatePart(part, context, arena);
+    std::vector<KeyRange> extended;
+    for (const KeyRange& base : ranges) {
+      for (const Interval& i : list) extended.push_back(Extended(base, i, arena));
+    }
+    ranges = std::move(extended);
+    if (!std::ranges::all_of(list, [&](const Interval& i) { return i.IsPoint(part.type); })) break;
+  }
+  return ranges;
+}
 
 void EvaluateRanges(const AccessPath& path, EvalContext& context, Arena* arena,
                     std::vector<KeyRange>* ranges) {
-  ranges->clear();
-  ranges->emplace_back();
-  for (const KeyPartAccess& part : path.parts) {
-    const Intervals list = EvaluatePart(part, context, arena);
-    std::vector<KeyRange> extended;
-    for (const KeyRange& base : *ranges) {
-      for (const Interval& i : list) extended.push_back(Extended(base, i, arena));
-    }
-    *ranges = std::move(extended);
-    const auto is_point = [&](const Interval& i) { return i.IsPoint(part.type); };
-    if (part.prefix_length != 0 || !std::ranges::all_of(list, is_point)) break;
-  }
+  std::optional<std::vector<KeyRange>> united;
+  if (!path.alternatives.empty()) united = UniteAlternatives(path, context, arena);
+  *ranges = united ? *std::move(united) : RangesOfParts(path.parts, context, arena);
 }
 
 PointState EvaluatePoint(const AccessPath& path, EvalContext& context, Arena* arena, Value* key) {

@@ -25,6 +25,10 @@ struct KeyRange {
 /// are allocated in `arena`. An empty result means that no row can match.
 void EvaluateRanges(const AccessPath& path, EvalContext& context, Arena* arena,
                     std::vector<KeyRange>* ranges);
+/// Works like the function above for a list of consecutive key parts.
+std::vector<KeyRange> RangesOfParts(std::span<const KeyPartAccess> parts, EvalContext& context,
+                                    Arena* arena);
+
 /// The result of EvaluatePoint().
 enum class PointState : uint8_t { kNoRow, kKey, kRanges };
 /// Evaluates the key of a path of equalities into `key` and returns kKey. Returns kNoRow if no row

@@ -21,13 +21,14 @@ class TableScanCursor final : public Cursor {
         batch_(access_.width, FirstCapacity()) {
     if (access_.slot_begin != 0)
       narrow_ = std::make_unique<RowBatch>(access_.columns.size(), FirstCapacity());
-    if (access_.semi_consistent && !scan_.filters.empty())
-      reader_.set_worth_waiting([this](std::span<const Value> row) { return Matches(row); });
+    if (!scan_.filters.empty())
+      reader_.set_row_test([this](std::span<const Value> row) { return Matches(row); });
   }
 
   void Open(const EvalContext* outer) override {
     outer_ = outer;
     EvalContext context = execution_.Context(&scratch_, outer);
+    reader_.BeginRun();
     reader_.Open(context);
     batches_ = 0;
     rows_read_ = 0;
@@ -40,14 +41,18 @@ class TableScanCursor final : public Cursor {
       scratch_.Reset();
       EvalContext context = execution_.Context(&scratch_, outer_);
       if (!scan_.filters.empty()) PrepareFilter(context);
-      if (!Read()) return nullptr;
+      const uint64_t examined = execution_.work().rows_examined;
+      const bool found = Read();
+      if (execution_.profile != nullptr)
+        (*execution_.profile)[&scan_].examined += execution_.work().rows_examined - examined;
+      if (!found) return nullptr;
       std::vector<uint64_t>* const numbers = NumberRows();
       if (scan_.filters.empty()) return &batch_;
       const uint32_t before = batch_.rows();
       filter_.Apply(reader_.filtered(), context, &batch_, numbers);
       // Locking reads return one row at a time, so the rejected row is the last one locked.
       if (access_.lock != txn::LockMode::kNone && before == 1 && batch_.rows() == 0)
-        reader_.reader().UnlockLast();
+        reader_.UnlockLast();
       if (batch_.rows() > 0) return &batch_;
     }
   }

@@ -1,6 +1,7 @@
 #include "core/engine/exec/operators/node_cursors.h"
 #include "core/engine/exec/operators/rows/row_store.h"
 #include "core/engine/exec/operators/scan/scan_cursor.h"
+#include "core/engine/plan/expression/quiet_evaluation.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/plan/virtual_table.h"
 
@@ -23,6 +24,9 @@ class VirtualScanCursor final : public ScanCursor {
       const Value value = hint.value->Eval(context);
       if (value.is_string()) hints.push_back({hint.column, value.bytes()});
     }
+    for (const plan::VirtualScan::Hint& filter : op_.column_filters)
+      hints.push_back({.column = filter.column,
+                       .accepts = std::bind_front(&VirtualScanCursor::Accepts, this, filter)});
     std::vector<Value> wanted(output_.columns.size() + 1);
     op_.table->Fill(execution_.session(), hints, output_.columns, [&](std::span<const Value> row) {
       for (uint32_t c = 0; c < output_.columns.size(); c++) wanted[c] = row[output_.columns[c]];
@@ -45,6 +49,21 @@ class VirtualScanCursor final : public ScanCursor {
   }
 
  private:
+  /// Tests a value of the column of `filter`. The real evaluation reports any warning or error.
+  bool Accepts(const plan::VirtualScan::Hint& filter, std::string_view text) {
+    const auto position =
+        std::ranges::lower_bound(output_.columns, filter.column) - output_.columns.begin();
+    batch_.Reset();
+    batch_.at(output_.slot_begin + static_cast<uint32_t>(position), batch_.AddRow()) =
+        Value::String(text);
+    EvalContext context = execution_.Context(batch_.arena(), outer_);
+    context.batch = &batch_;
+    bool accepts = true;
+    EvaluateQuietly(execution_.environment(),
+                    [&] { accepts = IsTrue(filter.value->Eval(context)); });
+    return accepts;
+  }
+
   const plan::VirtualScan& op_;
   RowStore rows_;
   size_t next_ = 0;

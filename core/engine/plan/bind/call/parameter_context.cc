@@ -7,7 +7,7 @@
 #include "core/engine/plan/bind/call/call_builder.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
-#include "core/engine/plan/optimize/sargs.h"
+#include "core/engine/plan/optimize/access/sargs.h"
 #include "core/engine/plan/query/plan_memory.h"
 #include "core/engine/types/format.h"
 

@@ -1,5 +1,7 @@
 #include "core/engine/plan/bind/expression/function_binder.h"
 
+#include <algorithm>
+
 #include "core/engine/plan/bind/call/call_builder.h"
 #include "core/engine/plan/bind/call/literal_builder.h"
 #include "core/engine/plan/bind/expression/expression_binder.h"
@@ -149,7 +151,14 @@ Expression* FunctionBinder::BindStoredCall(std::shared_ptr<StoredFunction> funct
   // works with any connection collation.
   const uint8_t text_coercibility = is_model ? 3 : 4;
   bound->set_coercibility(bound->type().collation != nullptr ? text_coercibility : 5);
-  return bound;
+  // As in MySQL, a condition calls a deterministic function only once if its arguments are
+  // constant.
+  const bool is_condition =
+      state_.position.clause == Clause::kWhere || state_.position.clause == Clause::kOn;
+  if (!is_condition || is_model || !bound->function().deterministic ||
+      !std::ranges::all_of(bound->args(), &Expression::IsConstant))
+    return bound;
+  return state_.arena()->New<ConstantExpr>(bound, state_.memory.constant_count++, false);
 }
 
 namespace {

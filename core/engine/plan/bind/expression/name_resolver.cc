@@ -11,6 +11,7 @@
 #include "core/engine/plan/bind/state/required_privileges.h"
 #include "core/engine/plan/bind/state/resolved_names.h"
 #include "core/engine/plan/expression/function.h"
+#include "core/engine/plan/expression/if_present.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -90,12 +91,11 @@ const FromColumn* FindInOnlyTable(const Scope& scope, std::string_view name) {
 
 }  // namespace
 
-NameResolver::NameResolver(BindState& state, RequiredPrivileges& privileges,
-                           LiteralBuilder& literals, CallBuilder& calls,
+NameResolver::NameResolver(BindState& state, RequiredPrivileges& privileges, CallBuilder& calls,
                            ExpressionBinder& expressions)
     : state_(state),
       privileges_(privileges),
-      literals_(literals),
+
       calls_(calls),
       expressions_(expressions) {}
 
@@ -387,11 +387,14 @@ Expression* NameResolver::BindFromColumn(const FromColumn& column) {
   state_.position.scope = saved_scope;
   state_.position.aliases_visible = saved_aliases;
   state_.position.clause = saved_clause;
-  if (table.merged->key_table == nullptr ||
-      item.expression->kind == sql::Expression::Kind::kColumnReference)
+  if (table.merged->key_table == nullptr) return bound;
+  // The outer join itself sets the columns of the view's tables to NULL.
+  const auto* plain = dynamic_cast<const ColumnExpr*>(bound);
+  if (plain != nullptr && plain->table() != nullptr &&
+      plain->table()->block == table.merged->key_table->block)
     return bound;
   Expression* key = NewColumn(table.merged->key_table, table.merged->key_column);
-  return calls_.Call("if", {calls_.Call("is null", {key}), literals_.NullLiteral(), bound});
+  return calls_.CallDef(&kIfPresent, {key, bound});
 }
 
 Expression* NameResolver::NewColumn(TableRef* table, uint32_t ordinal) {

@@ -12,13 +12,12 @@ namespace sixfold::plan {
 
 class CallBuilder;
 class ExpressionBinder;
-class LiteralBuilder;
 class RequiredPrivileges;
 
 class NameResolver {
  public:
-  NameResolver(BindState& state, RequiredPrivileges& privileges, LiteralBuilder& literals,
-               CallBuilder& calls, ExpressionBinder& expressions);
+  NameResolver(BindState& state, RequiredPrivileges& privileges, CallBuilder& calls,
+               ExpressionBinder& expressions);
 
   /// Returns a new reference to column `ordinal` of `table`, and adds it to the table's references.
   /// The table's block must not be nested more deeply than the current one.
@@ -75,7 +74,6 @@ class NameResolver {
 
   BindState& state_;
   RequiredPrivileges& privileges_;
-  LiteralBuilder& literals_;
   CallBuilder& calls_;
   ExpressionBinder& expressions_;
 

@@ -68,15 +68,6 @@ bool HasComputedItem(const sql::QuerySpecification& select) {
   });
 }
 
-/// Sets MergedView::key_table from the view's own tables. Returns false if none is a base table.
-bool ChooseKeyTable(const JoinNest& own, MergedView* merged) {
-  const auto base = std::ranges::find(own.tables, TableKind::kBase, &TableRef::kind);
-  if (base == own.tables.end()) return false;
-  merged->key_table = *base;
-  merged->key_column = ReadWithRowKey(*base);
-  return true;
-}
-
 }  // namespace
 
 DerivedTableBinder::DerivedTableBinder(BindState& state, RequiredPrivileges& privileges,
@@ -245,6 +236,22 @@ void DerivedTableBinder::BindView(const catalog::ViewPtr& view, std::string_view
   if (open_views_.empty()) named_view_.view = nullptr;
 }
 
+void DerivedTableBinder::ChooseKeyColumn(JoinNest* tables, MergedView* merged) {
+  const auto base = std::ranges::find(tables->tables, TableKind::kBase, &TableRef::kind);
+  if (base != tables->tables.end()) {
+    merged->key_table = *base;
+    merged->key_column = RowKeyColumn(*base);
+    return;
+  }
+  // Any column of another kind of table may be NULL, so a constant is joined to them.
+  auto* hidden = state_.arena()->New<Scope>();
+  hidden->block = merged->scope->block;
+  auto one = queries_.BindQuery(*sql::ParseQuery("SELECT 1", {}, state_.arena()), nullptr,
+                                hidden->block->level, nullptr);
+  AddDerived(std::move(one), "", "present", {}, hidden, tables, false, state_.NewState());
+  merged->key_table = tables->tables.back();
+}
+
 bool DerivedTableBinder::TryMerge(const sql::QueryExpression& query, std::string_view schema,
                                   std::string_view alias, const std::vector<std::string>& names,
                                   Scope* scope, Scope* inner_parent, const CteEntry* ctes,
@@ -260,9 +267,11 @@ bool DerivedTableBinder::TryMerge(const sql::QueryExpression& query, std::string
   for (const sql::SelectItem& item : select->items) {
     if (!IsMergeable(*item.expression, state_.functions, eagerly)) return false;
   }
-  const bool needs_key = state_.position.outer_join_depth > 0 && HasComputedItem(*select);
-  if (needs_key && !(is_target && named_view_.view != nullptr && named_view_is_inner_target_))
-    return false;
+  const bool may_read_outer_row = inner_parent != nullptr && state_.position.level > 0;
+  const bool needs_key =
+      state_.position.outer_join_depth > 0 && (HasComputedItem(*select) || may_read_outer_row);
+  const bool must_merge = is_target && named_view_.view != nullptr && named_view_is_inner_target_;
+  if (needs_key && !must_merge && state_.has_many_tables) return false;
   auto* inner = state_.arena()->New<Scope>();
   inner->parent = inner_parent;
   inner->block = scope->block;
@@ -272,8 +281,7 @@ bool DerivedTableBinder::TryMerge(const sql::QueryExpression& query, std::string
   from_.BindTables(*select->from, select->hints, inner, &own);
   auto* merged = state_.arena()->New<MergedView>();
   merged->scope = inner;
-  if (needs_key && !ChooseKeyTable(own, merged))
-    throw MakeError(ErrorCode::kNonUpdatableTable, named_view_.alias, "UPDATE");
+  if (needs_key) ChooseKeyColumn(&own, merged);
   if (!query.order_by.empty()) merged->order_by = &query.order_by;
   for (const sql::SelectItem& item : select->items) {
     if (const auto* wildcard = sql::TryAs<sql::Wildcard>(item.expression)) {

@@ -54,6 +54,8 @@ class DerivedTableBinder {
   void set_may_modify(MayModify test) { may_modify_ = std::move(test); }
 
  private:
+  /// Sets MergedView::key_table and key_column for a view that consists of `tables`.
+  void ChooseKeyColumn(JoinNest* tables, MergedView* merged);
   /// Returns true if the view must be merged despite subqueries or nondeterministic functions in
   /// its select list, so that the statement modifies or locks only the rows that it selects.
   bool MergesEagerly(const catalog::ViewDef& view, const sql::QueryExpression& query);

@@ -31,9 +31,13 @@ FromBinder::FromBinder(BindState& state, RequiredPrivileges& privileges, CallBui
 
 void FromBinder::BindTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
                             Scope* scope, JoinNest* nest) {
+  if (state_.advice.pinned != nullptr)
+    hints = WithPinnedHints(state_.advice.pinned->hints, hints, state_.arena());
   scope->hints = hints;
   BindFrom(from, scope, nest);
   if (hints != nullptr) ApplyOrderHints(*hints, *scope, nest);
+  if (state_.advice.pinned == nullptr) return;
+  for (const FromTable& table : scope->tables) state_.memory.aliases.emplace_back(table.alias);
 }
 
 void FromBinder::BindFrom(const sql::TableReference& from, Scope* scope, JoinNest* nest) {

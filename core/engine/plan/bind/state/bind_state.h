@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/engine/plan/advice/plan_advisor.h"
 #include "core/engine/plan/bind/state/assigned_variables.h"
 #include "core/engine/plan/bind/state/scope.h"
 #include "core/engine/plan/known_parameters.h"
@@ -108,9 +109,12 @@ struct BindState {
   SessionContext& session;
   const FunctionLibrary& functions;
   PlanMemory& memory;
+
   const std::string_view text;
   const std::vector<types::DataType> parameter_types;  // The types of the first parameters.
   AsOfResolver* const as_of_resolver;                  // If null, AS OF TIMESTAMP is refused.
+  const PlanAdvice advice;
+  const bool has_many_tables;  // See KnownParameters.
   /// If not null, receives the resolution of every name outside of view definitions.
   ResolvedNames* resolved = nullptr;
   /// The user variables that the statement assigns. If unset, they are found in its text.

@@ -50,9 +50,8 @@ std::vector<FromColumn> ExposeAllColumns(Scope* scope) {
   return joined_so_far;
 }
 
-uint32_t ReadWithRowKey(TableRef* ref) {
+uint32_t RowKeyColumn(TableRef* ref) {
   const catalog::TableDef& table = *ref->table;
-  ref->read_all = true;
   if (!table.implicit_row_id) return table.indexes[0].parts[0].column;
   if (ref->columns.size() == table.columns.size()) {
     OutputColumn& row_id = ref->columns.emplace_back();

@@ -7,9 +7,9 @@
 
 namespace sixfold::plan {
 
-/// Makes the scans of base table `ref` read whole rows, and adds the row ID as a last column if the
-/// table has no primary key. Returns the ordinal of a column that no stored row has as NULL.
-uint32_t ReadWithRowKey(TableRef* ref);
+/// Returns the ordinal of a column of a base table that is never NULL in a stored row: the first of
+/// its primary key, or its implicit row ID, which is then added to its columns.
+uint32_t RowKeyColumn(TableRef* ref);
 /// Adds a table without columns to the block of `scope`. Throws ER_TOO_MANY_TABLES (1116) if the
 /// block is full.
 TableRef* NewTableRef(const BindPosition& position, Scope* scope, TableKind kind);

@@ -5,11 +5,11 @@
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/model_call.h"
 #include "core/engine/plan/expression/precomputed.h"
+#include "core/engine/plan/optimize/access/sargs.h"
 #include "core/engine/plan/optimize/has_node.h"
 #include "core/engine/plan/optimize/join_variables.h"
 #include "core/engine/plan/optimize/optimizer_context.h"
 #include "core/engine/plan/optimize/prediction/precomputation.h"
-#include "core/engine/plan/optimize/sargs.h"
 #include "core/engine/plan/physical/row_nodes.h"
 
 namespace sixfold::plan {

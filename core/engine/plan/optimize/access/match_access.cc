@@ -1,4 +1,4 @@
-#include "core/engine/plan/optimize/match_access.h"
+#include "core/engine/plan/optimize/access/match_access.h"
 
 #include <algorithm>
 
@@ -47,22 +47,22 @@ bool IsBooleanSearch(const FunctionCall& match) {
          static_cast<sql::MatchMode>(mode->value().int_value()) == sql::MatchMode::kBoolean;
 }
 
-void ConsiderMatch(const TableRef& table, const std::vector<Conjunct>& conjuncts,
-                   AccessChoice* choice) {
+std::optional<AccessChoice> AccessByMatch(const TableRef& table,
+                                          std::span<Expression* const> conditions,
+                                          double table_rows) {
   constexpr double kMatchSelectivity = 0.05;  // The estimated fraction of the table's rows.
-  if (choice->path.unique_point) return;
-  for (const Conjunct& conjunct : conjuncts) {
-    const FunctionCall* match = MatchIn(conjunct.expression);
+  for (Expression* condition : conditions) {
+    const FunctionCall* match = MatchIn(condition);
     const catalog::IndexDef* index = match == nullptr ? nullptr : KeyOf(*match, table);
     if (index == nullptr) continue;
-    const double all = choice->rows;
-    *choice = {};
-    choice->path.covering = true;
-    choice->path.match = match;
-    choice->path.match_index = static_cast<uint32_t>(index - table.table->indexes.data());
-    choice->rows = choice->cost = std::max(1.0, all * kMatchSelectivity);
-    return;
+    AccessChoice choice;
+    choice.path.covering = true;
+    choice.path.match = match;
+    choice.path.match_index = static_cast<uint32_t>(index - table.table->indexes.data());
+    choice.rows = choice.cost = std::max(1.0, table_rows * kMatchSelectivity);
+    return choice;
   }
+  return std::nullopt;
 }
 
 }  // namespace sixfold::plan

@@ -1,11 +1,11 @@
-#include "core/engine/plan/optimize/array_conditions.h"
+#include "core/engine/plan/optimize/access/array_conditions.h"
 
 #include <algorithm>
 
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/nodes.h"
 #include "core/engine/plan/expression/subquery.h"
-#include "core/engine/plan/optimize/access_choice.h"
+#include "core/engine/plan/optimize/access/access_choice.h"
 #include "core/engine/plan/optimize/optimizer_context.h"
 
 namespace sixfold::plan {

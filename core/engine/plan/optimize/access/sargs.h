@@ -48,10 +48,14 @@ Conjunct MakeConjunct(Expression* expression, const QueryBlock* block);
 /// conjunct, and is stored in Sarg::conjunct.
 void ExtractSargs(const Conjunct& conjunct, size_t ordinal, const QueryBlock* block,
                   std::vector<Sarg>* out);
+/// Returns true if comparing a string, ENUM or SET column with `other` uses the column's collation.
+bool UsesColumnCollation(const types::DataType& column, const Expression& other);
 /// Returns true if the condition cannot be true for a row in which all of `tables` are NULL.
 bool RejectsNulls(Expression* expression, const QueryBlock* block, TableMask tables);
 /// Returns the expression as a column if it is a column of a table of `block`, and otherwise null.
 ColumnExpr* ColumnOf(Expression* expression, const QueryBlock* block);
+/// Appends the operands of nested calls of `connective`, which is "and" or "or", to `out`.
+void Flatten(Expression* expression, std::string_view connective, std::vector<Expression*>* out);
 /// Returns the expression inside a ConstantExpr, or else `expression` itself.
 Expression* Unwrap(Expression* expression);
 

@@ -1,10 +1,13 @@
-#include "core/engine/plan/optimize/access_choice.h"
+#include "core/engine/plan/optimize/access/access_choice.h"
 
 #include <algorithm>
 #include <cmath>
 
+#include "core/base/work_monitor.h"
+#include "core/engine/plan/optimize/access/estimates.h"
 #include "core/engine/plan/optimize/cost.h"
 #include "core/engine/txn/catalog/catalog_view.h"
+#include "core/engine/types/key_codec.h"
 
 namespace sixfold::plan {
 
@@ -40,12 +43,23 @@ bool Covers(const AccessRequest& request, uint32_t index) {
   return true;
 }
 
+/// Returns true if the used columns can be decoded from the keys of a covering index. The keys of
+/// most collations hold only the weights of a string, so its row must be read after all.
+bool DecodesUsedColumns(const AccessRequest& request) {
+  const auto& columns = request.table->table->columns;
+  return std::ranges::all_of(request.used_columns, [&](uint32_t column) {
+    return column >= columns.size() || types::KeyPartIsInvertible(columns[column].type, {});
+  });
+}
+
 /// Returns the estimated number of rows for an equality on the first `parts` columns of `index`.
 double EqualRows(const AccessRequest& request, const catalog::IndexDef& index, uint32_t parts,
                  bool unique_key) {
   if (!unique_key && parts > 0 && request.statistics != nullptr) {
-    const double rows = request.statistics->RowsPerKey(*request.table->table, index, parts);
-    if (rows > 0) return rows;
+    // The value may be a rare one, so the estimate stays low enough for the index to beat a scan.
+    const double most = std::max(64.0, request.table_rows / 4);
+    if (const auto keys = request.statistics->DistributionOf(*request.table->table, index, parts))
+      return std::min(keys->rows_per_key, most);
   }
   return plan::EqualRows(request.table_rows, parts, unique_key);
 }
@@ -61,8 +75,10 @@ std::vector<KeyPartAccess> PartitionParts(const AccessRequest& request, bool dep
     for (const Sarg& sarg : request.sargs) {
       if (sarg.table != request.table || sarg.column != column) continue;
       if ((sarg.depends & ~request.available) != 0 || (sarg.depends != 0 && !dependent)) continue;
-      // LIKE gives no bounds.
-      if (std::ranges::any_of(sarg.intervals, &IntervalSpec::like)) continue;
+      // Prefixes of strings give no bounds.
+      if (std::ranges::any_of(sarg.intervals, &IntervalSpec::like) ||
+          std::ranges::any_of(sarg.intervals, &IntervalSpec::ignores_trailing_spaces))
+        continue;
       part.predicates.push_back(sarg.intervals);
       part.single_value |= sarg.single_equality;
     }
@@ -85,19 +101,24 @@ class PathBuilder {
     choice_.path.covering = Covers(request, index);
   }
 
-  AccessChoice Build() && {
+  /// Uses at most the key parts [first, end).
+  AccessChoice Build(uint32_t first = 0, uint32_t end = UINT32_MAX) && {
     const bool has_array = table_.ArrayPart(index_) != nullptr;
     const bool extends = !index_.unique() && !has_array;
-    for (const catalog::KeyPart& part : EntryParts(table_, choice_.path.index)) {
-      if (!extends && choice_.path.parts.size() == index_.parts.size()) break;
-      if (!Take(part)) break;
+    const std::vector<catalog::KeyPart> parts = EntryParts(table_, choice_.path.index);
+    equal_parts_ = first;
+    for (size_t i = first; i < std::min<size_t>(end, extends ? parts.size() : index_.parts.size());
+         ++i) {
+      if (!Take(parts[i])) break;
+      if (all_exact_) ++choice_.exact_points;
     }
     if (has_array && !one_element_) {
       choice_.path.repeats_rows = true;
       choice_.path.covering = false;
     }
     Estimate();
-    if (table_.partitioning.active())
+    if (table_.partitioning.active() &&
+        (request_.branch_of == nullptr || request_.branch_of->branches.size() <= kMaxMergedPaths))
       choice_.path.partition_parts = PartitionParts(request_, choice_.depends_on_tables);
     return std::move(choice_);
   }
@@ -110,30 +131,62 @@ class PathBuilder {
                (index_.kind == catalog::IndexKind::kSpatial);
   }
 
+  /// Returns false for a sarg that the branch in hand replaces, or that is too long to copy for
+  /// each branch.
+  bool SharesWithBranch(const Sarg& sarg) const {
+    constexpr double kMaxCopiedIntervals = 50'000;
+    const Disjunction* const of = request_.branch_of;
+    if (of == nullptr) return true;
+    const size_t copies = of->branches.size() * (sarg.single_equality ? 0 : request_.sargs.size());
+    const double size =
+        IntervalCount(sarg) + static_cast<double>(sarg.intervals[0].excluded.size());
+    return sarg.conjunct != of->conjunct &&
+           size * static_cast<double>(copies) <= kMaxCopiedIntervals;
+  }
+
   /// Adds `part` to the path if it has usable sargs. Returns false if no further part can be used.
   bool Take(const catalog::KeyPart& part) {
     const auto& taken = choice_.path.parts;
     if (std::ranges::count(taken, part.column, &KeyPartAccess::column) > 0) return false;
     const Sarg* equality = nullptr;
     std::vector<const Sarg*> others;
-    for (const Sarg& sarg : request_.sargs) {
-      if (!IsUsable(sarg, part.column)) continue;
+    const auto consider = [&](const Sarg& sarg) {
+      if (!IsUsable(sarg, part.column)) return;
       if (!sarg.single_equality) {
         others.push_back(&sarg);
       } else if (equality == nullptr || (sarg.depends == 0 && equality->depends != 0)) {
         equality = &sarg;
+      } else {
+        others.push_back(&sarg);
       }
+    };
+    CountWork(request_.sargs.size());
+    for (const Sarg& sarg : request_.sargs) {
+      if (SharesWithBranch(sarg)) consider(sarg);
     }
+    std::ranges::for_each(request_.branch_sargs, consider);
     const bool is_array = table_.columns[part.column].elements.has_value();
     if (equality != nullptr) {
       AddPart(part, {&equality, 1}).single_value = true;
+      if (!is_array && equality->depends == 0) AddChecks(others);
       equal_parts_++;
       one_element_ |= all_exact_ && is_array;
-      return part.prefix_length == 0;
+      return true;
     }
+    // After a prefix of a column, bounds are always inclusive, so intervals could overlap.
+    if (std::ranges::any_of(taken, &KeyPartAccess::prefix_length)) return false;
     // Different conditions may match different elements of an array, so they cannot be intersected.
     if (is_array && !others.empty()) others.resize(1);
     return !others.empty() && TakeIntervals(part, others);
+  }
+
+  /// Makes the range of the last part, which has one value, empty if one of `sargs` contradicts it.
+  void AddChecks(std::span<const Sarg* const> sargs) {
+    constexpr size_t kMaxChecks = 4;
+    for (const Sarg* sarg : sargs.first(std::min(sargs.size(), kMaxChecks))) {
+      if (sarg->depends == 0 && !sarg->unpredictable && sarg->intervals[0].in_subquery == nullptr)
+        choice_.path.parts.back().predicates.push_back(sarg->intervals);
+    }
   }
 
   bool TakeIntervals(const catalog::KeyPart& part, std::span<const Sarg* const> sargs) {
@@ -142,7 +195,7 @@ class PathBuilder {
     for (const Sarg* sarg : sargs) intervals = std::max(intervals, IntervalCount(*sarg));
     if (points_ > 1 && points_ * intervals > kMaxRanges) return false;
     AddPart(part, sargs);
-    if (sargs.size() == 1 && HasPointsOnly(*sargs[0]) && part.prefix_length == 0) {
+    if (sargs.size() == 1 && HasPointsOnly(*sargs[0])) {
       points_ *= intervals;
       equal_parts_++;
       return true;
@@ -158,8 +211,9 @@ class PathBuilder {
       choice_.depends_on_tables |= sarg->depends != 0;
       choice_.unpredictable |= sarg->unpredictable;
       bounds_cost_ += sarg->cost;
-      all_exact_ = all_exact_ && sarg->exact;
-      if (all_exact_ && part.prefix_length == 0) choice_.exact_conjuncts.push_back(sarg->conjunct);
+      choice_.used_conjuncts.push_back(sarg->conjunct);
+      all_exact_ = all_exact_ && sarg->exact && part.prefix_length == 0;
+      if (all_exact_) choice_.exact_conjuncts.push_back(sarg->conjunct);
     }
     return access;
   }
@@ -188,13 +242,17 @@ class PathBuilder {
     const bool unique_key =
         index_.unique() && equal_parts_ > 0 && equal_parts_ == index_.parts.size();
     path.unique_point =
-        unique_key && std::ranges::all_of(path.parts, [](const KeyPartAccess& part) {
+        unique_key && path.parts.size() == equal_parts_ &&
+        std::ranges::all_of(path.parts, [](const KeyPartAccess& part) {
           const IntervalSpec& spec = part.predicates[0][0];
           return part.single_value && part.prefix_length == 0 && !spec.is_null && !spec.null_safe;
         });
-    double rows = EqualRows(request_, index_, equal_parts_, unique_key) * points_ * selectivity_;
-    if (!request_.counted_rows.empty() && !choice_.depends_on_tables)
-      rows = request_.counted_rows[path.index].value_or(rows);
+    const bool is_whole_entry =
+        !table_.implicit_row_id &&
+        equal_parts_ == index_.parts.size() + table_.indexes[0].parts.size();
+    const double rows = EqualRows(request_, index_, equal_parts_, unique_key || is_whole_entry) *
+                        points_ * selectivity_;
+    choice_.ranges = points_;
     choice_.rows = path.parts.empty() ? request_.table_rows
                                       : std::min(std::max(rows, 1.0), request_.table_rows);
     choice_.cost = bounds_cost_ + ScanCost(choice_.rows, points_, path.index == 0 || path.covering);
@@ -213,11 +271,55 @@ class PathBuilder {
   bool one_element_ = false;  // True if one element of a multi-valued index finds each row once.
 };
 
+/// Returns `wide` with a separate list of ranges for each branch of `disjunction`. Returns nullopt
+/// if they would be no narrower than its own.
+std::optional<AccessChoice> WithAlternatives(const AccessRequest& request,
+                                             const Disjunction& disjunction,
+                                             const AccessChoice& wide, bool dependent) {
+  AccessChoice narrow = wide;
+  double rows = 0, ranges = 0;
+  size_t most_parts = 0;
+  for (const Disjunction::Branch& branch : disjunction.branches) {
+    const AccessRequest of_branch = request.ForBranch(disjunction, branch);
+    AccessChoice own = PathBuilder(of_branch, wide.path.index, dependent).Build();
+    if (std::ranges::count(own.used_conjuncts, disjunction.conjunct) == 0) return std::nullopt;
+    rows += own.rows;
+    ranges += own.ranges;
+    most_parts = std::max(most_parts, own.path.parts.size());
+    narrow.depends_on_tables |= own.depends_on_tables;
+    std::erase_if(narrow.exact_conjuncts,
+                  [&](size_t c) { return std::ranges::count(own.exact_conjuncts, c) == 0; });
+    narrow.path.alternatives.push_back(std::move(own.path.parts));
+  }
+  const bool pairs_values = std::ranges::count(wide.used_conjuncts, disjunction.conjunct) > 1;
+  if (most_parts <= wide.path.parts.size() && !pairs_values) return std::nullopt;
+  narrow.path.table = request.table->table.get();
+  narrow.used_conjuncts.push_back(disjunction.conjunct);
+  narrow.cost += ScanCost(0, ranges - wide.ranges, true);
+  narrow.ranges = ranges;
+  narrow.SetRows(std::min(rows, wide.rows));
+  return narrow;
+}
+
+/// Narrows the ranges of `*choice` by the disjunction that leaves the fewest rows, if any.
+void UseAlternatives(const AccessRequest& request, bool dependent, AccessChoice* choice) {
+  const catalog::TableDef& table = *request.table->table;
+  const catalog::IndexDef& index = table.indexes[choice->path.index];
+  if (choice->path.parts.empty() || choice->path.unique_point || index.is_spatial() ||
+      table.ArrayPart(index) != nullptr)
+    return;
+  std::optional<AccessChoice> best;
+  for (const Disjunction& disjunction : request.disjunctions) {
+    auto narrow = WithAlternatives(request, disjunction, *choice, dependent);
+    if (narrow && (!best || narrow->rows < best->rows)) best = std::move(narrow);
+  }
+  if (best) *choice = *std::move(best);
+}
+
 bool AllowedBy(const IndexHints& hints, const catalog::TableDef& table, uint32_t index) {
   const catalog::IndexDef& def = table.indexes[index];
   if (!def.stored()) return false;
-  if (index == 0) return true;
-  if (!def.visible || table.merge.active) return false;
+  if (index != 0 && (!def.visible || table.merge.active)) return false;
   if (Contains(hints.ignore, def.name)) return false;
   if (!hints.force.empty()) return Contains(hints.force, def.name);
   if (hints.has_use) return Contains(hints.use, def.name);
@@ -226,8 +328,31 @@ bool AllowedBy(const IndexHints& hints, const catalog::TableDef& table, uint32_t
 
 }  // namespace
 
+void AccessChoice::SetRows(double new_rows) {
+  cost += ScanCost(new_rows - rows, 0, path.index == 0 || path.covering);
+  rows = new_rows;
+}
+
+AccessRequest AccessRequest::ForBranch(const Disjunction& disjunction,
+                                       const Disjunction::Branch& branch) const {
+  return {.table = table,
+          .sargs = sargs,
+          .available = available,
+          .table_rows = table_rows,
+          .used_columns = used_columns,
+          .statistics = statistics,
+          .branch_of = &disjunction,
+          .branch_sargs = branch.sargs};
+}
+
+bool IsIndexed(const catalog::TableDef& table, uint32_t column) {
+  return std::ranges::any_of(table.indexes, [&](const catalog::IndexDef& index) {
+    return std::ranges::count(index.parts, column, &catalog::KeyPart::column) > 0;
+  });
+}
+
 bool IndexAllowed(const TableRef& table, uint32_t index) {
-  return AllowedBy(table.hints, *table.table, index);
+  return AllowedBy(index == 0 ? IndexHints() : table.hints, *table.table, index);
 }
 
 bool IndexAllowedForOrder(const TableRef& table, uint32_t index) {
@@ -249,7 +374,25 @@ KeyPartAccess AccessTo(const catalog::TableDef& table, const catalog::KeyPart& p
 }
 
 AccessChoice AccessThrough(const AccessRequest& request, uint32_t index, bool dependent) {
-  return PathBuilder(request, index, dependent).Build();
+  AccessChoice choice = PathBuilder(request, index, dependent).Build();
+  if (choice.path.parts.empty()) return choice;
+  UseAlternatives(request, dependent, &choice);
+  const EstimateId estimate{
+      *request.table, choice.depends_on_tables ? EstimateId::kLookupRows : EstimateId::kScanRows,
+      index};
+  double rows = choice.rows * estimate.FactorIn(request.corrections);
+  if (!request.counted_rows.empty() && request.counted_rows[index]) {
+    // A lookup reads a part of the rows that the constant conditions select.
+    const double counted = *request.counted_rows[index];
+    rows = choice.depends_on_tables ? std::min(rows, counted) : counted;
+  }
+  choice.SetRows(std::clamp(rows, 1.0, request.table_rows));
+  return choice;
+}
+
+AccessChoice AccessThroughParts(const AccessRequest& request, uint32_t index, uint32_t first,
+                                uint32_t end) {
+  return PathBuilder(request, index, false).Build(first, end);
 }
 
 AccessChoice ChooseAccess(const AccessRequest& request, bool dependent) {
@@ -265,6 +408,9 @@ AccessChoice ChooseAccess(const AccessRequest& request, bool dependent) {
       if (!choice.path.covering || best.path.unique_point || !best.path.parts.empty()) continue;
       const bool is_whole = table.indexes[i].parts.size() >= table.columns.size();
       if (is_whole && !table.implicit_row_id) continue;
+      // For a small table, it is more important to return the rows in the same order as MySQL.
+      constexpr double kSmallTableRows = 10'000;
+      if (!forced && request.table_rows > kSmallTableRows && !DecodesUsedColumns(request)) continue;
       choice.cost *= 0.9;
     }
     if (choice.cost < best.cost) best = std::move(choice);

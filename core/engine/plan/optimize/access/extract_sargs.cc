@@ -6,8 +6,8 @@
 #include "core/base/work_monitor.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/subquery.h"
+#include "core/engine/plan/optimize/access/sargs.h"
 #include "core/engine/plan/optimize/has_node.h"
-#include "core/engine/plan/optimize/sargs.h"
 #include "core/engine/plan/physical/plan_node.h"
 #include "core/engine/types/compare_values.h"
 #include "core/engine/types/geometry/column_type.h"
@@ -19,23 +19,7 @@ namespace {
 using types::DataType;
 using types::TypeId;
 
-constexpr uint8_t kColumnCoercibility = 2;
-
 bool IsText(const DataType& type) { return type.IsString() && type.collation != nullptr; }
-
-/// Returns true if comparing a string, ENUM or SET column with `other` uses the column's collation.
-bool UsesColumnCollation(const DataType& column, const Expression& other) {
-  const DataType& type = other.type();
-  if (!type.IsString()) return false;
-  if (column.collation == type.collation) return true;
-  if (column.collation == nullptr || !IsText(type) || type.collation->IsBinary()) return false;
-  if (other.coercibility() != kColumnCoercibility)
-    return other.coercibility() > kColumnCoercibility;
-  // Collations with the same ID are versions of one collation (see collation_versions.cc).
-  return column.collation->id == type.collation->id ||
-         (column.collation->charset->kind == types::CharsetKind::kUtf8mb4 &&
-          type.collation->charset->kind <= types::CharsetKind::kUtf8mb3);
-}
 
 /// Returns true if comparing the column with `other` follows the order of an index on the column.
 bool ComparesInOrder(const DataType& column, const Expression& other) {
@@ -44,19 +28,20 @@ bool ComparesInOrder(const DataType& column, const Expression& other) {
   if (column.IsNumeric() || column.id == TypeId::kBit) {
     if (type.id == TypeId::kFloat) return types::HashComparable(column, type);
     if (type.IsNumeric() || type.id == TypeId::kBit) return true;
-    return type.IsString() && other.IsConstant();
+    return type.IsString();
   }
   if (column.IsTemporal()) {
     return (type.IsTemporal() &&
             (type.id == column.id || other.IsConstant() || type.id != TypeId::kTime)) ||
-           ((type.IsString() || type.IsNumeric()) && other.IsConstant());
+           (type.IsString() && (column.id != TypeId::kTime || other.IsConstant())) ||
+           (type.IsNumeric() && other.IsConstant());
   }
   return column.IsString() && UsesColumnCollation(column, other);
 }
 
 /// Returns true if an index lookup finds exactly the values that are equal to `other`.
 bool EqualsAsIndexed(const DataType& column, const Expression& other) {
-  return column.id == TypeId::kEnum ? UsesColumnCollation(column, other)
+  return column.id == TypeId::kEnum ? other.type().IsInteger() || UsesColumnCollation(column, other)
                                     : ComparesInOrder(column, other);
 }
 
@@ -64,8 +49,21 @@ bool EqualsAsIndexed(const DataType& column, const Expression& other) {
 /// includes binary comparisons, because identical bytes are equal in every collation.
 bool IndexFindsEqual(const DataType& column, const Expression& other) {
   if (EqualsAsIndexed(column, other)) return true;
-  if (!IsText(column) || !IsText(other.type()) || !other.type().collation->IsBinary()) return false;
+  if (!IsText(column) || !IsText(other.type())) return false;
+  const types::Collation& collation = *other.type().collation;
+  const bool compares_bytes =
+      collation.ComparesBytes() && collation.charset == column.collation->charset;
+  if (!collation.IsBinary() && !compares_bytes) return false;
   return column.collation->charset->IsUtf8() || column.collation->charset->mbmaxlen == 1;
+}
+
+/// Returns the interval for `column` = `value`. Requires IndexFindsEqual().
+IntervalSpec EqualTo(const DataType& column, Expression* value) {
+  return {.lower = value,
+          .upper = value,
+          .ignores_trailing_spaces = !EqualsAsIndexed(column, *value) &&
+                                     value->type().collation->pad_space &&
+                                     !column.collation->pad_space};
 }
 
 using CompatibilityTest = bool (*)(const DataType& column, const Expression& other);
@@ -120,8 +118,9 @@ void MergeOrBranch(std::vector<Sarg>* merged_sargs, const std::vector<Sarg>& bra
     CountWork(branch.size());
     const auto next = std::ranges::find_if(branch, [&](const Sarg& other) {
       return other.table == sarg.table && other.column == sarg.column &&
-             (other.intervals[0].intersects == nullptr) ==
-                 (sarg.intervals[0].intersects == nullptr);
+             (other.intervals[0].all_if != nullptr ||
+              (other.intervals[0].intersects == nullptr) ==
+                  (sarg.intervals[0].intersects == nullptr));
     });
     if (next == branch.end()) return sarg.intervals.clear();
     sarg.intervals.insert(sarg.intervals.end(), next->intervals.begin(), next->intervals.end());
@@ -130,6 +129,23 @@ void MergeOrBranch(std::vector<Sarg>* merged_sargs, const std::vector<Sarg>& bra
   };
   std::ranges::for_each(*merged_sargs, widen);
   std::erase_if(*merged_sargs, [](const Sarg& sarg) { return sarg.intervals.empty(); });
+}
+
+/// Returns a constant that must be true for `branch` to be true, such as `? IS NULL`, or null if
+/// there is none.
+Expression* ConstantGuardOf(Expression* branch) {
+  std::vector<Expression*> operands;
+  Flatten(branch, "and", &operands);
+  const auto guard = std::ranges::find_if(
+      operands, [](Expression* e) { return e->IsConstant() && !HasNode<SubqueryExpr>(e); });
+  return guard == operands.end() ? nullptr : *guard;
+}
+
+bool HasSargOnColumnOf(std::span<const Sarg> sargs, const Sarg& other) {
+  CountWork(sargs.size());
+  return std::ranges::any_of(sargs, [&](const Sarg& sarg) {
+    return sarg.table == other.table && sarg.column == other.column;
+  });
 }
 
 bool RangesAreExact(const DataType& column, const DataType& other) {
@@ -277,7 +293,8 @@ class SargExtractor {
     if (column == nullptr || column->table()->kind != TableKind::kBase) return;
     const BoundQuery& query = subquery.query();
     if (subquery.RunsForEachRow() || !query.outer_references.empty()) return;
-    if (!HashComparable(column->type(), query.columns[0].type)) return;
+    const bool converts_text = column->type().IsInteger() && query.columns[0].type.IsString();
+    if (!converts_text && !HashComparable(column->type(), query.columns[0].type)) return;
     if (column->type().IsString() && column->type().collation != query.columns[0].type.collation)
       return;
     Sarg sarg = Begin(column);
@@ -304,7 +321,8 @@ class SargExtractor {
     if ((tables & sarg->table->mask()) != 0) return false;
     if (!is_compatible(column.type(), *value)) return false;
     sarg->depends |= tables;
-    sarg->exact = sarg->exact && RangesAreExact(column.type(), value->type());
+    sarg->exact = sarg->exact && RangesAreExact(column.type(), value->type()) &&
+                  EqualsAsIndexed(column.type(), *value);
     return true;
   }
 
@@ -320,9 +338,9 @@ class SargExtractor {
     if (!Use(&sarg, *column, value, is_equality ? IndexFindsEqual : ComparesInOrder)) return;
     IntervalSpec spec;
     if (is_equality) {
-      spec.lower = spec.upper = value;
+      spec = EqualTo(column->type(), value);
       spec.null_safe = name == "<=>";
-      sarg.single_equality = true;
+      sarg.single_equality = !spec.ignores_trailing_spaces;
     } else {
       const bool less = (name[0] == '<') != swapped;
       const bool inclusive = name.size() == 2;
@@ -358,7 +376,7 @@ class SargExtractor {
     sarg.exact = true;
     for (Expression* value : values) {
       if (!Use(&sarg, *column, value, IndexFindsEqual)) return;
-      sarg.intervals.push_back({.lower = value, .upper = value});
+      sarg.intervals.push_back(EqualTo(column->type(), value));
     }
     found->push_back(std::move(sarg));
   }
@@ -373,29 +391,40 @@ class SargExtractor {
     }
   }
 
-  /// Handles a disjunction. It yields a sarg for each column that all nonconstant branches
-  /// restrict.
+  /// Handles a disjunction. It yields a sarg for each column that all branches restrict, apart from
+  /// those with a constant guard. Such a branch widens the sarg to all rows only if its guard is
+  /// true.
   void FromAny(FunctionCall& call, bool negated, std::vector<Sarg>* found) {
     std::optional<std::vector<Sarg>> united;
-    std::vector<IntervalSpec> constants;
+    std::vector<std::pair<Expression*, std::vector<Sarg>>> guarded;
+    std::vector<Sarg> of_guarded;  // One sarg for each column, with one of its intervals.
     for (Expression* branch : call.args()) {
-      if (!negated && branch->IsConstant() && !HasNode<SubqueryExpr>(branch)) {
-        constants.push_back({.all_if = branch});
-        continue;
-      }
       std::vector<Sarg> own;
       From(branch, negated, &own);
-      if (united) {
+      if (Expression* guard = negated ? nullptr : ConstantGuardOf(branch)) {
+        for (const Sarg& sarg : own) {
+          if (!HasSargOnColumnOf(of_guarded, sarg))
+            of_guarded.emplace_back(sarg).intervals.resize(1);
+        }
+        guarded.emplace_back(guard, std::move(own));
+      } else if (united) {
         MergeOrBranch(&*united, own);
       } else {
         united = std::move(own);
       }
-      if (united->empty()) return;
+      if (united && united->empty()) return;
     }
-    if (!united) return;
+    if (!united) united = std::move(of_guarded);
+    for (auto& [guard, own] : guarded) {
+      for (const Sarg& sarg : *united) {
+        if (HasSargOnColumnOf(own, sarg)) continue;
+        own.push_back(
+            {.table = sarg.table, .column = sarg.column, .intervals = {{.all_if = guard}}});
+        own.back().unpredictable = true;
+      }
+      MergeOrBranch(&*united, own);
+    }
     for (Sarg& sarg : *united) {
-      sarg.intervals.insert(sarg.intervals.end(), constants.begin(), constants.end());
-      sarg.unpredictable |= !constants.empty();
       sarg.single_equality = sarg.exact = false;
       found->push_back(std::move(sarg));
     }

@@ -1,6 +1,7 @@
 // Rewrites conditions to use hidden columns. A hidden column stores the value of an expression: a
 // functional key part, or the partitioning expression. A condition on such an expression is changed
-// to read the column, which enables index access and partition pruning.
+// to read the column, which enables index access and partition pruning. The same applies to indexed
+// generated columns, and to the keys of ORDER BY and GROUP BY.
 //
 //   KEY ((a + b))                   WHERE a + b = 5           uses the index
 //   PARTITION BY RANGE (YEAR(d))    WHERE YEAR(d) = 2020      reads one partition

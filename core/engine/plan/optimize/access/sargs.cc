@@ -1,8 +1,10 @@
-#include "core/engine/plan/optimize/sargs.h"
+#include "core/engine/plan/optimize/access/sargs.h"
 
 #include "core/base/work_monitor.h"
 #include "core/engine/plan/expression/function.h"
+#include "core/engine/plan/expression/if_present.h"
 #include "core/engine/plan/expression/nodes.h"
+#include "core/engine/types/text/collation.h"
 
 namespace sixfold::plan {
 
@@ -16,6 +18,27 @@ ColumnExpr* ColumnOf(Expression* expression, const QueryBlock* block) {
   auto* column = dynamic_cast<ColumnExpr*>(expression);
   if (column == nullptr || column->depth() != 0 || column->table() == nullptr) return nullptr;
   return column->table()->block == block ? column : nullptr;
+}
+
+void Flatten(Expression* expression, std::string_view connective, std::vector<Expression*>* out) {
+  Expression* bare = Unwrap(expression);
+  if (!IsCallOf(bare, connective)) return out->push_back(expression);
+  for (Expression* arg : static_cast<FunctionCall*>(bare)->args()) Flatten(arg, connective, out);
+}
+
+bool UsesColumnCollation(const types::DataType& column, const Expression& other) {
+  constexpr uint8_t kColumnCoercibility = 2;
+  if (!other.type().IsString()) return false;
+  const types::Collation *own = column.collation, *theirs = other.type().collation;
+  if (own == theirs) return true;
+  if (own == nullptr || theirs == nullptr || theirs->IsBinary()) return false;
+  if (other.coercibility() != kColumnCoercibility)
+    return other.coercibility() > kColumnCoercibility;
+  // Collations with the same ID are versions of one collation (see collation_versions.cc).
+  if (own->id == theirs->id || own->IsBinary()) return true;
+  if (own->charset == theirs->charset) return own->ComparesBytes() && !theirs->ComparesBytes();
+  return own->charset->kind == types::CharsetKind::kUtf8mb4 &&
+         theirs->charset->kind <= types::CharsetKind::kUtf8mb3;
 }
 
 TableMask TablesOf(Expression* expression, const QueryBlock* block) {
@@ -51,7 +74,7 @@ bool PropagatesNull(Expression* expression, const QueryBlock* block, TableMask t
   if (call == nullptr) return false;
   const std::string_view name = call->def().name;
   if (name != "+" && name != "-" && name != "*" && name != "/" && name != "unary minus" &&
-      name != "%")
+      name != "%" && name != kIfPresent.name)
     return false;
   for (Expression* arg : call->args()) {
     if (PropagatesNull(arg, block, tables)) return true;
