@@ -585,6 +585,43 @@ paths:
                         statement: {type: string, description: "The first 1 KiB, with passwords masked; empty if idle."}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/tables:
+    get:
+      tags: [monitoring]
+      operationId: listTables
+      summary: List the largest tables
+      description: The rows and bytes are estimates, and the bytes are those of one copy. The request fails while the cluster is paused.
+      x-role: viewer
+      parameters:
+        - name: limit
+          in: query
+          description: The number of tables to list.
+          schema: {type: integer, minimum: 1, maximum: 1000, default: 20}
+      responses:
+        "200":
+          description: The tables, in descending order of size.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, tables, table_count]
+                properties:
+                  ok: {type: boolean}
+                  instance: {type: string}
+                  table_count: {type: integer, description: Includes the tables beyond the limit.}
+                  tables:
+                    type: array
+                    items:
+                      type: object
+                      required: [database, table, rows, data_bytes, index_bytes]
+                      properties:
+                        database: {type: string}
+                        table: {type: string}
+                        rows: {type: integer, format: int64}
+                        data_bytes: {type: integer, format: int64}
+                        index_bytes: {type: integer, format: int64}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/query:
     post:
       tags: [operations]

@@ -25,6 +25,7 @@
 #include "cmd/sixfoldctl/groups/subnet_group_commands.h"
 #include "cmd/sixfoldctl/hosts/host_commands.h"
 #include "cmd/sixfoldctl/monitoring/event_commands.h"
+#include "cmd/sixfoldctl/monitoring/list_tables_command.h"
 #include "cmd/sixfoldctl/monitoring/load_command.h"
 #include "cmd/sixfoldctl/monitoring/log_file_commands.h"
 #include "cmd/sixfoldctl/monitoring/os_metrics.h"
@@ -67,7 +68,7 @@ CommandList AddAllCommands(CLI::App& app) {
       app, "Scale and upgrade", commands);
   AddTask<SessionCommands, LoadCommand, EventCommands, LogFileCommands, OsMetricsCommand,
           UsageCommand, PublishingCommand>(app, "Monitor", commands);
-  AddTask<BackupCommands, BacktrackCommand, RestoreTableCommand>(
+  AddTask<BackupCommands, BacktrackCommand, ListTablesCommand, RestoreTableCommand>(
       app, "Back up and recover (see also `cluster restore`)", commands);
   AddMigrateCommands(app, commands);
   AddTask<>(app, "Migrate", commands);

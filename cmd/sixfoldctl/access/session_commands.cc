@@ -14,21 +14,10 @@ namespace {
 constexpr uint64_t kSessionTimeoutMs = 70'000;  // Longer than sixfoldd waits for an instance.
 constexpr size_t kStatementColumnBytes = 100;
 
-/// Formats a value of a session, truncating strings after `max_bytes`. Clients choose these
-/// strings, so control characters are replaced before they reach the terminal.
+/// Formats a value of a session, truncating strings after `max_bytes`.
 std::string SessionCell(const Json& value, size_t max_bytes) {
   if (!value.is_string()) return value.is_null() ? "" : FormatJson(value);
-  const std::string text = value.get<std::string>();
-  std::string cell;
-  for (size_t i = 0; i < text.size(); ++i) {
-    const auto byte = static_cast<unsigned char>(text[i]);
-    const bool starts_character = (byte & 0xc0) != 0x80;
-    if (starts_character && cell.size() >= max_bytes) return cell + " ...";
-    const bool c1_control = byte == 0xc2 && static_cast<unsigned char>(text[i + 1]) < 0xa0;
-    cell += byte < 0x20 || byte == 0x7f || c1_control ? ' ' : text[i];
-    if (c1_control) ++i;
-  }
-  return cell;
+  return PrintableText(value.get<std::string>(), max_bytes);
 }
 
 /// Describes the wait of a session, such as "12, 15 (row lock)". It is empty if there is none.

@@ -75,4 +75,17 @@ std::string SizeText(uint64_t bytes) {
   return fmt::format("{:.1f} {}", size, kUnits[unit]);
 }
 
+std::string PrintableText(const std::string& text, size_t max_bytes) {
+  std::string cell;
+  for (size_t i = 0; i < text.size(); ++i) {
+    const auto byte = static_cast<unsigned char>(text[i]);
+    const bool starts_character = (byte & 0xc0) != 0x80;
+    if (starts_character && cell.size() >= max_bytes) return cell + " ...";
+    const bool c1_control = byte == 0xc2 && static_cast<unsigned char>(text[i + 1]) < 0xa0;
+    cell += byte < 0x20 || byte == 0x7f || c1_control ? ' ' : text[i];
+    if (c1_control) ++i;
+  }
+  return cell;
+}
+
 }  // namespace sixfold::control

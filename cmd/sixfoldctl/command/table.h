@@ -28,4 +28,8 @@ void PrintFields(const nlohmann::ordered_json& object);
 /// Formats a size in KiB or a larger unit, such as "17.5 MiB".
 std::string SizeText(uint64_t bytes);
 
+/// Prepares text that a client has chosen for the terminal: replaces its control characters, and
+/// truncates it after `max_bytes`.
+std::string PrintableText(const std::string& text, size_t max_bytes = SIZE_MAX);
+
 }  // namespace sixfold::control

@@ -11,11 +11,8 @@
 namespace sixfold::control {
 
 RestoreTableCommand::RestoreTableCommand(CLI::App& app)
-    : command_(
-          app.add_subcommand("table", "Restore a table or a database")
-              ->require_subcommand(1)
-              ->add_subcommand("restore",
-                               "Bring back a table or a database as it was at an earlier time")) {
+    : command_(app.get_subcommand("table")->add_subcommand(
+          "restore", "Bring back a table or a database as it was at an earlier time")) {
   command_->add_option("NAME", name_, "DATABASE.TABLE, or DATABASE for all its tables")->required();
   CLI::Option* const time =
       command_

@@ -10,6 +10,7 @@ namespace sixfold::control {
 
 class RestoreTableCommand final : public Command {
  public:
+  /// ListTablesCommand must have added the noun `table`.
   explicit RestoreTableCommand(CLI::App& app);
 
   bool parsed() const override { return command_->parsed(); }

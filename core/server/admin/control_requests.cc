@@ -10,10 +10,12 @@
 #include "core/base/os/process_memory.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/messages/instance_commands.h"
+#include "core/cluster/messages/table_sizes.h"
 #include "core/cluster/topology/control_socket.h"
 #include "core/engine/txn/lock/lock_table.h"
 #include "core/engine/txn/transaction_manager.h"
 #include "core/server/admin/admin_commands.h"
+#include "core/server/admin/largest_tables.h"
 #include "core/server/admin/lock_waits.h"
 #include "core/server/admin/scheduled_events.h"
 #include "core/server/backtrack/backtrack_requests.h"
@@ -215,6 +217,8 @@ void ControlRequests::Execute(const ReceivedCommand& request, const Reply& reply
         [=, this] { reply(CheckParameters(*command, server_.variables().persisted())); });
   if (request.Is<messages::ScheduledEventsCommand>())
     return RunInBackground([=, this] { answer(DescribeScheduledEvents(server_)); });
+  if (const auto command = request.As<messages::TablesCommand>())
+    return RunInBackground([=, this] { answer(DescribeLargestTables(server_, command->limit)); });
   if (request.Is<messages::ParametersCommand>())
     return RunInBackground([=, this] { reply(ShowParameters()); });
   if (const auto command = request.As<messages::ConfigureCommand>())

@@ -25,6 +25,7 @@ import { refreshScaling } from "./pages/scaling.js";
 import { refreshSessions } from "./pages/sessions.js";
 import { showSettings } from "./pages/settings.js";
 import { refreshSummary } from "./pages/summary.js";
+import { refreshTables } from "./pages/tables.js";
 import { refreshUpgrade } from "./pages/upgrade.js";
 import { refreshUsage } from "./pages/usage.js";
 import { refreshZones } from "./pages/zones.js";
@@ -44,7 +45,7 @@ const kClusterPages = {
   overview: { title: "Overview", parts: [refreshSummary, showConnection, showEndpoints, refreshZones, refreshClusterHosts, showCertificates] },
   query: { title: "Query editor", parts: [showQueryEditor] },
   sessions: { title: "Sessions", parts: [refreshSessions] },
-  monitoring: { title: "Monitoring", parts: [refreshHistory, refreshLoad, refreshHost] },
+  monitoring: { title: "Monitoring", parts: [refreshHistory, refreshLoad, refreshTables, refreshHost] },
   scaling: { title: "Scaling", parts: [refreshScaling] },
   parameters: { title: "Parameters", parts: [refreshParameters] },
   logs: { title: "Logs and events", parts: [refreshEvents, refreshLogs, refreshPublishing] },

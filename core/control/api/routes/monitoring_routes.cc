@@ -8,6 +8,7 @@
 #include "core/base/disk/disk_guard.h"
 #include "core/base/log.h"
 #include "core/cluster/config/size_class.h"
+#include "core/cluster/messages/table_sizes.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/api/openapi_text.h"
 #include "core/control/api/status_json.h"
@@ -298,6 +299,25 @@ StatusOr<OrderedJson> HistorySourcesJson(const Exchange& call) {
   return OrderedJson{{"sources", std::move(list)}};
 }
 
+void ListTables(Exchange& call) {
+  constexpr uint64_t kTimeoutMs = 45'000;
+  messages::TablesCommand command;
+  const auto limit = QueryText(call, "limit");
+  if (limit && (!absl::SimpleAtoi(*limit, &command.limit) || command.limit == 0 ||
+                command.limit > command.kMaxLimit))
+    return SendError(call.reply, InvalidArgument("the parameter \"limit\" must be from 1 to {}",
+                                                 command.kMaxLimit));
+  const Supervisor& supervisor = call.cluster->supervisor;
+  if (supervisor.suspended())
+    return SendError(call.reply, Unavailable("the cluster is paused; connect to it to resume it"));
+  // A secondary cluster has no writer, but its readers have the same tables.
+  std::string instance = call.cluster->view.writer();
+  if (instance.empty() && !call.cluster->config.instances.empty())
+    instance = call.cluster->config.instances.front().id;
+  supervisor.instances().SendCommand(instance, EncodeCommand(command), kTimeoutMs,
+                                     DocumentReply(call));
+}
+
 /// Sends the result of `describe`.
 template <StatusOr<OrderedJson> (*describe)(const Exchange&)>
 void SendMetered(Exchange& call) {
@@ -314,6 +334,7 @@ std::vector<RouteHandler> MonitoringRoutes() {
       {{"GET", "/v1/health", kViewer}, ShowHealth},
       {{"GET", kMetricsPath, kViewer}, ShowMetrics, kDeployment},
       {{"GET", "/v1/load", kViewer}, ShowLoad},
+      {{"GET", "/v1/tables", kViewer}, ListTables},
       {{"GET", "/v1/os-metrics", kViewer}, ShowOsMetrics},
       {{"GET", "/v1/events", kViewer}, ShowEvents, kDeployment},
       {{"GET", kOpenApiPath, kViewer}, ShowOpenApi, kDeployment},
