@@ -3,7 +3,7 @@
 .PHONY: help deps deps-test deps-services deps-drivers deps-clang build programs build-single build-slow build-sim build-asan build-tsan build-portable \
   run check test test-full test-status test-slow test-slow-control test-slow-hosts test-slow-replication test-slow-storage test-browser \
   test-sim test-asan test-asan-unit test-asan-cluster test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential fuzz-replication \
-  sanitize lint tidy format bench \
+  fuzz-plans sanitize lint tidy format bench \
   bench-control-plane bench-pause bench-insights bench-recovery bench-replication bench-report bench-scale-out bench-scaling bench-services bench-storage bench-upgrade \
   image test-image bench-image dist test-dist check-debian13 check-arm64 deb test-deb test-systemd rpm test-rpm packages reproducible clean
 
@@ -151,6 +151,9 @@ fuzz-sql: deps-clang ## Run random statements against a cluster under ASan and U
 fuzz-differential: deps-test programs ## Compare random scripts with MySQL: SECONDS=n (default: 60) or STATEMENTS=n, SEED=n (default: 1)
 	@$(PYTHON) test/integration/differential/run_stateful_fuzzer.py --build $(RELEASE) --jobs $(JOBS) --first-seed $(or $(SEED),1) \
 	  $(if $(SECONDS),--seconds $(SECONDS)) $(if $(STATEMENTS),--statements $(STATEMENTS)) --output $(RELEASE)/fuzz-differential
+
+fuzz-plans: deps-test programs ## Find queries that examine far more rows than in MySQL: SEEDS=n (default: 5), SEED=n (default: 1)
+	@$(PYTHON) test/integration/differential/run_plan_fuzzer.py --build $(RELEASE) --first-seed $(or $(SEED),1) $(if $(SEEDS),--seeds $(SEEDS))
 
 fuzz-replication: deps-services programs ## Replicate random scripts from and to MySQL: STATEMENTS=n for each direction (default: 5000), SEED=n
 	@$(PYTHON) test/integration/differential/run_replication_fuzzer.py --build $(RELEASE) --first-seed $(or $(SEED),1) \

@@ -12,6 +12,9 @@ import pymysql
 from differential.random_nested_queries import LARGE_TABLE, MARKER, NestedQueries
 from differential.random_queries import Queries, Schema
 from differential.random_subqueries import Subqueries
+from differential.skewed.plan_comparison import load_tables
+from differential.skewed.queries import make_queries
+from differential.skewed.tables import make_tables
 from lib.test_case import IntegrationTest
 
 SEEDS = range(int(os.environ.get("SIXFOLD_FIRST_SEED", 1)), int(os.environ.get("SIXFOLD_LAST_SEED", 40)) + 1)
@@ -19,6 +22,8 @@ STATEMENTS = 120
 NESTED_STATEMENTS = 30
 # As in MySQL, a subquery of a data change may read the target table through a materialized view, but not a merged one.
 READS_TARGET_ERRORS = (1093, 1443)  # ER_UPDATE_TABLE_USED and ER_VIEW_PREVENT_UPDATE
+# The marks of the special access paths in the output of EXPLAIN.
+ACCESS_PATHS = {"Using union", "Using intersect", "for skip scan", "for group-by", "Rematerialize", "computed"}
 
 
 def fetch_rows(cursor, sql, ordered):
@@ -96,6 +101,21 @@ class PlanEquivalence(IntegrationTest):
                     for sql, actual, expected in compare_with_plain_plans(optimized.cursor(), plain.cursor(), seed, NESTED_STATEMENTS):
                         if actual not in READS_TARGET_ERRORS:
                             self.assertEqual(actual, expected, sql)
+
+    def test_every_access_path_on_skewed_data(self):
+        with self.cluster() as cluster, contextlib.closing(cluster.connect()) as first, contextlib.closing(cluster.connect()) as second:
+            optimized, plain, used = first.cursor(), second.cursor(), set()
+            plain.execute("SET sixfold_optimizer = OFF")
+            for seed in SEEDS[::2]:
+                tables = make_tables(seed, 1600)
+                load_tables(optimized, tables)
+                plain.execute("USE skewed")
+                for query in make_queries(tables, seed, 30):
+                    plan = str(fetch_rows(optimized, "EXPLAIN " + query.sql, True))
+                    used.update(path for path in ACCESS_PATHS if path in plan)
+                    ordered = "ORDER BY" in query.sql
+                    self.assertEqual(fetch_rows(optimized, query.sql, ordered), fetch_rows(plain, query.sql, ordered), f"seed {seed}: {query.sql}")
+            self.assertEqual(used, ACCESS_PATHS)
 
     def compare(self, cursor, sql, ordered=False):
         """Checks that the query gives the same result without indexes and without derived condition pushdown."""

@@ -5,7 +5,6 @@ It starts both servers (--build), or uses two that are running on 127.0.0.1 (--p
 the first limit that it reaches; without a limit it takes 60 seconds. The exit status is 1 if there is a difference.
 """
 import argparse
-import contextlib
 import dataclasses
 import pathlib
 import sys
@@ -13,17 +12,12 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 from differential.stateful.campaign import Options, distinct_failures, run_scripts
-from differential.stateful.comparison import Servers
-from differential.stateful.servers import Missing, start_servers
+from differential.stateful.servers import add_server_options, chosen_servers
 
 
 def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--build", type=pathlib.Path, help="start a cluster from this build directory, and a MySQL server")
-    parser.add_argument("--port", type=int, help="the port of a running Sixfold cluster")
-    parser.add_argument("--mysql-port", type=int, help="the port of a running MySQL server")
-    parser.add_argument("--user", default=Servers.user, help="the account on both running servers (default: %(default)s)")
-    parser.add_argument("--password", default=Servers.password, help="its password (default: %(default)s)")
+    add_server_options(parser)
     parser.add_argument("--first-seed", type=int, default=Options.first_seed, help="the seed of the first script (default: %(default)s)")
     parser.add_argument("--seeds", type=int, help="stop after this many scripts")
     parser.add_argument("--statements", type=int, help="stop after this many statements")
@@ -35,8 +29,6 @@ def parse_arguments():
     parser.add_argument("--shrink-seconds", type=float, default=Options.shrink_seconds, help="time limit for shrinking a failure (default: %(default)s)")
     parser.add_argument("--output", type=pathlib.Path, help="also write each shrunk script to a file in this directory")
     arguments = parser.parse_args()
-    if bool(arguments.build) == bool(arguments.port and arguments.mysql_port):
-        parser.error("specify either --build, or --port and --mysql-port")
     if not (arguments.seeds or arguments.statements or arguments.seconds):
         arguments.seconds = 60
     return arguments
@@ -57,12 +49,8 @@ def fuzz(servers, options, output):
 def main():
     arguments = parse_arguments()
     options = Options(**{field.name: getattr(arguments, field.name) for field in dataclasses.fields(Options)})
-    running = contextlib.nullcontext(Servers(arguments.port, arguments.mysql_port, arguments.user, arguments.password))
-    try:
-        with start_servers(arguments.build.resolve()) if arguments.build else running as servers:
-            return fuzz(servers, options, arguments.output)
-    except Missing as reason:
-        sys.exit(str(reason))
+    with chosen_servers(arguments) as servers:
+        return fuzz(servers, options, arguments.output)
 
 
 if __name__ == "__main__":

@@ -12,7 +12,7 @@ from .comparison import Servers
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "sql"))
 from mysql_server import Missing, MySqlServer, programs
 
-__all__ = ["Missing", "start_servers"]
+__all__ = ["Missing", "add_server_options", "chosen_servers", "start_servers"]
 
 # These options save CPU time and do not affect results.
 MYSQL_OPTIONS = ["--innodb-flush-log-at-trx-commit=0", "--skip-innodb-doublewrite", "--innodb-stats-persistent=0", "--performance-schema=0",
@@ -50,3 +50,24 @@ def start_servers(build):
     """Yields the addresses of both servers. Raises Missing if MySQL is not available."""
     with start_mysql() as mysql, Cluster(build, settings={"hang_after_ms": 60000}, change=keep_only_writer) as cluster:
         yield Servers(cluster.port(), mysql.port)
+
+
+def add_server_options(parser):
+    parser.add_argument("--build", type=pathlib.Path, help="start a cluster from this build directory, and a MySQL server")
+    parser.add_argument("--port", type=int, help="the port of a running Sixfold cluster")
+    parser.add_argument("--mysql-port", type=int, help="the port of a running MySQL server")
+    parser.add_argument("--user", default=Servers.user, help="the account on both running servers (default: %(default)s)")
+    parser.add_argument("--password", default=Servers.password, help="its password (default: %(default)s)")
+
+
+@contextlib.contextmanager
+def chosen_servers(arguments):
+    """Yields the servers that the options of add_server_options() select, or exits with a message."""
+    if bool(arguments.build) == bool(arguments.port and arguments.mysql_port):
+        sys.exit("Specify either --build, or --port and --mysql-port.")
+    running = contextlib.nullcontext(Servers(arguments.port, arguments.mysql_port, arguments.user, arguments.password))
+    try:
+        with start_servers(arguments.build.resolve()) if arguments.build else running as servers:
+            yield servers
+    except Missing as reason:
+        sys.exit(str(reason))
