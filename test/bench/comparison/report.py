@@ -84,6 +84,7 @@ def render(results):
         "Space": quantity_table(results, targets.SPACE),
         "Data larger than memory": comparison_table(results, targets.MEMORY),
         "TPC-H queries": comparison_table(results, targets.TPCH),
+        "Application queries, CPU per query": comparison_table(results, targets.application(results)),
         "Notes of the run": [f"- `{section}`: {note}" for section, notes in results.notes.items() for note in notes],
     }
     lines = introduction(results)

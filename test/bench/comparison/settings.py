@@ -26,6 +26,7 @@ class Settings:
     queue_deletes: int = setting(3000, "statements that delete from the head of the queue")
     queue_seconds: int = setting(60, "time limit of these statements")
     tpch_scale: float = setting(100.0, "size of the TPC-H tables; 100 is about scale factor 0.1")
+    application_seconds: float = setting(3.0, "time for which each application query is repeated")
     tpcc_warehouses: int = setting(4, "number of TPC-C warehouses")
     tpcc_scale: float = setting(1.0, "items, customers and orders as a fraction of the numbers that TPC-C specifies")
     tpcc_seconds: int = setting(60, "duration of a TPC-C run")
@@ -49,11 +50,11 @@ PROFILES = {
     "short": Settings(time_limit_minutes=35.0, measurement_limit_seconds=90.0, rounds=1, query_seconds=0.3, query_timeout_seconds=5.0,
                       settle_seconds=8.0, replicated_sections="oltp,tpcc", bulk_rows=1_000_000, oltp_seconds=4, hot_row_seconds=2,
                       queue_seconds=6, tpch_scale=50.0, tpcc_scale=0.05, tpcc_seconds=6, connections_seconds=6, lag_seconds=8,
-                      kill_interval_seconds=0.5, memory_seconds=5),
+                      kill_interval_seconds=0.5, memory_seconds=5, application_seconds=1.0),
     # This profile only shows that every section works. Its results mean nothing.
     "smoke": Settings(rounds=1, query_seconds=0.0, query_timeout_seconds=5.0, settle_seconds=1.0, replicated_sections="oltp,tpcc",
                       bulk_rows=20_000, idle_seconds=3.0, oltp_tables=2, oltp_rows=5000, oltp_seconds=1, hot_row_seconds=1,
                       queue_deletes=50, queue_seconds=2, tpch_scale=2.0, tpcc_warehouses=2, tpcc_scale=0.02, tpcc_seconds=2,
                       connections_seconds=1, lag_seconds=2, kills=3, kill_interval_seconds=0.5, large_tables=2, large_rows=20_000,
-                      steady_seconds=4, memory_seconds=1),
+                      steady_seconds=4, memory_seconds=1, application_seconds=0.1),
 }

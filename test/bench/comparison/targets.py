@@ -1,6 +1,7 @@
 """The rows of the report and their targets. A floor is the least that is acceptable, and a goal is what the project aims at."""
 import dataclasses
 
+from . import help_desk
 from .stats import advantage
 
 SERVER_NAMES = {"sixfold": "Sixfold", "before": "Earlier build", "mariadb": "MariaDB", "mysql": "MySQL", "mysql_replicated": "Replicated MySQL"}
@@ -68,6 +69,21 @@ def worst_tpch_query(results):
     return min((number for number in ratios if ratios[number] is not None), key=ratios.get, default=None)
 
 
+def application_key(name):
+    return "application." + name.lower().replace(" ", "_")
+
+
+def application(results):
+    """Returns the rows of the application queries, after those of their mean and of the worst one."""
+    rows = [Comparison(application_key(name), name, "µs", MYSQL) for name in help_desk.QUERIES]
+    measured = [row for row in rows if row.outcome(results)[1] is not None]
+    if not measured:
+        return rows
+    worst = min(measured, key=lambda row: row.outcome(results)[1])
+    return [Comparison("application.geometric_mean", "Geometric mean", "µs", MYSQL, 2.2, 4),
+            dataclasses.replace(worst, label=f"Worst query: {worst.label}", floor=0.33, goal=0.67), *rows]
+
+
 def with_losses(results, rows):
     """Returns the rows, and an additional one wherever Sixfold loses to a better peer than those with which the rows compare it."""
     listed, complete = {(row.key, row.outcome(results)[0]) for row in rows}, []
@@ -82,7 +98,7 @@ def with_losses(results, rows):
 
 def comparisons(results):
     """Returns the rows of all tables that have peers."""
-    return workloads(results) + READ_THROUGHPUT + MEMORY + TPCH
+    return workloads(results) + READ_THROUGHPUT + MEMORY + TPCH + application(results)
 
 
 def unlisted_keys(results):

@@ -2,8 +2,8 @@
 
 `space` is first because it needs an empty cluster. `steady` replaces the cluster, and `memory` restarts the servers.
 """
-from . import bulk, contention, memory, oltp, replication, steady, tpcc, tpch
+from . import application, bulk, contention, memory, oltp, replication, steady, tpcc, tpch
 
 SECTIONS = {section.name: section for section in (
-    bulk.SPACE, bulk.BULK, oltp.OLTP, contention.CONTENTION, tpch.TPCH, tpcc.TPCC, oltp.CONNECTIONS,
+    bulk.SPACE, bulk.BULK, oltp.OLTP, contention.CONTENTION, tpch.TPCH, application.APPLICATION, tpcc.TPCC, oltp.CONNECTIONS,
     replication.LAG, replication.FAILOVER, steady.STEADY, memory.MEMORY)}
