@@ -63,7 +63,7 @@ import pymysql
 from pymysql.constants import CLIENT, FIELD_TYPE
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
-from lib import pymysql_versions  # noqa: E402, F401
+from lib.clients import pymysql_versions  # noqa: E402, F401
 
 ROOT = pathlib.Path(__file__).resolve().parent
 STEP = re.compile(r"^@(\w+)\s+(.*)$", re.S)

@@ -7,7 +7,7 @@ import unittest
 
 import pymysql
 
-from lib import pymysql_versions  # noqa: F401
+from lib.clients import pymysql_versions  # noqa: F401
 from lib.cluster import Cluster
 from lib.skips import MachineLimit
 
