@@ -255,7 +255,8 @@ class ConsoleInBrowser(IntegrationTest):
 
     def test_the_pages_of_a_cluster(self):
         with self.cluster(settings={"os_metrics_interval_s": 1}, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
-            cluster.query("SELECT SLEEP(6)")
+            for sql in ("SELECT SLEEP(6)", "CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)"):
+                cluster.query(sql)
             (cluster.directory / "var/log/markup.log").write_text("<img src=x onerror=alert(1)>\nthe second line\n")
             self.run_script(cluster, "console_app.js", cluster.ctl("console").stdout.strip(), cluster.id)
 

@@ -91,6 +91,25 @@ class MemoryView final : public storage::ReadView {
   }
   void Release() override {}
 
+  /// Divides all rows of the range into `keys` equal runs.
+  Status Sample(std::string_view begin, std::string_view end, size_t keys,
+                storage::KeySample* sample) override {
+    storage::KeySample all;
+    const auto cursor = NewCursor(begin, end);
+    RETURN_IF_ERROR(cursor->SeekForward(begin));
+    while (cursor->Valid()) {
+      const storage::RowView& row = cursor->row();
+      all.push_back({std::string(row.key), 1, row.key.size() + row.value.size()});
+      RETURN_IF_ERROR(cursor->Next());
+    }
+    for (size_t i = 0; i < all.size(); ++i) {
+      if (i * keys % all.size() < keys) sample->push_back({all[i].key});
+      ++sample->back().rows;
+      sample->back().bytes += all[i].bytes;
+    }
+    return OkStatus();
+  }
+
  private:
   MemoryVolume& volume_;
   Lsn lsn_;

@@ -75,6 +75,7 @@ async function testMonitoring() {
   const { page } = ui;
   await ui.visit("Monitoring");
   await ui.shows("host-processes", "storage-az-a");
+  await ui.shows("largest-tables", "orders");
   await page.getByRole("img", { name: "Statements per second" }).getByText("db-2").waitFor();
   await page.getByRole("tab", { name: "Statements" }).focus();
   await page.keyboard.press("ArrowRight");

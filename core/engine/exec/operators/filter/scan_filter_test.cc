@@ -117,8 +117,10 @@ TEST_F(ScanFilterTest, CombinesConditionsInThreeValuedLogic) {
 TEST_F(ScanFilterTest, ConditionsThatWarnSeeTheSameRows) {
   const std::string outcome = Outcome("SELECT id FROM t WHERE ti >= 0 AND v9 + 0 = 0 AND bu > 5");
   EXPECT_GT(session_.diagnostics().total(), 10u);
-  EXPECT_EQ(outcome, Outcome("SELECT id FROM t WHERE IF(ti >= 0, 1, 0) AND v9 + 0 = 0 AND "
-                             "IF(bu > 5, 1, 0)"));
+  // The comparisons that cannot fail are evaluated first.
+  EXPECT_EQ(
+      outcome,
+      Outcome("SELECT id FROM t WHERE IF(ti >= 0, 1, 0) AND IF(bu > 5, 1, 0) AND v9 + 0 = 0"));
 }
 
 TEST_F(ScanFilterTest, FiltersIndexScansAndPartitions) {
