@@ -71,7 +71,7 @@ class DeletePlan final : public Plan {
     return pipeline.counts().deleted;
   }
 
-  /// Runs the query and deletes its rows, until the statement has deleted `limit` rows. Returns
+  /// Runs the query and deletes its rows, until the statement has reached `limit` rows. Returns
   /// true if a cascade had already removed one of them.
   bool DeleteQueryRows(Execution& execution, RowPipeline& pipeline, uint64_t limit) const {
     const ChangeTarget& target = targets_[0];
@@ -80,12 +80,16 @@ class DeletePlan final : public Plan {
     std::vector<Value> row(target.output_width());
     Arena arena;
     bool lost_rows = false;
-    while (RowBatch* batch = pipeline.counts().deleted < limit ? cursor->Next() : nullptr) {
+    // A row that IGNORE keeps counts too. Each run of the query finds it again.
+    uint64_t counted = pipeline.counts().deleted;
+    while (RowBatch* batch = counted < limit ? cursor->Next() : nullptr) {
       execution.environment().CheckInterrupted();
       arena.Reset();
-      for (uint32_t r = 0; r < batch->rows() && pipeline.counts().deleted < limit; r++) {
+      for (uint32_t r = 0; r < batch->rows() && counted < limit; r++) {
         for (uint32_t c = 0; c < row.size(); c++) row[c] = batch->at(target.begin + c, r);
-        lost_rows |= !DeleteRow(target, row, pipeline, &arena);
+        const bool exists = DeleteRow(target, row, pipeline, &arena);
+        counted += exists ? 1 : 0;
+        lost_rows |= !exists;
       }
     }
     return lost_rows;
