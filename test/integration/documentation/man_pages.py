@@ -81,7 +81,7 @@ class ManPages(IntegrationTest):
             alone = subprocess.run([self.build / "bin/sixfoldctl", noun], capture_output=True, text=True, timeout=20)
             self.assertIn("specify a command", alone.stderr)
             for verb, counterpart in (("list", "show"), ("create", "delete"), ("add", "remove"), ("unset", "set")):
-                if verb in commands[noun] and noun not in ("event", "certificate"):  # Their lists have all the details.
+                if verb in commands[noun] and noun not in ("event", "certificate", "table"):  # Their lists have all the details.
                     self.assertIn(counterpart, commands[noun], noun)
 
     def test_the_lint_check_knows_the_commands(self):
