@@ -74,14 +74,14 @@ def application_key(name):
 
 
 def application(results):
-    """Returns the rows of the application queries, after those of their mean and of the worst one."""
+    """Returns the rows of the application queries. Their mean and the worst one come first."""
     rows = [Comparison(application_key(name), name, "µs", MYSQL) for name in help_desk.QUERIES]
     measured = [row for row in rows if row.outcome(results)[1] is not None]
     if not measured:
         return rows
     worst = min(measured, key=lambda row: row.outcome(results)[1])
     return [Comparison("application.geometric_mean", "Geometric mean", "µs", MYSQL, 2.2, 4),
-            dataclasses.replace(worst, label=f"Worst query: {worst.label}", floor=0.33, goal=0.67), *rows]
+            dataclasses.replace(worst, label=f"Worst query: {worst.label}", floor=0.33, goal=0.67), *(row for row in rows if row is not worst)]
 
 
 def with_losses(results, rows):
