@@ -94,6 +94,7 @@ class CommandLine(IntegrationTest):
 
     def test_mistyped_names_get_suggestions(self):
         self.shared.ctl("snapshot", "create", "nightly")
+        self.shared.allow_error("snapshot nigtly does not exist")
         for line, name in (("failover --to db2", "db-2"), ("instance reboot db3", "db-3"), ("sql --instance db1", "db-1"),
                            ("log show compute-db1", "compute-db-1"), ("snapshot show nigtly", "nightly"), ("snapshot delete nigtly", "nightly"),
                            ("sql --endpoint mian", "main"), (f"--cluster {self.shared.id}x status", self.shared.id)):
