@@ -62,7 +62,7 @@ void OrderConjuncts(std::vector<Expression*>* conditions, JoinNest* nest) {
   if (conditions->size() < 2) return;
   RemoveImpliedLists(conditions);
   const bool has_effects = std::ranges::any_of(*conditions, ChangesState);
-  std::ranges::stable_partition(*conditions, [&](Expression* condition) {
+  std::stable_partition(conditions->begin(), conditions->end(), [&](Expression* condition) {
     return (!has_effects || IsCallOf(condition, "=")) && CannotFail(condition);
   });
 }
