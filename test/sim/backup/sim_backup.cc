@@ -215,12 +215,19 @@ void SimBackup::InjectStoreFault() {
 
 // ---- Final checks ----
 
+/// A backup gives up its last restorable point only if a new export is sure to fit, together with
+/// the log since its checkpoint. A small disk may therefore need a pause in the commits.
 bool SimBackup::AwaitCatchUp() {
+  const uint64_t pause_ns = harness_.world().now_ns() + kBackupCatchUpNs / 2;
   const Lsn acknowledged = harness_.cluster().oracle().highest_acked();
   uint64_t next_poll_ns = 0;
   return harness_.WaitUntil(kBackupCatchUpNs, "the backup did not catch up", [&] {
     if (harness_.world().now_ns() < next_poll_ns) return false;
     next_poll_ns = harness_.world().now_ns() + kBackupPollNs;
+    SimInstance* const writer = harness_.cluster().Writer();
+    if (capacity_bytes_ != 0 && next_poll_ns > pause_ns && writer != nullptr &&
+        writer->workload() != nullptr)
+      writer->workload()->Stop();
     const std::vector<backup::Head> heads = oracle_.Heads();
     return !heads.empty() && heads.back().restorable() &&
            heads.back().GapAt(heads.back().latest_us) == nullptr &&
