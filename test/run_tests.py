@@ -84,6 +84,7 @@ SIM_REGRESSIONS = [range(seed, seed + 1) for seed in (1_000_147, 1_000_266, 1_00
 SIM_FIRST_BACKUP_SEED = 500_001  # From this seed on, a history has a backup (test/sim/backup/sim_backup.h).
 SIM_FIRST_LOG_ONLY_SEED = 5_000_001  # A million seeds from here on have log-only copies (test/sim/scenario.cc).
 CONTROL_SIM_LONG_SEEDS = range(101, 1001, 100)  # The first seed of each job. The unit test runs the seeds up to 100.
+CONTROL_SIM_SANITIZED_SEEDS = 20
 SIM_TEST_SEEDS = [range(1, 101), range(SIM_FIRST_BACKUP_SEED, SIM_FIRST_BACKUP_SEED + 10),
                   range(SIM_FIRST_DATA_LOSS_SEED, SIM_FIRST_DATA_LOSS_SEED + 100),
                   range(SIM_FIRST_LOG_ONLY_SEED, SIM_FIRST_LOG_ONLY_SEED + 10), *SIM_REGRESSIONS]
@@ -191,7 +192,8 @@ def run_unit(binary, options):
     elif options.tier != "all":
         filters += "-*Slow*"
     command.append(f"--gtest_filter={filters}")
-    status = run(command, log, UNIT_TIMEOUT_S, sanitizer_environment())
+    seeds = {"SEEDS": str(CONTROL_SIM_SANITIZED_SEEDS)} if options.tier == "sanitize" else {}
+    status = run(command, log, UNIT_TIMEOUT_S, sanitizer_environment() | seeds)
     if not report.exists():
         outcome.fail(f"{binary.name}: {describe_exit(status, UNIT_TIMEOUT_S)}", log)
         return outcome

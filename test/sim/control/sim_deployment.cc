@@ -20,7 +20,9 @@ uint64_t NumberInEnvironment(const char* name, uint64_t otherwise) {
 }  // namespace
 
 std::vector<HistoryOptions> SelectHistories(uint64_t count, ControlCanary canary) {
-  std::vector<HistoryOptions> histories(NumberInEnvironment("SEEDS", count));
+  // The search for a canary ends at the first history that detects it, and must not end before.
+  if (canary == ControlCanary::kNone) count = NumberInEnvironment("SEEDS", count);
+  std::vector<HistoryOptions> histories(count);
   uint64_t seed = NumberInEnvironment("SEED", 1);
   for (HistoryOptions& history : histories) {
     history = {seed, seed % 4 == 0 ? 1u : 3u, canary};
