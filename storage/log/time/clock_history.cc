@@ -40,21 +40,21 @@ std::vector<SettingExtent> FindSettingExtents(std::span<const ClockSegment> segm
   return extents;
 }
 
-/// Gives the setting of the first segment to all that share a monotonic clock with a segment that
-/// has it already.
-void ApplyFirstSetting(std::span<ClockSegment> segments) {
-  const ClockReading setting = segments.front().reading;
+/// Returns the positions within `outer` of the segments that have another setting than its first
+/// one, but share a monotonic clock with a segment of that setting.
+std::vector<size_t> FindDeviations(std::span<const ClockSegment> segments, SettingExtent outer) {
+  const ClockReading setting = segments[outer.first].reading;
   const auto agrees = [&](const ClockSegment& each) { return each.reading.AgreesWith(setting); };
-  while (!segments.empty()) {
-    size_t count = 1;
-    while (count < segments.size() && segments[count - 1].MeasuredUntil(segments[count])) ++count;
-    if (const auto run = segments.first(count); std::ranges::any_of(run, agrees)) {
-      for (ClockSegment& each : run) {
-        if (!agrees(each)) each.reading.clock_us = setting.origin_us() + each.reading.monotonic_us;
-      }
+  std::vector<size_t> deviations;
+  for (size_t begin = outer.first, end = begin; begin <= outer.last; begin = end) {
+    ++end;
+    while (end <= outer.last && segments[end - 1].MeasuredUntil(segments[end])) ++end;
+    if (std::ranges::none_of(segments.subspan(begin, end - begin), agrees)) continue;
+    for (size_t i = begin; i < end; ++i) {
+      if (!agrees(segments[i])) deviations.push_back(i);
     }
-    segments = segments.subspan(count);
   }
+  return deviations;
 }
 
 }  // namespace
@@ -121,13 +121,21 @@ std::vector<ClockSegment> ClockHistory::CorrectedSegments() const {
   for (size_t i = 0; i < segments.size(); ++i) {
     const SettingExtent outer = extents[i];
     if (outer.first != i) continue;
-    // If two settings alternate and neither encloses the other, either may be the right one.
-    const size_t count = outer.last - i + 1;
-    const auto is_enclosed = [&](const SettingExtent& inner) {
-      return inner.first >= outer.first && inner.last <= outer.last;
+    // If two settings of one host alternate and neither encloses the other, either may be the right
+    // one.
+    const std::vector<size_t> deviations = FindDeviations(segments, outer);
+    const auto is_enclosed = [&](size_t inner) {
+      return extents[inner].first >= outer.first && extents[inner].last <= outer.last;
     };
-    if (!std::ranges::all_of(std::span(extents).subspan(i, count), is_enclosed)) continue;
-    ApplyFirstSetting(std::span(segments).subspan(i, count));
+    if (!std::ranges::all_of(deviations, is_enclosed)) continue;
+    for (const size_t wrong : deviations) {
+      ClockReading& reading = segments[wrong].reading;
+      // Commit times continue across a step. They are more exact than the setting, which may be
+      // that of another host that was booted at nearly the same time.
+      reading.clock_us = segments[wrong].commit_us - segments[wrong - 1].offset_us();
+      if (!reading.AgreesWith(segments[i].reading))
+        reading.clock_us = segments[i].reading.origin_us() + reading.monotonic_us;
+    }
   }
   return segments;
 }

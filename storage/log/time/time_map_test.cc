@@ -69,6 +69,21 @@ TEST_F(TimeMapTest, RefusesRepeatedTimesAndNamesTheNearestSafeOnes) {
   EXPECT_EQ(times.RemainingRepetitionUs(), 0);
 }
 
+TEST_F(TimeMapTest, CorrectsAStepAlthoughTheWriterHasAlternatedBetweenHosts) {
+  Start(1'100, 1'100, 7, 1'099);
+  SetClock(1'200, 1'200);
+  SetClock(1'300, 5'000);
+  SetClock(1'400, 1'400);
+  Start(1'500, 1'500, 407, 1'499);
+  EXPECT_EQ(MapUntil(2'000).CommitTimeAt(Us(1'350)).value(), Us(1'350));
+}
+
+TEST_F(TimeMapTest, CorrectsAStepExactlyOnAHostThatWasBootedSlightlyLater) {
+  for (const auto& [commit, clock] : {std::pair{1'100, 1'100}, {1'300, 5'000}, {1'400, 1'400}})
+    history_.Add({Us(commit), {Us(clock), Us(commit - 900) - 20'000}, Us(commit - 1)});
+  EXPECT_EQ(MapUntil(2'000).CommitTimeAt(Us(1'350)).value(), Us(1'350));
+}
+
 TEST_F(TimeMapTest, RefusesSkippedTimes) {
   SetClock(1'500, 5'000);
   EXPECT_THAT(Refusal(MapUntil(2'000), 1'600), HasSubstr("jumped over"));
