@@ -245,6 +245,9 @@ void StopEveryReplica(Harness& harness) {
     for (const std::string& name : names) common = common.Intersect(placement.OwnedBy(name));
     return !common.empty() && !FindMove(placement).has_value();
   };
+  // Each AZ balances its nodes by itself, so their ranges overlap only by chance.
+  for (int step = 0; step < 4'000 && !history.failed() && !share_a_range(); ++step)
+    history.RunFor(50 * kMs);
   if (!history.Await("the additional nodes have no range in common", share_a_range)) return;
   for (const std::string& name : names) fleet.PowerOff(name, 3 * kNodeLostAfterMs * kMs);
   history.RunFor(3 * kNodeLostAfterMs * kMs);
