@@ -74,6 +74,9 @@ enum class Canary {
   kWeakLocksKept,          // A writer keeps its intention locks to itself when a table is locked.
   kLogOnlyRecyclesEarly,   // A log-only copy recycles log that only one full copy has.
   kSameImageSource,        // A daemon always sends its peers the base store of the same copy.
+  kFilterHidesKey,         // The filter of a sorted run lacks one of its keys.
+  kRunTombstoneLost,       // The merge of a tier leaves out deletions.
+  kRunDeletedEarly,        // A slice of a merge removes keys that it has not merged.
   kCount,
 };
 

@@ -11,6 +11,7 @@
 #include "core/base/sim_hooks.h"
 #include "storage/copy/group/history_lookup.h"
 #include "storage/copy/row_run.h"
+#include "storage/copy/runs/run_sample.h"
 #include "storage/lmdb/lmdb_tree.h"
 #include "storage/lmdb/lmdb_val.h"
 
@@ -219,6 +220,11 @@ StatusOr<bool> BaseView::Get(std::string_view key, StoredVersion* version) {
   if (!whole() && !Holds(key)) [[unlikely]]
     return NotHeld(SpanOfKey(key), snapshot_);
   GroupView* const group = place.group;
+  if (!group->runs.empty()) {
+    ASSIGN_OR_RETURN(const bool in_run,
+                     FindInRuns(group->run_table(), group->runs.runs, key, snapshot_, version));
+    if (in_run) return !version->tombstone;
+  }
   KeyBuffer stored;
   MDB_val name, value;
   if (IsLongKey(key)) [[unlikely]] {
@@ -227,6 +233,7 @@ StatusOr<bool> BaseView::Get(std::string_view key, StoredVersion* version) {
   } else {
     name = ValOf(key);
   }
+  leaves_.Prepare(group->txn->get(), "rows", key);
   int code = GuardedGet(group->txn->get(), group->group.tables.rows, &name, &value);
   if (code == MDB_NOTFOUND) return false;
   if (code != MDB_SUCCESS) return LmdbStatus(code, "read row");
@@ -238,6 +245,18 @@ StatusOr<bool> BaseView::Get(std::string_view key, StoredVersion* version) {
     if (entry.suffix == SuffixOf(key)) return Resolve(*group, key, entry.payload, version);
   }
   return false;
+}
+
+Status BaseView::SampleInsertedKeys(const GroupView& group, std::string_view begin,
+                                    std::string_view end, SampleShare share, KeySample* sample) {
+  KeySample in_runs;
+  RETURN_IF_ERROR(SampleRuns(group.run_table(), group.runs.runs, begin, end, share, &in_runs));
+  for (SampledKey& sampled : in_runs) {
+    MDB_val key = ValOf(sampled.key), value;
+    if (GuardedGet(group.txn->get(), group.group.tables.rows, &key, &value) == MDB_NOTFOUND)
+      sample->push_back(std::move(sampled));
+  }
+  return OkStatus();
 }
 
 Status BaseView::Sample(std::string_view begin, std::string_view end, size_t keys,
@@ -253,6 +272,8 @@ Status BaseView::Sample(std::string_view begin, std::string_view end, size_t key
     if (from >= end) return OkStatus();
     ASSIGN_OR_RETURN(const Place place, Enter(from));
     MDB_txn* const txn = place.group->txn->get();
+    RETURN_IF_ERROR(
+        SampleInsertedKeys(*place.group, from, LowerEnd(end, range.end), share, sample));
     return SampleTreeRange(LmdbEnv::Of(txn), txn, "rows", from, LowerEnd(end, range.end), share,
                            sample);
   };
@@ -293,8 +314,10 @@ Status BaseCursor::OpenIn(const BaseView::Place& place) {
   group_ = place.group;
   begin_ = view_.map().group(place.index).begin;
   end_ = view_.map().group(place.index).end;
-  if (cursor_ != nullptr && cursor_group_ == group_) {
-    if (renewal_ == view_.renewals_) return OkStatus();
+  const bool same_group = cursor_ != nullptr && cursor_group_ == group_;
+  if (same_group && renewal_ == view_.renewals_) return OkStatus();
+  runs_ = RunCursor(group_->run_table(), group_->runs.runs);
+  if (same_group) {
     if (int code = GuardedCursorRenew(group_->txn->get(), cursor_)) {
       return LmdbStatus(code, "renew rows");
     }
@@ -310,26 +333,37 @@ Status BaseCursor::OpenIn(const BaseView::Place& place) {
   return OkStatus();
 }
 
-StatusOr<bool> BaseCursor::Step(int operation, std::string_view from) {
+Status BaseCursor::Step(int operation, std::string_view from) {
+  if (operation == MDB_SET_RANGE) view_.leaves_.Prepare(group_->txn->get(), "rows", from);
   MDB_val key = ValOf(from), value;
-  int code = GuardedCursorGet(cursor_, &key, &value, operation);
-  if (code == MDB_NOTFOUND) return false;
-  if (code != MDB_SUCCESS) return LmdbStatus(code, "step rows");
+  const int code = GuardedCursorGet(cursor_, &key, &value, operation);
+  has_entry_ = code == MDB_SUCCESS;
+  if (!has_entry_) return code == MDB_NOTFOUND ? OkStatus() : LmdbStatus(code, "step rows");
   stored_ = ViewOf(key);
   payload_ = ViewOf(value);
-  return true;
+  return OkStatus();
 }
 
-StatusOr<bool> BaseCursor::StepAhead() {
-  ASSIGN_OR_RETURN(const bool found, Step(MDB_NEXT, {}));
-  if (found) ahead_.At(group_->txn->get(), "rows", stored_);
-  return found;
+Status BaseCursor::Advance(bool forward) {
+  if (on_run_) RETURN_IF_ERROR(runs_.Advance());
+  if (!on_entry_) return OkStatus();
+  RETURN_IF_ERROR(Step(forward ? MDB_NEXT : MDB_PREV));
+  if (forward && has_entry_) ahead_.At(group_->txn->get(), "rows", stored_);
+  return OkStatus();
 }
 
-/// Moves to the last entry before a stored key.
-StatusOr<bool> BaseCursor::StepBefore(std::string_view stored) {
-  ASSIGN_OR_RETURN(const bool found, Step(MDB_SET_RANGE, stored));
-  return Step(found ? MDB_PREV : MDB_LAST, {});
+bool BaseCursor::ChooseNearest(bool forward) {
+  on_entry_ = has_entry_;
+  on_run_ = runs_.valid();
+  if (!on_entry_ && !on_run_) return false;
+  if (on_entry_ && on_run_) {
+    const int order = forward ? stored_.compare(runs_.key()) : runs_.key().compare(stored_);
+    on_entry_ = order <= 0;
+    on_run_ = order >= 0;
+  }
+  key_ = on_entry_ ? stored_ : runs_.key();
+  // For some time after a split, a group still contains the rows that moved to the new group.
+  return !forward || end_.empty() || key_ < end_;
 }
 
 Status BaseCursor::LoadBucket() {
@@ -354,6 +388,8 @@ void BaseCursor::EmitBucket(size_t index) {
 }
 
 StatusOr<bool> BaseCursor::Emit(bool forward) {
+  if (on_run_ && runs_.Find(view_.snapshot_, &version_)) return valid_ = !version_.tombstone;
+  if (!on_entry_) return false;
   if (IsBucketKey(stored_)) [[unlikely]] {
     RETURN_IF_ERROR(LoadBucket());
     if (bucket_.empty()) return false;
@@ -361,104 +397,76 @@ StatusOr<bool> BaseCursor::Emit(bool forward) {
     return true;
   }
   ASSIGN_OR_RETURN(bool is_visible, view_.Resolve(*group_, stored_, payload_, &version_));
-  if (!is_visible) return false;
-  key_ = stored_;
-  valid_ = true;
-  return true;
+  return valid_ = is_visible;
 }
 
 bool BaseCursor::StopInGap(size_t* passed) {
-  if (!stops_in_gaps_ || ++*passed < kRowsPerStop || IsBucketKey(stored_)) return false;
-  key_ = stored_;
+  if (!stops_in_gaps_ || ++*passed < kRowsPerStop || IsBucketKey(key_)) return false;
   version_ = {};
   version_.tombstone = true;
   valid_ = true;
   return true;
 }
 
-Status BaseCursor::SettleForward(bool found) {
+Status BaseCursor::Settle(bool forward) {
   valid_ = false;
   bucket_.clear();
   size_t passed = 0;
   while (true) {
-    // For some time after a split, a group still contains the rows that moved to the new group.
-    while (found && (end_.empty() || stored_ < end_)) {
-      ASSIGN_OR_RETURN(bool emitted, Emit(true));
+    while (ChooseNearest(forward)) {
+      ASSIGN_OR_RETURN(const bool emitted, Emit(forward));
       if (emitted || StopInGap(&passed)) return OkStatus();
-      ASSIGN_OR_RETURN(found, StepAhead());
+      RETURN_IF_ERROR(Advance(forward));
     }
-    if (end_.empty()) return OkStatus();
-    const std::string next = end_;
-    ASSIGN_OR_RETURN(const BaseView::Place place, view_.Enter(next));
-    RETURN_IF_ERROR(OpenIn(place));
-    ASSIGN_OR_RETURN(found, Step(MDB_SET_RANGE, next));
+    const std::string edge = forward ? end_ : begin_;
+    if (edge.empty()) return OkStatus();
+    RETURN_IF_ERROR(forward ? EnterForward(edge) : EnterBackward(edge));
   }
 }
 
-Status BaseCursor::SettleBackward(bool found) {
-  valid_ = false;
-  bucket_.clear();
-  size_t passed = 0;
-  while (true) {
-    while (found) {
-      ASSIGN_OR_RETURN(bool emitted, Emit(false));
-      if (emitted || StopInGap(&passed)) return OkStatus();
-      ASSIGN_OR_RETURN(found, Step(MDB_PREV, {}));
-    }
-    if (begin_.empty()) return OkStatus();
-    const std::string before = begin_;
-    ASSIGN_OR_RETURN(const BaseView::Place place, view_.EnterBefore(before));
-    RETURN_IF_ERROR(OpenIn(place));
-    ASSIGN_OR_RETURN(found, StepBefore(before));
-  }
-}
-
-Status BaseCursor::SeekForward(std::string_view target) {
-  valid_ = false;
-  bucket_.clear();
-  ahead_.Reset();
-  if (!view_.whole()) RETURN_IF_ERROR(view_.RequireHeld(UsedKeys()));
+Status BaseCursor::EnterForward(std::string_view target) {
   ASSIGN_OR_RETURN(const BaseView::Place place, view_.Enter(target));
   RETURN_IF_ERROR(OpenIn(place));
   KeyBuffer wanted;
   wanted.SetStored(target);
-  ASSIGN_OR_RETURN(bool found, Step(target.empty() ? MDB_FIRST : MDB_SET_RANGE, wanted.view()));
-  if (found && IsLongKey(target) && stored_ == wanted.view()) {
-    RETURN_IF_ERROR(LoadBucket());
-    for (size_t i = 0; i < bucket_.size(); ++i) {
-      if (bucket_[i].suffix < SuffixOf(target)) continue;
-      EmitBucket(i);
-      return OkStatus();
-    }
-    ASSIGN_OR_RETURN(found, Step(MDB_NEXT, {}));
-  }
-  return SettleForward(found);
+  RETURN_IF_ERROR(runs_.SeekForward(wanted.view()));
+  return Step(target.empty() ? MDB_FIRST : MDB_SET_RANGE, wanted.view());
 }
 
-Status BaseCursor::SeekBackward(std::string_view target) {
-  valid_ = false;
-  bucket_.clear();
-  if (!view_.whole()) RETURN_IF_ERROR(view_.RequireHeld(UsedKeys()));
+Status BaseCursor::EnterBackward(std::string_view target) {
   ASSIGN_OR_RETURN(const BaseView::Place place, view_.EnterBefore(target));
-  if (place.group == nullptr) return OkStatus();
+  CHECK(place.group != nullptr);
   RETURN_IF_ERROR(OpenIn(place));
-  if (target.empty()) {
-    ASSIGN_OR_RETURN(bool found, Step(MDB_LAST, {}));
-    return SettleBackward(found);
-  }
   KeyBuffer wanted;
   wanted.SetStored(target);
-  ASSIGN_OR_RETURN(bool found, Step(MDB_SET_RANGE, wanted.view()));
-  if (found && IsLongKey(target) && stored_ == wanted.view()) {
-    RETURN_IF_ERROR(LoadBucket());
-    for (size_t i = bucket_.size(); i-- > 0;) {
-      if (bucket_[i].suffix >= SuffixOf(target)) continue;
-      EmitBucket(i);
-      return OkStatus();
-    }
+  RETURN_IF_ERROR(runs_.SeekBackward(wanted.view()));
+  if (target.empty()) return Step(MDB_LAST);
+  RETURN_IF_ERROR(Step(MDB_SET_RANGE, wanted.view()));
+  return IsOnBucketOf(target) ? OkStatus() : Step(has_entry_ ? MDB_PREV : MDB_LAST);
+}
+
+bool BaseCursor::IsOnBucketOf(std::string_view key) const {
+  return IsLongKey(key) && has_entry_ && stored_ == StoredKeyOf(key);
+}
+
+Status BaseCursor::Seek(bool forward, std::string_view target) {
+  valid_ = false;
+  bucket_.clear();
+  ahead_.Reset();
+  if (!view_.whole()) RETURN_IF_ERROR(view_.RequireHeld(UsedKeys()));
+  RETURN_IF_ERROR(forward ? EnterForward(target) : EnterBackward(target));
+  if (!IsOnBucketOf(target)) return Settle(forward);
+  ChooseNearest(forward);
+  RETURN_IF_ERROR(LoadBucket());
+  const auto below = static_cast<size_t>(
+      std::ranges::lower_bound(bucket_, SuffixOf(target), {}, &VisibleEntry::suffix) -
+      bucket_.begin());
+  if (forward ? below < bucket_.size() : below > 0) {
+    EmitBucket(forward ? below : below - 1);
+    return OkStatus();
   }
-  ASSIGN_OR_RETURN(found, Step(found ? MDB_PREV : MDB_LAST, {}));
-  return SettleBackward(found);
+  RETURN_IF_ERROR(Advance(forward));
+  return Settle(forward);
 }
 
 Status BaseCursor::Next() {
@@ -467,21 +475,28 @@ Status BaseCursor::Next() {
     EmitBucket(bucket_index_ + 1);
     return OkStatus();
   }
-  ASSIGN_OR_RETURN(bool found, StepAhead());
-  return SettleForward(found);
+  RETURN_IF_ERROR(Advance(true));
+  return Settle(true);
 }
 
 StatusOr<size_t> BaseCursor::TakeRows(std::string_view limit, std::span<RowView> rows) {
   DCHECK(valid_ && bucket_.empty());
   rows[0] = {key_, version_.value, version_.lsn};
-  if (!end_.empty() && (limit.empty() || end_ < limit)) limit = end_;
+  if (on_run_) RETURN_IF_ERROR(runs_.Advance());
+  if (!on_entry_) {
+    RETURN_IF_ERROR(Settle(true));
+    return 1;
+  }
+  limit = LowerEnd(limit, end_);
+  if (runs_.valid()) limit = LowerEnd(limit, runs_.key());
   ASSIGN_OR_RETURN(const RowRun run, ReadRowRun(cursor_, view_.snapshot_, limit, rows.subspan(1)));
   for (const RowView& row : rows.subspan(1, run.rows))
     ahead_.At(group_->txn->get(), "rows", row.key);
   stored_ = run.next_key;
   payload_ = run.next_value;
   if (run.has_next) ahead_.At(group_->txn->get(), "rows", stored_);
-  RETURN_IF_ERROR(SettleForward(run.has_next));
+  has_entry_ = run.has_next;
+  RETURN_IF_ERROR(Settle(true));
   return 1 + run.rows;
 }
 
@@ -491,8 +506,8 @@ Status BaseCursor::Prev() {
     EmitBucket(bucket_index_ - 1);
     return OkStatus();
   }
-  ASSIGN_OR_RETURN(bool found, Step(MDB_PREV, {}));
-  return SettleBackward(found);
+  RETURN_IF_ERROR(Advance(false));
+  return Settle(false);
 }
 
 }  // namespace sixfold::storage

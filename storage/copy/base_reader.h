@@ -31,8 +31,8 @@
 #include "core/base/status.h"
 #include "core/base/unique_fd.h"
 #include "storage/copy/format/row_value.h"
-#include "storage/copy/group/base_group.h"
 #include "storage/copy/manifest/group_cache.h"
+#include "storage/lmdb/leaf_loader.h"
 #include "storage/lmdb/scan_ahead.h"
 #include "storage/lmdb/version_key.h"
 #include "storage/log/key_sample.h"
@@ -158,6 +158,9 @@ class BaseView {
   Status CheckIsCurrent(size_t index, const GroupState& state) const;
   /// Returns an error if a group with this state cannot be read at the view's snapshot.
   Status Check(const GroupState& state) const;
+  /// Adds the keys that only the sorted runs of `group` have to a sample.
+  static Status SampleInsertedKeys(const GroupView& group, std::string_view begin,
+                                   std::string_view end, SampleShare share, KeySample* sample);
   /// Decodes a stored row and finds the version that the snapshot sees. Returns false if the row
   /// does not exist at the snapshot.
   StatusOr<bool> Resolve(GroupView& group, std::string_view user_key, std::string_view bytes,
@@ -177,10 +180,12 @@ class BaseView {
   Lsn snapshot_;
   Lsn covered_from_;
   bool reads_window_ = false;
+  LeafLoader leaves_;
   uint64_t renewals_ = 1;  // It is never 0, which stands for a transaction that has ended.
 };
 
-/// Iterates over the live rows of a view in key order. It must be destroyed before the view.
+/// Iterates over the live rows of a view in key order. Its direction changes only with a seek. It
+/// must be destroyed before the view.
 class BaseCursor {
  public:
   explicit BaseCursor(BaseView& view) : view_(view) {}
@@ -201,10 +206,10 @@ class BaseCursor {
   }
 
   /// Moves to the first live row whose key is at or after `target`.
-  Status SeekForward(std::string_view target);
+  Status SeekForward(std::string_view target) { return Seek(true, target); }
   /// Moves to the last live row whose key is before `target`, or to the last row if `target` is
   /// empty.
-  Status SeekBackward(std::string_view target);
+  Status SeekBackward(std::string_view target) { return Seek(false, target); }
   Status Next();
   Status Prev();
   /// Stores the current row in `rows`, followed by some of the next rows whose keys are below
@@ -222,15 +227,22 @@ class BaseCursor {
   };
 
   KeySpan UsedKeys() const { return {std::string(used_begin_), std::string(used_end_)}; }
+  Status Seek(bool forward, std::string_view target);
+  bool IsOnBucketOf(std::string_view key) const;
   Status OpenIn(const BaseView::Place& place);
-  StatusOr<bool> Step(int operation, std::string_view key);
-  StatusOr<bool> StepAhead();
-  StatusOr<bool> StepBefore(std::string_view stored);
-  /// Advances from the entry under the LMDB cursor to the next live row, across groups if
-  /// necessary.
-  Status SettleForward(bool found);
-  Status SettleBackward(bool found);
-  /// Makes the entry under the LMDB cursor the current row, and returns true if the snapshot sees
+  /// Enters the group in which a scan from `target` starts, and positions the LMDB cursor and
+  /// `runs_` in it.
+  Status EnterForward(std::string_view target);
+  Status EnterBackward(std::string_view target);
+  /// Moves the LMDB cursor.
+  Status Step(int operation, std::string_view key = {});
+  /// Moves the LMDB cursor and `runs_` on, as far as they are on the current key.
+  Status Advance(bool forward);
+  /// Makes the nearer of their keys the current one. Returns false at the end of the group.
+  bool ChooseNearest(bool forward);
+  /// Advances from their positions to the next live row, across groups if necessary.
+  Status Settle(bool forward);
+  /// Makes the row of the current key the current row, and returns true if the snapshot sees
   /// it. For a bucket it takes the first or last visible row, depending on `forward`.
   StatusOr<bool> Emit(bool forward);
   /// Counts an invisible entry in *passed. Returns true if the cursor has stopped on it.
@@ -248,7 +260,13 @@ class BaseCursor {
   bool stops_in_gaps_ = false;
   std::string_view used_begin_, used_end_;
 
-  /// The key of the entry under the LMDB cursor.
+  RunCursor runs_;
+  // These tell whether the LMDB cursor and `runs_` are on the current key.
+  bool on_entry_ = false;
+  bool on_run_ = false;
+
+  bool has_entry_ = false;  // The LMDB cursor is on an entry.
+                            /// The key of the entry under the LMDB cursor.
   std::string_view stored_;
   /// The value of that entry.
   std::string_view payload_;

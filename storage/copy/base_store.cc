@@ -266,6 +266,22 @@ Status BaseStore::TrimMore(const CheckpointFloors& floors, BackgroundWorker& wor
   return OkStatus();
 }
 
+StatusOr<MergeSlice> BaseStore::MergeRuns(const PlannedMerge& merge,
+                                          const CheckpointFloors& floors) {
+  CHECK(!has_new_map(), "InstallMap() must be called first");
+  RETURN_IF_ERROR(groups_->Settle());
+  const CheckpointFloors window_floors = WithWindow(floors);
+  MergeSlice slice;
+  RETURN_IF_ERROR(ChangeGroup(merge.index, [&](BaseGroup& group) -> Status {
+    ASSIGN_OR_RETURN(const bool pinned, HasLongReader(group));
+    if (pinned && merge.urgency != PlannedMerge::Urgency::kOverdue) return OkStatus();
+    ASSIGN_OR_RETURN(slice, MergeRunSlice(group, merge.target, window_floors));
+    return OkStatus();
+  }));
+  if (slice.rows_lost > 0) RETURN_IF_ERROR(MarkWindowLost());
+  return slice;
+}
+
 /// The floor in the manifest covers all groups that are not ahead of the applied LSN, so a large
 /// base store does not have to write each of them.
 Status BaseStore::RaiseFloor() {

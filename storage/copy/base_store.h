@@ -92,6 +92,15 @@ class BaseStore {
   /// concurrently with a checkpoint.
   Status TrimMore(const CheckpointFloors& floors, BackgroundWorker& worker);
 
+  /// Returns the next merge of sorted runs, as PlanMerge() describes. Any thread.
+  std::optional<PlannedMerge> NextMerge(double progress,
+                                        const std::set<size_t>& skipped = {}) const {
+    return groups_->NextMerge(progress, skipped);
+  }
+  /// Merges one slice. Unless the merge is overdue, it does nothing while a long reader keeps the
+  /// group from reusing pages. Must not run concurrently with a checkpoint.
+  StatusOr<MergeSlice> MergeRuns(const PlannedMerge& merge, const CheckpointFloors& floors);
+
   /// Raises the floor to the applied LSN, so that older snapshots are refused. This is needed when
   /// the history was retained for a different set of snapshots. Must not run concurrently with a
   /// checkpoint.

@@ -82,6 +82,26 @@ class TreeWalk {
     return OkStatus();
   }
 
+  /// Replaces the branch page in `*place` by its child that holds `begin`.
+  Status DescendToBegin(TreeLeaf* place) const {
+    char page[kTreePageBytes];
+    RETURN_IF_ERROR(Copy(place->page, kTreePageBytes, page));
+    ASSIGN_OR_RETURN(const size_t count, CountEntries(place->page, page, /*leaf=*/false));
+    const uint64_t number = place->page;
+    const size_t first = CountKeysBelow(page, count, /*leaf=*/false, begin_) - 1;
+    for (size_t i = first; i < count; ++i) {
+      TreeEntry entry;
+      if (!ParseEntryAt(page, i, /*leaf=*/false, &entry))
+        return Corrupt("page {}: an entry is out of bounds", number);
+      if (i > first && entry.key > begin_) {
+        place->end = entry.key;
+        break;
+      }
+      place->page = entry.page;
+    }
+    return OkStatus();
+  }
+
   /// Returns the number of pages that the entries of these leaves fill if they are packed.
   StatusOr<size_t> CountPackedPages(const std::vector<uint64_t>& leaves) {
     size_t pages = 0, room = 0;
@@ -298,6 +318,15 @@ StatusOr<std::vector<uint64_t>> FindLeafPages(const LmdbEnv& env, MDB_txn* txn,
   if (root.levels != 0)
     RETURN_IF_ERROR(TreeWalk(env, key, "").FindLeaves(root.page, root.levels, max_leaves, &leaves));
   return leaves;
+}
+
+StatusOr<TreeLeaf> FindLeaf(MDB_txn* txn, std::string_view table, std::string_view key) {
+  const LmdbEnv& env = LmdbEnv::Of(txn);
+  ASSIGN_OR_RETURN(const TreeRoot root, RootOf(env, txn, table));
+  const TreeWalk walk(env, key, "");
+  TreeLeaf leaf{root.page};
+  for (size_t level = root.levels; level > 1; --level) RETURN_IF_ERROR(walk.DescendToBegin(&leaf));
+  return leaf;
 }
 
 StatusOr<uint64_t> EstimateLeafSlackBytes(const LmdbEnv& env, MDB_txn* txn,

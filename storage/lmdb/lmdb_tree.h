@@ -46,6 +46,17 @@ StatusOr<std::vector<uint64_t>> FindLeafPages(const LmdbEnv& env, MDB_txn* txn,
                                               std::string_view table, std::string_view key,
                                               size_t max_leaves);
 
+/// The leaf page in which a key is stored or would be inserted.
+struct TreeLeaf {
+  uint64_t page = 0;  // It is 0 if the table is empty.
+  std::string end;    // The lowest key that belongs to the next leaf; empty for the last leaf.
+
+  /// Returns true if `key`, which must not belong to an earlier leaf, belongs to this one.
+  bool Reaches(std::string_view key) const { return end.empty() || key < end; }
+};
+/// Returns the leaf of `key`. Reads only branch pages, and returns DataLoss if one is corrupt.
+StatusOr<TreeLeaf> FindLeaf(MDB_txn* txn, std::string_view table, std::string_view key);
+
 /// Estimates the bytes of leaf pages that rewriting a table in key order would save. Reads the
 /// branch pages and a sample of the leaves.
 StatusOr<uint64_t> EstimateLeafSlackBytes(const LmdbEnv& env, MDB_txn* txn, std::string_view table);

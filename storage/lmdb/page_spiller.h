@@ -30,6 +30,7 @@ class PageSpiller {
   /// invalidates keys and values that the transaction has returned, as a put does. After an error
   /// the transaction must be aborted.
   Status SpillIfDue();
+  bool has_spilled() const { return spilled_bytes_ > 0; }
 
  private:
   static constexpr size_t kPageBytes = 4096;

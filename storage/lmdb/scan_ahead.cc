@@ -1,10 +1,12 @@
 #include "storage/lmdb/scan_ahead.h"
 
+#include <lmdb.h>
 #include <sys/mman.h>
 
 #include <algorithm>
 
 #include "storage/lmdb/lmdb_tree.h"
+#include "storage/lmdb/lmdb_val.h"
 
 namespace sixfold::storage {
 namespace {
@@ -13,15 +15,57 @@ namespace {
 constexpr uint32_t kWindowLeaves = 1024;
 // The most leaves between two checks while all pages are cached.
 constexpr uint32_t kMaxCheckInterval = 4096;
-constexpr size_t kSamples = 4;
+constexpr size_t kSamples = 8;
 constexpr uint64_t kGapPages = 8;  // Reading a gap this small is cheaper than another system call.
 
-bool IsInMemory(char* page, size_t bytes) {
-  unsigned char there = 0;
-  return ::mincore(page, bytes, &there) != 0 || (there & 1) != 0;
-}
+constexpr size_t kMappedPageBytes = 4096;
 
 }  // namespace
+
+char* AddressOfPage(const LmdbEnv& env, uint64_t page) {
+  return static_cast<char*>(const_cast<void*>(env.map())) + page * kMappedPageBytes;
+}
+
+bool IsPageCached(const LmdbEnv& env, uint64_t page) {
+  unsigned char cached = 0;
+  return ::mincore(AddressOfPage(env, page), kMappedPageBytes, &cached) != 0 || (cached & 1) != 0;
+}
+
+bool PrefetchPages(const LmdbEnv& env, std::vector<uint64_t> pages) {
+  bool cached = true;
+  for (size_t i = 0; cached && i < kSamples && !pages.empty(); ++i)
+    cached = IsPageCached(env, pages[i * (pages.size() - 1) / (kSamples - 1)]);
+  if (cached) return false;
+  std::sort(pages.begin(), pages.end());
+  for (auto from = pages.begin(); from != pages.end();) {
+    auto to = std::next(from);
+    while (to != pages.end() && *to - *std::prev(to) <= kGapPages) ++to;
+    const uint64_t count = *std::prev(to) - *from + 1;
+    (void)::madvise(AddressOfPage(env, *from), count * kMappedPageBytes, MADV_WILLNEED);
+    from = to;
+  }
+  return true;
+}
+
+/// LMDB computes the address of a value without touching it.
+void PrefetchValues(MDB_txn* txn, unsigned table, std::string_view key, size_t count) {
+  const LmdbEnv& env = LmdbEnv::Of(txn);
+  MDB_cursor* cursor = nullptr;
+  if (GuardedCursorOpen(txn, table, &cursor) != MDB_SUCCESS) return;
+  std::vector<uint64_t> pages;
+  MDB_val name = ValOf(key), value;
+  const auto move = [&](MDB_cursor_op operation) {
+    return GuardedMapCall([&] { return mdb_cursor_get(cursor, &name, &value, operation); }) ==
+           MDB_SUCCESS;
+  };
+  const bool found = move(MDB_SET_RANGE);
+  while (found && pages.size() < count && move(MDB_NEXT) && env.Maps(value.mv_data))
+    pages.push_back(
+        static_cast<uint64_t>(static_cast<char*>(value.mv_data) - AddressOfPage(env, 0)) /
+        kMappedPageBytes);
+  mdb_cursor_close(cursor);
+  PrefetchPages(env, std::move(pages));
+}
 
 void ScanAhead::Prefetch(MDB_txn* txn, std::string_view table, std::string_view key) {
   next_ = leaves_ + interval_;
@@ -33,22 +77,9 @@ void ScanAhead::Prefetch(MDB_txn* txn, std::string_view table, std::string_view 
       prefetched != leaves->end())
     leaves->erase(leaves->begin(), prefetched + 1);
   last_prefetched_ = last;
-  char* const map = static_cast<char*>(const_cast<void*>(env.map()));
-  bool all_resident = true;
-  for (size_t i = 0; i < kSamples && !leaves->empty(); ++i)
-    all_resident &= IsInMemory(
-        map + (*leaves)[i * (leaves->size() - 1) / (kSamples - 1)] * kPageBytes, kPageBytes);
-  interval_ = all_resident ? std::min(2 * interval_, kMaxCheckInterval) : kWindowLeaves / 2;
+  const bool cached = !PrefetchPages(env, *std::move(leaves));
+  interval_ = cached ? std::min(2 * interval_, kMaxCheckInterval) : kWindowLeaves / 2;
   next_ = leaves_ + interval_;
-  if (all_resident) return;
-  std::sort(leaves->begin(), leaves->end());
-  for (auto from = leaves->begin(); from != leaves->end();) {
-    auto to = std::next(from);
-    while (to != leaves->end() && *to - *std::prev(to) <= kGapPages) ++to;
-    const uint64_t pages = *std::prev(to) - *from + 1;
-    (void)::madvise(map + *from * kPageBytes, pages * kPageBytes, MADV_WILLNEED);
-    from = to;
-  }
 }
 
 }  // namespace sixfold::storage

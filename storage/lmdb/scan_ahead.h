@@ -7,10 +7,24 @@
 
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 struct MDB_txn;
 
 namespace sixfold::storage {
+
+class LmdbEnv;
+
+/// Returns the address at which a page of the environment is mapped.
+char* AddressOfPage(const LmdbEnv& env, uint64_t page);
+/// Returns true if a page of the environment is in the page cache.
+bool IsPageCached(const LmdbEnv& env, uint64_t page);
+/// Starts to read `pages` in the background. Does nothing, and returns false, if a sample of them
+/// is cached.
+bool PrefetchPages(const LmdbEnv& env, std::vector<uint64_t> pages);
+/// Prefetches the overflow pages of the `count` entries of `table` that follow `key`. `txn` must be
+/// a read transaction.
+void PrefetchValues(MDB_txn* txn, unsigned table, std::string_view key, size_t count);
 
 /// The read-ahead state of one forward scan.
 class ScanAhead {

@@ -1,10 +1,14 @@
 #include "storage/lmdb/scan_ahead.h"
 
+#include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <lmdb.h>
+#include <sys/mman.h>
 
+#include "core/base/blocking.h"
 #include "core/base/disk/temporary_directory.h"
+#include "storage/lmdb/leaf_loader.h"
 #include "storage/lmdb/lmdb_tree.h"
 
 namespace sixfold::storage {
@@ -65,6 +69,37 @@ TEST_F(ScanAheadTest, FindsTheLeavesThatAScanVisits) {
     EXPECT_EQ(*leaves, pages);
   }
   EXPECT_EQ(FindLeafPages(*env_, txn_->get(), "rows", "", 100)->size(), 100u);
+}
+
+TEST_F(ScanAheadTest, FindsTheLeafOfAKey) {
+  std::vector<uint64_t> pages;
+  TreeLeaf leaf;
+  do {
+    leaf = FindLeaf(txn_->get(), "rows", leaf.end).value();
+    pages.push_back(leaf.page);
+  } while (!leaf.end.empty() && pages.size() < kRows);
+  EXPECT_EQ(pages, PagesFrom("0"));
+}
+
+TEST_F(ScanAheadTest, OnlyUncachedLeavesAreReadInABlockingScope) {
+  const auto count_waits = [&] {
+    struct : BlockingHook {
+      void BeginBlocking() override { ++waits; }
+      void EndBlocking() override {}
+      int waits = 0;
+    } hook;
+    SetThreadBlockingHook(&hook);
+    LeafLoader leaves;
+    for (int i = 0; i < kRows; i += 50) leaves.Prepare(txn_->get(), "rows", KeyOf(i));
+    SetThreadBlockingHook(nullptr);
+    return hook.waits;
+  };
+  const uint64_t last_leaf = PagesFrom("0").back();
+  EXPECT_EQ(count_waits(), 0);
+  ::madvise(AddressOfPage(*env_, 0), env_->used_bytes(), MADV_DONTNEED);
+  ::posix_fadvise(env_->file(), 0, 0, POSIX_FADV_DONTNEED);
+  if (IsPageCached(*env_, last_leaf)) GTEST_SKIP() << "this file system keeps its pages in memory";
+  EXPECT_GT(count_waits(), kRows / 100);
 }
 
 TEST_F(ScanAheadTest, PrefetchingDoesNotChangeAScan) {

@@ -35,6 +35,7 @@ class BaseStoreTest : public testing::Test {
     BaseOptions options;
     options.directory = root_ / name;
     options.map_bytes = size_t{4} << 30;
+    options.runs = run_options_;
     return options;
   }
   std::unique_ptr<BaseStore> Open(const std::string& name) {
@@ -97,6 +98,7 @@ class BaseStoreTest : public testing::Test {
   }
 
   const TemporaryDirectory root_{"base"};
+  RunOptions run_options_;
   std::unique_ptr<BaseStore> store_;
   std::vector<std::pair<Lsn, std::unique_ptr<std::string>>> log_;
   HeldSnapshots registry_;

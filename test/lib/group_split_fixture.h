@@ -64,6 +64,30 @@ class GroupSplitTest : public BaseStoreTest {
     ASSERT_TRUE(checkpointed.ok()) << checkpointed.status();
     log_.clear();
   }
+  /// Reopens the base store with thresholds at which its few rows get sorted runs.
+  void UseTinyRuns() {
+    run_options_ = {.allowed = [] { return true; },
+                    .group_bytes_min = 0,
+                    .block_bytes = 300,
+                    .filter_keys = 7,
+                    .fan_in = 3,
+                    .slice_bytes_max = 3'000};
+    Restart();
+  }
+  void Restart() {
+    store_.reset();
+    store_ = Open("a");
+  }
+  /// Merges up to `slices` slices of the sorted runs, even beside a long reader.
+  void MergeRuns(int slices) {
+    for (; slices > 0; --slices) {
+      std::optional<PlannedMerge> merge = store_->NextMerge(0);
+      if (!merge.has_value()) return;
+      merge->urgency = PlannedMerge::Urgency::kOverdue;
+      const CheckpointFloors floors{{registry_.held.begin(), registry_.held.end()}};
+      ASSERT_EQ(store_->MergeRuns(*merge, floors).status(), OkStatus());
+    }
+  }
   /// Runs one step of the pending split or merge. Returns true if the group map has changed.
   bool Step(size_t bytes) {
     const auto step = store_->SplitStep(bytes);

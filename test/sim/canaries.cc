@@ -64,6 +64,9 @@ constexpr std::array<std::string_view, static_cast<size_t>(Canary::kCount)> kNam
     "weak-locks-kept",
     "log-only-recycles-early",
     "same-image-source",
+    "filter-hides-key",
+    "run-tombstone-lost",
+    "run-deleted-early",
 };
 
 }  // namespace

@@ -57,7 +57,7 @@ LAYERS = {
                     "monitoring/metering fleet/groups cluster/service api/console api .",
     "core/rds": "protocol backend action groups secrets snapshots global clusters maintenance events metrics data_api query_editor sts server .",
     "storage/recent": "env trie .",
-    "storage/copy": "format checkpoint group split manifest . history transfer clone",
+    "storage/copy": "format checkpoint runs group split manifest . history transfer clone",
     "storage/client": ". writer",
     "storage/remote": "protocol server client .",
     "storage/backup": "format encryption catalog source upload restore jobs",

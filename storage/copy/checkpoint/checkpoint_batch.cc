@@ -50,14 +50,19 @@ class RecentCheckpointBatch final : public CheckpointBatch {
 
 }  // namespace
 
+std::unique_ptr<CheckpointBatch> UnverifiedBatchFromRecent(const RecentLayer& recent, Lsn from,
+                                                           Lsn to) {
+  CHECK_LE(to, recent.applied());
+  return std::make_unique<RecentCheckpointBatch>(recent.ShareEnv(), from, to);
+}
+
 StatusOr<std::unique_ptr<CheckpointBatch>> CheckpointBatchFromRecent(RecentLayer& recent, Lsn from,
                                                                      Lsn to) {
   if (from < recent.covered_from()) {
     return FailedPrecondition("cannot checkpoint from LSN {}: the recent layer starts at LSN {}",
                               from, recent.covered_from());
   }
-  CHECK_LE(to, recent.applied());
-  return VerifyCheckpointBatch(std::make_unique<RecentCheckpointBatch>(recent.ShareEnv(), from, to),
+  return VerifyCheckpointBatch(UnverifiedBatchFromRecent(recent, from, to),
                                recent.digests().Sum(from, to),
                                [&recent](const Status& cause) { recent.MarkCorrupt(cause); });
 }

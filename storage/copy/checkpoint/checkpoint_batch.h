@@ -78,6 +78,11 @@ class CheckpointBatch {
 StatusOr<std::unique_ptr<CheckpointBatch>> CheckpointBatchFromRecent(RecentLayer& recent, Lsn from,
                                                                      Lsn to);
 
+/// Returns the same versions without comparing them with the log, so they must not be stored.
+/// `from` must not be below recent.covered_from().
+std::unique_ptr<CheckpointBatch> UnverifiedBatchFromRecent(const RecentLayer& recent, Lsn from,
+                                                           Lsn to);
+
 /// A batch that is built from log records, which are added by ascending LSN. The bytes of the
 /// records must outlive the batch.
 class LogCheckpointBatch final : public CheckpointBatch {

@@ -18,6 +18,8 @@
 #include "storage/copy/group/history_lookup.h"
 #include "storage/copy/group/logged_window_floor.h"
 #include "storage/copy/group/retained_tombstones.h"
+#include "storage/copy/group/stored_key_cursor.h"
+#include "storage/copy/runs/run_writer.h"
 #include "storage/lmdb/lmdb_tree.h"
 #include "storage/lmdb/lmdb_val.h"
 #include "storage/lmdb/scan_ahead.h"
@@ -98,9 +100,20 @@ StatusOr<GroupState> ReadGroupState(MDB_txn* txn, const GroupTables& tables) {
   std::memcpy(&state, value.mv_data, sizeof(state));
   if (state.checksum != 0 && state.checksum != StateChecksum(state))
     return Corrupt("group state fails its checksum");
-  if (state.version != 1)
+  if (state.version != GroupState::kWithoutRuns && state.version != GroupState::kWithRuns)
     return FailedPrecondition("group format version {} is not supported", state.version);
   return state;
+}
+
+StatusOr<RunList> ReadRuns(MDB_txn* txn, const GroupTables& tables, const GroupState& state) {
+  if (state.version == GroupState::kWithoutRuns) return RunList();
+  return RunList::Load({txn, tables.meta});
+}
+
+StatusOr<RunCursor> OpenRunCursor(MDB_txn* txn, const GroupTables& tables) {
+  ASSIGN_OR_RETURN(const GroupState state, ReadGroupState(txn, tables));
+  ASSIGN_OR_RETURN(const RunList list, ReadRuns(txn, tables, state));
+  return RunCursor({txn, tables.meta}, list.runs);
 }
 
 StatusOr<Lsn> ReadWindowFloor(MDB_txn* txn, const GroupTables& tables, const GroupState& state) {
@@ -151,6 +164,7 @@ StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& director
   group->logged_window_floor_ = ReadLoggedWindowFloor(read->get(), group->tables_);
   ASSIGN_OR_RETURN(group->window_floor_,
                    ReadWindowFloor(read->get(), group->tables_, group->state_));
+  ASSIGN_OR_RETURN(group->runs_, ReadRuns(read->get(), group->tables_, group->state_));
   group->applied_.store(group->state_.applied);
   group->floor_.store(group->state_.floor);
   return group;
@@ -225,10 +239,27 @@ StatusOr<std::unique_ptr<GroupCheckpoint>> BaseGroup::BeginCheckpoint(
 
 StatusOr<bool> BaseGroup::GetInWindow(std::string_view user_key, Lsn lsn, std::string* value) {
   ASSIGN_OR_RETURN(const auto read, BeginRead());
+  ASSIGN_OR_RETURN(const GroupState state, ReadGroupState(read->get(), tables_));
+  ASSIGN_OR_RETURN(const Lsn window_floor, ReadWindowFloor(read->get(), tables_, state));
+  ASSIGN_OR_RETURN(const RunList list, ReadRuns(read->get(), tables_, state));
+  lsn = IsLocalKey(user_key) ? kMaxLsn : std::max(lsn, window_floor);
+  StoredVersion version;
+  ASSIGN_OR_RETURN(bool found,
+                   FindInRuns({read->get(), tables_.meta}, list.runs, user_key, lsn, &version));
+  if (!found) {
+    ASSIGN_OR_RETURN(found, GetFromRows(read->get(), user_key, lsn, &version));
+  }
+  if (!found || version.tombstone) return false;
+  value->assign(version.value);
+  return true;
+}
+
+StatusOr<bool> BaseGroup::GetFromRows(MDB_txn* txn, std::string_view user_key, Lsn lsn,
+                                      StoredVersion* version) const {
   KeyBuffer stored;
   stored.SetStored(user_key);
   MDB_val key = ValOf(stored.view()), found;
-  int code = GuardedGet(read->get(), tables_.rows, &key, &found);
+  int code = GuardedGet(txn, tables_.rows, &key, &found);
   if (code == MDB_NOTFOUND) return false;
   if (code != MDB_SUCCESS) return LmdbStatus(code, "read row");
   std::string_view bytes = ViewOf(found);
@@ -241,22 +272,13 @@ StatusOr<bool> BaseGroup::GetInWindow(std::string_view user_key, Lsn lsn, std::s
     if (at == entries.end()) return false;
     bytes = at->payload;
   }
-  ASSIGN_OR_RETURN(StoredVersion version, DecodeRowValue(user_key, bytes));
-  if (version.lsn > lsn) {
-    ASSIGN_OR_RETURN(const bool existed, RewindInWindow(read->get(), user_key, lsn, &version));
-    if (!existed) return false;
-  }
-  if (version.tombstone) return false;
-  value->assign(version.value);
-  return true;
+  ASSIGN_OR_RETURN(*version, DecodeRowValue(user_key, bytes));
+  return Rewind(txn, user_key, lsn, version);
 }
 
-StatusOr<bool> BaseGroup::RewindInWindow(MDB_txn* txn, std::string_view user_key, Lsn lsn,
-                                         StoredVersion* version) const {
-  ASSIGN_OR_RETURN(const GroupState state, ReadGroupState(txn, tables_));
-  ASSIGN_OR_RETURN(const Lsn window_floor, ReadWindowFloor(txn, tables_, state));
-  lsn = std::max(lsn, window_floor);
-  if (version->lsn <= lsn || IsLocalKey(user_key)) return true;
+StatusOr<bool> BaseGroup::Rewind(MDB_txn* txn, std::string_view user_key, Lsn lsn,
+                                 StoredVersion* version) const {
+  if (version->lsn <= lsn) return true;
   MDB_cursor* history = nullptr;
   if (const int code = GuardedCursorOpen(txn, tables_.history, &history))
     return LmdbStatus(code, "open history");
@@ -289,6 +311,12 @@ bool IsDeadRow(std::span<const DroppedPrefix> dead, std::string_view stored,
          std::ranges::all_of(entries, [&](const BucketEntry& entry) {
            return PeekRowLsn(entry.payload) <= dropped_at;
          });
+}
+
+bool IsDeadVersion(std::span<const DroppedPrefix> dead, std::string_view key, Lsn lsn) {
+  return std::ranges::any_of(dead, [&](const DroppedPrefix& dropped) {
+    return lsn <= dropped.lsn && key.starts_with(dropped.prefix);
+  });
 }
 
 StatusOr<std::vector<DroppedPrefix>> ReadDeadPrefixes(MDB_txn* txn, const GroupTables& tables) {
@@ -340,33 +368,38 @@ StatusOr<bool> VisitStored(std::string_view stored, std::string_view bytes,
   return true;
 }
 
+/// Visits the key under `keys`, of which a sorted run has the newest version.
+static StatusOr<bool> VisitKeyOfRun(const StoredKeyCursor& keys,
+                                    const std::vector<DroppedPrefix>& dead, const RowVisitor& visit,
+                                    const CorruptionVisitor& on_corruption) {
+  // A scrub verifies the replaced row too, because snapshots, splits and images still read it.
+  if (on_corruption != nullptr && keys.has_row()) {
+    const Status intact = DecodeRowValue(keys.key(), keys.row()).status();
+    if (!intact.ok()) on_corruption(intact);
+  }
+  const StoredVersion newest = keys.runs()->Newest();
+  if (newest.tombstone || IsDeadVersion(dead, keys.key(), newest.lsn)) return true;
+  return visit(keys.key(), newest.value, newest.lsn);
+}
+
 Status VisitRows(MDB_txn* txn, const GroupTables& tables, std::string_view begin,
                  std::string_view end, const RowVisitor& visit,
                  const CorruptionVisitor& on_corruption) {
   ASSIGN_OR_RETURN(auto dead, ReadDeadPrefixes(txn, tables));
-  MDB_cursor* cursor = nullptr;
-  if (int code = GuardedCursorOpen(txn, tables.rows, &cursor)) return LmdbStatus(code, "open rows");
-  KeyBuffer from;
-  from.SetStored(begin);
-  MDB_val key = ValOf(from.view()), value;
-  int code = GuardedCursorGet(cursor, &key, &value, begin.empty() ? MDB_FIRST : MDB_SET_RANGE);
-  Status failed;
-  ScanAhead ahead;
-  std::string_view before = from.view();
-  while (code == MDB_SUCCESS && (end.empty() || ViewOf(key) < end)) {
+  const std::string from = StoredKeyOf(begin);
+  StoredKeyCursor keys(txn, tables, StoredKeyCursor::Scope::kCurrent);
+  RETURN_IF_ERROR(keys.SeekForward(from));
+  for (std::string_view before = from; keys.valid() && (end.empty() || keys.key() < end);) {
     // LMDB does not check the order of keys as it moves from page to page.
-    if (ViewOf(key) < before) failed = Corrupt("rows are out of order");
-    if (!failed.ok()) break;
-    before = ViewOf(key);
-    ahead.At(txn, "rows", ViewOf(key));
-    auto more = VisitStored(ViewOf(key), ViewOf(value), dead, begin, visit, on_corruption);
-    if (!more.ok()) failed = more.status();
-    if (!more.ok() || !*more) break;
-    code = GuardedCursorGet(cursor, &key, &value, MDB_NEXT);
+    if (keys.key() < before) return Corrupt("rows are out of order");
+    before = keys.key();
+    ASSIGN_OR_RETURN(const bool more,
+                     keys.runs() != nullptr
+                         ? VisitKeyOfRun(keys, dead, visit, on_corruption)
+                         : VisitStored(keys.key(), keys.row(), dead, begin, visit, on_corruption));
+    if (!more) break;
+    RETURN_IF_ERROR(keys.Advance());
   }
-  mdb_cursor_close(cursor);
-  RETURN_IF_ERROR(failed);
-  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "read rows");
   return OkStatus();
 }
 
@@ -412,7 +445,12 @@ StatusOr<size_t> GroupBytes(MDB_txn* txn, const GroupTables& tables) {
 StatusOr<size_t> GroupHistoryBytes(MDB_txn* txn, const GroupTables& tables) {
   ASSIGN_OR_RETURN(const size_t bytes,
                    BytesOfTables(txn, {tables.history, tables.tombstones, tables.meta}));
-  return bytes - std::min(bytes, kLmdbPageBytes);  // One page of `meta` holds the state.
+  ASSIGN_OR_RETURN(const GroupState state, ReadGroupState(txn, tables));
+  ASSIGN_OR_RETURN(const RunList list, ReadRuns(txn, tables, state));
+  size_t other_bytes = kLmdbPageBytes;  // One page of `meta` holds the state.
+  // Filters, index pages and the unused ends of pages add about an eighth to a run's blocks.
+  for (const SortedRun& run : list.runs) other_bytes += run.bytes + run.bytes / 8;
+  return bytes - std::min(bytes, other_bytes);
 }
 
 Status BaseGroup::BeginAsSplitTarget(const BaseGroup& from) {
@@ -424,7 +462,7 @@ Status BaseGroup::BeginAsSplitTarget(const BaseGroup& from) {
   state.flags |= kGroupIncomplete;
   state.applied = from.state_.applied;
   state.floor = from.state_.floor;
-  return Commit(std::move(txn), state, from.window_floor_);
+  return Commit(std::move(txn), state, from.window_floor_, runs_);
 }
 
 Status BaseGroup::AdvanceTo(Lsn to) {
@@ -457,20 +495,14 @@ Status BaseGroup::RaiseFloor(Lsn to) {
 Status BaseGroup::RaiseWindowFloor(Lsn to) {
   if (window_floor_ >= to) return OkStatus();
   ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
-  return Commit(std::move(txn), state_, to);
+  return Commit(std::move(txn), state_, to, runs_);
 }
 
 StatusOr<bool> BaseGroup::HasRows(std::string_view begin, std::string_view end) const {
   ASSIGN_OR_RETURN(const auto read, BeginRead());
-  MDB_cursor* cursor = nullptr;
-  if (int code = GuardedCursorOpen(read->get(), tables_.rows, &cursor))
-    return LmdbStatus(code, "open rows");
-  MDB_val key = ValOf(begin), value;
-  const int code =
-      GuardedCursorGet(cursor, &key, &value, begin.empty() ? MDB_FIRST : MDB_SET_RANGE);
-  mdb_cursor_close(cursor);
-  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "read rows");
-  return code == MDB_SUCCESS && (end.empty() || ViewOf(key) < end);
+  StoredKeyCursor keys(read->get(), tables_, StoredKeyCursor::Scope::kCurrent);
+  RETURN_IF_ERROR(keys.SeekForward(begin));
+  return keys.valid() && (end.empty() || keys.key() < end);
 }
 
 Status BaseGroup::CheckForRowsBeyondEnd() {
@@ -489,11 +521,15 @@ StatusOr<size_t> BaseGroup::DeleteRowsBeyondEnd(size_t bytes) {
 
 StatusOr<size_t> BaseGroup::DeleteRows(std::string_view begin, std::string_view end, size_t bytes) {
   ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
+  // The runs go first, or they would outweigh the remaining rows and be merged.
+  RunList list = runs_;
+  ASSIGN_OR_RETURN(size_t cut, RemoveFromRuns({txn.get(), tables_.meta}, list.runs,
+                                              {.begin = begin, .end = end, .bytes_max = bytes}));
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(txn.get(), tables_.rows, &cursor))
     return LmdbStatus(code, "open rows");
   int code = MDB_SUCCESS;
-  size_t cut = 0, entries = 0;
+  size_t entries = 0;
   for (; code == MDB_SUCCESS && cut < bytes; ++entries) {
     MDB_val key = ValOf(begin), value;
     code = GuardedCursorGet(cursor, &key, &value, begin.empty() ? MDB_FIRST : MDB_SET_RANGE);
@@ -503,9 +539,10 @@ StatusOr<size_t> BaseGroup::DeleteRows(std::string_view begin, std::string_view 
   }
   mdb_cursor_close(cursor);
   if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "delete rows");
+
   GroupState state = state_;
   state.map_changes = map_changes_;
-  RETURN_IF_ERROR(Commit(std::move(txn), state));
+  RETURN_IF_ERROR(Commit(std::move(txn), state, window_floor_, std::move(list)));
   RETURN_IF_ERROR(LimitMemory(entries));
   return cut;
 }
@@ -520,17 +557,25 @@ Status BaseGroup::FinishAsSplitTarget() {
 }
 
 Status BaseGroup::Commit(LmdbWriteTxn txn, const GroupState& state) {
-  return Commit(std::move(txn), state, window_floor_);
+  return Commit(std::move(txn), state, window_floor_, runs_);
 }
 
-/// Stores the state and the window floor as the last change of the transaction, and commits it.
-Status BaseGroup::Commit(LmdbWriteTxn txn, const GroupState& state, Lsn window_floor) {
+Status BaseGroup::CommitEmpty() {
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
+  return Commit(std::move(txn), state_);
+}
+
+/// Stores its arguments as the last changes of the transaction, and commits it.
+Status BaseGroup::Commit(LmdbWriteTxn txn, GroupState state, Lsn window_floor, RunList runs) {
+  RETURN_IF_ERROR(runs.Store({txn.get(), tables_.meta}));
+  state.version = runs.empty() ? GroupState::kWithoutRuns : GroupState::kWithRuns;
   RETURN_IF_ERROR(PutWindowFloor(txn.get(), tables_, state, window_floor));
   RETURN_IF_ERROR(StoreState(txn.get(), state));
   RETURN_IF_ERROR(RecordUntrimmed(txn.get()));
   const Lsn logged_window_floor = ReadLoggedWindowFloor(txn.get(), tables_);
   RETURN_IF_ERROR(txn.Commit());
   state_ = state;
+  runs_ = std::move(runs);
   logged_window_floor_ = logged_window_floor;
   window_floor_ = window_floor;
   applied_.store(state.applied, std::memory_order_release);
@@ -562,10 +607,7 @@ Status BaseGroup::CheckReclaimableSpace() {
 Status BaseGroup::ReleaseFreeSpace() {
   ASSIGN_OR_RETURN(const auto env, Env());
   const size_t last = reclaimable_since_txn_.load();
-  while (env->last_txn_id() < last + 2) {
-    ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
-    RETURN_IF_ERROR(Commit(std::move(txn), state_));
-  }
+  while (env->last_txn_id() < last + 2) RETURN_IF_ERROR(CommitEmpty());
   ASSIGN_OR_RETURN(const auto freed_later, PunchFreePages(env, last));
   if (!freed_later.has_value()) return OkStatus();
   reclaimable_since_txn_.store(0);
@@ -611,7 +653,7 @@ Status BaseGroup::DiscardHistory(const HistoryPosition& corrupt) {
   }
   GroupState state = state_;
   state.floor = state.applied;
-  return Commit(std::move(txn), state, Lsn(state.applied));
+  return Commit(std::move(txn), state, Lsn(state.applied), runs_);
 }
 
 Status BaseGroup::ReplaceRows(std::string_view begin, std::string_view end,
@@ -631,6 +673,8 @@ Status BaseGroup::ReplaceRows(std::string_view begin, std::string_view end,
                                          {.window = window->floor}));
   }
   RETURN_IF_ERROR(checkpoint->OpenCursors());
+  RETURN_IF_ERROR(
+      RemoveFromRuns(checkpoint->run_table(), checkpoint->runs().runs, {begin, end}).status());
   std::vector<CheckpointVersion> versions;
   for (auto row = rows.begin(); row != rows.end();) {
     const std::string_view key = row->key;

@@ -15,6 +15,9 @@
 //                 `window` -> the window floor, if it is below the applied LSN.
 //                 `grave`, key -> retained tombstones (retained_tombstones.h).
 //                 `keys`, checkpoint LSN, ... -> the changed keys (change_index.h).
+//                 `runs`, `rb`, `rf` -> the sorted runs (storage/copy/runs/README.md).
+//
+// A version in a sorted run is newer than all versions of its key in the other tables.
 //
 // In each table, the entry of a long key is in the bucket of the key's first 490 bytes.
 //
@@ -48,7 +51,6 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/ids.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
 #include "storage/copy/checkpoint/checkpoint_batch.h"
@@ -56,6 +58,8 @@
 #include "storage/copy/group/group_env.h"
 #include "storage/copy/group/history_check.h"
 #include "storage/copy/group/key_set.h"
+#include "storage/copy/runs/run_cursor.h"
+#include "storage/copy/runs/run_options.h"
 
 namespace sixfold::storage {
 
@@ -78,7 +82,9 @@ inline constexpr uint32_t kGroupIncomplete = 2;
 
 /// The persistent state of a group, stored byte for byte under the key `state`.
 struct GroupState {
-  uint32_t version = 1;
+  static constexpr uint32_t kWithoutRuns = 1, kWithRuns = 2;
+
+  uint32_t version = kWithoutRuns;
   uint32_t flags = 0;
   uint8_t volume[16] = {};
   uint64_t group = 0;
@@ -92,6 +98,10 @@ static_assert(sizeof(GroupState) == 64);
 /// Reads the state of a group. Returns NotFound in a new environment, DataLoss if the state is
 /// corrupt, and FailedPrecondition if its format is unknown.
 StatusOr<GroupState> ReadGroupState(MDB_txn* txn, const GroupTables& tables);
+/// Returns the sorted runs of a group that has this state.
+StatusOr<RunList> ReadRuns(MDB_txn* txn, const GroupTables& tables, const GroupState& state);
+/// Returns an unpositioned cursor on all sorted runs of a group, in a read transaction.
+StatusOr<RunCursor> OpenRunCursor(MDB_txn* txn, const GroupTables& tables);
 /// Returns the window floor, below which the backtrack window cannot be read.
 StatusOr<Lsn> ReadWindowFloor(MDB_txn* txn, const GroupTables& tables, const GroupState& state);
 
@@ -137,6 +147,7 @@ class BaseGroup {
   uint64_t stored_map_changes() const { return state_.map_changes; }
   /// Makes the group return even small amounts of free pages to the file system. Any thread.
   void set_low_on_space(bool low) { low_on_space_.store(low, std::memory_order_relaxed); }
+  bool low_on_space() const { return low_on_space_.load(std::memory_order_relaxed); }
   /// Sets how much memory LMDB may keep from past write transactions (see group_env.h).
   void set_memory_bytes_max(size_t bytes) { memory_bytes_max_ = bytes; }
   /// Enforces that limit after a transaction that put or deleted `changed_entries` entries, by
@@ -179,7 +190,7 @@ class BaseGroup {
   StatusOr<size_t> DeleteRowsBeyondEnd(size_t bytes);
   /// Deletes about `bytes` of the rows in [begin, end) in the same way.
   StatusOr<size_t> DeleteRows(std::string_view begin, std::string_view end, size_t bytes);
-  /// Returns true if the table `rows` has an entry in [begin, end).
+  /// Returns true if the table `rows` or a sorted run has an entry in [begin, end).
   StatusOr<bool> HasRows(std::string_view begin, std::string_view end) const;
 
   /// Returns the LSN that both floors must reach before anything more can be trimmed, such as the
@@ -205,6 +216,18 @@ class BaseGroup {
   StatusOr<std::unique_ptr<LmdbReadTxn>> BeginRead() const;
   StatusOr<LmdbWriteTxn> BeginWrite();
   const GroupTables& tables() const { return tables_; }
+
+  /// Returns the sorted runs. Must not run concurrently with a checkpoint.
+  const RunList& runs() const { return runs_; }
+  const RunOptions& run_options() const { return run_options_; }
+  void set_run_options(const RunOptions& options) { run_options_ = options; }
+  /// Commits a transaction that leaves the group with these sorted runs.
+  Status CommitWithRuns(LmdbWriteTxn txn, RunList runs) {
+    return Commit(std::move(txn), state_, window_floor_, std::move(runs));
+  }
+  /// Commits a transaction that changes nothing. LMDB reuses freed pages only after a further
+  /// commit.
+  Status CommitEmpty();
 
   /// Begins a checkpoint up to `to`. The caller applies keys in ascending order and then calls
   /// Finish().
@@ -260,19 +283,24 @@ class BaseGroup {
       : env_(std::move(env), options) {}
 
   Status RemoveRows(MDB_txn* txn, std::string_view begin, std::string_view end) const;
-  /// Replaces `*version`, the newest version of a row, by the one that GetInWindow() returns.
-  StatusOr<bool> RewindInWindow(MDB_txn* txn, std::string_view user_key, Lsn lsn,
-                                StoredVersion* version) const;
+  /// Replaces `*version`, which is from the table `rows`, by the version at `lsn`.
+  StatusOr<bool> Rewind(MDB_txn* txn, std::string_view user_key, Lsn lsn,
+                        StoredVersion* version) const;
+  /// Works like GetInWindow() for a key of which the sorted runs have no version at `lsn`.
+  StatusOr<bool> GetFromRows(MDB_txn* txn, std::string_view user_key, Lsn lsn,
+                             StoredVersion* version) const;
   Status StoreState(MDB_txn* txn, const GroupState& state);
   StatusOr<size_t> UnusedBytes();
   Status Commit(LmdbWriteTxn txn, const GroupState& state);
-  Status Commit(LmdbWriteTxn txn, const GroupState& state, Lsn window_floor);
+  Status Commit(LmdbWriteTxn txn, GroupState state, Lsn window_floor, RunList runs);
 
   mutable GroupEnv env_;
   size_t memory_bytes_ = 0;  // An upper bound of the memory that LMDB holds.
   size_t memory_bytes_max_ = SIZE_MAX;
   GroupTables tables_;
   GroupState state_;
+  RunList runs_;
+  RunOptions run_options_;
   Lsn window_floor_;
   Lsn logged_window_floor_ = kMaxLsn;
   uint64_t map_changes_ = 0;
@@ -317,6 +345,9 @@ bool HasDeadPrefix(const std::vector<DroppedPrefix>& dead, std::string_view key)
 /// database writes rows under prefixes that it had dropped.
 bool IsDeadRow(std::span<const DroppedPrefix> dead, std::string_view stored,
                std::string_view bytes);
+/// Returns true if the version of `key` from `lsn` is under a prefix that has been dropped since.
+bool IsDeadVersion(std::span<const DroppedPrefix> dead, std::string_view key, Lsn lsn);
+
 /// Returns the dropped prefixes whose rows have not all been removed yet, by ascending LSN.
 StatusOr<std::vector<DroppedPrefix>> ReadDeadPrefixes(MDB_txn* txn, const GroupTables& tables);
 

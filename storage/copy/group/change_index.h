@@ -25,7 +25,7 @@
 #include "core/base/bytes.h"
 #include "core/base/ids.h"
 #include "storage/copy/group/group_env.h"
-#include "storage/copy/group/prefix_cursor.h"
+#include "storage/lmdb/prefix_cursor.h"
 
 namespace sixfold::storage {
 

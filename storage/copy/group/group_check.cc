@@ -40,6 +40,10 @@ StatusOr<bool> GroupCheck::CheckEntries(size_t bytes) {
     seen += key.mv_size + value.mv_size;
     if (remaining_tables_.back() == tables_.rows)
       RETURN_IF_ERROR(CheckRow(ViewOf(key), ViewOf(value)));
+    if (remaining_tables_.back() == tables_.meta && ViewOf(key).starts_with(kRunBlockPrefix)) {
+      RETURN_IF_ERROR(RunBlock().Load(ViewOf(key), ViewOf(value)));
+      run_bytes_ += value.mv_size;
+    }
   }
   return true;
 }
@@ -47,6 +51,7 @@ StatusOr<bool> GroupCheck::CheckEntries(size_t bytes) {
 Status GroupCheck::BeginTable() {
   const unsigned table = remaining_tables_.back();
   if (table == tables_.rows) {
+    RETURN_IF_ERROR(CheckRunBytes());  // The table `meta` has been read by now.
     ASSIGN_OR_RETURN(dead_, ReadDeadPrefixes(txn_, tables_));
   }
   if (int code = GuardedCursorOpen(txn_, table, &cursor_)) return LmdbStatus(code, "open table");
@@ -77,6 +82,13 @@ Status GroupCheck::CheckRow(std::string_view key, std::string_view value) {
     return true;
   };
   return VisitStored(key, value, dead_, "", accept_row, nullptr).status();
+}
+
+Status GroupCheck::CheckRunBytes() const {
+  ASSIGN_OR_RETURN(const GroupState state, ReadGroupState(txn_, tables_));
+  ASSIGN_OR_RETURN(const RunList list, ReadRuns(txn_, tables_, state));
+  if (list.bytes() == run_bytes_) return OkStatus();
+  return Corrupt("the sorted runs have {} bytes, but their list says {}", run_bytes_, list.bytes());
 }
 
 }  // namespace sixfold::storage

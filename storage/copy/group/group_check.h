@@ -31,6 +31,7 @@ class GroupCheck {
   StatusOr<bool> CheckEntries(size_t bytes);
   Status BeginTable();
   Status EndTable(int code);
+  Status CheckRunBytes() const;
   Status CheckRow(std::string_view key, std::string_view value);
 
   MDB_txn* const txn_;
@@ -38,9 +39,10 @@ class GroupCheck {
   const std::string end_;
   std::vector<unsigned> remaining_tables_;  // The last one is being checked.
   MDB_cursor* cursor_ = nullptr;
-  size_t entries_ = 0;   // The entries seen so far in the current table.
-  size_t expected_ = 0;  // The entries that the current table claims to have.
-  // These are used for the table `rows` only.
+  size_t entries_ = 0;      // The entries seen so far in the current table.
+  size_t expected_ = 0;     // The entries that the current table claims to have.
+  uint64_t run_bytes_ = 0;  // The blocks of sorted runs seen so far.
+                            // These are used for the table `rows` only.
   std::vector<DroppedPrefix> dead_;
   /// The key of the previous row.
   std::string_view before_;

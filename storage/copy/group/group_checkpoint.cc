@@ -9,6 +9,7 @@
 #include "core/base/check.h"
 #include "core/base/checksum.h"
 #include "core/base/sim_hooks.h"
+#include "storage/copy/runs/run_writer.h"
 #include "storage/lmdb/lmdb_val.h"
 #include "storage/lmdb/version_key.h"
 #include "storage/log/system_keys.h"
@@ -37,7 +38,8 @@ GroupCheckpoint::GroupCheckpoint(BaseGroup& group, LmdbWriteTxn txn, Purpose pur
       floors_(floors),
       run_(txn_.env(), txn_.get(), group.tables().rows),
       spiller_(txn_.get()),
-      changes_(txn_.get(), group.tables(), to) {
+      changes_(txn_.get(), group.tables(), to),
+      runs_(group.runs()) {
   floor_ = std::max(group.floor(), floors.SnapshotFloor(to));
   window_floor_ = std::max(group.window_floor(), floors.WindowFloor(to));
 }
@@ -68,10 +70,31 @@ bool GroupCheckpoint::IsVisibleToReaders(std::string_view user_key, Lsn from, Ls
   return snapshot != floors_.snapshots.end() && *snapshot < until;
 }
 
-Status GroupCheckpoint::Apply(std::string_view user_key, std::vector<CheckpointVersion>& versions) {
-  if (purpose_ == Purpose::kCheckpoint) {
-    std::erase_if(versions, [&](const CheckpointVersion& v) { return v.lsn <= group_.applied(); });
+/// Imports and merges file their entries under the LSN of the last checkpoint, among those of other
+/// keys.
+unsigned GroupCheckpoint::AppendFlags() const {
+  return purpose_ == Purpose::kCheckpoint && to_ > group_.applied() ? MDB_APPEND : 0;
+}
+
+void GroupCheckpoint::Prune(std::string_view user_key,
+                            std::vector<CheckpointVersion>* versions) const {
+  auto kept = versions->begin();
+  for (auto each = kept; each != versions->end(); ++each) {
+    const auto next = std::next(each);
+    if (next == versions->end() || IsVisibleToReaders(user_key, each->lsn, next->lsn))
+      *kept++ = *each;
   }
+  versions->erase(kept, versions->end());
+}
+
+Status GroupCheckpoint::RecordInRun(std::string_view user_key, Lsn lsn, size_t bytes) {
+  spiller_.CountBytes(bytes);
+  RETURN_IF_ERROR(spiller_.SpillIfDue());
+  return IndexChange(user_key, lsn, /*exists=*/true);
+}
+
+Status GroupCheckpoint::Apply(std::string_view user_key,
+                              std::span<const CheckpointVersion> versions) {
   if (versions.empty()) return OkStatus();
   if (SIM_BROKEN(kRowLost) && Checksum64(user_key) % 8 == 0) return OkStatus();
   CHECK_LE(versions.back().lsn, to_);
@@ -135,7 +158,9 @@ Status GroupCheckpoint::WriteDeletion(std::string_view user_key, const StoredVer
 
 Status GroupCheckpoint::IndexChange(std::string_view user_key, Lsn lsn, bool exists) {
   const bool adjacent = gap_end_.has_value() && (gap_end_->empty() || user_key <= *gap_end_);
-  const bool indexed = IsInWindow(user_key, lsn);
+  // A version from a sorted run was indexed by the checkpoint that wrote the run.
+  const bool from_run = purpose_ == Purpose::kCheckpoint && lsn <= group_.applied();
+  const bool indexed = !from_run && IsInWindow(user_key, lsn);
   if (indexed && !exists && !IsLongKey(user_key)) {
     gap_end_ = next_row_key_;
   } else {
@@ -308,8 +333,7 @@ Status GroupCheckpoint::RemoveRow(std::string_view user_key) {
 Status GroupCheckpoint::WriteHistory(std::string_view user_key,
                                      const std::vector<StoredVersion>& newest_first) {
   result_.history_written += newest_first.size();
-  // An import files its versions under the LSN of the last checkpoint, among those of other keys.
-  const unsigned flags = MDB_RESERVE | (purpose_ == Purpose::kCheckpoint ? MDB_APPEND : 0);
+  const unsigned flags = MDB_RESERVE | AppendFlags();
   for (const StoredVersion& version : newest_first) {
     spiller_.CountBytes(user_key.size() + RowValueBytes(version));
     if (IsLongKey(user_key)) {
@@ -337,7 +361,7 @@ Status GroupCheckpoint::RecordTombstone(std::string_view user_key) {
   KeyBuffer key;
   key.Append64(to_.value());
   key.AppendStored(user_key);
-  return PutAll(txn_.get(), group_.tables().tombstones, key.view(), {}, MDB_APPEND);
+  return PutAll(txn_.get(), group_.tables().tombstones, key.view(), {}, AppendFlags());
 }
 
 Status GroupCheckpoint::AddDeadPrefix(const DroppedPrefix& dropped) {
@@ -466,12 +490,22 @@ Status GroupCheckpoint::UpdateRetainedTombstones(std::string_view stored,
   return retained.Replace(stored, *retained_versions);
 }
 
+StatusOr<bool> GroupCheckpoint::TrimRuns(const DroppedPrefix& dropped) {
+  const std::string end = dropped.prefix + std::string(kBucketKeyBytes, '\xff');
+  const RunRemoval removal{dropped.prefix, end, dropped.lsn, group_.run_options().slice_bytes_max};
+  ASSIGN_OR_RETURN(const size_t removed, RemoveFromRuns(run_table(), runs_.runs, removal));
+  if (removed > 0) SIM_MARK("the rows of a dropped table are removed from sorted runs");
+  return removed < removal.bytes_max;
+}
+
 Status GroupCheckpoint::TrimDeadPrefixes() {
   ASSIGN_OR_RETURN(auto dead, ReadDeadPrefixes(txn_.get(), group_.tables()));
   size_t removed = 0;
   std::string position;
   for (const DroppedPrefix& dropped : dead) {
     if (RemovableFrom(dropped) > history_floor()) continue;
+    ASSIGN_OR_RETURN(const bool runs_are_trimmed, TrimRuns(dropped));
+    if (!runs_are_trimmed) break;
     MDB_val key = ValOf(dropped.prefix), value;
     int code = GuardedCursorGet(rows_, &key, &value, MDB_SET_RANGE);
     while (code == MDB_SUCCESS && ViewOf(key).starts_with(dropped.prefix)) {
@@ -489,6 +523,7 @@ Status GroupCheckpoint::TrimDeadPrefixes() {
     }
     if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "drop rows");
     if (removed > 0) SIM_MARK("the rows of a dropped table are removed");
+
     std::string mark(kDeadMark);
     PutBigEndian64(&mark, dropped.lsn.value());
     mark += dropped.prefix;
@@ -504,6 +539,7 @@ StatusOr<CheckpointResult> GroupCheckpoint::Finish() {
   RETURN_IF_ERROR(run_.End());
   RETURN_IF_ERROR(FlushBucket());
   RETURN_IF_ERROR(changes_.Flush());
+  const bool advances = to_ > group_.applied();
   GroupState state = group_.state_;
   state.map_changes = group_.map_changes_;
   if (purpose_ == Purpose::kCheckpoint) {
@@ -518,7 +554,9 @@ StatusOr<CheckpointResult> GroupCheckpoint::Finish() {
     window_floor_ = Lsn(state.applied);
   }
   mdb_cursor_close(std::exchange(rows_, nullptr));
-  RETURN_IF_ERROR(group_.Commit(std::move(txn_), state, window_floor_));
+  RETURN_IF_ERROR(group_.Commit(std::move(txn_), state, window_floor_, std::move(runs_)));
+  // The next checkpoint can then reuse the pages that a large one has freed.
+  if (advances && spiller_.has_spilled()) RETURN_IF_ERROR(group_.CommitEmpty());
   RETURN_IF_ERROR(
       group_.LimitMemory(result_.rows_written + result_.history_written + result_.trimmed));
   return result_;

@@ -35,9 +35,20 @@ class GroupCheckpoint {
   GroupCheckpoint(const GroupCheckpoint&) = delete;
   GroupCheckpoint& operator=(const GroupCheckpoint&) = delete;
 
-  /// Applies the versions of one key, which are ordered by ascending LSN. Keys must ascend from
-  /// call to call. Versions that the group has already applied are removed from `versions`.
-  Status Apply(std::string_view user_key, std::vector<CheckpointVersion>& versions);
+  /// Writes the versions of one key, which are ordered by ascending LSN, to the table `rows`. Keys
+  /// must ascend from call to call. The versions must include those that the sorted runs have, and
+  /// the caller must remove them there.
+  Status Apply(std::string_view user_key, std::span<const CheckpointVersion> versions);
+
+  /// Returns the sorted runs that the group will have after the checkpoint.
+  RunList& runs() { return runs_; }
+  RunTable run_table() const { return {txn_.get(), group_.tables().meta}; }
+  /// Removes the versions that a later one hides from every reader.
+  void Prune(std::string_view user_key, std::vector<CheckpointVersion>* versions) const;
+  /// Takes the place of Apply() for a key that the caller has added to a sorted run. `lsn` is that
+  /// of its newest version, and `bytes` is its size.
+  Status RecordInRun(std::string_view user_key, Lsn lsn, size_t bytes);
+
   /// Records a dropped prefix. Its rows are removed once both floors have passed its LSN.
   Status AddDeadPrefix(const DroppedPrefix& dropped);
   /// Trims obsolete entries, stores the state and commits. The checkpoint is durable when this
@@ -88,6 +99,10 @@ class GroupCheckpoint {
   Status TrimChangeIndex();
   Status TrimTombstones();
   Status TrimDeadPrefixes();
+  /// Removes some of the keys under a dropped prefix from the runs. Returns true if none remain.
+  StatusOr<bool> TrimRuns(const DroppedPrefix& dropped);
+  /// Returns the flags for a put of an entry whose key starts with the LSN of the checkpoint.
+  unsigned AppendFlags() const;
   Status RemoveTombstone(std::string_view stored, std::string_view payload);
   Status RetainTombstone(std::string_view user_key, const StoredVersion& tombstone);
   /// Removes the obsolete retained tombstones at a stored key, and adds `fresh` unless it is null.
@@ -115,6 +130,7 @@ class GroupCheckpoint {
   ScanAhead ahead_;
   RowBucket bucket_;
   ChangeIndexWriter changes_;
+  RunList runs_;
   CheckpointResult result_;
 };
 

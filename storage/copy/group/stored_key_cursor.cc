@@ -1,14 +1,24 @@
 #include "storage/copy/group/stored_key_cursor.h"
 
+#include "storage/copy/group/base_group.h"
 #include "storage/lmdb/version_key.h"
 
 namespace sixfold::storage {
+
+Status StoredKeyCursor::OpenRuns() {
+  if (!runs_.has_value()) {
+    ASSIGN_OR_RETURN(runs_, OpenRunCursor(txn_, tables_));
+  }
+  return OkStatus();
+}
 
 Status StoredKeyCursor::SeekForward(std::string_view stored) {
   forward_ = true;
   ahead_.Reset();
   RETURN_IF_ERROR(rows_.SeekForward(stored));
-  RETURN_IF_ERROR(retained_.SeekForward(stored));
+  RETURN_IF_ERROR(OpenRuns());
+  RETURN_IF_ERROR(runs_->SeekForward(stored));
+  if (scope_ == Scope::kWindow) RETURN_IF_ERROR(retained_.SeekForward(stored));
   ChooseNearest();
   return OkStatus();
 }
@@ -16,7 +26,9 @@ Status StoredKeyCursor::SeekForward(std::string_view stored) {
 Status StoredKeyCursor::SeekBackward(std::string_view stored) {
   forward_ = false;
   RETURN_IF_ERROR(rows_.SeekBackward(stored));
-  RETURN_IF_ERROR(retained_.SeekBackward(stored));
+  RETURN_IF_ERROR(OpenRuns());
+  RETURN_IF_ERROR(runs_->SeekBackward(stored));
+  if (scope_ == Scope::kWindow) RETURN_IF_ERROR(retained_.SeekBackward(stored));
   ChooseNearest();
   return OkStatus();
 }
@@ -24,18 +36,25 @@ Status StoredKeyCursor::SeekBackward(std::string_view stored) {
 Status StoredKeyCursor::Advance() {
   if (on_row_) RETURN_IF_ERROR(rows_.Step(forward_));
   if (on_row_ && forward_ && rows_.valid()) ahead_.At(txn_, "rows", rows_.key());
+  if (on_run_) RETURN_IF_ERROR(runs_->Advance());
   if (on_retained_) RETURN_IF_ERROR(retained_.Step(forward_));
   ChooseNearest();
   return OkStatus();
 }
 
 void StoredKeyCursor::ChooseNearest() {
-  on_row_ = rows_.valid();
-  on_retained_ = retained_.valid();
-  if (!on_row_ || !on_retained_) return;
-  const int order = rows_.key().compare(retained_.key());
-  on_row_ = forward_ ? order <= 0 : order >= 0;
-  on_retained_ = order == 0 || !on_row_;
+  on_row_ = on_run_ = on_retained_ = false;
+  const auto consider = [this](const auto& cursor, bool& is_on_key) {
+    if (!cursor.valid()) return;
+    const int order = valid() ? cursor.key().compare(key_) : 0;
+    if (forward_ ? order > 0 : order < 0) return;
+    if (order != 0) on_row_ = on_run_ = false;
+    is_on_key = true;
+    key_ = cursor.key();
+  };
+  consider(rows_, on_row_);
+  consider(*runs_, on_run_);
+  consider(retained_, on_retained_);
 }
 
 Status StoredKeyCursor::VisitRowValues(const RowValueVisitor& visit) const {
@@ -57,6 +76,7 @@ Status StoredKeyCursor::VisitChanges(Lsn since, const ChangeVisitor& visit) cons
     if (version.lsn > since) visit(user_key, version.lsn);
     return OkStatus();
   }));
+  if (on_run_ && runs_->Newest().lsn > since) visit(key(), runs_->Newest().lsn);
   if (!on_retained_) return OkStatus();
   ASSIGN_OR_RETURN(const auto retained, RetainedTombstones(txn_, tables_).At(key(), since));
   for (const auto& [user_key, tombstone] : retained) {

@@ -1,15 +1,17 @@
-// Iterates over every stored key of a protection group that has a row, a retained tombstone
-// (retained_tombstones.h) or both. Together these are all keys that existed at some LSN of the
-// backtrack window. Both tables are read in one transaction, so a tombstone that a checkpoint moves
-// from one to the other is never missed.
+// Iterates over every stored key of a protection group that has a row, versions in a sorted run, or
+// a retained tombstone (retained_tombstones.h). Together these are all keys that existed at some
+// LSN of the backtrack window. They are read in one transaction, so a version that moves from one
+// place to another is never missed.
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string_view>
 
 #include "storage/copy/group/group_env.h"
-#include "storage/copy/group/prefix_cursor.h"
 #include "storage/copy/group/retained_tombstones.h"
+#include "storage/copy/runs/run_cursor.h"
+#include "storage/lmdb/prefix_cursor.h"
 #include "storage/lmdb/scan_ahead.h"
 
 namespace sixfold::storage {
@@ -22,9 +24,13 @@ class StoredKeyCursor {
   /// Receives a user key and the LSN of a commit that changed it.
   using ChangeVisitor = std::function<void(std::string_view key, Lsn lsn)>;
 
-  StoredKeyCursor(MDB_txn* txn, const GroupTables& tables)
+  /// Tells whether the cursor visits retained tombstones (kWindow) or not.
+  enum class Scope { kCurrent, kWindow };
+
+  StoredKeyCursor(MDB_txn* txn, const GroupTables& tables, Scope scope = Scope::kWindow)
       : txn_(txn),
         tables_(tables),
+        scope_(scope),
         rows_(txn, tables.rows, ""),
         retained_(txn, tables.meta, kRetainedTombstonePrefix) {}
 
@@ -34,27 +40,37 @@ class StoredKeyCursor {
   Status SeekBackward(std::string_view stored);
   /// Moves one key further. Requires valid(), as do the functions after it.
   Status Advance();
-  bool valid() const { return on_row_ || on_retained_; }
-  std::string_view key() const { return on_row_ ? rows_.key() : retained_.key(); }
+  bool valid() const { return on_row_ || on_run_ || on_retained_; }
+  std::string_view key() const { return key_; }
+  bool has_row() const { return on_row_; }
+  /// Returns the value in the table `rows`. Requires has_row().
+  std::string_view row() const { return rows_.value(); }
+  /// Returns the versions in the sorted runs, or null if they do not have the key.
+  const RunCursor* runs() const { return on_run_ ? &*runs_ : nullptr; }
   bool has_retained_tombstones() const { return on_retained_; }
 
   /// Visits the entries of the table `rows` at this stored key, in key order.
   Status VisitRowValues(const RowValueVisitor& visit) const;
-  /// Visits the rows and retained tombstones at this stored key whose LSN is above `since`. A user
-  /// key may be visited more than once.
+  /// Visits the rows, runs and retained tombstones at this stored key whose LSN is above `since`. A
+  /// user key may be visited more than once.
   Status VisitChanges(Lsn since, const ChangeVisitor& visit) const;
 
  private:
+  Status OpenRuns();
   void ChooseNearest();
 
   MDB_txn* const txn_;
   const GroupTables tables_;
+  const Scope scope_;
   PrefixCursor rows_;
+  std::optional<RunCursor> runs_;  // The first seek opens it.
   PrefixCursor retained_;
   ScanAhead ahead_;
   bool forward_ = true;
-  // These tell which of the two cursors are on the current key.
+  std::string_view key_;
+  // These tell which of the cursors are on the current key.
   bool on_row_ = false;
+  bool on_run_ = false;
   bool on_retained_ = false;
 };
 

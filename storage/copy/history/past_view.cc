@@ -132,6 +132,12 @@ Status PastCursor::Settle() {
 }
 
 Status PastCursor::LoadRows() {
+  if (StoredVersion version;
+      keys_->runs() != nullptr && keys_->runs()->Find(view_.lsn(), &version)) {
+    SIM_MARK("a past view reads a sorted run");
+    if (!version.tombstone) rows_.push_back({std::string(keys_->key()), version});
+    return OkStatus();
+  }
   RETURN_IF_ERROR(
       keys_->VisitRowValues([this](std::string_view key, std::string_view bytes) -> Status {
         if (IsLocalKey(key)) return OkStatus();

@@ -107,10 +107,6 @@ class PastViewTest : public GroupSplitTest {
     }
     return entries;
   }
-  void Restart() {
-    store_.reset();
-    store_ = Open("a");
-  }
 
   std::map<Lsn, Rows> past_;
 };
@@ -140,7 +136,13 @@ class MovedWindowTest : public PastViewTest {
   }
 };
 
-TEST_F(MovedWindowTest, TheWindowMovesBackAndForthAndIsTrimmed) {
+/// Runs a test with and without sorted runs.
+class ChangingWindowTest : public MovedWindowTest, public testing::WithParamInterface<bool> {
+  void SetUp() override { GetParam() ? UseTinyRuns() : Restart(); }
+};
+INSTANTIATE_TEST_SUITE_P(SortedRuns, ChangingWindowTest, testing::Bool());
+
+TEST_P(ChangingWindowTest, TheWindowMovesBackAndForthAndIsTrimmed) {
   ChangeSome(200);
   StartWindow();
   for (int round = 0; round < 6; ++round) {
@@ -151,6 +153,8 @@ TEST_F(MovedWindowTest, TheWindowMovesBackAndForthAndIsTrimmed) {
       if (step % 2 == 1) CheckpointAll();
     }
     FinishSplit();
+    MergeRuns(1);
+    EXPECT_EQ(store_->totals().runs > 0, GetParam());
     MoveTo(round % 2 == 0 ? "b" : "a");
     EXPECT_EQ(store_->window_floor(), past_.begin()->first);
     ExpectWholeWindow();
@@ -372,7 +376,7 @@ TEST_F(PastViewTest, ARebuiltCopyHasTheWholeWindow) {
   ExpectWholeWindow();
 }
 
-TEST_F(PastViewTest, TheWindowSurvivesSplitsMergesSnapshotsAndRestarts) {
+TEST_P(ChangingWindowTest, TheWindowSurvivesSplitsMergesSnapshotsAndRestarts) {
   StartWindow();
   for (int round = 1; round <= 100 && !HasFailure(); ++round) {
     ChangeSome(40);
@@ -384,10 +388,12 @@ TEST_F(PastViewTest, TheWindowSurvivesSplitsMergesSnapshotsAndRestarts) {
     if (round % 20 >= 14) seen_.clear(), registry_.held.clear();
     CheckpointAll();
     Step(random_.Uniform(2) == 0 ? 20'000 : 500'000);
+    MergeRuns(round % 4);
     if (round % 17 == 0) Restart();
     if (round % 7 == 0) ExpectWholeWindow();
   }
   EXPECT_GT(store_->map().changes(), 10u);
+  MergeRuns(1'000);
   registry_.held.clear();
   FinishSplit();
   EndWindow();

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/base/uuid.h"
+#include "storage/copy/runs/run_options.h"
 
 namespace sixfold::storage {
 
@@ -39,6 +40,7 @@ struct BaseOptions {
   std::vector<DataMount> mounts = {DataMount()};
   /// The number of groups that stay open while they are not in use.
   size_t open_groups_max = 512;
+  RunOptions runs;
 };
 
 }  // namespace sixfold::storage

@@ -1,5 +1,6 @@
 #include "storage/copy/manifest/checkpoint_plan.h"
 
+#include "storage/copy/group/change_router.h"
 #include "storage/copy/group/group_checkpoint.h"
 
 namespace sixfold::storage {
@@ -47,17 +48,23 @@ StatusOr<CheckpointResult> GroupTask::Apply(BaseGroup& group, CheckpointBatch& b
     if (dropped.lsn > from && PrefixOverlaps(dropped.prefix, begin, dropped_end))
       RETURN_IF_ERROR(checkpoint->AddDeadPrefix(dropped));
   }
+  ChangeRouter router(group, *checkpoint);
+  RETURN_IF_ERROR(router.Open());
+  // The group's own state may be older than `from` although the group is current, or newer after an
+  // interrupted checkpoint.
+  const Lsn applied = std::max(from, group.applied());
   ASSIGN_OR_RETURN(const auto keys, batch.Keys(gap_begin.value_or(begin), end));
   std::string_view key;
   std::vector<CheckpointVersion> versions;
   while (true) {
     ASSIGN_OR_RETURN(const bool more, keys->Next(&key, &versions));
-    if (!more) return checkpoint->Finish();
+    if (!more) break;
     if (key < begin) return Unavailable("the batch of a checkpoint changed while it was read");
-    // The group's own state may be older than `from`, although the group is current.
-    std::erase_if(versions, [from](const CheckpointVersion& each) { return each.lsn <= from; });
-    RETURN_IF_ERROR(checkpoint->Apply(key, versions));
+    std::erase_if(versions, [&](const CheckpointVersion& each) { return each.lsn <= applied; });
+    RETURN_IF_ERROR(router.Add(key, versions));
   }
+  RETURN_IF_ERROR(router.Finish());
+  return checkpoint->Finish();
 }
 
 }  // namespace sixfold::storage

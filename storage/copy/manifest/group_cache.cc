@@ -20,6 +20,7 @@ Status GroupRead::Renew() {
   }
   if (state_of_txn == txn->id()) return OkStatus();
   ASSIGN_OR_RETURN(state, ReadGroupState(txn->get(), group.tables));
+  ASSIGN_OR_RETURN(runs, ReadRuns(txn->get(), group.tables, state));
   state_of_txn = txn->id();
   return OkStatus();
 }

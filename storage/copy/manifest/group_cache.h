@@ -35,12 +35,14 @@ struct GroupRead {
   uint64_t history_renewal = 0;  // The view's count of renewals when `history` was last renewed.
   size_t state_of_txn = 0;       // The id of the transaction in which `state` was read.
   GroupState state;
+  RunList runs;
 
   ~GroupRead();
-  /// Moves the transaction to the newest committed state, and updates `state`.
+  /// Moves the transaction to the newest committed state, and updates `state` and `runs`.
   Status Renew();
   /// Ends the transaction until the next Renew().
   void End();
+  RunTable run_table() const { return {txn->get(), group.tables.meta}; }
 };
 
 class GroupCache {

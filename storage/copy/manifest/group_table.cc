@@ -45,6 +45,7 @@ Status DescribeGroup(BaseGroup& group, GroupEntry* entry) {
   entry->written = group.applied();
   entry->floor = group.floor();
   entry->untrimmed = group.untrimmed();
+  entry->runs = group.runs().Summarize(group.run_options().fan_in);
   entry->has_rows_beyond_end = group.has_rows_beyond_end();
   entry->has_reclaimable_space = group.has_reclaimable_space();
   ASSIGN_OR_RETURN(const auto read, group.BeginRead());
@@ -119,6 +120,7 @@ GroupTable::Group GroupTable::OpenFiles(size_t index) {
       BaseGroup::Open(directory, map_.group(index).id, options_.volume, options_.map_bytes));
   RETURN_IF_ERROR(CheckAgainstEntry(*group, known, map_, directory));
   Configure(*group, index);
+  group->set_run_options(options_.runs);
   if (known.has_rows_beyond_end) RETURN_IF_ERROR(group->CheckForRowsBeyondEnd());
   if (known.has_reclaimable_space) RETURN_IF_ERROR(group->CheckReclaimableSpace());
   return group;
@@ -196,11 +198,20 @@ GroupTotals GroupTable::totals() const {
     totals_.floor = std::max(totals_.floor, group.floor);
     totals_.untrimmed = std::min(totals_.untrimmed, group.untrimmed);
     totals_.bytes += group.bytes;
+    totals_.runs = std::max(totals_.runs, group.runs.count);
+    totals_.run_bytes += group.runs.bytes;
     totals_.may_need_flattening |= group.may_need_flattening();
     if (group.has_rows_beyond_end) totals_.with_rows_beyond_end = i;
     if (group.has_reclaimable_space) totals_.with_reclaimable_space = i;
   }
   return totals_;
+}
+
+std::optional<PlannedMerge> GroupTable::NextMerge(double progress,
+                                                  const std::set<size_t>& skipped) const {
+  if (totals().runs == 0) return std::nullopt;
+  MutexLock lock(mutex_);
+  return PlanMerge(manifest_.groups, options_.runs, progress, skipped);
 }
 
 Manifest GroupTable::manifest() const {

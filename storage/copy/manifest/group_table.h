@@ -24,6 +24,7 @@
 #include "storage/copy/group/base_group.h"
 #include "storage/copy/manifest/group_pins.h"
 #include "storage/copy/manifest/manifest.h"
+#include "storage/copy/manifest/merge_plan.h"
 #include "storage/copy/manifest/placement.h"
 
 namespace sixfold::storage {
@@ -39,6 +40,8 @@ struct GroupTotals {
   Lsn floor;    // The highest floor.
   Lsn untrimmed = kMaxLsn;
   uint64_t bytes = 0;
+  size_t runs = 0;  // The most sorted runs that any group has.
+  uint64_t run_bytes = 0;
   std::optional<size_t> with_rows_beyond_end;    // The index of the first such group.
   std::optional<size_t> with_reclaimable_space;  // The index of the first such group.
   bool may_need_flattening = false;
@@ -73,6 +76,9 @@ class GroupTable {
   std::vector<GroupChange> changes() const;
   /// Returns the totals, which are computed again only after a change.
   GroupTotals totals() const;
+  /// Calls PlanMerge() with the current entries.
+  std::optional<PlannedMerge> NextMerge(double progress,
+                                        const std::set<size_t>& skipped = {}) const;
   /// Returns a copy of the manifest with the current entries.
   Manifest manifest() const;
 

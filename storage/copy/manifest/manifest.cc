@@ -21,7 +21,8 @@ enum GroupEntryFlag : uint8_t {
   kEntryWriting = 1,
   kEntryBeyondEnd = 2,
   kEntryReclaimable = 4,
-  kEntryLayered = 8
+  kEntryLayered = 8,
+  kEntryHasRuns = 16
 };
 
 void PutGroupEntry(std::string* bytes, const GroupEntry& entry) {
@@ -34,6 +35,7 @@ void PutGroupEntry(std::string* bytes, const GroupEntry& entry) {
   PutFixed(bytes, entry.unreachable_bytes);
   PutFixed(bytes, static_cast<uint8_t>((entry.writing ? kEntryWriting : 0) |
                                        (entry.has_layers ? kEntryLayered : 0) |
+                                       (entry.runs.count > 0 ? kEntryHasRuns : 0) |
                                        (entry.has_rows_beyond_end ? kEntryBeyondEnd : 0) |
                                        (entry.has_reclaimable_space ? kEntryReclaimable : 0)));
 }
@@ -50,6 +52,7 @@ GroupEntry ReadGroupEntry(ByteReader& reader) {
   entry.unreachable_bytes = reader.Fixed<uint64_t>();
   const auto flags = reader.Fixed<uint8_t>();
   entry.writing = (flags & kEntryWriting) != 0;
+  entry.runs.count = (flags & kEntryHasRuns) != 0 ? 1 : 0;
   entry.has_layers = (flags & kEntryLayered) != 0;
   entry.has_rows_beyond_end = (flags & kEntryBeyondEnd) != 0;
   entry.has_reclaimable_space = (flags & kEntryReclaimable) != 0;

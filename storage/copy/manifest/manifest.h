@@ -21,6 +21,7 @@
 
 #include "storage/copy/group/group_map.h"
 #include "storage/copy/manifest/base_options.h"
+#include "storage/copy/runs/run_list.h"
 
 namespace sixfold::storage {
 
@@ -43,6 +44,9 @@ struct GroupEntry {
   bool has_reclaimable_space = false;
   bool has_layers = false;         // The group has frozen layers (storage/lmdb/frozen_layers.h).
   uint64_t unreachable_bytes = 0;  // See CountUnreachableBytes().
+  /// The file stores only whether there are runs. The statistics are known once the group has been
+  /// opened for a change.
+  RunSummary runs;
 
   bool may_need_flattening() const { return has_layers || unreachable_bytes > bytes / 2; }
   bool operator==(const GroupEntry&) const = default;

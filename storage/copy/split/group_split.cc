@@ -10,6 +10,7 @@
 #include "storage/copy/group/change_index.h"
 #include "storage/copy/group/retained_tombstones.h"
 #include "storage/copy/group/stored_key_cursor.h"
+#include "storage/copy/runs/run_writer.h"
 #include "storage/lmdb/lmdb_val.h"
 #include "storage/lmdb/scan_ahead.h"
 #include "storage/lmdb/version_key.h"
@@ -94,6 +95,25 @@ class CopySlice {
       begin = *stored + '\0';
     }
   }
+  /// Copies the versions that the sorted runs have in [begin, end) to one run of the target.
+  Status CopyRuns(std::string_view begin, std::string_view end) {
+    RunCursor keys({read_->get(), from_.tables().meta}, from_.runs().runs);
+    RETURN_IF_ERROR(keys.SeekForward(begin));
+    if (!keys.IsBefore(end)) return OkStatus();
+    SIM_MARK("a split or move copies sorted runs");
+    runs_ = to_.runs();
+    RunWriter writer({write_.get(), to_.tables().meta}, from_.run_options(),
+                     runs_->RunToExtend(keys.key()));
+    for (std::vector<CheckpointVersion> versions; keys.IsBefore(end);) {
+      keys.GetVersions(&versions);
+      if (!IsDeadVersion(dead_, keys.key(), keys.Newest().lsn))
+        RETURN_IF_ERROR(writer.Add(keys.key(), versions));
+      put_bytes_ += keys.bytes();
+      RETURN_IF_ERROR(keys.Advance());
+    }
+    return writer.Flush();
+  }
+
   /// Adds the keys in [begin, end) that have changed within the window to the target's change
   /// index. They are filed under the applied LSN, which only delays their removal.
   Status IndexChanges(std::string_view begin, std::string_view end) {
@@ -116,7 +136,8 @@ class CopySlice {
   size_t put_bytes() const { return put_bytes_; }
   Status Commit() {
     RETURN_IF_ERROR(to_.RecordUntrimmed(write_.get()));
-    RETURN_IF_ERROR(write_.Commit());
+    RETURN_IF_ERROR(runs_.has_value() ? to_.CommitWithRuns(std::move(write_), *runs_)
+                                      : write_.Commit());
     return to_.LimitMemory(entries_);
   }
 
@@ -240,6 +261,7 @@ class CopySlice {
   MDB_cursor* history_ = nullptr;
   size_t entries_ = 0;  // The number of entries written.
   size_t put_bytes_ = 0;
+  std::optional<RunList> runs_;  // The target's sorted runs, if the slice has changed them.
   Lsn floor_;
   std::vector<DroppedPrefix> dead_;  // The prefixes dropped at or below `floor_`.
 };
@@ -253,6 +275,7 @@ StatusOr<std::unique_ptr<GroupSplit>> GroupSplit::Split(BaseGroup& from, const G
   RETURN_IF_ERROR(RemoveDirectoryTree(directory));
   ASSIGN_OR_RETURN(
       auto made, BaseGroup::Open(directory, change.made(), volume, map_bytes, /*sync_later=*/true));
+  made->set_run_options(from.run_options());
   RETURN_IF_ERROR(made->BeginAsSplitTarget(from));
   std::unique_ptr<GroupSplit> split(new GroupSplit(from, *made, change.key, range.end, change));
   split->new_group_ = std::move(made);
@@ -290,6 +313,7 @@ StatusOr<size_t> GroupSplit::CopySome(size_t bytes) {
                    slice.CopyRows(&position, next_retained.value_or(end_), bytes, &complete));
   if (complete && next_retained.has_value()) position = *next_retained;
   complete = complete && !next_retained.has_value();
+  RETURN_IF_ERROR(slice.CopyRuns(position_, complete ? end_ : position));
   RETURN_IF_ERROR(slice.IndexChanges(position_, complete ? end_ : position));
   RETURN_IF_ERROR(slice.Commit());
   position_ = position;

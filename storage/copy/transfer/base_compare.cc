@@ -47,6 +47,47 @@ Walk WalkRange(const BaseExport& copy, std::string_view begin, std::string_view 
   return walk;
 }
 
+/// Hashes ascending rows together with the changes that lie among them.
+class ChangedRowHasher {
+ public:
+  ChangedRowHasher(CheckpointKeyIterator& changes, std::span<const DroppedPrefix> dropped)
+      : changes_(changes), dropped_(dropped) {}
+
+  Status NextChange() {
+    ASSIGN_OR_RETURN(has_change_, changes_.Next(&key_, &versions_));
+    return OkStatus();
+  }
+
+  Status AddRow(std::string_view key, std::string_view value, Lsn lsn) {
+    while (has_change_ && key_ < key) RETURN_IF_ERROR(AddChange());
+    if (!has_change_ || key_ != key) Add(key, value, lsn);
+    return OkStatus();
+  }
+
+  StatusOr<uint64_t> Finish() {
+    while (has_change_) RETURN_IF_ERROR(AddChange());
+    return hash_;
+  }
+
+ private:
+  Status AddChange() {
+    const CheckpointVersion& newest = versions_.back();
+    if (newest.kind != MutationKind::kDelete) Add(key_, newest.value, newest.lsn);
+    return NextChange();
+  }
+
+  void Add(std::string_view key, std::string_view value, Lsn lsn) {
+    if (!IsDeadVersion(dropped_, key, lsn)) hash_ = HashRow(hash_, key, value, lsn);
+  }
+
+  CheckpointKeyIterator& changes_;
+  const std::span<const DroppedPrefix> dropped_;
+  bool has_change_ = false;
+  std::string_view key_;
+  std::vector<CheckpointVersion> versions_;
+  uint64_t hash_ = 0;
+};
+
 }  // namespace
 
 std::string RangeEnd(std::string_view key) {
@@ -71,6 +112,23 @@ StatusOr<std::vector<RangeDigest>> DigestRange(std::span<const BaseExport* const
     digests.push_back(std::move(walks[i].digest));
   }
   return digests;
+}
+
+StatusOr<uint64_t> HashWithChanges(const BaseExport& copy, CheckpointBatch& changes,
+                                   std::string_view begin, std::string_view end) {
+  ASSIGN_OR_RETURN(const auto keys, changes.Keys(begin, end));
+  ChangedRowHasher hasher(*keys, changes.dropped());
+  RETURN_IF_ERROR(hasher.NextChange());
+  const RowVisitor add = [&](std::string_view key, std::string_view value,
+                             Lsn lsn) -> StatusOr<bool> {
+    RETURN_IF_ERROR(hasher.AddRow(key, value, lsn));
+    return true;
+  };
+  Status corruption;
+  RETURN_IF_ERROR(
+      copy.Visit(begin, end, add, [&](const Status& found) { corruption.Update(found); }));
+  RETURN_IF_ERROR(corruption);
+  return hasher.Finish();
 }
 
 StatusOr<uint64_t> HashOfChunk(std::string_view chunk) {

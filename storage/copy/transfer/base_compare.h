@@ -16,6 +16,7 @@
 namespace sixfold::storage {
 
 class BaseExport;
+class CheckpointBatch;
 
 /// Returns the last valid range end at or before `key`.
 std::string RangeEnd(std::string_view key);
@@ -33,6 +34,12 @@ struct RangeDigest {
 StatusOr<std::vector<RangeDigest>> DigestRange(std::span<const BaseExport* const> copies,
                                                std::string_view begin, std::string_view end,
                                                size_t bytes);
+/// Returns the hash that the rows in [begin, end) would have after a checkpoint of `changes`, which
+/// holds only puts and deletions. It also verifies the rows that they replace, and returns the
+/// first error.
+StatusOr<uint64_t> HashWithChanges(const BaseExport& copy, CheckpointBatch& changes,
+                                   std::string_view begin, std::string_view end);
+
 /// Returns the hash of the rows in a chunk from BaseExport::ChunkOf(), which is comparable with
 /// RangeDigest::hash. Returns DataLoss if the chunk is corrupt.
 StatusOr<uint64_t> HashOfChunk(std::string_view chunk);

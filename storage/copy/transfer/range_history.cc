@@ -15,7 +15,8 @@
 namespace sixfold::storage {
 namespace {
 
-/// Collects the row versions of one group that are visible in the window, except for live rows.
+/// Collects the row versions of one group that are visible in the window. It omits the live rows of
+/// the table `rows`.
 class HistoryCollector {
  public:
   HistoryCollector(const GroupSnapshot& group, Lsn logged_floor, const HistoryLimits& limits)
@@ -53,12 +54,15 @@ class HistoryCollector {
   }
 
   Status AddStoredKey(const StoredKeyCursor& cursor) {
+    const bool replaced = cursor.runs() != nullptr;
+    if (replaced) AddVersionsOfRuns(*cursor.runs());
     RETURN_IF_ERROR(
-        cursor.VisitRowValues([this](std::string_view key, std::string_view bytes) -> Status {
+        cursor.VisitRowValues([&](std::string_view key, std::string_view bytes) -> Status {
           const std::string_view plain = key.substr(0, kMaxPlainKeyBytes);
           if (IsDeadRow(dead_before_, plain, bytes)) return OkStatus();
           ASSIGN_OR_RETURN(const StoredVersion newest, DecodeRowValue(key, bytes));
-          if (newest.tombstone || IsDeadRow(dead_in_window_, plain, bytes)) Add(key, newest);
+          if (replaced || newest.tombstone || IsDeadRow(dead_in_window_, plain, bytes))
+            Add(key, newest);
           return AddOlderVersions(key, newest);
         }));
     if (!cursor.has_retained_tombstones()) return OkStatus();
@@ -69,6 +73,15 @@ class HistoryCollector {
       RETURN_IF_ERROR(AddOlderVersions(key, tombstone));
     }
     return OkStatus();
+  }
+
+  void AddVersionsOfRuns(const RunCursor& runs) {
+    std::vector<CheckpointVersion> versions;
+    runs.GetVersions(&versions);
+    for (const auto& [lsn, kind, value] : versions) {
+      if (IsDeadVersion(dead_before_, runs.key(), lsn)) continue;
+      Add(runs.key(), {.value = value, .lsn = lsn, .tombstone = kind == MutationKind::kDelete});
+    }
   }
 
   /// Follows the chain of versions back to the one that is visible at the floor.

@@ -28,9 +28,13 @@ class PrefixCursor {
   Status Step(bool forward);
   /// Deletes the current entry and moves to the first one. Requires valid().
   Status DeleteAndRewind();
+  /// Deletes the current entry and moves to the next one. Requires valid().
+  Status DeleteAndAdvance();
 
   bool valid() const { return valid_; }
-  std::string_view key() const { return key_.substr(prefix_.size()); }
+  std::string_view key() const {
+    return {key_.data() + prefix_.size(), key_.size() - prefix_.size()};
+  }
   std::string_view key_with_prefix() const { return key_; }
   std::string_view value() const { return value_; }
 

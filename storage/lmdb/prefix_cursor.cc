@@ -1,4 +1,4 @@
-#include "storage/copy/group/prefix_cursor.h"
+#include "storage/lmdb/prefix_cursor.h"
 
 #include <lmdb.h>
 
@@ -51,6 +51,13 @@ Status PrefixCursor::DeleteAndRewind() {
   DCHECK(valid_);
   if (int code = GuardedCursorDel(cursor_, 0)) return LmdbStatus(code, "delete entry");
   return SeekForward("");
+}
+
+Status PrefixCursor::DeleteAndAdvance() {
+  DCHECK(valid_);
+  target_ = key_;
+  if (int code = GuardedCursorDel(cursor_, 0)) return LmdbStatus(code, "delete entry");
+  return Move(MDB_SET_RANGE, target_).status();
 }
 
 }  // namespace sixfold::storage
