@@ -18,7 +18,7 @@ import shutil
 import signal
 import sys
 
-from comparison import chart, report, targets
+from comparison import chart, report, targets, timeline
 from comparison.host import describe_machine
 from comparison.results import Results
 from comparison.runner import Runner
@@ -109,6 +109,8 @@ def publish(results):
     page = DOCS / "benchmarks.md"
     page.write_text(report.replace_region(page.read_text(), report.render(results)))
     (DOCS / "benchmarks.svg").write_text(chart.render(results))
+    if plot := timeline.render(results):
+        (DOCS / "throughput.svg").write_text(plot)
 
 
 def main():

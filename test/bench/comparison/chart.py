@@ -53,10 +53,11 @@ def quantity_bars(results, rows):
 def groups(results):
     """Returns the bars by heading. A comparison is left out only if it is neither a main one nor a loss."""
     main = targets.workloads(results)
-    shown = {row.key for row in main + targets.MEMORY}
+    shown = {row.key for row in main + targets.STEADY + targets.MEMORY}
     other_losses = [row for row in targets.with_losses(results, targets.comparisons(results)) if row.key not in shown and row.is_loss(results)]
     return {
         "Short runs on data that fits in memory": comparison_bars(results, targets.with_losses(results, main) + other_losses),
+        "A long write load": comparison_bars(results, targets.with_losses(results, targets.STEADY)),
         "Data larger than memory": comparison_bars(results, [row for row in targets.with_losses(results, targets.MEMORY) if row.peers]),
         "Stability and disk space": quantity_bars(results, [row for row in targets.UNDER_LOAD + targets.SPACE if row.baseline]),
     }
@@ -124,15 +125,19 @@ def draw_row(row, scale, y):
     yield from (marker(scale.x(value), y, kind) for kind, value in (("floor", row.floor), ("goal", row.goal)) if value)
 
 
+def document(title, height, elements):
+    return "\n".join([
+        f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}" role="img">',
+        f"<title>{title}</title>", f"<style>{STYLE}</style>",
+        f'<rect x="0.5" y="0.5" width="{WIDTH - 1}" height="{height - 1}" rx="6" class="page"/>', *elements, "</svg>\n"])
+
+
 def render(results):
     rows = [row for title, bars in groups(results).items() for row in (title, *bars)]
     scale = Scale(value for row in rows if isinstance(row, Bar) for value in (row.ratio, row.floor, row.goal))
     centers = [TOP + index * ROW_HEIGHT for index in range(len(rows))]
     bottom = centers[-1] + ROW_HEIGHT / 2
-    height = round(bottom + 36)
-    return "\n".join([
-        f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}" role="img">',
-        f"<title>{TITLE}</title>", f"<style>{STYLE}</style>",
-        f'<rect x="0.5" y="0.5" width="{WIDTH - 1}" height="{height - 1}" rx="6" class="page"/>', *heading(),
+    return document(TITLE, round(bottom + 36), [
+        *heading(),
         *(band(MARGIN / 2, WIDTH - MARGIN / 2, y, ROW_HEIGHT, "stripe") for y in centers[::2]), *axis(scale, bottom),
-        *(element for row, y in zip(rows, centers) for element in draw_row(row, scale, y)), "</svg>\n"])
+        *(element for row, y in zip(rows, centers) for element in draw_row(row, scale, y))])

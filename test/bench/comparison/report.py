@@ -80,6 +80,7 @@ def render(results):
         return "No run has been recorded yet. `make bench` and `make bench-report` fill in this section and the chart.\n"
     parts = {
         "Workloads": comparison_table(results, targets.workloads(results) + targets.READ_THROUGHPUT),
+        "A long write load": comparison_table(results, targets.STEADY),
         "Steady load, failover and replica lag": quantity_table(results, targets.UNDER_LOAD),
         "Space": quantity_table(results, targets.SPACE),
         "Data larger than memory": comparison_table(results, targets.MEMORY),

@@ -35,6 +35,8 @@ class Settings:
     lag_seconds: int = setting(60, "duration of the measurement of replica lag")
     kills: int = setting(50, "number of times that the writer is killed")
     kill_interval_seconds: float = setting(3.0, "time under full load before each kill")
+    checkpoint_rows: int = setting(800_000, "rows of the tables on which the bytes of checkpoints are measured")
+    checkpoint_seconds: int = setting(120, "duration of that measurement, and of the load before it")
     large_tables: int = setting(8, "number of large sysbench tables")
     large_rows: int = setting(1_000_000, "rows of each large sysbench table")
     steady_seconds: int = setting(600, "duration of the steady load")
@@ -56,5 +58,5 @@ PROFILES = {
                       bulk_rows=20_000, idle_seconds=3.0, oltp_tables=2, oltp_rows=5000, oltp_seconds=1, hot_row_seconds=1,
                       queue_deletes=50, queue_seconds=2, tpch_scale=2.0, tpcc_warehouses=2, tpcc_scale=0.02, tpcc_seconds=2,
                       connections_seconds=1, lag_seconds=2, kills=3, kill_interval_seconds=0.5, large_tables=2, large_rows=20_000,
-                      steady_seconds=4, memory_seconds=1, application_seconds=0.1),
+                      checkpoint_rows=40_000, checkpoint_seconds=2, steady_seconds=4, memory_seconds=1, application_seconds=0.1),
 }

@@ -33,8 +33,8 @@ class Sixfold(Server):
         self.instances = [f"db-{number + 1}" for number in range(readers + 1)]
         self.ports = {}
 
-    def start(self, launcher=(), extra=""):
-        self.write_config(self.extra + extra)
+    def start(self, launcher=()):
+        self.write_config(self.extra)
         self.spawn([*launcher, self.binaries / "sixfoldd", "--config", self.config])
         waited = subprocess.run([self.binaries / "sixfoldctl", "--config", self.config, "wait", "--timeout", "60"], capture_output=True, text=True)
         if waited.returncode != 0:
@@ -42,10 +42,15 @@ class Sixfold(Server):
         self.ports = {endpoint["name"]: int(endpoint["address"].rsplit(":", 1)[1]) for endpoint in self.status()["endpoints"]}
         self.port = self.ports["bench"]
 
+    def stop_with_settings(self, **settings):
+        """Stores settings for the next start, and stops the cluster. A restart alone would not read them from the file."""
+        self.extra += f"    settings: {json.dumps(settings)}\n"
+        self.write_config(self.extra)
+        subprocess.run([self.binaries / "sixfoldctl", "--config", self.config, "apply"], check=True, stdout=subprocess.DEVNULL)
+        self.stop()
+
     def start_within(self, group):
-        """Starts the cluster in a control group, with the three recent layers and the sessions sized for its limit."""
-        recent_bytes = max(4 * MIB, group.limit_bytes // 32)
-        self.start(group.launcher(), f"    settings: {{recent_bytes: {recent_bytes}, memory_bytes: {group.limit_bytes // 2}}}\n")
+        self.start(group.launcher())
 
     def write_config(self, extra):
         mounts = {zone: [self.directory / zone / disk for disk in ("disk1", "disk2")] for zone in ZONES}

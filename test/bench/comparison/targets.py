@@ -98,7 +98,7 @@ def with_losses(results, rows):
 
 def comparisons(results):
     """Returns the rows of all tables that have peers."""
-    return workloads(results) + READ_THROUGHPUT + MEMORY + TPCH + application(results)
+    return workloads(results) + READ_THROUGHPUT + STEADY + MEMORY + TPCH + application(results)
 
 
 def unlisted_keys(results):
@@ -143,11 +143,18 @@ READ_THROUGHPUT = [
 
 TPCH = [tpch_comparison(number) for number in TPCH_QUERIES]
 
+STEADY = [
+    Comparison("steady.mean", "Steady load: mean", "trx/s", MYSQL, 2.3, 3.5),
+    Comparison("steady.worst", "Steady load: worst ten seconds", "trx/s", MYSQL),
+]
+
 UNDER_LOAD = [
     Quantity("steady.ratio", "Steady load: worst ten seconds", "", 0.7, 0.9, higher_is_better=True, baseline="Sixfold's median"),
     Quantity("steady.seconds", "Steady load: duration", "s"),
     Quantity("steady.median", "Steady load: median", "trx/s"),
-    Quantity("steady.worst", "Steady load: worst ten seconds", "trx/s"),
+    Quantity("steady.growth", "Steady load: peak size of a base store over its size at the start", "", 1.7, 1.3),
+    Quantity("checkpoints.bytes", "Written to six base stores for each transaction, at the ratio of 100 GB", "KB", 50, 30),
+    Quantity("checkpoints.rows_per_transaction", "Rows for each transaction of a checkpoint in that run; 100 GB have 1,333", ""),
     Quantity("steady.data", "Steady load: size of one base store at the start", "MiB"),
     Quantity("connections.ratio", "Throughput with {many_connections:,} connections", "", 0.8, higher_is_better=True, baseline="16 connections"),
     Quantity("connections.many", "Throughput with {many_connections:,} connections", "trx/s"),

@@ -13,7 +13,7 @@ from xml.etree import ElementTree
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "test/bench"))
 import bench  # noqa: E402
-from comparison import chart, report, stats, sysbench, targets  # noqa: E402
+from comparison import chart, report, stats, sysbench, targets, timeline  # noqa: E402
 from comparison.results import Results  # noqa: E402
 from comparison.runner import Runner, Section  # noqa: E402
 from comparison.sections import SECTIONS  # noqa: E402
@@ -189,6 +189,14 @@ class Report(unittest.TestCase):
     def test_the_chart_shows_a_dip_in_throughput_and_larger_files_as_losses(self):
         results = results_with({"steady.ratio": {"sixfold": 0.25}, "space.ratio": {"sixfold": 2}})
         self.assertEqual([loss[1:] for loss in charted_losses(chart.render(results))], [("Sixfold's median", "0.250"), ("InnoDB's file", "0.500")])
+
+    def test_the_servers_of_the_timeline_share_a_scale_that_begins_at_zero(self):
+        results = results_with({})
+        self.assertIsNone(timeline.render(results))
+        results.samples = {timeline.rates_key("sixfold"): [400] * 10 + [0] * 10, timeline.rates_key("mysql"): [50, 150] * 10}
+        heights = [[(timeline.BOTTOM - float(point.split(",")[1])) / (timeline.BOTTOM - timeline.TOP) for point in shape.get("points").split()]
+                   for shape in ElementTree.fromstring(timeline.render(results)) if shape.get("points")]
+        self.assertEqual(heights, [[1, 0], [0.25, 0.25]])
 
     def test_a_comparison_without_a_row_is_not_published(self):
         with self.assertRaisesRegex(SystemExit, "would omit bulk.new"):

@@ -64,7 +64,10 @@ def measure(runner):
     for server in runner.participants():
         runner.record("memory.data", sizes[server.name] / MIB, server.name)
         runner.record("memory.limit", limit_bytes / MIB, server.name)
-        server.stop()
+        if server is runner.sixfold:  # The three recent layers and the sessions must fit within the limit.
+            server.stop_with_settings(recent_bytes=max(4 * MIB, limit_bytes // 32), memory_bytes=limit_bytes // 2)
+        else:
+            server.stop()
     for server in runner.participants():
         measure_server(runner, server, limit_bytes)
 

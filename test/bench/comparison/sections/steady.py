@@ -1,5 +1,6 @@
 """The throughput of a long write load on large tables, which includes checkpoints and backups."""
 import shutil
+import statistics
 import time
 
 from .. import sysbench
@@ -7,6 +8,7 @@ from ..datasets import LARGE, large_tables
 from ..host import MIB
 from ..runner import Section
 from ..stats import worst_and_median_window
+from ..timeline import rates_key
 
 CONNECTIONS = 16
 WINDOW_S = 10
@@ -23,43 +25,60 @@ def load_large_tables(runner):
 
 
 def duration(runner):
-    """Returns the seconds that the load can last within the time limit of the run."""
+    """Returns the seconds that each server's load can last within the time limit of the run."""
     wanted = runner.settings.steady_seconds
-    seconds = int(min(wanted, max(runner.seconds_available(), MIN_SECONDS)))
+    seconds = int(min(wanted, max(runner.seconds_available() / len(runner.participants()), MIN_SECONDS)))
     if seconds < wanted:
         runner.note(f"The load was shortened from {wanted} s to {seconds} s to keep the time limit of the run.")
     return seconds
 
 
 def follow(runner, load, seconds):
-    """Waits for the end of the load, but gives up before the disk is full."""
+    """Waits for the end of the load, but gives up before the disk is full. Returns the peak size of Sixfold's base stores."""
+    peak_bytes = 0
     for second in range(1, seconds + sysbench.GRACE_S):
+        peak_bytes = max(peak_bytes, runner.sixfold.base_store_bytes())
         if not load.is_running() or shutil.disk_usage(runner.directory).free < MIN_FREE_BYTES:
-            return
+            break
         time.sleep(1)
         if second % PROGRESS_S == 0 and (rates := load.rates()):
             worst, median = worst_and_median_window(rates, WINDOW_S)
             runner.log(f"after {len(rates)} s, the median is {median:.0f} and the worst is {worst:.0f} transactions per second")
+    return peak_bytes
+
+
+def measure_server(runner, server, seconds):
+    """Returns the result of follow()."""
+    settings = runner.settings
+    with sysbench.BackgroundLoad(runner.directory / f"steady-{server.name}.log", server, "oltp_write_only", threads=CONNECTIONS, time=seconds,
+                                 rand_type=settings.steady_distribution, **large_tables(settings)) as load:
+        peak_bytes = follow(runner, load, seconds)
+    rates = runner.results.samples[rates_key(server.name)] = load.rates()
+    if load.process.returncode != 0:
+        cause = "the disk was nearly full" if shutil.disk_usage(runner.directory).free < 2 * MIN_FREE_BYTES else sysbench.first_error(load.log.read_text())
+        raise RuntimeError(f"the load on {server.name} ended after {len(rates)} of {seconds} s: {cause}")
+    runner.record("steady.mean", statistics.mean(rates), server.name)
+    runner.record("steady.worst", worst_and_median_window(rates, WINDOW_S)[0], server.name)
+    return peak_bytes
 
 
 def measure(runner):
-    settings = runner.settings
+    """Sixfold comes last, because it merges and compacts for some time after its load."""
     load_large_tables(runner)
-    runner.record("steady.data", runner.sixfold.base_store_bytes() / MIB)
     seconds = duration(runner)
-    with sysbench.BackgroundLoad(runner.directory / "steady.log", runner.sixfold, "oltp_write_only", threads=CONNECTIONS, time=seconds,
-                                 rand_type=settings.steady_distribution, **large_tables(settings)) as load:
-        follow(runner, load, seconds)
-    rates = runner.results.samples["steady.rates"] = load.rates()
-    if load.process.returncode != 0:
-        cause = "the disk was nearly full" if shutil.disk_usage(runner.directory).free < 2 * MIN_FREE_BYTES else sysbench.first_error(load.log.read_text())
-        raise RuntimeError(f"the load ended after {len(rates)} of {seconds} s: {cause}")
+    for server in runner.participants():
+        if server is not runner.sixfold:
+            measure_server(runner, server, seconds)
+            server.settle(runner.settings.settle_seconds)
+    loaded_bytes = runner.sixfold.base_store_bytes()
+    runner.record("steady.data", loaded_bytes / MIB)
+    runner.record("steady.growth", measure_server(runner, runner.sixfold, seconds) / loaded_bytes)
     runner.record("steady.seconds", seconds)
-    worst, median = worst_and_median_window(rates, WINDOW_S)
+    worst, median = worst_and_median_window(runner.results.samples[rates_key("sixfold")], WINDOW_S)
     runner.record("steady.median", median)
-    runner.record("steady.worst", worst)
     runner.record("steady.ratio", worst / median if median else 0)
 
 
 STEADY = Section("steady", "a long write load on large tables", measure,
-                 lambda settings, servers: 5 + 20e-6 * settings.large_tables * settings.large_rows + settings.steady_seconds)
+                 lambda settings, servers: 5 + servers * (20e-6 * settings.large_tables * settings.large_rows + settings.steady_seconds),
+                 ("mariadb", "mysql"), LARGE)
