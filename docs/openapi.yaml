@@ -3887,6 +3887,7 @@ components:
         reason: {type: string, description: Explains why the copy is not healthy; otherwise empty.}
         shared_bytes: {type: integer, format: int64, description: The size of the files that it shares with other clusters.}
         private_bytes: {type: integer, format: int64, description: The size of the rest of its base store.}
+        run_bytes: {type: integer, format: int64, description: The size of its sorted runs.}
         role: {type: string, enum: [full, log-only]}
         durable_lsn: {type: integer, format: int64}
         applied_lsn: {type: integer, format: int64}

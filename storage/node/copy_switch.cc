@@ -314,9 +314,13 @@ void CopySwitch::CloseFiles(CopySlot& slot) {
     slot.base.reset();
     return OnFilesClosed(slot);
   }
-  // Close it on the checkpoint thread, after any comparison that is still reading it there.
-  serving_.checkpointer().RunInBackground([&slot] { slot.base.reset(); },
-                                          [this, &slot] { OnFilesClosed(slot); });
+  // Close it on the checkpoint thread, after the comparisons and scrubs that are still reading it.
+  serving_.export_worker().Run([] {},
+                               [this, &slot] {
+                                 serving_.checkpointer().RunInBackground(
+                                     [&slot] { slot.base.reset(); },
+                                     [this, &slot] { OnFilesClosed(slot); });
+                               });
 }
 
 void CopySwitch::OnFilesClosed(CopySlot& slot) {

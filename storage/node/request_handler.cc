@@ -363,13 +363,30 @@ Status RequestHandler::OnCompare(NodeSession& session, std::string_view body) {
     session.connection->Send(Code(MessageType::kCompareReply), reply->Encode());
     return OkStatus();
   }
-  serving_.checkpointer().RunInBackground(
+  // A transfer is paced once for each range, and that of a range with its history paces itself.
+  const bool paced = request.copy == CopyId() && !request.with_history;
+  serving_.export_worker().Run(
       [request, reply, bases = session.compared.get()] { bases->Answer(request, reply.get()); },
-      [this, reply, raw = &session, bases = session.compared, alive = alive_] {
+      [this, reply, paced, began_us = seams_.clock.MonotonicNanos() / 1'000, raw = &session,
+       bases = session.compared, alive = alive_] {
         if (!*alive || !sessions_.Contains(raw) || raw->compared_id != reply->session) return;
-        raw->connection->Send(Code(MessageType::kCompareReply), reply->Encode());
+        SendCompareReply(*raw, *reply, began_us, paced);
       });
   return OkStatus();
+}
+
+/// A client sends its next request after the reply, so delaying the reply paces the client.
+void RequestHandler::SendCompareReply(NodeSession& session, const CompareReply& reply,
+                                      uint64_t began_us, bool paced) {
+  DiskBudget& budget = serving_.checkpointer().budget();
+  const uint64_t now_us = seams_.clock.MonotonicNanos() / 1'000;
+  budget.Charge(began_us, now_us);
+  const uint64_t pause_us = paced ? budget.PauseUs(began_us, now_us) : 0;
+  auto send = [&session, body = reply.Encode()] {
+    session.connection->Send(Code(MessageType::kCompareReply), body);
+  };
+  if (pause_us == 0) return send();
+  session.paced_reply = seams_.loop.After(pause_us, std::move(send));
 }
 
 Status RequestHandler::OnFault(NodeSession& session, std::string_view body) {

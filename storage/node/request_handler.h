@@ -63,6 +63,8 @@ class RequestHandler {
   Status OnPinSecondaries(NodeSession& session, std::string_view body);
   Status OnFetchBase(NodeSession& session, std::string_view body);
   Status OnCompare(NodeSession& session, std::string_view body);
+  void SendCompareReply(NodeSession& session, const CompareReply& reply, uint64_t began_us,
+                        bool paced);
   Status OnFault(NodeSession& session, std::string_view body);
 
   uint64_t SendTimeNs(const NodeSession& session, uint64_t sent_ns) const;

@@ -120,6 +120,8 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
     if (slot->serves()) {
       const GroupMap& map = slot->base->map();
       copy.groups = map.size();
+      copy.runs = slot->base->totals().runs;
+      copy.run_bytes = slot->base->totals().run_bytes;
       copy.layers = slot->layers.layers;
       copy.shared_bytes = slot->layers.shared_bytes;
       copy.private_bytes = slot->layers.private_bytes;

@@ -115,6 +115,7 @@ void StorageNode::CreateMaintenanceParts() {
 void StorageNode::CreateScheduler() {
   std::vector<JobScheduler::TickFunction> jobs = {
       [this] { serving_.TickGroupGrowth(); },
+      [this] { serving_.TickMerges(); },
       [this] { layers_->Tick(); },
       [this] { balancer_->Tick(); },
       [this] { compactor_->Tick(); },

@@ -86,7 +86,10 @@ struct ProgressPage {
   std::atomic<uint64_t> corrupt;
   /// The generation in which readers last had to reopen the base store.
   std::atomic<uint64_t> base_generation;
-  uint64_t reserved[23];
+  /// Nonzero if all instances of the host should read from this AZ, so that the page cache holds
+  /// each row once.
+  std::atomic<uint64_t> preferred;
+  uint64_t reserved[22];
   char recent_directory[kPathBytes];  // The environment of this generation.
   char base_directory[kPathBytes];    // The base store of the served copy.
   char unused[1536];

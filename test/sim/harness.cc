@@ -67,6 +67,20 @@ ClusterOptions RandomClusterOptions(Random& random) {
   return options;
 }
 
+/// Returns thresholds at which the small groups of a history have sorted runs in several tiers.
+storage::RunOptions TinyRunOptions(uint64_t seed) {
+  SeededRandom random(seed ^ 0x72756e73);
+  return {.allowed = [allowed = random.Uniform(8) != 0] { return allowed; },
+          .group_bytes_min = 0,
+          .dense_leaf_bytes = size_t{1'024} << random.Uniform(7),
+          .block_bytes = size_t{64} << random.Uniform(7),
+          .filter_keys = size_t{2} << random.Uniform(6),
+          .fan_in = 2 + random.Uniform(3),
+          .share_max = 0.2 * static_cast<double>(1 + random.Uniform(5)),
+          .slice_bytes_max = size_t{2'048} << random.Uniform(5),
+          .optional_bytes_per_s = size_t{256} << random.Uniform(9)};
+}
+
 }  // namespace
 
 Harness::Harness(uint64_t seed, bool print, const std::function<void(ClusterOptions&)>& adjust)
@@ -85,6 +99,7 @@ Harness::Harness(uint64_t seed, bool print, const std::function<void(ClusterOpti
   // The recent layer starts in shared memory, and moves to disk and back as it grows and shrinks.
   if (seed % 6 == 1) options.memory_share_bytes = (5 << 20) + (256 << 10);
   options.volume.allows_compression = [seed] { return seed % 13 >= 8; };
+  options.runs = TinyRunOptions(seed);
   if (adjust) adjust(options);
   cluster_ = std::make_unique<SimCluster>(world_, options, root);
   logging_cluster = cluster_.get();

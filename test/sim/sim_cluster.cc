@@ -126,6 +126,8 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
   options.records_log_extent = options_.watches_disks;
   options.log = options_.log;
   options.checkpoint = options_.checkpoint;
+  options.runs = options_.runs;
+  if (host == 0) options.preferred_above_bytes = options_.group_bytes;
   options.scrub = options_.scrub;
   options.spread = options_.spread;
   if (options_.archives) options.archive.directory = HostDirectory(host);

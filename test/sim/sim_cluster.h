@@ -30,6 +30,7 @@ inline constexpr size_t kHosts = 3;
 struct ClusterOptions {
   storage::SegmentLogOptions log;
   storage::CheckpointOptions checkpoint;
+  storage::RunOptions runs;
   storage::ScrubOptions scrub;
   uint64_t retain_log_bytes = 0;
   uint64_t recent_bytes = 4 << 20;

@@ -71,9 +71,11 @@ struct CopyStatus {
   uint64_t members = 0;           // The version of its membership record.
   uint64_t log_start_lsn = 0;
   uint64_t log_bytes = 0;
-  std::optional<uint64_t> groups;  // This and the next two are known while it serves rows.
+  std::optional<uint64_t> groups;  // This and the rest are known while it serves rows.
   uint64_t layers = 0;
   bool splitting = false;
+  uint64_t runs = 0;  // The most sorted runs that any of its protection groups has.
+  uint64_t run_bytes = 0;
 };
 JSON_STRUCT(CopyStatus) {
   JSON_REQUIRED(id, az, path, state, durable_lsn, applied_lsn);
@@ -82,7 +84,7 @@ JSON_STRUCT(CopyStatus) {
     JSON_OPTIONAL(members, log_start_lsn, log_bytes, log_only, member, log_full);
   }
   if (value.groups) {
-    JSON_OPTIONAL(layers, splitting, shared_bytes, private_bytes);
+    JSON_OPTIONAL(layers, splitting, shared_bytes, private_bytes, runs, run_bytes);
   }
 }
 

@@ -27,6 +27,8 @@ inline constexpr uint32_t kSessionPreservation = 2;
 inline constexpr uint32_t kCompressedParts = 3;
 /// The binary log and the replica's set of executed GTIDs can contain tagged GTIDs.
 inline constexpr uint32_t kTaggedGtids = 3;
+/// Checkpoints write sorted runs into the protection groups.
+inline constexpr uint32_t kSortedRuns = 3;
 
 /// The range of levels at which this source tree can run.
 inline constexpr uint32_t kLowestSupported = kSessionPreservation;

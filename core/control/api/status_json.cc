@@ -52,7 +52,7 @@ OrderedJson InstanceJson(const InstanceDescription& instance) {
 OrderedJson CopyJson(const CopyStatus& copy) {
   OrderedJson json =
       JSON_MEMBERS(copy, id, az, path, state, reason, durable_lsn, applied_lsn, shared_bytes,
-                   private_bytes, corruptions_found, corruptions_repaired);
+                   private_bytes, run_bytes, corruptions_found, corruptions_repaired);
   json["role"] = copy.log_only ? "log-only" : "full";
   return json;
 }

@@ -13,7 +13,7 @@ namespace {
 constexpr uint64_t kSurveyStragglerMs = 200;
 constexpr uint64_t kSurveyTimeoutMs = 2'000;
 constexpr uint64_t kFetchTimeoutMs = 3'000;
-constexpr uint64_t kCompareTimeoutMs = 120'000;  // The request waits for a running checkpoint.
+constexpr uint64_t kCompareTimeoutMs = 120'000;  // The daemon reads with a low priority.
 /// A daemon reads the log on its event loop, so a larger fetch would delay commits.
 constexpr uint64_t kBackupFetchBytes = 1 << 20;
 

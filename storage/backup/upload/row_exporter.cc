@@ -168,6 +168,7 @@ void RowExporter::OnHashed(size_t daemon, const Compare& range, const CompareRep
   const StatusOr<ComparedCopy> copy = AgreedHash(reply);
   if (!copy.ok()) return Fail(copy.status());
   last_daemon_ = daemon;
+  step_started_ms_ = with_.clock.MonotonicMillis();  // The daemon has paced its own part.
   ExportManifest::Chunk chunk{.end = reply.end, .lsn = reply.at, .hash = copy->hash};
   const size_t index = previous_->IndexOf(range.begin);
   const ExportManifest::Chunk& old = previous_->chunks[index];

@@ -80,7 +80,7 @@ void LogShipper::AnnounceVdl() {
   if (!busy_) return FlushAll();
   const bool expedited = NowUs() < expedited_until_us_.load();
   for (const auto& link : links_) {
-    if (expedited && link->az() == home_az_) Flush(*link);
+    if (expedited && IsReadByWriter(*link)) Flush(*link);
   }
   flush_timer_->Arm(kMaxDelayUs);
 }
@@ -141,7 +141,7 @@ void LogShipper::OnCopiesChanged(const Membership& membership, const std::set<Co
   std::vector<size_t> candidates;
   const bool one_host = std::ranges::all_of(links_, [](const auto& link) { return link->local(); });
   for (size_t az = 0; one_host && az < links_.size(); ++az) {
-    if (links_[az]->az() == home_az_) continue;
+    if (IsReadByWriter(*links_[az])) continue;
     std::set<CopyId> others = following;
     for (const auto& [id, copy] : links_[az]->copies()) others.erase(id);
     if (membership.IsWriteQuorum(others)) candidates.push_back(az);

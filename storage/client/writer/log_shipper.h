@@ -73,6 +73,10 @@ class LogShipper {
   /// VDL if the batches do not carry it, or if `heartbeat` is true.
   void Flush(DaemonLink& link, bool heartbeat = false);
   void FlushAll();
+  /// Returns true if the writer's sessions may read from this AZ (ProgressPage::preferred).
+  bool IsReadByWriter(const DaemonLink& link) const {
+    return link.az() == home_az_ || (link.local() && &link == links_.front().get());
+  }
   bool WasNeededForQuorum(const DaemonLink& deferred) const;
   void TrimRetainedBatches();
 

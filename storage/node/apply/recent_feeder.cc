@@ -184,4 +184,13 @@ void RecentFeeder::ForgetCheckpointed(Lsn lsn) {
   std::erase_if(group_changes_, [&](const GroupChange& change) { return change.lsn <= lsn; });
 }
 
+uint64_t RecentFeeder::AckIntervalUs() const {
+  constexpr double kSlowFromFill = 0.9, kIntervalMaxUs = 50'000;
+  const double fill =
+      static_cast<double>(recent_->bytes()) / static_cast<double>(recent_->full_bytes());
+  if (fill <= kSlowFromFill || checkpoint_limit() <= recent_->covered_from()) return 0;
+  const double excess = std::min(1.0, (fill - kSlowFromFill) / (1 - kSlowFromFill));
+  return static_cast<uint64_t>(excess * excess * kIntervalMaxUs);
+}
+
 }  // namespace sixfold::storage

@@ -63,6 +63,9 @@ class RecentFeeder {
   /// Returns true if the layer is full and a checkpoint can make room. If there is nothing to
   /// checkpoint, a single transaction has filled the layer, and it must be applied to its end.
   bool MustWait() const { return recent_->full() && checkpoint_limit() > recent_->covered_from(); }
+  /// Returns the least time between two acknowledgements. It rises from 0 in the last tenth of the
+  /// layer, so that commits slow down gradually before MustWait() stops them.
+  uint64_t AckIntervalUs() const;
   /// Returns the lowest LSN of the log that a restart needs, regardless of the base stores.
   Lsn log_needed_from() const { return checkpoint_limit(); }
   /// Returns the lowest LSN that a base store must have to be checkpointed from the recent layer.

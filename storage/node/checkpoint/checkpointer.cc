@@ -99,7 +99,16 @@ void Checkpointer::RunExclusiveWhenIdle(std::function<void()> job, std::function
 }
 
 void Checkpointer::RunInBackground(std::function<void()> job, std::function<void()> done) {
-  worker_->Run(std::move(job), std::move(done));
+  const auto began_us = std::make_shared<uint64_t>();
+  worker_->Run(
+      [&clock = clock_, began_us, job = std::move(job)] {
+        *began_us = clock.MonotonicNanos() / 1'000;
+        job();
+      },
+      [this, began_us, done = std::move(done), alive = alive_] {
+        if (*alive) budget_.Charge(*began_us, clock_.MonotonicNanos() / 1'000);
+        done();
+      });
 }
 
 Lsn Checkpointer::checkpointed() const {
@@ -152,7 +161,9 @@ void Checkpointer::CheckpointForRebuild() {
 
 void Checkpointer::RecordApplied(uint64_t now_ms) {
   const Lsn applied = feeder_.checkpoint_limit();
-  if (samples_.empty() || samples_.back().applied < applied) samples_.push_back({now_ms, applied});
+  if (!samples_.empty() && samples_.back().applied >= applied) return;
+  samples_.push_back({now_ms, applied});
+  budget_.OnCommits(now_ms * 1'000);
 }
 
 /// Removes the requests of ForceCheckpoint() that a checkpoint up to `target` satisfies, and
@@ -188,6 +199,7 @@ void Checkpointer::Tick(Lsn pin) {
   if (IsHeldForComparison(target)) return;
   const bool any = target != Lsn() && checkpointed() != kMaxLsn && target > checkpointed();
   const bool forced = !trim_posted_ && limit_ == kMaxLsn && TakeForcedRequests(now_ms, target);
+  if (!forced && YieldsToMerges()) return;
   const bool due = any && !trim_posted_ && (forced || ShouldCheckpoint(now_ms, target));
   if (due && (forced || maintenance_bytes_ == 0)) return Start(target, options_.paced && !forced);
   host_lock_.Release();
@@ -308,6 +320,31 @@ bool Checkpointer::TakeScheduledTurn(uint64_t now_ms, Lsn target) {
   return due && (host_lock_.TryAcquire() || overdue);
 }
 
+/// A copy that is low on space may be unable to merge, and needs checkpoints to recycle its log.
+bool Checkpointer::YieldsToMerges() const {
+  if (feeder_.recent().full() || IntervalsSinceCheckpoint() >= kOverdueIntervals) return false;
+  bool overdue = false;
+  for (const auto& slot : slots_) {
+    if (!slot->serves()) continue;
+    if (slot->space.low()) return false;
+    const std::optional<PlannedMerge> merge = slot->base->NextMerge(0);
+    overdue |= merge.has_value() && merge->urgency == PlannedMerge::Urgency::kOverdue;
+  }
+  return overdue;
+}
+
+double Checkpointer::IntervalsSinceCheckpoint() const {
+  const CheckpointSchedule by_time{options_.interval_ms, 0}, by_log{last_log_interval_, 0};
+  return std::max(by_time.IntervalsSince(clock_.MonotonicMillis(), last_checkpoint_ms_),
+                  by_log.IntervalsSince(feeder_.position().value(), NeededInRecent().value()));
+}
+
+double Checkpointer::ProgressToNextCheckpoint() const {
+  const double intervals = IntervalsSinceCheckpoint();
+  if (std::max(intervals, checkpoint_intervals_) >= 1) return 1;
+  return std::max(0.0, intervals - checkpoint_intervals_) / (1 - checkpoint_intervals_);
+}
+
 double Checkpointer::RecentFill() const {
   const RecentLayer& recent = feeder_.recent();
   return static_cast<double>(recent.bytes()) / static_cast<double>(recent.full_bytes());
@@ -369,8 +406,7 @@ StatusOr<CopyCheckpoint> Checkpointer::Prepare(CopySlot& slot, Lsn target) {
   return work;
 }
 
-/// Publishes `target`, and returns the snapshots whose versions must be
-/// retained. Snapshots beyond the age limit are left out, so their next read fails. Each is logged
+/// Snapshots beyond the age limit are left out, so their next read fails. Each is logged
 /// once.
 CheckpointFloors Checkpointer::PrepareFloors(Lsn target) {
   const uint64_t now_ns = clock_.MonotonicNanos();
@@ -409,13 +445,14 @@ std::vector<CopyCheckpoint> Checkpointer::PrepareCopies(Lsn target) {
 void Checkpointer::Start(Lsn target, bool paced) {
   busy_ = true;
   checkpointing_ = true;
+  last_log_interval_ = LogInterval();
   may_trim_base_stores_ = true;
   last_checkpoint_ms_ = clock_.MonotonicMillis();
   feeder_.recent().progress().page().checkpoints_unfinished.fetch_add(1);
   const CheckpointFloors floors = PrepareFloors(target);
   const auto copies = std::make_shared<std::vector<CopyCheckpoint>>(PrepareCopies(target));
   const CheckpointTurn turn(TurnPosition(), options_.interval_ms / options_.turns,
-                            LogInterval() / options_.turns);
+                            last_log_interval_ / options_.turns);
   pace_ = std::make_shared<Pace>(clock_, copies->size(), target, turn);
   // A copy that catches up from its log needs many checkpoints, and each waits for its sibling.
   const auto catches_up = [](const CopyCheckpoint& copy) { return copy.range == nullptr; };
@@ -442,14 +479,19 @@ uint64_t Checkpointer::RecordResult(const CopyCheckpoint& copy) {
   CopySlot& slot = *copy.slot;
   const uint64_t bytes = slot.base->applied_lsn() - slot.host->base_applied();
   slot.host->set_base_applied(slot.base->applied_lsn());
-  RecordLostRows(slot, copy.rows_lost);
-  if (copy.base_failed && !feeder_.recent().corrupt()) {
-    slot.base_suspect = true;
-    slot.host->Fail(WithContext(copy.status, "checkpoint failed"));
+  if (copy.status.ok() || (copy.base_failed && !feeder_.recent().corrupt())) {
+    RecordWrite(slot, copy.status, copy.rows_lost);
   } else {
     Report(slot, copy.status);
   }
   return bytes;
+}
+
+void Checkpointer::RecordWrite(CopySlot& slot, const Status& status, size_t rows_lost) {
+  RecordLostRows(slot, rows_lost);
+  if (status.ok() || absl::IsResourceExhausted(status)) return Report(slot, status);
+  slot.base_suspect = true;
+  slot.host->Fail(WithContext(status, "checkpoint failed"));
 }
 
 void Checkpointer::RecordLostRows(CopySlot& slot, size_t rows) {
@@ -475,6 +517,7 @@ void Checkpointer::FinishCheckpoint() {
   busy_ = false;
   checkpointing_ = false;
   pace_.reset();
+  checkpoint_intervals_ = IntervalsSinceCheckpoint();
   host_lock_.Release();
   feeder_.recent().progress().page().checkpoints_unfinished.store(0);
   if (checkpointed() != kMaxLsn)

@@ -32,9 +32,9 @@
 #include "storage/node/checkpoint/checkpoint_errors.h"
 #include "storage/node/checkpoint/checkpoint_turn.h"
 #include "storage/node/checkpoint/copy_checkpoint.h"
+#include "storage/node/checkpoint/disk_budget.h"
 #include "storage/node/checkpoint/host_checkpoint_lock.h"
 #include "storage/node/checkpoint/idle_detector.h"
-#include "storage/node/disk/copy_slot.h"
 
 namespace sixfold::storage {
 
@@ -43,6 +43,7 @@ struct CheckpointOptions {
   uint64_t bytes = 512 << 20;      // This much log starts a checkpoint early.
   uint64_t turns = 1;              // The number of daemons that take turns within an interval.
   uint64_t turn = 0;               // This daemon's place among them.
+  uint64_t daemons_on_disk = 1;    // See DiskBudget.
   bool paced = false;              // Pacing needs a worker that has a thread of its own.
   std::string host_lock_file;      // The file of the HostCheckpointLock, or empty.
   /// The volume is idle after `idle_ms` in which its log has grown by less than `idle_log_bytes`.
@@ -87,6 +88,7 @@ class Checkpointer {
   }
   /// Returns true while a checkpoint, maintenance or an exclusive job is running.
   bool busy() const { return busy_; }
+  bool checkpointing() const { return checkpointing_; }
   /// Makes the running checkpoint, if there is one, continue without pauses. Call it when urgent
   /// work has to wait for the checkpoint thread.
   void Hurry();
@@ -118,6 +120,20 @@ class Checkpointer {
   }
   /// Returns the lowest applied LSN of the serving base stores, or kMaxLsn if no copy is serving.
   Lsn checkpointed() const;
+  /// Returns the fraction of the time from the end of the last checkpoint to the start of the next
+  /// one that has passed, from 0 to 1.
+  double ProgressToNextCheckpoint() const;
+
+  /// Returns the budget, to which the jobs of the checkpoint thread are charged.
+  DiskBudget& budget() { return budget_; }
+  /// Returns the worker, with which a job can run its parts in parallel.
+  BackgroundWorker& worker() const { return *worker_; }
+  /// Publishes `target`, and returns the snapshots whose versions a write to a base store must
+  /// retain.
+  CheckpointFloors PrepareFloors(Lsn target);
+  /// Records the result of a write to the base store of a copy. An error takes the copy offline,
+  /// unless its disk is full.
+  void RecordWrite(CopySlot& slot, const Status& status, size_t rows_lost);
 
  private:
   /// Records how far the log could be checkpointed at some time.
@@ -151,10 +167,13 @@ class Checkpointer {
   std::vector<CopyCheckpoint> PrepareCopies(Lsn target);
   /// Returns the bytes of log by which the copy's base store has advanced.
   uint64_t RecordResult(const CopyCheckpoint& copy);
-  CheckpointFloors PrepareFloors(Lsn target);
   /// Records and logs the result of a checkpoint or maintenance step of one copy.
   void Report(CopySlot& slot, const Status& status);
   void RecordLostRows(CopySlot& slot, size_t rows);
+  /// Returns the number of intervals, with its fraction, since the last checkpoint began.
+  double IntervalsSinceCheckpoint() const;
+  /// Returns true if a merge is overdue, and the next checkpoint is not.
+  bool YieldsToMerges() const;
   void FinishCheckpoint();
   void RecycleLogs();
   void TrimRecentLayer();
@@ -170,6 +189,9 @@ class Checkpointer {
   CheckpointOptions options_;
   std::deque<Sample> samples_;
   uint64_t last_checkpoint_ms_ = 0;
+  uint64_t last_log_interval_ = options_.bytes;  // LogInterval() when the last checkpoint began.
+  double checkpoint_intervals_ = 0;              // The length of the last checkpoint.
+  DiskBudget budget_{options_.daemons_on_disk};
   IdleDetector activity_;
   HostCheckpointLock host_lock_{options_.host_lock_file};
   struct Pace;

@@ -52,6 +52,7 @@ void BaseScrub::Tick() {
 void BaseScrub::Begin() {
   const auto serves = [](const auto& slot) { return slot->serves(); };
   if (std::none_of(copies_.slots().begin(), copies_.slots().end(), serves)) return;
+  if (serving_.checkpointer().checkpointing()) return;  // It may pass the LSN of every peer.
   if (!SkipToHeldKeys()) return EndPass();
   peer_ = sources_.Next(position_, &turn_);
   if (peer_ == nullptr) return;
@@ -113,19 +114,31 @@ void BaseScrub::OnHashes(CompareReply reply) {
   peer_reply_ = std::move(reply);
   session_ = peer_reply_.session;
   stage_ = Stage::kAligning;
-  serving_.checkpointer().HoldAt(peer_reply_.at);
+  if (suspect_) serving_.checkpointer().HoldAt(peer_reply_.at);
   TryAlign();
 }
 
-/// Starts reading once our base stores have been checkpointed to the peer's LSN. Those that are
-/// already beyond it are not compared.
+std::unique_ptr<CheckpointBatch> BaseScrub::ChangesSince(Lsn applied) const {
+  RecentFeeder& feeder = serving_.feeder();
+  if (applied < feeder.complete_from() || feeder.recent().applied() < peer_reply_.at)
+    return nullptr;
+  auto changes = UnverifiedBatchFromRecent(feeder.recent(), applied, peer_reply_.at);
+  for (const DroppedPrefix& dropped : feeder.Dropped(applied, peer_reply_.at))
+    changes->AddDropped(dropped.prefix, dropped.lsn);
+  return changes;
+}
+
+/// Base stores that are already beyond the peer's LSN are not compared.
 void BaseScrub::TryAlign() {
   own_.clear();
   for (const auto& slot : copies_.slots()) {
     if (!slot->serves()) continue;
     const Lsn applied = slot->base->applied_lsn();
-    if (applied < peer_reply_.at) return;
-    if (applied == peer_reply_.at) own_.push_back({slot.get(), {}});
+    if (applied > peer_reply_.at) continue;
+    LocalCopy& own = own_.emplace_back(LocalCopy{slot.get()});
+    if (applied == peer_reply_.at) continue;
+    if (!suspect_) own.changes = ChangesSince(applied);
+    if (own.changes == nullptr) return own_.clear();
   }
   if (own_.empty()) {
     End();
@@ -135,28 +148,21 @@ void BaseScrub::TryAlign() {
   }
 }
 
+Status BaseScrub::LocalCopy::Read(std::string_view begin, const std::string& end) {
+  ASSIGN_OR_RETURN(const auto base, slot->base->Export());
+  LogCheckpointBatch none;
+  const auto hash = HashWithChanges(*base, changes != nullptr ? *changes : none, begin, end);
+  if (absl::IsUnavailable(hash.status()) || IsNotHeld(hash.status())) return hash.status();
+  digest = {end, hash.value_or(0), hash.status()};
+  return OkStatus();
+}
+
 void BaseScrub::Read() {
   stage_ = Stage::kReading;
   auto status = std::make_shared<Status>();
   serving_.checkpointer().RunExclusive(
       [this, status] {
-        std::vector<std::unique_ptr<BaseExport>> bases;
-        std::vector<const BaseExport*> compared;
-        for (const LocalCopy& own : own_) {
-          auto base = own.slot->base->Export();
-          status->Update(base.status());
-          if (!base.ok()) return;
-          compared.push_back(base->get());
-          bases.push_back(std::move(*base));
-        }
-        for (size_t i = 0; i < own_.size(); ++i) {
-          auto digests = DigestRange({&compared[i], 1}, position_, peer_reply_.end, SIZE_MAX);
-          // Rows that cannot be reached now, as in a locked directory, are not corrupt.
-          if (absl::IsUnavailable(digests.status()) || IsNotHeld(digests.status()))
-            status->Update(digests.status());
-          own_[i].digest = digests.ok() ? std::move(digests->front())
-                                        : RangeDigest{peer_reply_.end, 0, digests.status()};
-        }
+        for (LocalCopy& own : own_) status->Update(own.Read(position_, peer_reply_.end));
       },
       [this, status, alive = alive_] {
         if (!*alive) return;
@@ -182,9 +188,16 @@ void BaseScrub::CompareDigests() {
   for (const LocalCopy& own : own_) votes.push_back({own.digest.corruption.ok(), own.digest.hash});
   for (const ComparedCopy& copy : peer_reply_.copies) votes.push_back({copy.readable, copy.hash});
   const std::optional<uint64_t> correct_hash = MajorityHash(votes);
+  const bool agrees = correct_hash.has_value() && WrongCopies(*correct_hash).empty();
+  if (!agrees &&
+      std::ranges::any_of(own_, [](const LocalCopy& own) { return own.changes != nullptr; })) {
+    SIM_MARK("a scrub aligns the base stores to examine a difference");
+    suspect_ = true;
+    return SendRequest(CopyId());
+  }
   if (correct_hash.has_value()) {
     undecided_ = 0;
-    return WrongCopies(*correct_hash).empty() ? AdvanceRange() : Fetch(*correct_hash);
+    return agrees ? AdvanceRange() : Fetch(*correct_hash);
   }
   if (++undecided_ < links_.peers().size()) return End();  // Try another peer.
   log::Error(
@@ -278,6 +291,7 @@ void BaseScrub::OnRepaired(const RangeRepair& repair) {
 /// Moves on to the next range, or ends the session or the pass.
 void BaseScrub::AdvanceRange() {
   const uint64_t now_ms = clock_.MonotonicMillis();
+  suspect_ = false;
   position_ = peer_reply_.end;
   if (position_.empty()) return EndPass();
   if (position_ == held_end_ || now_ms >= begun_ms_ + options_.session_ms) return End();

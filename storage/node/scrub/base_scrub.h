@@ -3,12 +3,15 @@
 // majority, its rows are replaced by those of the majority.
 //
 //   idle --request to a peer--> requesting --hashes at the peer's LSN--> aligning
-//   aligning --own base stores checkpointed to that LSN--> reading --all equal--> idle
+//   aligning --this AZ has reached that LSN--> reading --all equal--> idle
 //   reading --an own copy is wrong--> (fetching the peer's rows) --> repairing --> idle
 //
-// A session covers several ranges. During a session the peer holds LMDB read transactions on its
-// base stores, and checkpoints in this AZ wait. A session is therefore short, and it ends if the
-// recent layer fills up. Each daemon repairs only its own copies.
+// A base store that is behind the peer's is read together with the recent layer, so a scrub causes
+// no checkpoint. Only if that shows a difference are the base stores checkpointed to the peer's
+// LSN, and held there while the range is compared again and repaired.
+//
+// A session covers several ranges. It is short, because the peer holds LMDB read transactions on
+// its base stores. Each daemon repairs only its own copies.
 //
 // If the volume is spread over nodes, only the held ranges are scrubbed, each against its owners.
 //
@@ -55,10 +58,14 @@ class BaseScrub final : public PeerLinks::Client {
 
  private:
   enum class Stage { kIdle, kRequesting, kAligning, kReading, kFetching, kRepairing };
-  /// Holds a copy of this AZ whose base store is at the peer's LSN, and its digest of the range.
+  /// Holds a copy of this AZ, and its digest of the range at the peer's LSN.
   struct LocalCopy {
     CopySlot* slot = nullptr;
+    std::unique_ptr<CheckpointBatch> changes;  // Those that its base store lacks, if any.
     RangeDigest digest;
+
+    /// Sets `digest`. Returns an error if the rows cannot be reached now, which is not corruption.
+    Status Read(std::string_view begin, const std::string& end);
   };
   struct RangeRepair;
 
@@ -67,8 +74,10 @@ class BaseScrub final : public PeerLinks::Client {
   bool SkipToHeldKeys();
   void SendRequest(CopyId rows_of);
   void OnHashes(CompareReply reply);
-  /// Starts reading once this AZ's base stores have been checkpointed to the peer's LSN.
+  /// Starts reading once this AZ can be read at the peer's LSN.
   void TryAlign();
+  /// Returns the changes from `applied` to the peer's LSN, or null if the recent layer lacks some.
+  std::unique_ptr<CheckpointBatch> ChangesSince(Lsn applied) const;
   void Read();
   void CompareDigests();
   void Fetch(uint64_t correct_hash);
@@ -93,6 +102,7 @@ class BaseScrub final : public PeerLinks::Client {
   std::string position_;   // The rows before this key have been compared in this pass.
   std::string held_end_;   // The end of the held range that contains `position_`.
   size_t undecided_ = 0;   // The number of peers that have not resolved a tie in this range.
+  bool suspect_ = false;   // The range at `position_` is compared without the recent layer.
   uint64_t passes_ = 0;
   /// The position in the round-robin order of peers.
   size_t turn_ = 0;

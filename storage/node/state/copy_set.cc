@@ -80,7 +80,8 @@ BaseOptions CopySet::BaseOptionsOf(const CopySlot& slot) const {
   BaseOptions options{.directory = slot.base_directory(),
                       .volume = volume_,
                       .mounts = data_mounts_.MountsOfCopy(slot.number, slot.directory),
-                      .open_groups_max = options_.open_groups_max};
+                      .open_groups_max = options_.open_groups_max,
+                      .runs = options_.runs};
   if (options.mounts.size() == 1) return options;
   UsageByMount usage = slot.serves() ? slot.base->totals().usage : UsageByMount();
   for (DataMount& mount : options.mounts) {

@@ -10,7 +10,7 @@ struct ScrubOptions {
   uint64_t interval_ms = 86'400'000;  // The time between two passes; 0 disables scrubbing.
   uint64_t bytes_per_s = 16 << 20;    // The read rate, for each log and for the rows.
   size_t range_bytes = 1 << 20;       // The bytes of rows that are compared in one request.
-  uint64_t session_ms = 1'000;        // The time for which a comparison may hold up checkpoints.
+  uint64_t session_ms = 1'000;        // The time for which a peer keeps its rows readable.
 
   /// Returns the delay before the first pass. It is at most ten minutes, because many daemons are
   /// restarted before a whole interval has passed.

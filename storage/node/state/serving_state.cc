@@ -56,12 +56,16 @@ Status ServingState::Start() {
   CheckpointOptions checkpoint = options_.checkpoint;
   checkpoint.turns = options_.peers.size() + 1;
   checkpoint.turn = options_.az_index;
+  checkpoint.daemons_on_disk = (std::ranges::max(options_.copies_on_file_system) + 1) / 2;
   checkpoint.paced = !seams_.make_worker;
   // Without LogRetention, only `keep_log_bytes` spares an absent copy a rebuild.
   checkpoint.releases_idle_log = options_.retain_log_bytes != 0;
   checkpointer_ = std::make_unique<Checkpointer>(seams_.loop, seams_.clock, MakeWorker(), *feeder_,
                                                  copies_.slots(), checkpoint);
   checkpointer_->set_on_groups_changed([this](const CopySlot& slot) { OnGroupsChanged(slot); });
+  merger_ =
+      std::make_unique<RunMerger>(seams_.clock, *checkpointer_, copies_.slots(), options_.runs);
+  export_worker_ = MakeWorker();
   growth_ = std::make_unique<GroupGrowth>(*checkpointer_, options_.group_bytes,
                                           callbacks_.request_group_changes);
   sibling_growth_ = std::make_unique<GroupGrowth>(*growth_);
@@ -84,6 +88,7 @@ Status ServingState::Start() {
 
 void ServingState::Stop() {
   *alive_ = false;
+  export_worker_.reset();
   checkpointer_.reset();
 }
 
@@ -289,6 +294,9 @@ void ServingState::AdvanceRecent() {
 
 void ServingState::TickBackgroundWork(Lsn log_pin) {
   if (archive_ != nullptr) log_pin = std::min(log_pin, archive_->LogPin(writer_vdl_));
+  if (served_ != nullptr && served_->serves() &&
+      served_->base->totals().bytes > options_.preferred_above_bytes)
+    feeder_->recent().progress().page().preferred.store(1);
   PreferCompleteWindow();
   retired_.Tick();
   checkpointer_->Tick(log_pin);

@@ -26,11 +26,11 @@
 #include "core/base/check.h"
 #include "storage/node/apply/apply_monitor.h"
 #include "storage/node/apply/read_watch.h"
-#include "storage/node/apply/recent_feeder.h"
 #include "storage/node/apply/retired_environments.h"
 #include "storage/node/apply/shared_memory.h"
 #include "storage/node/checkpoint/checkpointer.h"
 #include "storage/node/checkpoint/group_growth.h"
+#include "storage/node/checkpoint/run_merger.h"
 #include "storage/node/disk/log_archive.h"
 #include "storage/node/state/copy_set.h"
 #include "storage/node/state/node_options.h"
@@ -88,6 +88,10 @@ class ServingState {
   void TickBackgroundWork(Lsn log_pin);
   /// Requests the splits and merges of protection groups that are due. Needs Start().
   void TickGroupGrowth();
+  /// Starts the merges of sorted runs that are due. Needs Start().
+  void TickMerges() { merger_->Tick(); }
+  /// Returns the worker that reads the base stores for peers and for the backup. Needs Start().
+  BackgroundWorker& export_worker() const { return *export_worker_; }
   /// Terminates processes that have held a read transaction for too long. Needs Start().
   void WatchReaders();
 
@@ -146,6 +150,8 @@ class ServingState {
   std::unique_ptr<SharedMemory> shared_memory_;
   std::unique_ptr<RecentFeeder> feeder_;
   std::unique_ptr<Checkpointer> checkpointer_;
+  std::unique_ptr<RunMerger> merger_;
+  std::unique_ptr<BackgroundWorker> export_worker_;
   std::unique_ptr<GroupGrowth> growth_;
   std::unique_ptr<GroupGrowth> sibling_growth_;  // For a copy that splits its groups by itself.
   std::unique_ptr<LogArchive> archive_;          // Null if no archive is configured.

@@ -55,6 +55,7 @@ void SessionSet::SendAcks() {
     SIM_MARK("a full recent layer holds the writer back");
     return;
   }
+  if (DelayAck()) return;
   copies_.ClearChanged();
   ack_due_us_.reset();
   if (writer_ == nullptr) return;
@@ -70,6 +71,20 @@ void SessionSet::SendAcks() {
   if (ack.copies.empty()) return;
   copies_were_level_ = ack.copies.size() == 2 && ack.copies[0].end == ack.copies[1].end;
   writer_->connection->Send(static_cast<uint16_t>(MessageType::kAck), ack.Encode());
+}
+
+bool SessionSet::DelayAck() {
+  const uint64_t interval_us = serving_.started() ? serving_.feeder().AckIntervalUs() : 0;
+  if (interval_us == 0) return false;
+  const uint64_t now_us = clock_.MonotonicNanos() / 1'000;
+  if (now_us >= next_ack_us_) {
+    next_ack_us_ = now_us + interval_us;
+    return false;
+  }
+  SIM_MARK("a nearly full recent layer slows the writer down");
+  ack_due_us_ = next_ack_us_;
+  ack_timer_->Arm(next_ack_us_ - now_us);
+  return true;
 }
 
 void SessionSet::AcknowledgeWrites() {

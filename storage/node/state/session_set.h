@@ -50,6 +50,7 @@ struct NodeSession {
   uint64_t compared_id = 0;
   uint64_t compared_since_ms = 0;  // The time at which the comparison began.
   uint64_t compared_ms = 0;        // The time of the peer's last request.
+  TaskLoop::Timer paced_reply;
 };
 
 class SessionSet {
@@ -73,8 +74,8 @@ class SessionSet {
 
   /// Makes `session` the current writer, unless the current one has a newer epoch.
   void OfferWriter(NodeSession& session);
-  /// Sends the positions of the copies to the writer if they have changed. Sends nothing while the
-  /// recent layer is full, which applies backpressure to the writer.
+  /// Sends the positions of the copies to the writer if they have changed. To apply backpressure,
+  /// it sends less often as the recent layer fills up, and nothing while it is full.
   void SendAcks();
   /// Acknowledges completed writes like SendAcks(). If the other copy is about to complete the same
   /// write, waits up to a millisecond for it, so that the writer is woken once for both.
@@ -104,6 +105,8 @@ class SessionSet {
   /// Returns true if both copies have the same log, but only one of them has written all of it.
   bool IsOneCopyStillWriting() const;
   void OnAckTimer();
+  /// Returns true if backpressure delays an acknowledgement, which the timer then sends.
+  bool DelayAck();
 
   const Clock& clock_;
   CopySet& copies_;
@@ -112,6 +115,7 @@ class SessionSet {
   NodeSession* writer_ = nullptr;
   bool copies_were_level_ = false;      // True if the last acknowledgement had the same LSN twice.
   std::optional<uint64_t> ack_due_us_;  // The time at which a delayed acknowledgement is sent.
+  uint64_t next_ack_us_ = 0;            // Backpressure allows no acknowledgement before this time.
   std::unique_ptr<TaskLoop::OneShot> ack_timer_;
 };
 

@@ -57,6 +57,7 @@ std::optional<size_t> GroupCompactor::NextGroup(const CopySlot& slot) {
     // LayerMonitor and BaseGroup::ReleaseFreeSpace() deal with groups that have frozen layers or
     // are nearly empty.
     if (group.may_need_flattening() || group.bytes < min_saving_bytes_) continue;
+    if (group.runs.count > 0) continue;  // Its waste is known only after they have been merged.
     Lsn& examined = examined_[slot.number][manifest.map.group(i).id];
     if (std::exchange(examined, group.written) != group.written) return i;
   }

@@ -11,6 +11,7 @@ import random
 import tempfile
 
 from lib.backups import now_us, one_instance, timestamp
+from lib.clients import scattered_table
 from lib.cluster import eventually
 from lib.power.volatile_cluster import VolatileCluster
 from lib.power.volatile_disks import VolatileDisks
@@ -149,6 +150,21 @@ class PowerLoss(IntegrationTest):
                 expected = update()
                 self.interrupt(cluster, checkpoint, flushes)
                 self.assertEqual(cluster.query(SUM), expected)
+
+    def test_during_merges(self):
+        with self.volatile_cluster() as cluster:
+            scattered_table.create(cluster)
+            for number in range(2 * CUTS):
+                expected = scattered_table.change(cluster, number)
+                if number % 2 == 1:  # The other cuts can also hit the checkpoint that writes the run.
+                    cluster.ctl("copy", "verify")
+                cluster.disks.fail_after(self.random.randrange(100))
+                eventually(cluster.disks.has_failed, 90, "the power to fail")
+                self.cut_power(cluster)
+                cluster.start(90)
+                self.assertEqual(cluster.query(scattered_table.CONTENTS, timeout_s=60), expected)
+            self.assertTrue(all(scattered_table.run_bytes(cluster)))
+            self.assertEqual(cluster.query("CHECK TABLE scattered.t", timeout_s=60)[-1][3], "OK")
 
     def test_during_clones(self):
         with self.volatile_cluster() as cluster:

@@ -133,8 +133,15 @@ Status BacktrackModel::Recover(storage::ReadView& view) {
   ASSIGN_OR_RETURN(const auto history, storage::ReadBacktrackHistory(view));
   const Rows state = ModelStateOf(all);
   ApplyBacktrack(history);
-  if (state != state_ && state != undecided_)
-    oracle_.Fail(fmt::format("a new writer finds the wrong state at LSN {}", view.lsn()));
+  if (state != state_ && state != undecided_) {
+    std::string matches;
+    for (size_t i = 0; i < points_.size(); ++i) {
+      const auto& [time_us, rows] = points_[i];
+      if (rows == state) matches += fmt::format("; it is that of point {} at {}", i, time_us);
+    }
+    oracle_.Fail(
+        fmt::format("a new writer finds the wrong state at LSN {}{}", view.lsn(), matches));
+  }
   const auto sequence = all.find(std::string(kModelSequence));
   const uint64_t stored = sequence == all.end() ? 0 : std::stoull(sequence->second);
   if (stored < sequence_) oracle_.Fail("the sequence of table ids has gone back");

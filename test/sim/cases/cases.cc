@@ -5,6 +5,7 @@
 
 #include "test/sim/backtrack/backtrack_cases.h"
 #include "test/sim/backup/backup_cases.h"
+#include "test/sim/cases/checkpoint_cases.h"
 #include "test/sim/cases/copy_cases.h"
 #include "test/sim/cases/disaster_cases.h"
 #include "test/sim/cases/lease_cases.h"
@@ -127,6 +128,9 @@ constexpr std::array kCases = {
     Case{"nodes-cloned-without-one", PrepareForNodes, CloneWithoutANode},
     Case{"data-mount-lost", UseDataMounts, LoseADataMount},
     Case{"crashes-during-compaction", CompactContinually, CrashDuringCompactions},
+    Case{"power-loss-during-merges", WriteManyRuns, LosePowerDuringMerges,
+         Canary::kRunDeletedEarly},
+    Case{"scrub-without-checkpoints", ScrubContinually, CountCheckpointsDuringScrubs},
 };
 
 }  // namespace

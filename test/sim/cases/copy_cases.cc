@@ -87,6 +87,7 @@ void LoseBaseStoreAheadOfPeers(Harness& harness) {
 }
 
 void CommitRarelyCheckpointOften(ClusterOptions& options) {
+  options.runs = {};  // The counter must be in the table `rows`, where the case corrupts it.
   options.workload.think_ns = 3 * kSecond;
   options.lanes = 2;
   options.checkpoint.interval_ms = 100;

@@ -90,6 +90,7 @@ void CompactContinually(ClusterOptions& options) {
   options.checkpoint.idle_ms = 100;
   options.checkpoint.idle_log_bytes = 1 << 30;
   options.compaction_min_bytes = 8 << 10;
+  options.runs.slice_bytes_max = 1 << 20;  // A compaction begins only after the runs are merged.
   options.move_bytes_per_s = 64 << 10;
   options.group_bytes = 16 << 20;
   options.workload.think_ns = 200 * kMs;

@@ -333,6 +333,10 @@ void AddVolumeMetrics(const Sources& cluster, MetricsText* text) {
       &CopyStatus::shared_bytes);
   add("sixfold_copy_private_bytes", "Size of the part of the copy's base store that is not shared.",
       &CopyStatus::private_bytes);
+  add("sixfold_copy_sorted_runs",
+      "Highest number of sorted runs in any protection group of the copy.", &CopyStatus::runs);
+  add("sixfold_copy_sorted_run_bytes",
+      "Size of the checkpointed changes that the copy has not merged yet.", &CopyStatus::run_bytes);
   add("sixfold_copy_corruptions_found_total",
       "Number of corrupt log batches and rows found in the copy.", &CopyStatus::corruptions_found);
   add("sixfold_copy_corruptions_repaired_total",

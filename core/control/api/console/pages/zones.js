@@ -73,6 +73,7 @@ function copyCard(copy) {
     definitionList([["state", isPaused() ? "paused" : copy.state],
       copy.role === "log-only" && ["role", copy.role],
       inService && ["log lag", bytes(Math.max(0, state.status.volume.vdl - copy.durable_lsn))],
+      copy.run_bytes > 0 && ["sorted runs", bytes(copy.run_bytes)],
       copy.corruptions_found > 0 && ["corruptions", `${copy.corruptions_repaired} of ${copy.corruptions_found} repaired`]]),
     Boolean(copy.reason) && element("p", { class: "bad-text" }, copy.reason),
     !isPaused() && (inService || detached) &&

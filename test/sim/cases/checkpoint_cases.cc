@@ -1,0 +1,92 @@
+#include "test/sim/cases/checkpoint_cases.h"
+
+#include <array>
+#include <set>
+
+#include "test/sim/cases/steps.h"
+
+namespace sixfold::sim {
+
+namespace {
+
+constexpr uint64_t kScrubbedIntervalMs = 1'500;
+
+/// Returns the base store of a host's first copy, or null if it is not in service.
+const storage::BaseStore* FirstBaseStoreOf(Harness& harness, size_t host) {
+  SimNode* const node = harness.cluster().host(host).node.get();
+  if (node == nullptr || node->daemon() == nullptr) return nullptr;
+  const storage::CopySlot& slot = *node->CollectStatus().slots.front();
+  return slot.serves() ? slot.base.get() : nullptr;
+}
+
+bool AwaitUnfinishedMerge(Harness& harness, size_t host) {
+  Lsn applied;
+  uint64_t run_bytes = 0;
+  return harness.WaitUntil(kWaitTimeoutNs, "no merge took several slices", [&] {
+    const storage::BaseStore* const base = FirstBaseStoreOf(harness, host);
+    if (base == nullptr) return false;
+    const bool same_checkpoint = std::exchange(applied, base->applied_lsn()) == base->applied_lsn();
+    const uint64_t before = std::exchange(run_bytes, base->totals().run_bytes);
+    return same_checkpoint && run_bytes > 0 && run_bytes < before;
+  });
+}
+
+}  // namespace
+
+void WriteManyRuns(ClusterOptions& options) {
+  options.runs = {.allowed = [] { return true; },
+                  .group_bytes_min = 0,
+                  .dense_leaf_bytes = 32 << 10,
+                  .block_bytes = 512,
+                  .filter_keys = 8,
+                  .fan_in = 2,
+                  .slice_bytes_max = 8 << 10,
+                  .optional_bytes_per_s = 16 << 10};
+  options.checkpoint.interval_ms = 400;
+  options.workload.think_ns = 40 * kMs;
+  options.workload.tables = true;
+}
+
+void LosePowerDuringMerges(Harness& harness) {
+  for (size_t cut = 0; cut < 2 * kHosts; ++cut) {
+    const size_t host = cut % kHosts;
+    if (!AwaitUnfinishedMerge(harness, host)) return;
+    const auto is_off = std::make_shared<bool>(false);
+    harness.cluster().CutPowerDuringCommit(host, [&harness, host, is_off] {
+      harness.PowerOff(host);
+      *is_off = true;
+    });
+    if (!harness.WaitUntil(kWaitTimeoutNs, "the power did not fail", [&] { return *is_off; }))
+      return;
+  }
+}
+
+void ScrubContinually(ClusterOptions& options) {
+  options.scrub = {.interval_ms = 1};
+  options.checkpoint.interval_ms = kScrubbedIntervalMs;
+  options.checkpoint.bytes = options.recent_bytes = options.group_bytes = 1 << 30;
+  options.workload.think_ns = 100 * kMs;
+}
+
+void CountCheckpointsDuringScrubs(Harness& harness) {
+  constexpr uint64_t kIntervals = 8, kSampleMs = 20;
+  AwaitCommits(harness);
+  std::array<std::set<Lsn>, kHosts> checkpoints;
+  for (uint64_t ms = 0; ms < kIntervals * kScrubbedIntervalMs; ms += kSampleMs) {
+    RunFor(harness, kSampleMs * kMs);
+    for (size_t host = 0; host < kHosts; ++host) {
+      if (const auto* base = FirstBaseStoreOf(harness, host))
+        checkpoints[host].insert(base->applied_lsn());
+    }
+  }
+  for (size_t host = 0; host < kHosts; ++host) {
+    const uint64_t passes = harness.cluster().host(host).node->CollectStatus().row_checks;
+    // The first LSN precedes the intervals, and a checkpoint may end on either edge.
+    if (passes > 0 && checkpoints[host].size() <= kIntervals + 2) continue;
+    harness.cluster().oracle().Fail(
+        fmt::format("host {} had {} checkpoints and {} scrubs in {} intervals", host,
+                    checkpoints[host].size(), passes, kIntervals));
+  }
+}
+
+}  // namespace sixfold::sim

@@ -1,0 +1,16 @@
+// Scripted cases about checkpoints and the merges of their sorted runs.
+#pragma once
+
+#include "test/sim/harness.h"
+
+namespace sixfold::sim {
+
+void WriteManyRuns(ClusterOptions& options);
+/// Cuts the power of each host several times, at the next commit after a slice of a merge.
+void LosePowerDuringMerges(Harness& harness);
+
+void ScrubContinually(ClusterOptions& options);
+/// Fails unless every daemon completes scrubs under load with one checkpoint for each interval.
+void CountCheckpointsDuringScrubs(Harness& harness);
+
+}  // namespace sixfold::sim
