@@ -101,12 +101,20 @@ StatusOr<ViewRows> SimInstance::ReadAt(Lsn at) {
   const auto cursor = view->NewCursor(storage::kLocalKeysEnd, kBacktrackModelKeys);
   ViewRows rows;
   RETURN_IF_ERROR(cursor->SeekForward(""));
-  while (cursor->Valid()) {
+  std::optional<std::string> misread;  // A key whose point read contradicts the scan.
+  for (size_t count = 0; cursor->Valid(); ++count) {
     const storage::RowView& row = cursor->row();
     rows.Add(row.key, row.value, row.lsn);
+    if (storage::RowView same; count % 16 == 0) {
+      ASSIGN_OR_RETURN(const bool found, view->Get(row.key, &same));
+      if (!found || same.lsn != row.lsn) misread = row.key;
+    }
     RETURN_IF_ERROR(cursor->Next());
   }
   RETURN_IF_ERROR(view->Verify());
+  if (misread.has_value())
+    cluster_.oracle().Fail(
+        fmt::format("at LSN {}, a point read of {} differs from a scan", at, *misread));
   return rows;
 }
 
