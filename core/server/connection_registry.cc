@@ -46,11 +46,13 @@ void ConnectionRegistry::RemoveLater(Connection& connection) {
   // The Watch of the running callback is part of the connection, so the callback must return first.
   connection.slot().events().Post([this, id = connection.id()] {
     std::unique_ptr<Connection> gone;
+    MutexLock totals(totals_mutex_);
     MutexLock lock(mutex_);
     const auto found = connections_.find(id.value());
     if (found == connections_.end()) return;
     gone = std::move(found->second);
     connections_.erase(found);
+    gone->session().CloseStatistics();
   });
 }
 
@@ -70,6 +72,8 @@ void ConnectionRegistry::RegisterEvent(Session& session) {
 }
 
 void ConnectionRegistry::UnregisterEvent(Session& session) {
+  MutexLock totals(totals_mutex_);
+  session.CloseStatistics();
   MutexLock lock(mutex_);
   std::erase(event_sessions_, &session);
 }

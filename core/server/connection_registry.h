@@ -40,6 +40,9 @@ class ConnectionRegistry {
   ~ConnectionRegistry();
 
   ConnectionLimit& limit() { return limit_; }
+  /// Returns the mutex under which the statistics of a session move to the totals of its account.
+  /// Hold it to add up closed and open sessions, so that each is counted exactly once.
+  Mutex& totals_mutex() const { return totals_mutex_; }
   /// Returns the number of client connections, including those that have not logged in yet.
   size_t connection_count() const;
   /// Returns true if a client has this id. Events are not considered.
@@ -91,6 +94,7 @@ class ConnectionRegistry {
   ConnectionId AssignId(uint64_t wanted) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   ConnectionLimit limit_;
+  mutable Mutex totals_mutex_ ABSL_ACQUIRED_BEFORE(mutex_);
   mutable Mutex mutex_;
   std::unordered_map<uint64_t, std::unique_ptr<Connection>> connections_ ABSL_GUARDED_BY(mutex_);
   std::vector<Session*> event_sessions_ ABSL_GUARDED_BY(mutex_);

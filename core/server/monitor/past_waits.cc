@@ -30,6 +30,7 @@ void PastWaits::Reset() {
 
 WaitsByKind AllWaits(const PastWaits& past_waits, const ConnectionRegistry& connections) {
   WaitsByKind all;
+  MutexLock totals(connections.totals_mutex());
   past_waits.ForEach(
       [&](const PastWaits::Account&, const WaitsByKind& waits) { AddWaits(&all, waits); });
   connections.ForEachConnection([&](Connection& connection) {

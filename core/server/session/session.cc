@@ -57,15 +57,20 @@ Session::Session(Server& server, ConnectionId id, ClientAddress client)
 
 Session::~Session() {
   exec::ReleaseNamedLocks(id_.value());
-  FlushAccountStatistics();
+  CloseStatistics();
 }
 
 // ---- changes to the session as a whole ----
 
 void Session::SetAccount(std::string account) {
+  MutexLock totals(server_.connections().totals_mutex());
   FlushAccountStatistics();
   security_.set_account_name(std::move(account));
   activity_.SetClient(security_);
+}
+
+void Session::CloseStatistics() {
+  if (!std::exchange(statistics_closed_, true)) FlushAccountStatistics();
 }
 
 void Session::FlushAccountStatistics() {

@@ -84,6 +84,8 @@ class Session final : public plan::SessionContext {
   /// Logs the session in as `account`, in the form user@host. The statistics that it has collected
   /// so far are credited to the previous user.
   void SetAccount(std::string account);
+  /// Credits the statistics of a session that is ending to its user. Only the first call counts.
+  void CloseStatistics();
   /// Changes the current database. The caller has checked that it exists and may be used. If
   /// `collation` is not null, it becomes collation_database.
   void SetSchema(std::string schema, const types::Collation* collation);
@@ -219,6 +221,7 @@ class Session final : public plan::SessionContext {
   plan::SharedUserLocks* shared_user_locks_ = nullptr;
   LocalInfileReader local_infile_reader_;
   SessionActivity activity_;
+  bool statistics_closed_ = false;
   StatementState statement_;
   SessionSettings settings_;
   UserVariables user_variables_;

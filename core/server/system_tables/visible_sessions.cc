@@ -36,6 +36,7 @@ std::map<SessionGroup, GroupTotals> TotalsBy(Grouping grouping, Session& session
                     HasHost(grouping) ? host : ""}];
   };
   const bool all = grouping == Grouping::kAll || CanSeeAllSessions(session);
+  MutexLock lock(session.server().connections().totals_mutex());
   for (const auto& [account, past] : session.server().monitoring().past_statements().accounts()) {
     if (grouping == Grouping::kThread || (!all && account.first != session.user())) continue;
     GroupTotals* totals = group_of(0, account.first, account.second);

@@ -181,3 +181,16 @@ class StatusAndSettings(IntegrationTest):
                 run(self.connect(user="app"), "SELECT 1")
             eventually(lambda: any(cause in line for log in self.shared.logs() for line in log.read_text().splitlines()
                                    if "init_connect failed" in line), what="the cause in the log")
+
+    def test_a_session_that_is_closing_counts_exactly_once(self):
+        run(self.admin, "CREATE USER visitor IDENTIFIED BY 'secret'", "GRANT SELECT ON d.* TO visitor")
+        totals = ("SELECT COUNT_STAR, TOTAL_CONNECTIONS FROM performance_schema.events_statements_summary_by_user_by_event_name "
+                  "JOIN performance_schema.users USING (USER) WHERE USER = 'visitor' AND EVENT_NAME = 'statement/sql/do'")
+        for sessions in range(1, 11):
+            visitor = self.connect(user="visitor")
+            run(visitor, "DO 1")
+            for n in range(300):  # Cached plans make the connection slow to destroy.
+                run(visitor, f"PREPARE p{n} FROM 'SELECT * FROM t x JOIN t y USING (a) JOIN t z USING (a)'", f"EXECUTE p{n}")
+            visitor.close()
+            for _ in range(20):
+                self.assertEqual(run(self.admin, totals), ((sessions, sessions),))

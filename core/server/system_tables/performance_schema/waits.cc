@@ -93,13 +93,17 @@ void FillWaitsBy(bool by_user, bool by_host, Session& session, VirtualRow& row) 
     AddWaits(&accounts[{by_user ? user : "", by_host ? host : ""}], waits);
   };
   const bool all = session.server().accounts().HasGlobal(session, catalog::Privilege::kProcess);
+  MutexLock totals(session.server().connections().totals_mutex());
   session.server().monitoring().past_waits().ForEach(
       [&](const PastWaits::Account& account, const WaitsByKind& waits) {
         if (all || account.first == session.user()) add(account.first, account.second, waits);
       });
-  ForEachVisibleSession(session, [&](const Session& other) {
-    add(other.activity().Describe().user, other.host(), other.activity().waits().stats());
+  session.server().connections().ForEachSession([&](const Session& other, bool logged_in) {
+    const std::string user = other.activity().user();
+    if (logged_in && (all || user == session.user()))
+      add(user, other.host(), other.activity().waits().stats());
   });
+  totals.Unlock();
   for (const auto& [account, waits] : accounts) {
     SendWaits(waits, row, [&, &account = account] {
       if (by_user) row.TextOrNull(account.first);
