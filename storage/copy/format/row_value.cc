@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "core/base/bytes.h"
+#include "core/base/checksum.h"
 
 namespace sixfold::storage {
 namespace {
@@ -16,9 +17,11 @@ constexpr uint8_t kHasPrevious = 2;
 constexpr uint8_t kKnownFlags = kTombstone | kHasPrevious;
 constexpr size_t kSummedFrom = 5;
 constexpr size_t kHeaderBytes = 13;
+constexpr size_t kInlineHashBytesMax = 1024;
 
 uint32_t RowChecksum(std::string_view user_key, uint8_t flags, std::string_view summed) {
   const uint64_t seed = XXH3_64bits(user_key.data(), user_key.size()) + flags;
+  if (summed.size() > kInlineHashBytesMax) return static_cast<uint32_t>(Checksum64(summed, seed));
   return static_cast<uint32_t>(XXH3_64bits_withSeed(summed.data(), summed.size(), seed));
 }
 
