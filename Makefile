@@ -1,6 +1,6 @@
 # The entry point for building and testing Sixfold. `make help` lists the targets. CMake and Ninja do the actual build.
 .DEFAULT_GOAL := help
-.PHONY: help deps deps-test deps-services deps-drivers deps-clang build programs build-single build-slow build-sim build-asan build-tsan build-portable \
+.PHONY: help deps deps-test deps-services deps-drivers deps-clang build programs programs-optimized build-portable-optimized build-single build-slow build-sim build-asan build-tsan build-portable \
   run check test test-full test-status test-slow test-slow-control test-slow-hosts test-slow-replication test-slow-storage test-browser \
   test-sim test-asan test-asan-unit test-asan-cluster test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential fuzz-replication \
   fuzz-plans sanitize lint tidy format bench \
@@ -19,6 +19,9 @@ CMAKE := cmake -S . -G Ninja
 CONFIGURE_RELEASE := $(CMAKE) -B $(RELEASE) -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON --log-level=WARNING >/dev/null
 CONFIGURE_ASAN := $(CMAKE) -B $(ASAN) -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_SANITIZE=address,undefined --log-level=WARNING >/dev/null
 NEW_SEEDS ?= 500
+# The packages get profile-guided and link-time optimization (packaging/README.md). A local image is built without them.
+OPTIMIZE ?= $(if $(filter-out %image,$(MAKECMDGOALS)),1,0)
+OPTIMIZED := $(if $(filter 0,$(OPTIMIZE)),,-optimized)
 # Prefixes a command that installs a prerequisite of some tests. Its failure is ignored, except with CI=true.
 OPTIONAL := $(if $(filter true,$(CI)),,-)
 
@@ -59,6 +62,9 @@ build-single: deps-clang ## Compile a debug build with Clang, file by file, into
 programs: deps
 	@$(CONFIGURE_RELEASE)
 	@ninja -C $(RELEASE) -j$(JOBS) programs
+
+programs-optimized: deps-test programs ## Build the programs as the packages have them, into build/release-optimized
+	@packaging/optimize/optimize_programs.sh $(RELEASE) $(RELEASE)-optimized $(JOBS)
 
 run: programs ## Start a local cluster from conf/sixfold.yaml; Ctrl-C stops it
 	@exec $(RELEASE)/bin/sixfoldd --config $(CONFIG)
@@ -209,18 +215,18 @@ bench-image: deps-test image ## Compare the start of the image and the memory of
 	@packaging/install_packages.sh podman
 	@$(PYTHON) test/bench/bench_image.py --build $(RELEASE) --archive build/image/sixfold.tar
 
-image: programs ## Build the container image `sixfold`, and save it as build/image/sixfold.tar (needs root)
+image: programs$(OPTIMIZED) ## Build the container image `sixfold`, and save it as build/image/sixfold.tar (needs root)
 	@packaging/install_packages.sh image
-	@packaging/container/build_image.sh $(RELEASE) build/image
+	@packaging/container/build_image.sh $(RELEASE)$(OPTIMIZED) build/image
 
 test-image: deps-test image ## Test the image, the Compose files and the Helm chart with Podman (needs root)
 	@packaging/install_packages.sh podman
 	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py compose kubernetes
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier image
 
-deb: deps programs ## Build the Debian server and client packages into build/deb
+deb: deps programs$(OPTIMIZED) ## Build the Debian packages into build/deb (OPTIMIZE=0 saves time, but gives slower programs)
 	@packaging/install_packages.sh package
-	@packaging/build_deb.sh $(RELEASE) build/deb
+	@packaging/build_deb.sh $(RELEASE)$(OPTIMIZED) build/deb
 
 test-deb: deb ## Install, upgrade, remove and purge the packages on a fresh Debian system (needs root, 4 minutes)
 	@packaging/test_deb.sh build/deb
@@ -237,15 +243,18 @@ build-portable: deps
 	  -DSIXFOLD_STATIC_DEPENDENCIES=ON --log-level=WARNING >/dev/null
 	@ninja -C $(PORTABLE) -j$(JOBS) programs
 
-rpm: build-portable ## Build RPM packages for RHEL 9 and compatible systems into build/rpm
-	@packaging/build_rpm.sh $(PORTABLE) build/rpm
+build-portable-optimized: deps-test programs build-portable
+	@packaging/optimize/optimize_programs.sh $(PORTABLE) $(PORTABLE)-optimized $(JOBS) -DSIXFOLD_STATIC_DEPENDENCIES=ON
+
+rpm: build-portable$(OPTIMIZED) ## Build RPM packages for RHEL 9 and compatible systems into build/rpm
+	@packaging/build_rpm.sh $(PORTABLE)$(OPTIMIZED) build/rpm
 
 test-rpm: rpm ## Install, upgrade and remove the RPM packages, and run a cluster from them (needs root, 2 minutes)
 	@packaging/install_packages.sh package
 	@packaging/test_rpm.sh build/rpm
 
-dist: build-portable ## Build an archive that runs from any directory on Debian 12 and 13 into build/dist
-	@packaging/build_dist.sh $(PORTABLE) build/dist
+dist: build-portable$(OPTIMIZED) ## Build an archive that runs from any directory on Debian 12 and 13 into build/dist
+	@packaging/build_dist.sh $(PORTABLE)$(OPTIMIZED) build/dist
 
 test-dist: dist ## Run the archive on fresh systems with Debian 12 and 13 (needs root)
 	@packaging/install_packages.sh image

@@ -3,7 +3,7 @@
 #
 # Checks that the packages are reproducible. DEB and RPM are the directories of the packages built from this checkout.
 # Builds the packages again in another directory, with an empty compiler cache and a different umask, time zone and
-# locale. Lists the files that differ.
+# locale. The recorded profile is an input like the sources. Lists the files that differ.
 set -eu
 deb="$(realpath "$1")"
 rpm="$(realpath "$2")"
@@ -14,6 +14,7 @@ trap 'rm -rf "$work"' EXIT
 copy="$work/another/place/with_a_longer_name"
 mkdir -p "$copy"
 git ls-files -co --exclude-standard -z | tar -c --null --files-from - | tar -x -C "$copy"
+[ ! -d build/profile ] || cp -r --parents build/profile "$copy"
 (
   umask 027
   export TZ=Asia/Tokyo LC_ALL=C CCACHE_DIR="$work/ccache"

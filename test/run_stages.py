@@ -26,7 +26,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 RESULTS = "test/stage_results.json"
 LIMIT_MINUTES = 25  # For a stage on two cores, without its build.
 # These variables could make a stage ignore errors, run nothing, or do less than usual.
-UNSET_VARIABLES = ("MAKEFLAGS", "GNUMAKEFLAGS", "MFLAGS", "MAKEOVERRIDES", "NEW_SEEDS", "SECONDS", "SEED", "TARGETS")
+UNSET_VARIABLES = ("MAKEFLAGS", "GNUMAKEFLAGS", "MFLAGS", "MAKEOVERRIDES", "NEW_SEEDS", "OPTIMIZE", "SECONDS", "SEED", "TARGETS")
 
 # A stage depends on every file except those that it lists, as Git pathspecs.
 NOTES = ("CHANGELOG.md", "CONTRIBUTING.md", "docs/internals", "test/durations.json")
@@ -54,11 +54,11 @@ STAGES = {
     "test-fuzz": Stage("build-asan", DOCUMENTATION),
     "test-tsan": Stage("build-tsan", DOCUMENTATION + CLUSTER_TESTS),
     "test-image": Stage("image", NOTES),
-    "test-dist": Stage("build-portable", CLUSTER_TESTS),
-    "test-deb": Stage("programs", CLUSTER_TESTS),
-    "test-systemd": Stage("programs", CLUSTER_TESTS),
-    "test-rpm": Stage("build-portable", CLUSTER_TESTS),
-    "reproducible": Stage("build-portable", CLUSTER_TESTS),
+    "test-dist": Stage("build-portable-optimized", CLUSTER_TESTS),
+    "test-deb": Stage("programs-optimized", CLUSTER_TESTS),
+    "test-systemd": Stage("programs-optimized", CLUSTER_TESTS),
+    "test-rpm": Stage("build-portable-optimized", CLUSTER_TESTS),
+    "reproducible": Stage("build-portable-optimized", CLUSTER_TESTS),
 }
 
 

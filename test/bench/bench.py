@@ -48,6 +48,7 @@ def parse_options():
     parser.add_argument("--sections", type=subset_of(SECTIONS), default=list(SECTIONS), help=f"a subset of {','.join(SECTIONS)}")
     parser.add_argument("--peers", type=subset_of(PEERS), default=PEERS, help=f"a subset of {','.join(PEERS)}")
     parser.add_argument("--append", action="store_true", help="keep the earlier results of the sections that do not run")
+    parser.add_argument("--strict", action="store_true", help="shut the servers down instead of killing them, and fail if a measurement of Sixfold fails")
     parser.add_argument("--bin", type=pathlib.Path, default=pathlib.Path("build/release/bin"), help="the directory of Sixfold's programs")
     parser.add_argument("--before", type=pathlib.Path, help="also measure the programs of another build, in this directory")
     parser.add_argument("--out", type=pathlib.Path, default=pathlib.Path("build/comparison"), help="the directory of the data and the results")
@@ -97,13 +98,16 @@ def run(options, sections, settings, builds):
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))  # Unwind, so that the servers are stopped.
     results = open_results(options, settings)
     directory = options.out.resolve()
-    Runner(settings, sections, ServerPool(builds, options.peers, directory / "data", directory), directory, results).run()
+    runner = Runner(settings, sections, ServerPool(builds, options.peers, directory / "data", directory, options.strict), directory, results)
+    runner.run()
     print("\n" + report.render(results))
+    if options.strict and (runner.sixfold_has_failed or runner.replaced_clusters):
+        sys.exit("A measurement of Sixfold has failed. See the notes in the report.")
 
 
 def publish(results):
-    if any(run["profile"] == "smoke" for run in results.runs):
-        sys.exit("The results include a run with the profile `smoke`, whose numbers mean nothing. Run `make bench` with another profile.")
+    if any(run["profile"] in ("smoke", "training") for run in results.runs):
+        sys.exit("The results include a run with the profile `smoke` or `training`, whose numbers mean nothing. Run `make bench` with another profile.")
     if unlisted := targets.unlisted_keys(results):
         sys.exit(f"The report would omit {', '.join(unlisted)}. Add a row for each to test/bench/comparison/targets.py.")
     page = DOCS / "benchmarks.md"

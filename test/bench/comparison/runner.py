@@ -54,6 +54,7 @@ class Runner:
         self.loader = Loader(pool.data / "rows", settings)
         self.remaining = list(sections)  # The first one is running.
         self.sixfold_has_failed = False
+        self.replaced_clusters = 0  # The clusters that were replaced after a failure.
         self.started = time.monotonic()
         self.deadline = self.started + (settings.time_limit_minutes * 60 or math.inf) - CLEANUP_S
 
@@ -81,6 +82,7 @@ class Runner:
                 if self.sixfold_has_failed:
                     self.pool.replace_cluster()
                     self.sixfold_has_failed = False
+                    self.replaced_clusters += 1
                 section.measure(self)
         except Unavailable as reason:
             self.note(f"The section was skipped: {reason}.")

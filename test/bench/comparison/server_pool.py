@@ -12,7 +12,8 @@ PEERS = ("mariadb", "mysql", "mysql_replicated")
 class ServerPool:
     """`builds` maps "sixfold", and optionally "before", to directories of programs. `peers` is a subset of PEERS."""
 
-    def __init__(self, builds, peers, data, logs):
+    def __init__(self, builds, peers, data, logs, stops_cleanly=False):
+        self.stops_cleanly = stops_cleanly
         self.builds, self.peers, self.data, self.logs = builds, peers, data, logs
         self.running = {}  # By name.
 
@@ -42,6 +43,8 @@ class ServerPool:
             self.remove(self.running.pop(name))
 
     def remove(self, server):
+        if self.stops_cleanly:
+            server.stop()
         with contextlib.suppress(OSError), open(server.directory / "log", "rb") as log, open(self.logs / f"{server.name}.log", "ab") as copy:
             shutil.copyfileobj(log, copy)
         server.remove()

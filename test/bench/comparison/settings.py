@@ -60,3 +60,6 @@ PROFILES = {
                       connections_seconds=1, lag_seconds=2, kills=3, kill_interval_seconds=0.5, large_tables=2, large_rows=20_000,
                       checkpoint_rows=40_000, checkpoint_seconds=2, steady_seconds=4, memory_seconds=1, application_seconds=0.1),
 }
+# The packages are optimized for the code that this profile runs (packaging/README.md). Its results mean nothing either.
+PROFILES["training"] = dataclasses.replace(PROFILES["smoke"], bulk_rows=100_000, oltp_rows=20_000, oltp_seconds=2, tpch_scale=5.0,
+                                           query_timeout_seconds=60.0, tpcc_seconds=5, checkpoint_rows=100_000, checkpoint_seconds=5)
