@@ -274,6 +274,8 @@ void CopySwitch::OnDiskProbed(CopySlot& slot, const Status& status) {
         if (absl::IsUnavailable(*verified) ||
             (!verified->ok() && IsCopyLocked(options_, slot.directory)))
           return KeepOffline(slot, *verified);
+        if (absl::IsDataLoss(*verified) && !std::exchange(slot.base_corrupt, true))
+          ++slot.corruptions_found;
         if (!verified->ok()) {
           log::Warning(
               "copy {} at {}: verification failed: {}; rebuilding its base store from the other "

@@ -47,7 +47,7 @@ int Compare(const ClusterConfig& cluster, double timeout_s, bool as_json) {
       comparison == Comparison::kDifferent
           ? "the copies DIFFER at the same LSN"
           : fmt::format("the copies did not reach the same LSN within {} s. Pause writes and "
-                        "check that all copies are online",
+                        "check with `sixfoldctl status` that no copy is offline or full",
                         timeout_s));
 }
 

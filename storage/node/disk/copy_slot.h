@@ -61,6 +61,7 @@ struct CopySlot {
   // The corrupt items (log batches, headers, row ranges and rows) since the daemon started.
   uint64_t corruptions_found = 0;
   uint64_t corruptions_repaired = 0;
+  bool base_corrupt = false;  // The next rebuild counts as a repair.
 
   /// Returns the id of the copy, or CopyId() if it is not known.
   CopyId id() const {

@@ -39,7 +39,7 @@ class BaseRebuild {
   /// Returns true while a background job of the rebuild is running.
   virtual bool writing() const = 0;
   /// Returns false once the rebuild has succeeded or failed. The caller should then destroy it.
-  /// Call it about every 50 ms.
+  /// Call it at every tick.
   virtual bool Tick() { return writing() || !ended_; }
   /// Returns the LSN of the image that is being copied, or 0 if it is not known yet.
   Lsn image() const { return image_; }

@@ -87,6 +87,7 @@ void PeerCatchUp::OnCopyOnline(CopySlot& slot) {
 }
 
 bool PeerCatchUp::Rebuild(CopySlot& slot) {
+  slot.base_corrupt = true;
   return !std::exchange(catch_ups_[slot.number]->wants_base, true);
 }
 
@@ -111,7 +112,9 @@ void PeerCatchUp::Tick() {
   bool wanted = false;
   for (const auto& catch_up : catch_ups_) {
     CheckProgress(*catch_up->slot);
-    wanted |= catch_up->wants_base || catch_up->ticks_stuck >= kStalledTicks;
+    // A finished rebuild holds a read transaction on its source until TickRebuild() destroys it.
+    wanted |=
+        catch_up->wants_base || catch_up->base != nullptr || catch_up->ticks_stuck >= kStalledTicks;
   }
   if (!wanted) return;
   links_.KeepConnected();
@@ -388,6 +391,7 @@ void PeerCatchUp::FinishRebuild(CopySlot& slot, CatchUp& catch_up, Lsn image) {
   log::Info("copy {}: {} LSN {}; catching up from the log", slot.host->state().copy(),
             slot.log_only() ? "log restarted at" : "base store rebuilt up to", image);
   slot.host->OnRebuilt(image);
+  if (std::exchange(slot.base_corrupt, false)) ++slot.corruptions_repaired;
   slot.rebuilding = false;
   slot.blocked_reason.clear();
   slot.answer = AckState::kGap;  // It has missed the batches that were sent during the rebuild.

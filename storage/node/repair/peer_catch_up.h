@@ -45,7 +45,7 @@ class PeerCatchUp final : public PeerLinks::Client {
   /// false if that is already scheduled or running.
   bool Rebuild(CopySlot& slot);
 
-  /// Checks what the copies are missing, and requests it. Call it about every 50 ms.
+  /// Checks what the copies are missing, and requests it. Call it at every tick.
   void Tick();
   /// Returns the lowest LSN of the log that a copy built from its sibling (the AZ's other copy)
   /// still needs, or kMaxLsn.
