@@ -158,9 +158,6 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.runs.allowed = [data_dir = cluster.data_dir] {
     return ReadFeatureLevel(data_dir).value_or(0) >= feature_level::kSortedRuns;
   };
-  // Six copies of this size fill half of the memory.
-  if (node.name == cluster.azs.front().name)
-    options.preferred_above_bytes = UsableMemoryBytes() / 12;
   options.retain_log_bytes = settings.retain_log_bytes;
   options.creates_log_only = cluster.full_copies == 3;
   options.has_backup = cluster.backup.enabled();

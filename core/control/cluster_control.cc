@@ -52,7 +52,7 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kResumingPollUs = 3'000;  // A client is waiting for each step.
-constexpr uint64_t kIdlePollUs = 100'000;
+constexpr uint64_t kIdlePollUs = 100'000;    // LocalInstance takes a longer gap for a stall.
 constexpr uint64_t kPausedPollUs = 1'000'000;
 
 }  // namespace
@@ -431,7 +431,7 @@ uint64_t ClusterControl::Poll() {
   // Other hosts report changes that only a poll discovers.
   const bool settled = failover_->election().settled() || config_.instances.empty();
   const bool idle = !config_.is_multi_host() && settled && !pause_->activity().working();
-  return idle ? kIdlePollUs : PollTimer::kBusyPeriodUs;
+  return idle ? kIdlePollUs : kBusyPollUs;
 }
 
 void ClusterControl::PollDuringPause() {

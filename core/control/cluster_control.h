@@ -18,6 +18,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
+#include "core/base/runtime/poll_timer.h"
 #include "core/base/status.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/cluster/pause/pause_record.h"
@@ -25,7 +26,6 @@
 #include "core/control/host/supervisor/call.h"
 #include "core/control/host/supervisor/creation_times.h"
 #include "core/control/host/supervisor/supervisor.h"
-#include "core/control/poll_timer.h"
 
 namespace sixfold::control {
 
@@ -179,7 +179,8 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<PendingPassword> pending_password_;
   CreationTimes creation_times_;
   std::shared_ptr<const ClusterServices> api_services_;
-  PollTimer poll_{loop_, clock_, [this] { return Poll(); }};
+  static constexpr uint64_t kBusyPollUs = 20'000;
+  PollTimer poll_{loop_, clock_, kBusyPollUs, [this] { return Poll(); }};
 };
 
 }  // namespace sixfold::control

@@ -23,7 +23,7 @@
 namespace sixfold::server {
 namespace {
 
-constexpr uint64_t kHeartbeatSlackUs = 200'000;
+constexpr uint64_t kHeartbeatSlackUs = 275'000;
 constexpr uint64_t kRolePollUs = 2'000;
 
 /// Returns a lease that ends before a fast failover can begin. A single host needs none, because no
@@ -33,6 +33,20 @@ uint64_t WriterLeaseMs(const ClusterConfig& cluster) {
   if (!cluster.is_multi_host()) return 0;
   const uint64_t silence_ms = cluster.settings.writer_silence_ms;
   return silence_ms == 0 ? kMaxLeaseMs : std::min(silence_ms, kMaxLeaseMs);
+}
+
+/// Returns true if the instances of the last AZ read from the first one, so that a single host
+/// caches fewer copies of each row. A hung disk stops all instances that read from it, so the
+/// second AZ must have an instance that can take over.
+bool IsLastAzUnread(const ClusterConfig& cluster) {
+  const auto is_remote = [&](const InstanceConfig& each) { return cluster.ReadsRemotely(each); };
+  if (cluster.is_multi_host() || cluster.HasAdditionalNodes() ||
+      std::ranges::any_of(cluster.instances, is_remote))
+    return false;
+  const auto has_instance = [&](const AzConfig& az) {
+    return std::ranges::count(cluster.instances, az.name, &InstanceConfig::az) > 0;
+  };
+  return has_instance(cluster.azs.at(1)) || !has_instance(cluster.azs.back());
 }
 
 }  // namespace
@@ -53,7 +67,8 @@ Instance::~Instance() {
 storage::VolumeOptions Instance::Options() const {
   storage::VolumeOptions options;
   options.cluster_id = cluster_.storage_id();
-  options.az = self_.az;
+  const bool shares_first_az = self_.az == cluster_.azs.back().name && IsLastAzUnread(cluster_);
+  options.az = shares_first_az ? cluster_.azs.front().name : self_.az;
   options.runtime_dir = cluster_.data_dir;
   for (const AzConfig& az : cluster_.azs) {
     options.storage_sockets.push_back(cluster_.StorageAddress(az));
@@ -145,6 +160,7 @@ StatusOr<std::unique_ptr<storage::QuorumWriter>> Instance::OpenWriter(
     ::usleep(kRolePollUs);
   }
   storage::Candidacy candidacy;
+  candidacy.last_az_is_unread = IsLastAzUnread(cluster_);
   if (condition != nullptr) candidacy.condition = *condition;
   if (remote_storage_ != nullptr) {
     candidacy.remote_read_stall_ms = [this] {

@@ -81,6 +81,8 @@ class AzMaps final : public SnapshotRegistry {
   bool corrupt() const { return page().corrupt.load(std::memory_order_relaxed) != 0; }
   /// Stops all readers of this AZ, and makes its daemon rebuild the shared memory.
   void ReportCorruption() const { progress_.page().corrupt.store(1); }
+  /// Tells the storage daemon that a read has failed on corrupt data.
+  void RequestScrub() const { progress_.page().scrub_requested.store(1); }
   /// Returns true if the files were deleted or replaced, so that no daemon will see them again.
   bool Abandoned() const;
   /// Releases the memory of abandoned maps. Threads that still use this object get errors.

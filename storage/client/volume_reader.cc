@@ -12,7 +12,7 @@ namespace sixfold::storage {
 namespace {
 
 // Other AZs are considered after this long without a heartbeat.
-constexpr uint64_t kQuietNs = 100'000'000;
+constexpr uint64_t kQuietNs = 150'000'000;
 // Switch to an AZ whose last heartbeat is this much newer.
 constexpr uint64_t kHeartbeatGapNs = 200'000'000;
 constexpr uint64_t kLaggingUs = 200'000;  // Switch to an AZ whose lag is this much lower.
@@ -130,8 +130,6 @@ void MappedVolumeReader::RefreshMaps(uint64_t now_ns) const {
   for (const auto& az : azs_) {
     AzMaps* const maps = az->maps.load();
     if (maps != nullptr) maps->ReleaseStaleEnvironments();
-    if (maps != nullptr && maps->page().preferred.load() != 0)
-      home_ = static_cast<size_t>(&az - azs_.data());
     if (maps == nullptr || maps->Abandoned()) Attach(*az, clock_.MonotonicNanos()).IgnoreError();
   }
 }
@@ -149,19 +147,15 @@ void MappedVolumeReader::ReselectAz() const {
   const ProgressPage& here = azs_[at]->maps.load()->page();
   uint64_t last_heartbeat_ns = here.heartbeat_ns.load(std::memory_order_relaxed);
   const uint64_t lag_us = here.lag_us.load(std::memory_order_relaxed);
-  const size_t home_index = home_.load(std::memory_order_relaxed);
-  if (at == home_index && lag_us < kLaggingUs && now_ns < last_heartbeat_ns + kQuietNs) [[likely]]
+  if (at == 0 && lag_us < kLaggingUs && now_ns < last_heartbeat_ns + kQuietNs) [[likely]]
     return;
-  if (AzMaps* home = azs_[home_index]->maps.load(); at != home_index && home != nullptr) {
-    bool avoided = clock_.MonotonicNanos() < azs_[home_index]->avoid_until_ns.load();
+  if (AzMaps* home = azs_[0]->maps.load(); at != 0 && home != nullptr) {
+    bool avoided = clock_.MonotonicNanos() < azs_[0]->avoid_until_ns.load();
     if (!avoided && home->page().heartbeat_ns.load() + kHomeSlackNs >= last_heartbeat_ns &&
         HasCaughtUpWith(home->page(), here)) {
-      if (!current_.compare_exchange_strong(at, home_index)) return;
+      if (!current_.compare_exchange_strong(at, 0)) return;
       SIM_MARK("reads go home");
-      if (!ShouldLog(&next_home_log_ns_)) return;
-      if (home_index == 0) return log::Info("switching reads back to this instance's own AZ");
-      log::Info("switching reads to {}, whose cached rows the instances of this host share",
-                azs_[home_index]->name);
+      if (ShouldLog(&next_home_log_ns_)) log::Info("switching reads back to {}", azs_[0]->name);
       return;
     }
   }
@@ -188,6 +182,7 @@ void MappedVolumeReader::ReselectAz() const {
 
 void MappedVolumeReader::RecordFailure(const AzMaps& az, const Status& status) const {
   if (!absl::IsUnavailable(status) && !absl::IsDataLoss(status)) return;
+  if (absl::IsDataLoss(status)) az.RequestScrub();
   uint64_t now = clock_.MonotonicNanos();
   size_t at = current_.load();
   for (const auto& one : azs_) {

@@ -1,7 +1,6 @@
 // Implements VolumeReader on the shared memory of the AZs on this host. In this file, "the reader"
 // is that object and not a read-only instance. It prefers the instance's own AZ, called its home,
-// and uses another one while the home AZ is stalled. If the volume is too large to cache once for
-// each AZ, one AZ declares itself the home of all instances.
+// and uses another one while the home AZ is stalled.
 //
 // The reader switches to another AZ if that AZ's last heartbeat from the writer is at least 0.2
 // seconds newer, or if its lag is at least 0.2 seconds lower. It never switches to an AZ that is
@@ -112,7 +111,6 @@ class MappedVolumeReader final : public VolumeReader {
   const Clock& clock_;
   MappedVolumeHistory history_{*this};
   std::vector<std::unique_ptr<Az>> azs_;
-  mutable std::atomic<size_t> home_ = 0;
   mutable std::atomic<size_t> current_ = 0;
   /// The highest value that Progress() has returned.
   mutable std::atomic<uint64_t> reported_applied_ = 0;

@@ -139,21 +139,6 @@ TEST_F(TwoAzTest, LeavesAnAzWithoutHeartbeatsAndReturnsHome) {
   EXPECT_EQ(Get(Lsn(30)), "3");
 }
 
-TEST_F(TwoAzTest, ReadsFromAPreferredAzWhileItIsHealthy) {
-  for (const int az : {0, 1}) Put(az, Lsn(10), std::to_string(az));
-  OpenReader();
-  const auto read_after_heartbeats = [&](std::initializer_list<int> azs) {
-    clock_.now_ns += 300'000'000;
-    for (const int az : azs) ReceiveHeartbeat(az);
-    return Get(reader_->Progress().applied);
-  };
-  EXPECT_EQ(read_after_heartbeats({0, 1}), "0");
-  azs_[1].recent->progress().page().preferred = 1;
-  EXPECT_EQ(read_after_heartbeats({0, 1}), "1");
-  EXPECT_EQ(read_after_heartbeats({0}), "0");
-  EXPECT_EQ(read_after_heartbeats({0, 1}), "1");
-}
-
 TEST_F(TwoAzTest, LogsSwitchesOnceAMinute) {
   log::KeepRecent(100);
   const auto logged = [] {

@@ -61,7 +61,7 @@ class CopySwitch {
   /// Builds new copies on `mount`, whose disk an operator has replaced by an empty one. Returns an
   /// error, and changes nothing, if the mount is not this AZ's or still holds its copies.
   Status AcceptNewDisk(const std::string& mount);
-  /// Takes failed copies offline and probes whether they can return. Call it about every 50 ms.
+  /// Takes failed copies offline and probes whether they can return. Call it at every tick.
   void Tick();
 
  private:

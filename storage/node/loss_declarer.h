@@ -58,7 +58,7 @@ class LossDeclarer {
   /// Calls Declare() for a JSON request of the control socket
   /// (docs/internals/formats/control-api.md).
   void Answer(const std::string& request, std::function<void(std::string)> reply);
-  /// Advances the running request. Call it about every 50 ms.
+  /// Advances the running request. Call it at every tick.
   void Tick();
 
  private:

@@ -18,6 +18,11 @@ constexpr uint64_t kFaultUsMax = uint64_t{100} * 365 * 86'400 * 1'000'000;  // A
 
 uint16_t Code(MessageType type) { return static_cast<uint16_t>(type); }
 
+bool IsSentWhileIdle(MessageType type) {
+  return type == MessageType::kVdl || type == MessageType::kHello || type == MessageType::kFetch ||
+         type == MessageType::kPinLog || type == MessageType::kPinSecondaries;
+}
+
 AckState AckStateFor(CopyState::AppendVerdict verdict) {
   using Verdict = CopyState::AppendVerdict;
   switch (verdict) {
@@ -49,14 +54,14 @@ std::tuple<bool, Lsn, uint64_t> RankAsSource(const CopySlot& slot, Lsn from) {
 
 RequestHandler::RequestHandler(const NodeSeams& seams, const NodeOptions& options,
                                FaultDisk& fault_disk, CopySet& copies, ServingState& serving,
-                               SessionSet& sessions, PinHandlers pins)
+                               SessionSet& sessions, Callbacks callbacks)
     : seams_(seams),
       options_(options),
       fault_disk_(fault_disk),
       copies_(copies),
       serving_(serving),
       sessions_(sessions),
-      pins_(std::move(pins)) {}
+      callbacks_(std::move(callbacks)) {}
 
 void RequestHandler::OnAccept(std::unique_ptr<Connection> connection, bool remote) {
   NodeSession* const session = &sessions_.Add(std::move(connection), remote);
@@ -94,6 +99,7 @@ Status RequestHandler::Dispatch(NodeSession& session, uint16_t type, std::string
   if (options_.spread.additional &&
       (kind == MessageType::kPromise || kind == MessageType::kAppend || kind == MessageType::kVdl))
     return InvalidArgument("an additional storage node accepts no writer");
+  if (!IsSentWhileIdle(kind)) callbacks_.activity();
   switch (kind) {
     case MessageType::kHello:
       return OnHello(session, body);
@@ -279,14 +285,14 @@ Status RequestHandler::OnFetch(NodeSession& session, std::string_view body) {
 Status RequestHandler::OnPinLog(NodeSession& session, std::string_view body) {
   ASSIGN_OR_RETURN(const PinLog pin, PinLog::Decode(body));
   session.backs_up = true;
-  pins_.backup(pin.from);
+  callbacks_.backup(pin.from);
   return OkStatus();
 }
 
 Status RequestHandler::OnPinSecondaries(NodeSession& session, std::string_view body) {
   ASSIGN_OR_RETURN(const PinSecondaries pins, PinSecondaries::Decode(body));
   session.backs_up = true;
-  pins_.secondaries(pins);
+  callbacks_.secondaries(pins);
   return OkStatus();
 }
 

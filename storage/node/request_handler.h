@@ -29,15 +29,18 @@ class PlacementService;
 
 class RequestHandler {
  public:
-  /// Receive the positions from which the backup and the secondary clusters still need the log.
-  struct PinHandlers {
+  struct Callbacks {
+    // These two receive the positions from which the backup and the secondary clusters still need
+    // the log.
     std::function<void(Lsn)> backup;
     std::function<void(const PinSecondaries&)> secondaries;
+    /// Is called for each message, except for those that an idle cluster also sends.
+    std::function<void()> activity;
   };
 
   /// The references must outlive the handler. `fault_disk` receives the simulated disk faults.
   RequestHandler(const NodeSeams& seams, const NodeOptions& options, FaultDisk& fault_disk,
-                 CopySet& copies, ServingState& serving, SessionSet& sessions, PinHandlers pins);
+                 CopySet& copies, ServingState& serving, SessionSet& sessions, Callbacks callbacks);
   ~RequestHandler() { *alive_ = false; }
 
   /// Names the receiver of the messages between nodes. Call it before OnAccept().
@@ -78,7 +81,7 @@ class RequestHandler {
   CopySet& copies_;
   ServingState& serving_;
   SessionSet& sessions_;
-  const PinHandlers pins_;
+  const Callbacks callbacks_;
   ProbeService probes_{seams_.clock, copies_, serving_};
   PromiseService promises_{seams_.clock, copies_, serving_, sessions_, probes_};
   PlacementService* placement_ = nullptr;

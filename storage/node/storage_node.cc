@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/base/check.h"
+#include "core/cluster/messages/storage_commands.h"
 #include "core/cluster/topology/control_socket.h"
 #include "storage/node/checkpoint/job_scheduler.h"
 #include "storage/node/clone/layer_monitor.h"
@@ -30,6 +31,7 @@ namespace sixfold::storage {
 namespace {
 
 constexpr uint64_t kTickUs = 50'000;
+constexpr uint64_t kIdleTickUs = 500'000;
 
 }  // namespace
 
@@ -50,7 +52,13 @@ StorageNode::StorageNode(const Seams& seams, const NodeOptions& options)
       sessions_(seams_.loop, seams_.clock, copies_, serving_),
       requests_(seams_, options_, fault_disk_, copies_, serving_, sessions_,
                 {[this](Lsn from) { retention_->OnBackupPosition(from); },
-                 [this](const PinSecondaries& pins) { retention_->OnSecondaryPositions(pins); }}) {}
+                 [this](const PinSecondaries& pins) { retention_->OnSecondaryPositions(pins); },
+                 [this] { tick_.Hurry(); }}),
+      tick_(seams_.loop, seams_.clock, kTickUs, [this] {
+        Tick();
+        if (!IsIdle()) tick_.Hurry();
+        return kIdleTickUs;
+      }) {}
 
 StorageNode::~StorageNode() {
   seams_.disk.SetAfterCompletions(nullptr);
@@ -72,7 +80,7 @@ StatusOr<std::unique_ptr<StorageNode>> StorageNode::Open(const Seams& seams,
   });
   node->CreateScheduler();
   RETURN_IF_ERROR(node->Listen());
-  node->tick_ = seams.loop.Every(kTickUs, [raw = node.get()] { raw->Tick(); });
+  node->tick_.Start();
   return node;
 }
 
@@ -155,6 +163,8 @@ Status StorageNode::Listen() {
   ASSIGN_OR_RETURN(control_, topology::ControlServer::Open(
                                  *seams_.sockets, options_.control_socket,
                                  [this](const std::string& request, topology::ControlReply reply) {
+                                   if (!ReceivedCommand(request).Is<messages::StatusCommand>())
+                                     tick_.Hurry();
                                    control_handler_->Answer(request, std::move(reply));
                                  }));
   return OkStatus();
@@ -187,6 +197,19 @@ void StorageNode::Tick() {
   serving_.WatchReaders();
   sessions_.SendAcks();
   copies_.MaintainLogs();
+}
+
+bool StorageNode::IsIdle() const {
+  const auto is_healthy = [this](const auto& slot) {
+    return (slot->log_only() ? slot->serves_log() : slot->serves()) && !slot->space.low() &&
+           slot->host->state().acknowledged() >= serving_.writer_vdl();
+  };
+  const bool archives =
+      !options_.archive.directory.empty() && serving_.archived() < serving_.writer_vdl();
+  return serving_.HasWriter() && !archives && !serving_.checkpointer().has_jobs() &&
+         !base_scrub_->in_session() && !placement_->spread() &&
+         serving_.feeder().recent().applied() >= serving_.writer_vdl() &&
+         std::ranges::all_of(copies_.slots(), is_healthy);
 }
 
 void StorageNode::WatchDiskSpace() {

@@ -1,5 +1,5 @@
 // The storage daemon of one AZ. This class creates the daemon's parts, connects them, and drives
-// them from one timer.
+// them from one timer, which slows down while the daemon is idle.
 //
 //   CopySet         the AZ's two copies, each with a log and a base store
 //   ServingState    the recent layer, the copy that readers use, and checkpoints
@@ -32,6 +32,7 @@
 #include <string>
 
 #include "core/base/net/network.h"
+#include "core/base/runtime/poll_timer.h"
 #include "core/base/runtime/task_loop.h"
 #include "storage/node/disk/fault_disk.h"
 #include "storage/node/request_handler.h"
@@ -101,6 +102,8 @@ class StorageNode {
   void CreateScheduler();
   Status Listen();
   void Tick();
+  /// Returns true if the parts have nothing to do but to watch for faults and for scheduled work.
+  bool IsIdle() const;
   void WatchDiskSpace();
 
   FaultDisk fault_disk_;  // Wraps the caller's disk. seams_.disk refers to it.
@@ -134,7 +137,7 @@ class StorageNode {
   std::unique_ptr<Listener> tls_listener_;  // Null if the cluster has no other hosts.
   SessionSet sessions_;
   RequestHandler requests_;
-  TaskLoop::Timer tick_;
+  PollTimer tick_;
 };
 
 }  // namespace sixfold::storage

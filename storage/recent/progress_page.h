@@ -8,7 +8,7 @@
 //
 // The page is the 4096-byte file `progress` in the directory of the recent layer, and
 // docs/internals/formats/progress.md has its layout. Only the daemon writes it, except for
-// `waiters` and `corrupt`. Numbers are accessed atomically.
+// `waiters`, `corrupt` and `scrub_requested`. Numbers are accessed atomically.
 //
 // Ordering: the daemon makes data readable before it publishes the LSN of that data. `generation`
 // is odd while the daemon switches to another environment of the recent layer or to another
@@ -86,9 +86,8 @@ struct ProgressPage {
   std::atomic<uint64_t> corrupt;
   /// The generation in which readers last had to reopen the base store.
   std::atomic<uint64_t> base_generation;
-  /// Nonzero if all instances of the host should read from this AZ, so that the page cache holds
-  /// each row once.
-  std::atomic<uint64_t> preferred;
+  /// Nonzero if a read has failed on corrupt data. The daemon clears it, and schedules a scrub.
+  std::atomic<uint64_t> scrub_requested;
   uint64_t reserved[22];
   char recent_directory[kPathBytes];  // The environment of this generation.
   char base_directory[kPathBytes];    // The base store of the served copy.

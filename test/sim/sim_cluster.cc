@@ -127,7 +127,6 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
   options.log = options_.log;
   options.checkpoint = options_.checkpoint;
   options.runs = options_.runs;
-  if (host == 0) options.preferred_above_bytes = options_.group_bytes;
   options.scrub = options_.scrub;
   options.spread = options_.spread;
   if (options_.archives) options.archive.directory = HostDirectory(host);

@@ -33,7 +33,9 @@ SimInstance::~SimInstance() {
   held_.clear();
 }
 
-void SimInstance::Promote(const storage::Candidacy& candidacy) {
+void SimInstance::Promote(const storage::Candidacy& requested) {
+  storage::Candidacy candidacy = requested;
+  candidacy.last_az_is_unread = cluster_.options().one_machine;
   CHECK(writer_ == nullptr);
   cluster_.world().Trace(
       fmt::format("{} in {} is promoted", process_.name(), cluster_.host(host_).machine.name));

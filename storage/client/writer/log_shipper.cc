@@ -23,7 +23,9 @@ LogShipper::LogShipper(TaskLoop& loop, const Clock& clock,
       clock_(clock),
       links_(links),
       home_az_(std::move(home_az)),
-      flush_timer_(loop.MakeOneShot([this] { FlushAll(); })) {}
+
+      flush_timer_(loop.MakeOneShot([this] { FlushAwaited(); })),
+      unread_timer_(loop.MakeOneShot([this] { FlushAll(); })) {}
 
 void LogShipper::Start(SentBatch opening) {
   CHECK(retained_.empty());
@@ -36,8 +38,9 @@ void LogShipper::Start(SentBatch opening) {
 void LogShipper::Ship(SentBatch batch) {
   CHECK_EQ(batch.header.prev_end, retained_.back().header.end_lsn);  // Invariant 1.
   const uint64_t now_us = NowUs();
-  busy_ = now_us - std::exchange(shipped_us_, now_us) < kMaxDelayUs;
-  const bool may_defer = busy_ && batch.padded.size() <= kMaxGroupedBatchBytes;
+  interval_us_ = now_us - std::exchange(shipped_us_, now_us);
+  const bool may_defer =
+      interval_us_ < unread_delay_us_ && batch.padded.size() <= kMaxGroupedBatchBytes;
   const std::optional<size_t> az = may_defer ? deferred_az_.Choose(now_us) : std::nullopt;
   deferred_ = az.has_value() ? links_[*az].get() : nullptr;
   retained_bytes_ += batch.padded.size();
@@ -47,13 +50,14 @@ void LogShipper::Ship(SentBatch batch) {
   }
   if (deferred_ == nullptr) return;
   SIM_MARK("a batch for one AZ is deferred");
-  flush_timer_->Arm(kMaxDelayUs);
+  ArmTimers();
 }
 
 void LogShipper::OnDurable(Lsn vdl) {
   CHECK_GE(vdl, vdl_);
   vdl_ = vdl;
-  if (deferred_ != nullptr) deferred_az_.OnDurable(WasNeededForQuorum(*deferred_), NowUs());
+  if (deferred_ != nullptr)
+    deferred_az_.OnDurable(WasNeededForQuorum(*deferred_), NowUs() - shipped_us_, NowUs());
   TrimRetainedBatches();
 }
 
@@ -77,12 +81,30 @@ void LogShipper::TrimRetainedBatches() {
 }
 
 void LogShipper::AnnounceVdl() {
-  if (!busy_) return FlushAll();
-  const bool expedited = NowUs() < expedited_until_us_.load();
+  if (interval_us_ >= kMaxDelayUs) return FlushAwaited();
+  const bool expedited = IsExpedited();
   for (const auto& link : links_) {
-    if (expedited && IsReadByWriter(*link)) Flush(*link);
+    if (expedited && link->az() == home_az_) Flush(*link);
   }
+  ArmTimers();
+}
+
+void LogShipper::ArmTimers() {
+  if (delays_last_az()) unread_timer_->Arm(unread_delay_us_);
   flush_timer_->Arm(kMaxDelayUs);
+}
+
+void LogShipper::FlushAwaited() {
+  const bool awaits_quorum = deferred_ != nullptr && vdl_ < retained_.back().header.end_lsn;
+  const bool late = awaits_quorum && deferred_az_.IsLate(NowUs() - shipped_us_);
+  // A session that is still waiting may have had to switch to the last AZ.
+  if (late || IsExpedited() || interval_us_ >= unread_delay_us_ || !delays_last_az())
+    return FlushAll();
+  for (size_t az = 0; az < links_.size(); ++az) {
+    if (az + 1 < links_.size() || !deferred_az_.IsCandidate(az)) Flush(*links_[az]);
+  }
+  unread_timer_->Arm(unread_delay_us_);
+  if (awaits_quorum) flush_timer_->Arm(kMaxDelayUs);
 }
 
 void LogShipper::ExpediteVdl() {
@@ -141,11 +163,12 @@ void LogShipper::OnCopiesChanged(const Membership& membership, const std::set<Co
   std::vector<size_t> candidates;
   const bool one_host = std::ranges::all_of(links_, [](const auto& link) { return link->local(); });
   for (size_t az = 0; one_host && az < links_.size(); ++az) {
-    if (IsReadByWriter(*links_[az])) continue;
+    if (links_[az]->az() == home_az_) continue;
     std::set<CopyId> others = following;
     for (const auto& [id, copy] : links_[az]->copies()) others.erase(id);
     if (membership.IsWriteQuorum(others)) candidates.push_back(az);
   }
+  if (delays_last_az()) std::ranges::reverse(candidates);
   deferred_az_.set_candidates(std::move(candidates));
 }
 

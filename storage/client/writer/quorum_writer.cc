@@ -29,6 +29,8 @@ constexpr size_t kRecordBytesMax = kMaxAheadBytes - (2 << 20);  // A record must
 constexpr size_t kTrailerEntryBytesMax = 4 << 20;
 constexpr uint64_t kStalledMs = 1'000;
 constexpr uint64_t kTickUs = 50'000;
+constexpr uint64_t kIdleTickUs =
+    125'000;  // Readers leave an AZ that has missed 200 ms of heartbeats.
 constexpr uint64_t kRewindAgainMs = 200;
 
 }  // namespace
@@ -59,7 +61,8 @@ QuorumWriter::QuorumWriter(const VolumeOptions& options, const Seams& seams)
       network_(seams.network),
       inbox_(options.batch_bytes),
       group_commit_timer_(loop_.MakeOneShot([this] { TakeQueued(); })),
-      commit_delay_timer_(loop_.MakeOneShot([this] { TakeQueued(); })) {
+      commit_delay_timer_(loop_.MakeOneShot([this] { TakeQueued(); })),
+      tick_(loop_, clock_, kTickUs, [this] { return Tick(); }) {
   for (const std::string& address : options.storage_sockets) {
     links_.push_back(std::make_unique<DaemonLink>(loop_, network_, address, options.cluster_id,
                                                   fmt::format("writer in {}", options.az), *this));
@@ -99,6 +102,7 @@ void QuorumWriter::Start(const OpenedCallback& opened, const Candidacy& candidac
                                      [this, opened](StatusOr<VolumeOpener::Opened> result) {
                                        OnOpened(std::move(result), opened);
                                      });
+  if (candidacy.last_az_is_unread) shipper_.DelayLastAz();
   prober_.emplace(loop_, clock_, options_, links_, candidacy);
   if (candidacy.condition) {
     opener_->Hold();
@@ -113,9 +117,9 @@ void QuorumWriter::Start(const OpenedCallback& opened, const Candidacy& candidac
   for (const auto& link : links_) link->Connect();
 }
 
-/// Starts the timeout of recovery, which the periodic tick replaces once the volume is open.
+/// Starts the timeout of recovery.
 void QuorumWriter::LimitRecovery(const OpenedCallback& opened) {
-  tick_ = loop_.After(options_.quorum_loss_timeout_ms * 1000, [this, opened] {
+  recovery_timeout_ = loop_.After(options_.quorum_loss_timeout_ms * 1000, [this, opened] {
     log::Warning("cannot open the volume for writing: {}", ToString(opener_->TimeoutStatus()));
     opened(opener_->TimeoutStatus());
     StopLoop();
@@ -153,8 +157,8 @@ QuorumWriter::~QuorumWriter() {
 }
 
 void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedCallback& result) {
+  recovery_timeout_.Cancel();
   if (!opened.ok()) {
-    tick_.Cancel();
     result(opened.status());
     return StopLoop();
   }
@@ -172,7 +176,7 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
   UpdateWritable();
   OnDurable();
   contested_since_ms_ = clock_.MonotonicMillis();
-  tick_ = loop_.Every(kTickUs, [this] { Tick(); });
+  tick_.Start();
   log::Info("volume {} is open for writing in epoch {}, which starts at LSN {}", volume_.ToString(),
             epoch_, header.first_lsn);
   // Only a few copies may know of an unfinished membership change or of a declaration of lost
@@ -402,6 +406,7 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   space_.Spend(batch.padded.size());
   if (open_batches_.empty()) progress_ms_ = clock_.MonotonicMillis();
   open_batches_.push_back({tail_.end, commits});
+  tick_.Hurry();
   pace_.OnSent();
   pace_.commit_delay().CountCommits(commits);
   shipper_.Ship(std::move(batch));
@@ -535,8 +540,8 @@ std::vector<DecidedCommit> QuorumWriter::TakeDecided() {
 
 // ---- Timeouts ----
 
-void QuorumWriter::Tick() {
-  if (fenced()) return;
+uint64_t QuorumWriter::Tick() {
+  if (fenced()) return kIdleTickUs;
   room_bytes_.store(space_.QuorumRoom(tracker_->membership(), FollowingCopies()),
                     std::memory_order_relaxed);
   inbox_.TakeInto(&waiting_);
@@ -549,6 +554,7 @@ void QuorumWriter::Tick() {
   ExpireCommits(clock_.MonotonicMillis());
   EndContestedEpoch(clock_.MonotonicMillis());
   SendReadyBatches();
+  return shipper_.delays_last_az() && writable() ? kIdleTickUs : kTickUs;
 }
 
 void QuorumWriter::OnProbeReply(DaemonLink& link, uint64_t sent_ms, const ProbeReply& reply) {

@@ -22,7 +22,7 @@
 #include <optional>
 
 #include "core/base/mutex.h"
-#include "core/base/runtime/task_loop.h"
+#include "core/base/runtime/poll_timer.h"
 #include "storage/client/space_budget.h"
 #include "storage/client/writer/batch_pace.h"
 #include "storage/client/writer/commit_inbox.h"
@@ -147,7 +147,8 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   void OnDurable();
   /// Reports the commits at or below the VDL as durable.
   void DecideInFlight();
-  void Tick();
+  /// Returns the period of the ticks while no batches are sent.
+  uint64_t Tick();
   void ExpireCommits(uint64_t now_ms);
   void Fence(Epoch by);
   void EndEpoch();
@@ -189,7 +190,8 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   MembershipChanger membership_changer_{links_};
   std::unique_ptr<TaskLoop::OneShot> group_commit_timer_;
   std::unique_ptr<TaskLoop::OneShot> commit_delay_timer_;
-  TaskLoop::Timer tick_;
+  TaskLoop::Timer recovery_timeout_;
+  PollTimer tick_;
 
   std::atomic<uint64_t> durable_{0};
   std::atomic<bool> fenced_{false};

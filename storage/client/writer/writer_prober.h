@@ -28,6 +28,9 @@ struct Candidacy {
   /// Returns the time since an instance that uses read servers last heard of the writer through
   /// them. It is null if the instance reads the copies of its own AZ.
   std::function<uint64_t()> remote_read_stall_ms = nullptr;
+  /// True if the cluster has a single host, and no instance normally reads from its last AZ.
+  /// The writer then wakes the storage daemons less often.
+  bool last_az_is_unread = false;
 };
 
 class WriterProber {

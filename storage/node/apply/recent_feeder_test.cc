@@ -4,8 +4,10 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <set>
 
 #include "storage/recent/env/recent_cursor.h"
 #include "test/lib/fed_layer_fixture.h"
@@ -89,6 +91,23 @@ TEST_F(RecentFeederTest, ATransactionThatFillsTheLayerIsFedToItsEnd) {
   Append(3);
   EXPECT_FALSE(Advance());
   EXPECT_LT(feeder_->recent().applied(), end());
+}
+
+TEST_F(RecentFeederTest, AcknowledgementsSlowDownInStepsBeforeTheyStop) {
+  OpenFeeder(8 << 20);
+  std::vector<uint64_t> intervals_us;
+  for (uint64_t txn = 1; txn < 500 && !feeder_->MustWait(); ++txn) {
+    intervals_us.push_back(feeder_->AckIntervalUs());
+    Append(txn, 0, 0, 64 << 10);
+    while (Advance()) {
+    }
+  }
+  ASSERT_TRUE(feeder_->MustWait());
+  EXPECT_TRUE(std::ranges::is_sorted(intervals_us));
+  EXPECT_EQ(intervals_us[intervals_us.size() * 4 / 5], 0u);
+  EXPECT_GT(std::set(intervals_us.begin(), intervals_us.end()).size(), 5u);
+  ASSERT_TRUE(feeder_->recent().Trim(feeder_->checkpoint_limit()).ok());
+  EXPECT_EQ(feeder_->AckIntervalUs(), 0u);
 }
 
 }  // namespace

@@ -52,5 +52,11 @@ TEST(CheckpointTurnTest, EndsWhenCommitsStopOrTheLayerIsNearlyFull) {
   EXPECT_EQ(CheckpointTurn({1'000, Lsn(500), 1}, 10'000, 1'000).Used({1'000, Lsn(500), 1}), 1);
 }
 
+TEST(CheckpointTurnTest, LastsWithoutCommitsOnAnIdleVolume) {
+  auto turn = CheckpointTurn::WhileIdle({1'000, Lsn(500), 0.5}, 10'000, 1'000);
+  EXPECT_EQ(turn.Used({6'000, Lsn(500), 0.5}), 0.5);
+  EXPECT_EQ(turn.Used({11'000, Lsn(500), 0.5}), 1);
+}
+
 }  // namespace
 }  // namespace sixfold::storage

@@ -100,13 +100,17 @@ void Checkpointer::RunExclusiveWhenIdle(std::function<void()> job, std::function
 
 void Checkpointer::RunInBackground(std::function<void()> job, std::function<void()> done) {
   const auto began_us = std::make_shared<uint64_t>();
+  ++jobs_;
   worker_->Run(
       [&clock = clock_, began_us, job = std::move(job)] {
         *began_us = clock.MonotonicNanos() / 1'000;
         job();
       },
       [this, began_us, done = std::move(done), alive = alive_] {
-        if (*alive) budget_.Charge(*began_us, clock_.MonotonicNanos() / 1'000);
+        if (*alive) {
+          --jobs_;
+          budget_.Charge(*began_us, clock_.MonotonicNanos() / 1'000);
+        }
         done();
       });
 }
@@ -301,7 +305,8 @@ Lsn Checkpointer::OldEnoughLsn(uint64_t now_ms) {
 
 bool Checkpointer::ShouldCheckpoint(uint64_t now_ms, Lsn target) {
   return TakeScheduledTurn(now_ms, target) ||
-         (idle() && target >= NeededInRecent() + options_.idle_log_bytes) ||
+         (idle() && target >= NeededInRecent() + options_.idle_log_bytes &&
+          host_lock_.TryAcquire()) ||
          feeder_.recent().full() || IsDueForSpace(now_ms, target);
 }
 
@@ -451,8 +456,12 @@ void Checkpointer::Start(Lsn target, bool paced) {
   feeder_.recent().progress().page().checkpoints_unfinished.fetch_add(1);
   const CheckpointFloors floors = PrepareFloors(target);
   const auto copies = std::make_shared<std::vector<CopyCheckpoint>>(PrepareCopies(target));
-  const CheckpointTurn turn(TurnPosition(), options_.interval_ms / options_.turns,
-                            last_log_interval_ / options_.turns);
+  const uint64_t turn_ms = options_.interval_ms / options_.turns;
+  const uint64_t turn_bytes = last_log_interval_ / options_.turns;
+  const CheckpointTurn turn =
+      idle() ? CheckpointTurn::WhileIdle(TurnPosition(), std::min(turn_ms, options_.idle_ms / 4),
+                                         turn_bytes)
+             : CheckpointTurn(TurnPosition(), turn_ms, turn_bytes);
   pace_ = std::make_shared<Pace>(clock_, copies->size(), target, turn);
   // A copy that catches up from its log needs many checkpoints, and each waits for its sibling.
   const auto catches_up = [](const CopyCheckpoint& copy) { return copy.range == nullptr; };

@@ -6,8 +6,7 @@
 // (checkpoint_schedule.h), and when the volume has become idle. It includes only changes that are
 // at least `age_min_ms` old, so that shorter statements need not register their MVCC read
 // snapshots. Before it starts, its target LSN is published and the registered snapshots are read
-// (snapshot_table.h). While commits arrive, it is spread over the daemon's turn
-// (checkpoint_pacer.h). Otherwise both base stores are written in parallel.
+// (snapshot_table.h). It is spread over the daemon's turn (checkpoint_pacer.h).
 //
 // Maintenance runs between checkpoints: splitting and merging groups, and removing the rows of
 // dropped tables. Its budget is twice the size of the last checkpoint, which is enough to copy and
@@ -68,7 +67,8 @@ class Checkpointer {
   ~Checkpointer();
 
   /// Starts a checkpoint or maintenance if any is due. The log from `pin` on is not recycled,
-  /// because peers or the archive still need it. Call it at least every 100 ms.
+  /// because peers or the archive still need it. Call it at least every 100 ms while the log grows
+  /// or has_jobs() is true.
   void Tick(Lsn pin);
   /// Queues `job` on the checkpoint thread, and then calls `done` on the home thread.
   void RunInBackground(std::function<void()> job, std::function<void()> done);
@@ -89,6 +89,8 @@ class Checkpointer {
   /// Returns true while a checkpoint, maintenance or an exclusive job is running.
   bool busy() const { return busy_; }
   bool checkpointing() const { return checkpointing_; }
+  /// Returns true while any job is running or waiting for the checkpoint thread.
+  bool has_jobs() const { return jobs_ > 0 || !when_idle_.empty() || !forced_ms_.empty(); }
   /// Makes the running checkpoint, if there is one, continue without pauses. Call it when urgent
   /// work has to wait for the checkpoint thread.
   void Hurry();
@@ -197,6 +199,7 @@ class Checkpointer {
   struct Pace;
   std::shared_ptr<Pace> pace_;  // Null unless a checkpoint is running.
   bool busy_ = false;
+  size_t jobs_ = 0;    // The unfinished calls of RunInBackground().
   Lsn release_until_;  // ReleaseLog() is in effect while the applied LSN is below this.
   std::deque<std::function<void()>> when_idle_;  // The waiting calls of RunExclusiveWhenIdle().
   bool ran_waiting_job_ = false;                 // The last idle tick ran one of them.

@@ -43,7 +43,7 @@ class VolumeForker {
 
   /// Handles the command `fork` of the control socket, and calls `reply` at once or later.
   void Answer(const std::string& request, std::function<void(std::string)> reply);
-  /// Advances the attempt. Call it about every 50 ms, before checkpoints are started.
+  /// Advances the attempt. Call it at every tick, before checkpoints are started.
   void Tick();
 
  private:

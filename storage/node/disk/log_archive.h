@@ -37,7 +37,7 @@ class LogArchive {
              std::unique_ptr<BackgroundWorker> worker);
   ~LogArchive() { *alive_ = false; }
 
-  /// Starts archiving the next piece of log, if there is one. Call it about every 50 ms.
+  /// Starts archiving the next piece of log, if there is one. Call it at every tick.
   void Tick(uint64_t now_ms);
   /// Returns the LSN from which the log must be retained for the archive, given the current VDL.
   Lsn LogPin(Lsn vdl) const;

@@ -17,7 +17,7 @@ class LogFollower {
   LogFollower(const NodeSeams& seams, const NodeOptions& options, CopySet& copies,
               ServingState& serving);
 
-  /// Sends a request unless one is being answered. Call it about every 50 ms.
+  /// Sends a request unless one is being answered. Call it at every tick.
   void Tick();
 
  private:

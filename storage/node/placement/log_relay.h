@@ -28,7 +28,7 @@ class LogRelay {
   void OnLogAdvanced() {
     if (!waiting_.empty()) AnswerWaiting(/*even_without_log=*/false);
   }
-  /// Answers all requests, as a heartbeat. Call it about every 50 ms.
+  /// Answers all requests, as a heartbeat. Call it at every tick.
   void Tick();
 
  private:

@@ -26,14 +26,16 @@ class PlacementService {
   PlacementService(const NodeSeams& seams, const NodeOptions& options, CopySet& copies,
                    ServingState& serving, SessionSet& sessions, PeerLinks& links);
 
-  /// Follows the log and the placement, and exchanges reports. Call it about every 50 ms, before
+  /// Follows the log and the placement, and exchanges reports. Call it at every tick, before
   /// logs are recycled. Needs ServingState::Start().
   void Tick();
-  /// Starts the work that needs the checkpoint thread. Call it about every 50 ms, except while a
+  /// Starts the work that needs the checkpoint thread. Call it at every tick, except while a
   /// scrub is in a session.
   void TickJobs();
   /// Returns true while checkpoints are held for an import, so that no scrub may start.
   bool importing() const { return importer_.in_session(); }
+  /// Returns true if the volume has additional storage nodes.
+  bool spread() const { return follower_.has_value() || watch_.spread(); }
   /// Returns the lowest LSN from which another node needs the log, or kMaxLsn.
   Lsn LogPin() const;
 

@@ -26,7 +26,7 @@ class RangeImporter final : public PeerLinks::Client {
                 PeerLinks& links);
   ~RangeImporter() override { *alive_ = false; }
 
-  /// Advances the import. Call it about every 50 ms, except while a scrub is in a session.
+  /// Advances the import. Call it at every tick, except while a scrub is in a session.
   void Tick();
   bool in_session() const { return stage_ != Stage::kIdle; }
   /// Returns the bytes of rows that have been copied since the daemon started.

@@ -28,7 +28,7 @@ class RangeReleaser {
 
   /// Takes note of the placement. Call it after each PlacementWatch::Refresh().
   void Observe();
-  /// Starts a step if one is due. Call it about every 50 ms, except while a scrub is in a session.
+  /// Starts a step if one is due. Call it at every tick, except while a scrub is in a session.
   void Tick();
   /// Returns the keys that a running step may be removing from the held ranges.
   const KeySet& leaving() const { return leaving_; }

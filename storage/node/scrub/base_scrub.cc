@@ -42,11 +42,22 @@ BaseScrub::BaseScrub(TaskLoop& loop, const Clock& clock, const ScrubOptions& opt
 void BaseScrub::Tick() {
   if (!serving_.started() || options_.interval_ms == 0) return;
   const uint64_t now_ms = clock_.MonotonicMillis();
+  TakeRequestOfReaders(now_ms);
   const bool works = stage_ == Stage::kReading || stage_ == Stage::kRepairing;
   if (stage_ != Stage::kIdle && !works && now_ms >= until_ms_) return End();
   if (stage_ == Stage::kAligning) return TryAlign();
   if (stage_ != Stage::kIdle || now_ms < next_ms_) return;
   session_ == 0 ? Begin() : SendRequest(CopyId());
+}
+
+/// A pass that is under way may have passed the corrupt rows, so the request waits for its end.
+void BaseScrub::TakeRequestOfReaders(uint64_t now_ms) {
+  constexpr uint64_t kDelayMs = 10'000;  // Spaces the passes if the corruption cannot be repaired.
+  if (stage_ != Stage::kIdle || !position_.empty() || next_ms_ <= now_ms + kDelayMs) return;
+  if (serving_.feeder().recent().progress().page().scrub_requested.exchange(0) == 0) return;
+  log::Warning("an instance has read corrupt data in this AZ; a scrub starts in {} s",
+               kDelayMs / 1000);
+  next_ms_ = now_ms + kDelayMs;
 }
 
 void BaseScrub::Begin() {

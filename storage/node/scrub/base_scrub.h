@@ -45,7 +45,7 @@ class BaseScrub final : public PeerLinks::Client {
             ServingState& serving, PeerLinks& links, PeerCatchUp& catch_up, RangeSources& sources);
   ~BaseScrub() override { *alive_ = false; }
 
-  /// Advances the scrub. Call it about every 50 ms.
+  /// Advances the scrub. Call it at every tick.
   void Tick();
   bool in_session() const { return peer_ != nullptr || stage_ != Stage::kIdle; }
   /// Returns the number of completed passes over all rows.
@@ -85,6 +85,7 @@ class BaseScrub final : public PeerLinks::Client {
   void OnRepaired(const RangeRepair& repair);
   void AdvanceRange();
   void EndPass();
+  void TakeRequestOfReaders(uint64_t now_ms);
   void End();
   std::vector<LocalCopy*> WrongCopies(uint64_t correct_hash);
 

@@ -21,7 +21,7 @@ class HistoryScrub {
                ServingState& serving, PeerCatchUp& catch_up);
   ~HistoryScrub() { *alive_ = false; }
 
-  /// Advances the scrub. Call it about every 50 ms.
+  /// Advances the scrub. Call it at every tick.
   void Tick();
 
  private:

@@ -57,8 +57,6 @@ struct NodeOptions {
   SharedMemoryOptions shared_memory;
   uint64_t group_bytes = 10ull << 30;  // A larger protection group is split.
   size_t open_groups_max = 512;        // The number of groups that stay open in each base store.
-  /// Once a copy has been larger than this, all instances of the host read from this AZ.
-  uint64_t preferred_above_bytes = UINT64_MAX;
   uint64_t move_bytes_per_s = 64 << 20;
   uint64_t compaction_min_bytes = 8 << 20;  // No group is rewritten to free less than this.
   /// A process that holds a read transaction longer is killed.

@@ -294,9 +294,7 @@ void ServingState::AdvanceRecent() {
 
 void ServingState::TickBackgroundWork(Lsn log_pin) {
   if (archive_ != nullptr) log_pin = std::min(log_pin, archive_->LogPin(writer_vdl_));
-  if (served_ != nullptr && served_->serves() &&
-      served_->base->totals().bytes > options_.preferred_above_bytes)
-    feeder_->recent().progress().page().preferred.store(1);
+
   PreferCompleteWindow();
   retired_.Tick();
   checkpointer_->Tick(log_pin);

@@ -25,7 +25,7 @@ class DiskBalancer {
                ServingState& serving)
       : clock_(clock), move_bytes_per_s_(move_bytes_per_s), copies_(copies), serving_(serving) {}
 
-  /// Watches the mounts, and starts a step of a move if one is due. Call it about every 50 ms, once
+  /// Watches the mounts, and starts a step of a move if one is due. Call it at every tick, once
   /// the volume is served.
   void Tick();
   /// Passes a change of the mounts to the base stores, and looks for moves again.

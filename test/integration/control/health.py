@@ -133,16 +133,16 @@ class OneHost(IntegrationTest):
                 with cluster.connect("db-3", user="ann") as connection:
                     return connection.cursor().execute("SELECT * FROM d.t") >= 0
             eventually(read_as_ann, 20, "the privilege at the reader")
-            stall_az(cluster, 2)
+            stall_az(cluster, 0)
             cluster.query("REVOKE SELECT ON d.t FROM ann")
             cluster.query("INSERT INTO d.t VALUES (-1)")
             eventually(lambda: cluster.query("SELECT id FROM d.t WHERE id = -1", "db-3"), 20, "the row at the reader")
             with self.assertRaisesRegex(pymysql.MySQLError, "1142"):
                 read_as_ann()
-            eventually(lambda: has_reason(cluster, "AZ az-c cannot apply the log"), 30, "the reason in the health report")
-            self.assertGreater(metric(cluster, "sixfold_apply_lag_seconds", "az-c"), 1)
+            eventually(lambda: has_reason(cluster, "AZ az-a cannot apply the log"), 30, "the reason in the health report")
+            self.assertGreater(metric(cluster, "sixfold_apply_lag_seconds", "az-a"), 1)
             eventually(lambda: health(cluster)["writable"], 30, "the cluster to become writable")
-            stall_logs(cluster, (4, 5), seconds=0)
+            stall_logs(cluster, (0, 1), seconds=0)
             cluster.ctl("wait", "--healthy")
 
     def test_the_last_cluster_endpoint(self):

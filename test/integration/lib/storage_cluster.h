@@ -183,6 +183,12 @@ class StorageCluster {
       options.storage_sockets.push_back("unix:" + cluster_.StorageSocket(Az(each)));
     return options;
   }
+  /// Returns options for a reader that uses no other AZ.
+  VolumeOptions OneAzOptions(char az) const {
+    VolumeOptions options = Options(az);
+    options.storage_sockets.clear();
+    return options;
+  }
   /// Returns options for a writer that times out quickly when there is no quorum.
   VolumeOptions ShortTimeoutOptions() const {
     VolumeOptions options = Options();

@@ -42,7 +42,7 @@ class SeededVolumeTest : public testing::Test {
   /// Returns the newest value of `key` in the AZ once that has applied `lsn`, or "none".
   std::string Read(char az, Lsn lsn, std::string_view key) {
     EXPECT_TRUE(WaitFor([&] { return cluster_.CaughtUp(az, lsn); })) << cluster_.Status(az);
-    const auto reader = OpenVolumeReader(cluster_.Options(az)).value();
+    const auto reader = OpenVolumeReader(cluster_.OneAzOptions(az)).value();
     const auto view = reader->OpenView(reader->Progress().applied).value();
     RowView row;
     return view->Get(key, &row).value() ? std::string(row.value) : "none";

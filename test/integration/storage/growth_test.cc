@@ -131,7 +131,7 @@ TEST(Growth, groups_split_while_writers_write_and_readers_read) {
   stop = true;
   reading.join();
   for (char az : StorageCluster::kAzs) {
-    auto other = OpenVolumeReader(cluster.Options(az));
+    auto other = OpenVolumeReader(cluster.OneAzOptions(az));
     ASSERT_TRUE(other.ok());
     ASSERT_TRUE((*other)->WaitApplied(last, 20'000'000));
     auto view = (*other)->OpenView((*other)->Progress().applied);

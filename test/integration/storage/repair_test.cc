@@ -107,7 +107,7 @@ TEST(RepairTest, corrupt_base_stores_and_logs_are_repaired_under_load) {
   EXPECT_TRUE(WaitFor([&] { return cluster.AllCopiesEqual(); }));
   for (char az : StorageCluster::kAzs)
     EXPECT_EQ(cluster.Log(az).find("was taken offline"), std::string::npos) << cluster.Log(az);
-  auto reader = OpenVolumeReader(cluster.Options('c'));
+  auto reader = OpenVolumeReader(cluster.OneAzOptions('c'));
   ASSERT_TRUE(reader.ok()) << reader.status();
   auto view = (*reader)->OpenView((*reader)->Progress().applied);
   ASSERT_TRUE(view.ok()) << view.status();

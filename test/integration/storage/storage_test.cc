@@ -18,7 +18,7 @@ std::unique_ptr<ReadView> OpenCurrentView(VolumeReader& reader, Lsn lsn) {
 /// Expects the keys "k0" to "k<count-1>" to have `value` in the AZ, once it has applied `lsn`.
 void ExpectRows(const StorageCluster& cluster, char az, Lsn lsn, int count,
                 const std::string& value) {
-  auto reader = OpenVolumeReader(cluster.Options(az));
+  auto reader = OpenVolumeReader(cluster.OneAzOptions(az));
   ASSERT_TRUE(reader.ok()) << reader.status();
   const auto view = OpenCurrentView(**reader, lsn);
   ASSERT_NE(view, nullptr);
@@ -134,7 +134,7 @@ TEST(StorageTest, without_a_quorum_the_log_stays_within_its_bound) {
     ASSERT_EQ(done.outcome, CommitOutcome::kDurable);
     last = done.lsn;
   }
-  auto reader = OpenVolumeReader(cluster.Options('b'));
+  auto reader = OpenVolumeReader(cluster.OneAzOptions('b'));
   ASSERT_TRUE(reader.ok()) << reader.status();
   const auto view = OpenCurrentView(**reader, last);
   ASSERT_NE(view, nullptr);
@@ -157,7 +157,7 @@ TEST(StorageTest, without_quorum_commits_wait_and_then_resume) {
   cluster.Start('b');
   cluster.Start('c');
   EXPECT_EQ(waits.get().outcome, CommitOutcome::kDurable);
-  auto reader = OpenVolumeReader(cluster.Options('c'));
+  auto reader = OpenVolumeReader(cluster.OneAzOptions('c'));
   ASSERT_TRUE(reader.ok());
   const auto view = OpenCurrentView(**reader, (*writer)->durable());
   ASSERT_NE(view, nullptr);
@@ -383,9 +383,7 @@ TEST(StorageTest, an_az_rebuilt_under_load_lacks_no_row) {
   const Lsn last = (*writer)->durable();
   ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('b', last); }, 60))
       << cluster.Status('b').dump(1);
-  VolumeOptions own = cluster.Options('b');
-  own.storage_sockets = {};  // Read only from this AZ's own files.
-  auto reader = OpenVolumeReader(own);
+  auto reader = OpenVolumeReader(cluster.OneAzOptions('b'));
   ASSERT_TRUE(reader.ok()) << reader.status();
   const auto view = OpenCurrentView(**reader, last);
   ASSERT_NE(view, nullptr);
@@ -464,7 +462,7 @@ TEST(StorageTest, a_daemon_killed_during_a_large_transaction_has_all_of_it) {
   ASSERT_EQ(done.outcome, CommitOutcome::kDurable);
   ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('b', done.lsn); }))
       << cluster.Status('b').dump(1);
-  auto reader = OpenVolumeReader(cluster.Options('b'));
+  auto reader = OpenVolumeReader(cluster.OneAzOptions('b'));
   const auto view = OpenCurrentView(**reader, done.lsn);
   ASSERT_NE(view, nullptr);
   for (const std::string& key : keys) {
@@ -493,7 +491,7 @@ TEST(StorageTest, large_transactions_are_applied_atomically) {
     PutRow(**writer, 6, "after", "x");
   }
   for (char az : StorageCluster::kAzs) {
-    auto reader = OpenVolumeReader(cluster.Options(az));
+    auto reader = OpenVolumeReader(cluster.OneAzOptions(az));
     ASSERT_TRUE(reader.ok());
     const auto view = OpenCurrentView(**reader, last);
     ASSERT_NE(view, nullptr);

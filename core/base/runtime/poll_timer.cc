@@ -1,8 +1,8 @@
-#include "core/control/poll_timer.h"
+#include "core/base/runtime/poll_timer.h"
 
 #include <algorithm>
 
-namespace sixfold::control {
+namespace sixfold {
 namespace {
 
 constexpr uint64_t kHurryMs = 2'000;
@@ -10,7 +10,7 @@ constexpr uint64_t kHurryMs = 2'000;
 }  // namespace
 
 void PollTimer::Start() {
-  Schedule(kBusyPeriodUs);
+  Schedule(busy_period_us_);
   Hurry();
 }
 
@@ -21,14 +21,14 @@ void PollTimer::Stop() {
 
 void PollTimer::Hurry() {
   busy_until_ms_ = clock_.MonotonicMillis() + kHurryMs;
-  if (period_us_ > kBusyPeriodUs) Schedule(kBusyPeriodUs);
+  if (period_us_ > busy_period_us_) Schedule(busy_period_us_);
 }
 
-/// Long periods end at their multiples, so that the process wakes up once for all its clusters.
+/// Long periods end at their multiples, so that the process wakes up once for all its timers.
 void PollTimer::Schedule(uint64_t period_us) {
   period_us_ = period_us;
   uint64_t delay_us = period_us;
-  if (period_us > kBusyPeriodUs) {
+  if (period_us > busy_period_us_) {
     delay_us -= clock_.MonotonicNanos() / 1000 % period_us;
     if (delay_us < period_us / 10) delay_us += period_us;  // The timer has fired a little early.
   }
@@ -39,7 +39,7 @@ void PollTimer::Run() {
   const uint64_t period_us = poll_();
   if (period_us_ == 0) return;
   const bool busy = clock_.MonotonicMillis() < busy_until_ms_;
-  Schedule(busy ? std::min(period_us, kBusyPeriodUs) : period_us);
+  Schedule(busy ? std::min(period_us, busy_period_us_) : period_us);
 }
 
-}  // namespace sixfold::control
+}  // namespace sixfold
