@@ -43,6 +43,7 @@ void BaseScrub::Tick() {
   if (!serving_.started() || options_.interval_ms == 0) return;
   const uint64_t now_ms = clock_.MonotonicMillis();
   TakeRequestOfReaders(now_ms);
+  if (stage_ == Stage::kIdle && hold_until_ms_ != 0 && now_ms >= hold_until_ms_) return End();
   const bool works = stage_ == Stage::kReading || stage_ == Stage::kRepairing;
   if (stage_ != Stage::kIdle && !works && now_ms >= until_ms_) return End();
   if (stage_ == Stage::kAligning) return TryAlign();
@@ -68,7 +69,20 @@ void BaseScrub::Begin() {
   peer_ = sources_.Next(position_, &turn_);
   if (peer_ == nullptr) return;
   begun_ms_ = clock_.MonotonicMillis();
+  HoldCheckpointsIfStarved();
   SendRequest(CopyId());
+}
+
+/// If checkpoints follow each other without a gap, each passes the peer's LSN before a range has
+/// been read. They are then suspended for a short time, in which a peer can overtake this AZ.
+void BaseScrub::HoldCheckpointsIfStarved() {
+  constexpr size_t kCheckpointsWithoutProgressMax = 3;
+  const Lsn checkpointed = serving_.checkpointer().checkpointed();
+  if (std::exchange(checkpointed_, checkpointed) == checkpointed) return;
+  if (++checkpoints_without_progress_ < kCheckpointsWithoutProgressMax) return;
+  checkpoints_without_progress_ = 0;
+  hold_until_ms_ = begun_ms_ + kStageLimitMs;
+  serving_.checkpointer().HoldAt(checkpointed);
 }
 
 bool BaseScrub::SkipToHeldKeys() {
@@ -303,6 +317,8 @@ void BaseScrub::OnRepaired(const RangeRepair& repair) {
 void BaseScrub::AdvanceRange() {
   const uint64_t now_ms = clock_.MonotonicMillis();
   suspect_ = false;
+  checkpoints_without_progress_ = 0;
+  hold_until_ms_ = 0;
   position_ = peer_reply_.end;
   if (position_.empty()) return EndPass();
   if (position_ == held_end_ || now_ms >= begun_ms_ + options_.session_ms) return End();
@@ -323,7 +339,10 @@ void BaseScrub::End() {
   session_ = 0;
   tag_ = 0;
   own_.clear();
-  serving_.checkpointer().HoldAt(Lsn());
+  if (clock_.MonotonicMillis() >= hold_until_ms_) {
+    hold_until_ms_ = 0;
+    serving_.checkpointer().HoldAt(Lsn());
+  }
   next_ms_ = clock_.MonotonicMillis() + kBetweenSessionsMs;
 }
 

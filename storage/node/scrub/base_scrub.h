@@ -47,7 +47,9 @@ class BaseScrub final : public PeerLinks::Client {
 
   /// Advances the scrub. Call it at every tick.
   void Tick();
-  bool in_session() const { return peer_ != nullptr || stage_ != Stage::kIdle; }
+  bool in_session() const {
+    return hold_until_ms_ != 0 || peer_ != nullptr || stage_ != Stage::kIdle;
+  }
   /// Returns the number of completed passes over all rows.
   uint64_t passes() const { return passes_; }
 
@@ -85,6 +87,7 @@ class BaseScrub final : public PeerLinks::Client {
   void OnRepaired(const RangeRepair& repair);
   void AdvanceRange();
   void EndPass();
+  void HoldCheckpointsIfStarved();
   void TakeRequestOfReaders(uint64_t now_ms);
   void End();
   std::vector<LocalCopy*> WrongCopies(uint64_t correct_hash);
@@ -98,12 +101,15 @@ class BaseScrub final : public PeerLinks::Client {
   PeerCatchUp& catch_up_;
   RangeSources& sources_;
   Stage stage_ = Stage::kIdle;
-  uint64_t next_ms_;       // The end of the idle stage.
-  uint64_t until_ms_ = 0;  // The deadline of the other stages.
-  std::string position_;   // The rows before this key have been compared in this pass.
-  std::string held_end_;   // The end of the held range that contains `position_`.
-  size_t undecided_ = 0;   // The number of peers that have not resolved a tie in this range.
-  bool suspect_ = false;   // The range at `position_` is compared without the recent layer.
+  uint64_t next_ms_;  // The end of the idle stage.
+  Lsn checkpointed_;  // The LSN of the base stores when the last session began.
+  size_t checkpoints_without_progress_ = 0;
+  uint64_t hold_until_ms_ = 0;  // See HoldCheckpointsIfStarved().
+  uint64_t until_ms_ = 0;       // The deadline of the other stages.
+  std::string position_;        // The rows before this key have been compared in this pass.
+  std::string held_end_;        // The end of the held range that contains `position_`.
+  size_t undecided_ = 0;        // The number of peers that have not resolved a tie in this range.
+  bool suspect_ = false;        // The range at `position_` is compared without the recent layer.
   uint64_t passes_ = 0;
   /// The position in the round-robin order of peers.
   size_t turn_ = 0;

@@ -120,6 +120,24 @@ TEST(RepairTest, corrupt_base_stores_and_logs_are_repaired_under_load) {
   }
 }
 
+TEST(RepairTest, continuous_checkpoints_do_not_starve_the_scrub) {
+  StorageCluster cluster("checkpoint_interval_ms: 10, scrub_interval_ms: 200");
+  cluster.StartAll();
+  auto writer = OpenVolumeWriter(cluster.Options());
+  ASSERT_TRUE(writer.ok()) << writer.status();
+  const Lsn opened = (*writer)->durable();
+  const std::jthread load([&](const std::stop_token& stop) {
+    for (uint64_t i = 1; !stop.stop_requested(); ++i)
+      (void)PutRow(**writer, i, "busy", StillValue(i));
+  });
+  for (char az : StorageCluster::kAzs) {
+    ASSERT_TRUE(
+        WaitFor([&] { return cluster.Status(az)["copies"][0]["base_lsn"] > opened.value(); }));
+    const uint64_t before = cluster.Status(az)["row_checks"];
+    ASSERT_TRUE(WaitFor([&] { return cluster.Status(az)["row_checks"] > before + 1; }, 60)) << az;
+  }
+}
+
 TEST(RepairTest, a_disk_that_stays_away_is_replaced_in_the_membership) {
   StorageCluster cluster("checkpoint_interval_ms: 200, replace_after_s: 2");
   cluster.StartAll();
