@@ -82,7 +82,12 @@ TEST_F(ScanAheadTest, FindsTheLeafOfAKey) {
 }
 
 TEST_F(ScanAheadTest, OnlyUncachedLeavesAreReadInABlockingScope) {
-  const auto count_waits = [&] {
+  const auto evict = [&](uint64_t page, size_t bytes) {
+    ::madvise(AddressOfPage(*env_, page), bytes, MADV_DONTNEED);
+    ::posix_fadvise(env_->file(), static_cast<off_t>(page * 4096), static_cast<off_t>(bytes),
+                    POSIX_FADV_DONTNEED);
+  };
+  const auto count_waits = [&](bool evicts) {
     struct : BlockingHook {
       void BeginBlocking() override { ++waits; }
       void EndBlocking() override {}
@@ -90,16 +95,19 @@ TEST_F(ScanAheadTest, OnlyUncachedLeavesAreReadInABlockingScope) {
     } hook;
     SetThreadBlockingHook(&hook);
     LeafLoader leaves;
-    for (int i = 0; i < kRows; i += 50) leaves.Prepare(txn_->get(), "rows", KeyOf(i));
+    for (int i = 0; i < kRows; i += 50) {
+      // QEMU ignores MADV_RANDOM, so an earlier lookup may have read this leaf ahead.
+      if (evicts) evict(FindLeaf(txn_->get(), "rows", KeyOf(i))->page, 4096);
+      leaves.Prepare(txn_->get(), "rows", KeyOf(i));
+    }
     SetThreadBlockingHook(nullptr);
     return hook.waits;
   };
   const uint64_t last_leaf = PagesFrom("0").back();
-  EXPECT_EQ(count_waits(), 0);
-  ::madvise(AddressOfPage(*env_, 0), env_->used_bytes(), MADV_DONTNEED);
-  ::posix_fadvise(env_->file(), 0, 0, POSIX_FADV_DONTNEED);
+  EXPECT_EQ(count_waits(/*evicts=*/false), 0);
+  evict(0, env_->used_bytes());
   if (IsPageCached(*env_, last_leaf)) GTEST_SKIP() << "this file system keeps its pages in memory";
-  EXPECT_GT(count_waits(), kRows / 100);
+  EXPECT_GT(count_waits(/*evicts=*/true), kRows / 100);
 }
 
 TEST_F(ScanAheadTest, PrefetchingDoesNotChangeAScan) {
