@@ -157,6 +157,7 @@ TEST(StorageTest, without_quorum_commits_wait_and_then_resume) {
   cluster.Start('b');
   cluster.Start('c');
   EXPECT_EQ(waits.get().outcome, CommitOutcome::kDurable);
+  ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('c', (*writer)->durable()); }));
   auto reader = OpenVolumeReader(cluster.OneAzOptions('c'));
   ASSERT_TRUE(reader.ok());
   const auto view = OpenCurrentView(**reader, (*writer)->durable());
