@@ -54,6 +54,7 @@ Status RecordAssembler::AddPart(const BatchHeader& batch, const RecordView& part
   }
   open.consecutive &= part.header().part == open.parts.size();
   ASSIGN_OR_RETURN(open.parts.emplace_back(), ExpandRecord(part));
+  part_bytes_ += open.parts.back().size();
   if (!part.is_last_part()) return OkStatus();
   replay_from_ = std::min(replay_from_, open.replay_from);
   return Release(std::move(open_.extract(part.header().txn).mapped()), part, out);

@@ -67,6 +67,8 @@ class RecordAssembler {
   /// transactions, and of transactions that ended in a batch in which an open one began. Returns
   /// kMaxLsn if none is open.
   Lsn oldest_open_part() const;
+  /// Returns the expanded size of all parts that have been added so far.
+  uint64_t part_bytes() const { return part_bytes_; }
 
  private:
   struct OpenTransaction {
@@ -86,6 +88,7 @@ class RecordAssembler {
   LogPoint end_;
   Lsn replay_from_;  // The value for a transaction that begins with the current record.
   std::map<TxnId, OpenTransaction> open_;
+  uint64_t part_bytes_ = 0;
 };
 
 }  // namespace sixfold::storage

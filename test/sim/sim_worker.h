@@ -27,8 +27,9 @@ class SimWorker final : public BackgroundWorker {
     std::function<void()> done;
   };
   void Next() {
-    SimWorld& world = process_.world();
-    next_ = process_.loop().After(world.Between(1'000, 30'000), [this] {
+    const uint64_t delay_us =
+        process_.world().Between(1'000, 30'000) + process_.host().job_delay_us;
+    next_ = process_.loop().After(delay_us, [this] {
       jobs_.front().run();
       notify_timer_ =
           process_.loop().After(process_.world().Between(1, 5'000), [this] { NotifyDone(); });

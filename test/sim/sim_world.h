@@ -31,8 +31,9 @@ class SimWorld;
 /// A machine. Its processes share one monotonic clock and one wall clock.
 struct SimHost {
   std::string name;
-  uint64_t boot_ns = 0;      // The value of the monotonic clock at simulated time 0.
-  int64_t wall_jump_us = 0;  // The error of the wall clock.
+  uint64_t boot_ns = 0;       // The value of the monotonic clock at simulated time 0.
+  int64_t wall_jump_us = 0;   // The error of the wall clock.
+  uint64_t job_delay_us = 0;  // The additional time that each background job takes.
 };
 
 /// One run of a program. A killed process never runs again; a restart creates a new process.

@@ -14,13 +14,15 @@
 //    small transactions. With 64 connections in two alternating halves it cost a sixth (43,000
 //    instead of 52,000 commits per second), because each commit used a quarter more CPU time.
 // 3. A full batch gains nothing by waiting, so it may be sent while another one is in flight. This
-//    keeps the disks busy during large transactions.
+//    keeps the disks busy during large transactions. It does not apply while acknowledgements are
+//    slow, because daemons that apply backpressure would then have to accept two batches at a time.
 // 4. Before these rules apply, commits may wait for more commits on a busy host (commit_delay.h).
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
 #include "storage/client/writer/commit_delay.h"
 
@@ -32,6 +34,7 @@ class BatchPace {
   static constexpr size_t kMaxFullBatchesInFlight = 2;
   static constexpr uint64_t kGroupCommitDelayUs = 200;
   static constexpr uint64_t kRecentWindowUs = 20'000;
+  static constexpr uint64_t kSlowAckUs = 400'000;
 
   /// Records that batches with `decided` commits became durable while `waiting` commits were
   /// queued.
@@ -39,14 +42,18 @@ class BatchPace {
     previous_committers_ = now_us - durable_us_ < kRecentWindowUs ? last_committers_ : 0;
     last_committers_ = decided + waiting;
     durable_us_ = now_us;
+    acks_are_slow_ = now_us - sent_us_.value_or(now_us) >= kSlowAckUs;
   }
   /// Records that a batch was sent.
-  void OnSent() { delay_start_us_ = 0; }
+  void OnSent(uint64_t now_us) {
+    delay_start_us_ = 0;
+    sent_us_ = now_us;
+  }
 
   /// Returns true if a batch of the `waiting` commits (at least one) may be sent now. `in_flight`
   /// is the number of batches that are not durable yet. `full` means that the commits fill a batch.
   bool MaySend(size_t in_flight, size_t waiting, bool full, uint64_t now_us) {
-    if (full) return in_flight < kMaxFullBatchesInFlight;
+    if (full) return in_flight < (acks_are_slow_ ? 1 : kMaxFullBatchesInFlight);
     if (in_flight > 0) return false;
     if (waiting >= TargetCommits(now_us)) return true;
     if (delay_start_us_ == 0) delay_start_us_ = now_us;
@@ -67,6 +74,8 @@ class BatchPace {
   /// The value of last_committers_ before that call; 0 if it was not recent.
   size_t previous_committers_ = 0;
   uint64_t durable_us_ = 0;
+  std::optional<uint64_t> sent_us_;  // The time of the last batch.
+  bool acks_are_slow_ = false;
   uint64_t delay_start_us_ = 0;  // The start of the current group commit delay; 0 if there is none.
 };
 

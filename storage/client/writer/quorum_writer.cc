@@ -407,7 +407,7 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   if (open_batches_.empty()) progress_ms_ = clock_.MonotonicMillis();
   open_batches_.push_back({tail_.end, commits});
   tick_.Hurry();
-  pace_.OnSent();
+  pace_.OnSent(NowUs());
   pace_.commit_delay().CountCommits(commits);
   shipper_.Ship(std::move(batch));
 }

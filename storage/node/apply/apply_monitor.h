@@ -21,7 +21,7 @@ namespace sixfold::storage {
 struct ApplyStatus {
   uint64_t lag_ms = 0;      // The age of the oldest unapplied durable batch, or 0 if there is none.
   uint64_t stalled_ms = 0;  // The part of the lag that has passed without any progress.
-  /// The time for which a full recent layer has been delaying acknowledgements.
+  /// The time for which a full recent layer has been withholding all acknowledgements.
   uint64_t backpressure_ms = 0;
   std::string error;  // The error of the last attempt, or empty if it succeeded.
 

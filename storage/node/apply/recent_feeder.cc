@@ -58,6 +58,7 @@ void RecentFeeder::CacheBatch(const SharedBatch& batch) {
 
 StatusOr<bool> RecentFeeder::Advance(CopyHost* copy) {
   CHECK(copy != nullptr || in_round());
+  RefundOverflow();
   if (MustWait()) return false;
   Lsn limit;
   if (copy != nullptr)
@@ -69,6 +70,12 @@ StatusOr<bool> RecentFeeder::Advance(CopyHost* copy) {
   }
   RETURN_IF_ERROR(ApplySlice());
   return !ready_.records.empty() || (position_ > before && limit > position_);
+}
+
+void RecentFeeder::RefundOverflow() {
+  if (!recent_->full()) return overflow_.Clear();
+  if (recent_->bytes() < layer_bytes_) overflow_.Refund(layer_bytes_ - recent_->bytes());
+  layer_bytes_ = recent_->bytes();
 }
 
 Status RecentFeeder::Gather(CopyHost& copy, Lsn limit) {
@@ -108,7 +115,11 @@ Status RecentFeeder::GatherFromLog(CopyHost& copy, Lsn from, Lsn limit) {
 
 Status RecentFeeder::AddBatch(const BatchView& batch, Lsn end) {
   const size_t before = ready_.records.size();
+  const uint64_t part_bytes = assembler_.part_bytes();
   RETURN_IF_ERROR(assembler_.Add(batch, &ready_));
+  // A large transaction is charged part by part, or it would use up the allowance in one step. Its
+  // row versions will take about half as much again as its log records.
+  if (IsOverflowing()) overflow_.Charge((assembler_.part_bytes() - part_bytes) * 3 / 2);
   for (GroupChange& change : std::exchange(ready_.group_changes, {}))
     group_changes_.push_back(std::move(change));
   for (const AssembledRecord& each : std::span(ready_.records).subspan(before)) {
@@ -143,12 +154,16 @@ Status RecentFeeder::ApplySlice() {
     bytes += ready.record.bytes().size();
   }
   const bool last = next_ready_ == ready_.records.size();
+  const bool is_charged = IsOverflowing() && ready_.parts.empty();
+  const size_t bytes_before = recent_->bytes();
   Status status;
   if (!last) {
     status = recent_->ApplySlice(records_);
   } else if (position_ > recent_->applied()) {
     status = recent_->Apply(records_, position_, fingerprint_);
   }
+  layer_bytes_ = recent_->bytes();
+  if (is_charged) overflow_.Charge(layer_bytes_ - std::min(layer_bytes_, bytes_before));
   if (!status.ok()) {
     SIM_MARK("a round is applied again");
     next_ready_ = first;
@@ -182,15 +197,6 @@ void RecentFeeder::ForgetCheckpointed(Lsn lsn) {
   changes_from_ = std::max(changes_from_, lsn);
   std::erase_if(dropped_, [&](const DroppedPrefix& d) { return d.lsn <= lsn; });
   std::erase_if(group_changes_, [&](const GroupChange& change) { return change.lsn <= lsn; });
-}
-
-uint64_t RecentFeeder::AckIntervalUs() const {
-  constexpr double kSlowFromFill = 0.9, kIntervalMaxUs = 50'000;
-  const double fill =
-      static_cast<double>(recent_->bytes()) / static_cast<double>(recent_->full_bytes());
-  if (fill <= kSlowFromFill || checkpoint_limit() <= recent_->covered_from()) return 0;
-  const double excess = std::min(1.0, (fill - kSlowFromFill) / (1 - kSlowFromFill));
-  return static_cast<uint64_t>(excess * excess * kIntervalMaxUs);
 }
 
 }  // namespace sixfold::storage

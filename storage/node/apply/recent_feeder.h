@@ -16,6 +16,7 @@
 
 #include "storage/copy/checkpoint/checkpoint_batch.h"
 #include "storage/node/apply/feed_choice.h"
+#include "storage/node/apply/recent_overflow.h"
 #include "storage/node/disk/copy_host.h"
 #include "storage/recent/recent_layer.h"
 #include "storage/stream/record_assembler.h"
@@ -30,7 +31,9 @@ class RecentFeeder {
  public:
   /// Feeds an empty layer from the LSN at which it starts.
   explicit RecentFeeder(std::unique_ptr<RecentLayer> recent)
-      : recent_(std::move(recent)), position_(recent_->applied()) {}
+      : recent_(std::move(recent)),
+        overflow_(recent_->full_bytes()),
+        position_(recent_->applied()) {}
 
   /// Caches a batch that a copy has accepted, so that it can be applied without reading the log.
   void CacheBatch(const SharedBatch& batch);
@@ -62,10 +65,12 @@ class RecentFeeder {
   }
   /// Returns true if the layer is full and a checkpoint can make room. If there is nothing to
   /// checkpoint, a single transaction has filled the layer, and it must be applied to its end.
-  bool MustWait() const { return recent_->full() && checkpoint_limit() > recent_->covered_from(); }
-  /// Returns the least time between two acknowledgements. It rises from 0 in the last tenth of the
-  /// layer, so that commits slow down gradually before MustWait() stops them.
-  uint64_t AckIntervalUs() const;
+  bool IsOverflowing() const {
+    return recent_->full() && checkpoint_limit() > recent_->covered_from();
+  }
+  /// Returns true if no further round may begin until a checkpoint has made room.
+  bool MustWait() const { return IsOverflowing() && overflow_.exhausted() && !in_round(); }
+  const RecentOverflow& overflow() const { return overflow_; }
   /// Returns the lowest LSN of the log that a restart needs, regardless of the base stores.
   Lsn log_needed_from() const { return checkpoint_limit(); }
   /// Returns the lowest LSN that a base store must have to be checkpointed from the recent layer.
@@ -88,8 +93,11 @@ class RecentFeeder {
   Status AddBatch(const BatchView& batch, Lsn end);
   void NotePlacementRow(const RecordView& record);
   Status ApplySlice();
+  void RefundOverflow();
 
   std::unique_ptr<RecentLayer> recent_;
+  RecentOverflow overflow_;
+  size_t layer_bytes_ = 0;  // The size of the layer after the last slice.
   RecordAssembler assembler_;
   Lsn position_;
   uint64_t fingerprint_ = 0;  // Identifies the batch that ends at position_.

@@ -4,10 +4,8 @@
 
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <filesystem>
 #include <fstream>
-#include <set>
 
 #include "storage/recent/env/recent_cursor.h"
 #include "test/lib/fed_layer_fixture.h"
@@ -74,40 +72,55 @@ TEST_F(RecentFeederTest, ALayerThatCannotBeResetIsNoLongerRead) {
   EXPECT_TRUE(feeder_->recent().corrupt());
 }
 
-TEST_F(RecentFeederTest, ATransactionThatFillsTheLayerIsFedToItsEnd) {
+TEST_F(RecentFeederTest, ATransactionThatFillsTheLayerDoesNotStopTheNextOnes) {
   OpenFeeder(1 << 20);
+  Append(1);
   AppendParts(2, 0, 8);
-  for (int i = 0; i < 100 && feeder_->recent().applied() < end(); ++i) {
-    const bool waits = feeder_->MustWait();
-    if (waits) {  // Trim the layer as a checkpoint would.
-      ASSERT_TRUE(feeder_->recent().Trim(feeder_->checkpoint_limit()).ok());
-    }
-    Advance();
+  while (Advance()) {
   }
   EXPECT_EQ(feeder_->recent().applied(), end());
-  EXPECT_TRUE(feeder_->recent().full());
-  // A checkpoint can make room now, so the next batch waits for it.
-  EXPECT_TRUE(feeder_->MustWait());
+  EXPECT_GT(feeder_->recent().bytes(), size_t{4} << 20);
+  EXPECT_TRUE(feeder_->IsOverflowing());
   Append(3);
-  EXPECT_FALSE(Advance());
-  EXPECT_LT(feeder_->recent().applied(), end());
+  Advance();
+  EXPECT_EQ(feeder_->recent().applied(), end());
+  EXPECT_FALSE(feeder_->MustWait());
 }
 
-TEST_F(RecentFeederTest, AcknowledgementsSlowDownInStepsBeforeTheyStop) {
-  OpenFeeder(8 << 20);
-  std::vector<uint64_t> intervals_us;
+TEST_F(RecentFeederTest, AFullLayerGrowsByHalfAndThenWaitsForACheckpoint) {
+  constexpr size_t kFullBytes = 4 << 20, kValueBytes = 64 << 10;
+  OpenFeeder(kFullBytes);
   for (uint64_t txn = 1; txn < 500 && !feeder_->MustWait(); ++txn) {
-    intervals_us.push_back(feeder_->AckIntervalUs());
-    Append(txn, 0, 0, 64 << 10);
+    Append(txn, 0, 0, kValueBytes);
     while (Advance()) {
     }
   }
-  ASSERT_TRUE(feeder_->MustWait());
-  EXPECT_TRUE(std::ranges::is_sorted(intervals_us));
-  EXPECT_EQ(intervals_us[intervals_us.size() * 4 / 5], 0u);
-  EXPECT_GT(std::set(intervals_us.begin(), intervals_us.end()).size(), 5u);
+  EXPECT_NEAR(static_cast<double>(feeder_->recent().bytes()), 1.5 * kFullBytes, 3 * kValueBytes);
+  Append(500);
+  EXPECT_FALSE(Advance());
+  EXPECT_LT(feeder_->recent().applied(), end());
+
   ASSERT_TRUE(feeder_->recent().Trim(feeder_->checkpoint_limit()).ok());
-  EXPECT_EQ(feeder_->AckIntervalUs(), 0u);
+  Advance();
+  EXPECT_EQ(feeder_->recent().applied(), end());
+  EXPECT_FALSE(feeder_->overflow().exhausted());
+}
+
+TEST_F(RecentFeederTest, ALargeTransactionIsChargedAsItsPartsArrive) {
+  OpenFeeder(8 << 20);
+  AppendParts(1, 0, 16);
+  while (Advance()) {
+  }
+  ASSERT_TRUE(feeder_->IsOverflowing());
+  Append(2, kPart, 0, 512 << 10);
+  Advance();
+  const uint64_t one_part_bytes = feeder_->overflow().charged_bytes();
+  EXPECT_GT(one_part_bytes, size_t{512} << 10);
+  AppendParts(2, 1, 3);
+  while (Advance()) {
+  }
+  EXPECT_EQ(feeder_->recent().applied(), end());
+  EXPECT_EQ(feeder_->overflow().charged_bytes(), 4 * one_part_bytes);
 }
 
 }  // namespace

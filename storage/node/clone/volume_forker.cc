@@ -131,7 +131,7 @@ void VolumeForker::Tick() {
   if (attempt_->stage == Stage::kLocating) TryLocate();
   RecentFeeder& feeder = serving_.feeder();
   const bool delays_commits =
-      feeder.MustWait() && feeder.recent().covered_from() >= attempt_->limit;
+      feeder.IsOverflowing() && feeder.recent().covered_from() >= attempt_->limit;
   if (!delays_commits && now_ms() < attempt_->deadline_ms) return;
   log::Warning("the fork for the clone {} has made no progress; checkpoints resume",
                attempt_->request.target.cluster_id);

@@ -52,7 +52,7 @@ void SessionSet::OfferWriter(NodeSession& session) {
 void SessionSet::SendAcks() {
   if (!copies_.changed()) return;
   if (serving_.started() && serving_.feeder().MustWait()) {
-    SIM_MARK("a full recent layer holds the writer back");
+    SIM_MARK("a full recent layer stops the writer");
     return;
   }
   if (DelayAck()) return;
@@ -74,16 +74,18 @@ void SessionSet::SendAcks() {
 }
 
 bool SessionSet::DelayAck() {
-  const uint64_t interval_us = serving_.started() ? serving_.feeder().AckIntervalUs() : 0;
-  if (interval_us == 0) return false;
+  if (!serving_.started() || !serving_.feeder().IsOverflowing()) return false;
+  const RecentOverflow& overflow = serving_.feeder().overflow();
   const uint64_t now_us = clock_.MonotonicNanos() / 1'000;
-  if (now_us >= next_ack_us_) {
-    next_ack_us_ = now_us + interval_us;
+  const uint64_t due_us =
+      paced_ack_.at_us + overflow.DelayUs(overflow.charged_bytes() - paced_ack_.charged_bytes);
+  if (now_us >= due_us) {
+    paced_ack_ = {now_us, overflow.charged_bytes()};
     return false;
   }
-  SIM_MARK("a nearly full recent layer slows the writer down");
-  ack_due_us_ = next_ack_us_;
-  ack_timer_->Arm(next_ack_us_ - now_us);
+  SIM_MARK("a full recent layer slows the writer down");
+  ack_due_us_ = due_us;
+  ack_timer_->Arm(due_us - now_us);
   return true;
 }
 

@@ -75,7 +75,7 @@ class SessionSet {
   /// Makes `session` the current writer, unless the current one has a newer epoch.
   void OfferWriter(NodeSession& session);
   /// Sends the positions of the copies to the writer if they have changed. To apply backpressure,
-  /// it sends less often as the recent layer fills up, and nothing while it is full.
+  /// it sends less and less often while the recent layer is full (recent_overflow.h).
   void SendAcks();
   /// Acknowledges completed writes like SendAcks(). If the other copy is about to complete the same
   /// write, waits up to a millisecond for it, so that the writer is woken once for both.
@@ -115,7 +115,11 @@ class SessionSet {
   NodeSession* writer_ = nullptr;
   bool copies_were_level_ = false;      // True if the last acknowledgement had the same LSN twice.
   std::optional<uint64_t> ack_due_us_;  // The time at which a delayed acknowledgement is sent.
-  uint64_t next_ack_us_ = 0;            // Backpressure allows no acknowledgement before this time.
+  /// The last acknowledgement that was sent while the recent layer was full.
+  struct {
+    uint64_t at_us = 0;
+    uint64_t charged_bytes = 0;  // See RecentOverflow.
+  } paced_ack_;
   std::unique_ptr<TaskLoop::OneShot> ack_timer_;
 };
 

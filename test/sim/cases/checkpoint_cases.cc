@@ -1,6 +1,7 @@
 #include "test/sim/cases/checkpoint_cases.h"
 
 #include <array>
+#include <limits>
 #include <set>
 
 #include "test/sim/cases/steps.h"
@@ -29,6 +30,22 @@ bool AwaitUnfinishedMerge(Harness& harness, size_t host) {
     const uint64_t before = std::exchange(run_bytes, base->totals().run_bytes);
     return same_checkpoint && run_bytes > 0 && run_bytes < before;
   });
+}
+
+/// Returns the size of the smallest recent layer, as a fraction of the size at which it is full.
+double LeastRecentFill(Harness& harness) {
+  double least = std::numeric_limits<double>::max();
+  for (size_t host = 0; host < kHosts; ++host) {
+    const storage::NodeStatus status = harness.cluster().host(host).node->CollectStatus();
+    least = std::min(least, static_cast<double>(status.recent_bytes) /
+                                static_cast<double>(status.recent_limit_bytes));
+  }
+  return least;
+}
+
+void DelayBackgroundJobs(Harness& harness, uint64_t delay_us) {
+  for (size_t host = 0; host < kHosts; ++host)
+    harness.cluster().host(host).machine.job_delay_us = delay_us;
 }
 
 }  // namespace
@@ -87,6 +104,35 @@ void CountCheckpointsDuringScrubs(Harness& harness) {
         fmt::format("host {} had {} checkpoints and {} scrubs in {} intervals", host,
                     checkpoints[host].size(), passes, kIntervals));
   }
+}
+
+void OutrunCheckpoints(ClusterOptions& options) {
+  UseLongTimeouts(options);
+  options.recent_bytes = 1 << 20;
+  options.scrub.interval_ms = 2'000;
+  options.workload.think_ns = 5 * kMs;
+  options.workload.large_one_in = 10;
+  options.workload.large_bytes = 4 << 10;
+}
+
+void CommitDuringSlowCheckpoints(Harness& harness) {
+  constexpr uint64_t kSlowSeconds = 20;
+  AwaitCommits(harness);
+  Oracle& oracle = harness.cluster().oracle();
+  DelayBackgroundJobs(harness, 100'000'000);
+  if (!harness.WaitUntil(kWaitTimeoutNs, "the recent layers did not fill",
+                         [&] { return LeastRecentFill(harness) >= 1; }))
+    return;
+  for (uint64_t second = 0; second < kSlowSeconds && !oracle.failed(); ++second) {
+    const uint64_t before = oracle.durable();
+    RunFor(harness, kSecond);
+    if (oracle.durable() == before)
+      oracle.Fail(fmt::format("commits stalled {} s after the recent layers were full", second));
+  }
+  RunFor(harness, 60 * kSecond);
+  if (const double fill = LeastRecentFill(harness); fill < 1.4 || fill > 1.7)
+    oracle.Fail(fmt::format("the recent layers have grown to {:.2f} times their size", fill));
+  DelayBackgroundJobs(harness, 0);
 }
 
 }  // namespace sixfold::sim

@@ -13,4 +13,9 @@ void ScrubContinually(ClusterOptions& options);
 /// Fails unless every daemon completes scrubs under load with one checkpoint for each interval.
 void CountCheckpointsDuringScrubs(Harness& harness);
 
+void OutrunCheckpoints(ClusterOptions& options);
+/// Delays the checkpoints of all hosts until the recent layers are full. Fails unless commits then
+/// continue for many seconds, and stop when the layers have grown by half.
+void CommitDuringSlowCheckpoints(Harness& harness);
+
 }  // namespace sixfold::sim

@@ -178,6 +178,19 @@ void AddHealthMetrics(const Sources& cluster, const Health& health, MetricsText*
                 static_cast<double>(cluster.storage.monitor().last(i)->apply_lag_ms) / 1000);
 }
 
+void AddRecentLayerFill(const Sources& cluster, MetricsText* text) {
+  text->Begin("sixfold_recent_layer_fill_ratio",
+              "Size of the AZ's recent layer relative to its limit. Commits slow down above 1.");
+  for (size_t i = 0; i < cluster.config.azs.size(); ++i) {
+    if (!cluster.storage.monitor().answers(i)) continue;
+    const auto& status = *cluster.storage.monitor().last(i);
+    if (status.recent_limit_bytes == 0) continue;
+    text->Add(
+        {{"az", cluster.config.azs[i].name}},
+        static_cast<double>(status.recent_bytes) / static_cast<double>(status.recent_limit_bytes));
+  }
+}
+
 void AddReplicaLagRange(const Sources& cluster, MetricsText* text) {
   std::vector<uint64_t> lags_us;
   for (const auto& instance : cluster.supervisor.instances())
@@ -437,6 +450,7 @@ std::string FormatMetrics(const ClusterView& view, const Monitoring& monitoring,
   const Sources& cluster = view.sources();
   MetricsText text(cluster.config.id);
   AddHealthMetrics(cluster, view.CheckHealth(), &text);
+  AddRecentLayerFill(cluster, &text);
   AddMetrics(cluster.describe_pause(), &text);
   AddMetrics(cluster.describe_encryption(), &text);
   AddMetrics(cluster.certificates.findings().certificates, &text);
