@@ -16,6 +16,7 @@ constexpr uint32_t kWindowLeaves = 1024;
 // The most leaves between two checks while all pages are cached.
 constexpr uint32_t kMaxCheckInterval = 4096;
 constexpr size_t kSamples = 8;
+constexpr size_t kValueSamples = 2;  // If the first values are cached, the others probably are too.
 constexpr uint64_t kGapPages = 8;  // Reading a gap this small is cheaper than another system call.
 
 constexpr size_t kMappedPageBytes = 4096;
@@ -59,12 +60,16 @@ void PrefetchValues(MDB_txn* txn, unsigned table, std::string_view key, size_t c
            MDB_SUCCESS;
   };
   const bool found = move(MDB_SET_RANGE);
-  while (found && pages.size() < count && move(MDB_NEXT) && env.Maps(value.mv_data))
+  bool cached = true;
+  while (found && pages.size() < count && move(MDB_NEXT) && env.Maps(value.mv_data)) {
     pages.push_back(
         static_cast<uint64_t>(static_cast<char*>(value.mv_data) - AddressOfPage(env, 0)) /
         kMappedPageBytes);
+    cached = cached && IsPageCached(env, pages.back());
+    if (cached && pages.size() == kValueSamples) break;
+  }
   mdb_cursor_close(cursor);
-  PrefetchPages(env, std::move(pages));
+  if (!cached) PrefetchPages(env, std::move(pages));
 }
 
 void ScanAhead::Prefetch(MDB_txn* txn, std::string_view table, std::string_view key) {
