@@ -102,6 +102,10 @@ class Runner:
     def needed_servers(self):
         return {name for section in self.remaining for name in section.participants(self.settings)}
 
+    def remove_finished_peers(self):
+        """Removes the peers that no later section needs, which frees their memory and disk space for the rest of this one."""
+        self.pool.keep_only({"sixfold", *(name for section in self.remaining[1:] for name in section.participants(self.settings))})
+
     def start_servers(self):
         self.log("starting the servers")
         errors = {}

@@ -39,7 +39,8 @@ class Settings:
     checkpoint_seconds: int = setting(120, "duration of that measurement, and of the load before it")
     large_tables: int = setting(8, "number of large sysbench tables")
     large_rows: int = setting(1_000_000, "rows of each large sysbench table")
-    steady_seconds: int = setting(600, "duration of the steady load")
+    steady_seconds: int = setting(900, "duration of Sixfold's steady load; its first scrub begins 600 s after its start")
+    steady_peer_seconds: int = setting(600, "duration of the steady load of each peer")
     steady_distribution: str = setting("uniform", "distribution of the keys in the steady load (sysbench's --rand-type)")
     memory_seconds: int = setting(30, "duration of each workload under the memory limit")
     memory_min_mib: int = setting(448, "lowest memory limit, which applies if a quarter of the data is less")
@@ -48,17 +49,17 @@ class Settings:
 
 PROFILES = {
     "full": Settings(),
-    # The tables of sysbench keep their sizes, and the others are smaller. Only the steady load keeps its duration.
+    # The tables of sysbench keep their sizes, and the others are smaller. Only Sixfold's steady load keeps its duration.
     "short": Settings(time_limit_minutes=35.0, measurement_limit_seconds=90.0, rounds=1, query_seconds=0.3, query_timeout_seconds=5.0,
                       settle_seconds=8.0, replicated_sections="oltp,tpcc", bulk_rows=1_000_000, oltp_seconds=4, hot_row_seconds=2,
                       queue_seconds=6, tpch_scale=50.0, tpcc_scale=0.05, tpcc_seconds=6, connections_seconds=6, lag_seconds=8,
-                      kill_interval_seconds=0.5, memory_seconds=5, application_seconds=1.0),
+                      kill_interval_seconds=0.5, steady_peer_seconds=120, memory_seconds=5, application_seconds=1.0),
     # This profile only shows that every section works. Its results mean nothing.
     "smoke": Settings(rounds=1, query_seconds=0.0, query_timeout_seconds=5.0, settle_seconds=1.0, replicated_sections="oltp,tpcc",
                       bulk_rows=20_000, idle_seconds=3.0, oltp_tables=2, oltp_rows=5000, oltp_seconds=1, hot_row_seconds=1,
                       queue_deletes=50, queue_seconds=2, tpch_scale=2.0, tpcc_warehouses=2, tpcc_scale=0.02, tpcc_seconds=2,
                       connections_seconds=1, lag_seconds=2, kills=3, kill_interval_seconds=0.5, large_tables=2, large_rows=20_000,
-                      checkpoint_rows=40_000, checkpoint_seconds=2, steady_seconds=4, memory_seconds=1, application_seconds=0.1),
+                      checkpoint_rows=40_000, checkpoint_seconds=2, steady_seconds=4, steady_peer_seconds=4, memory_seconds=1, application_seconds=0.1),
 }
 # The packages are optimized for the code that this profile runs (packaging/README.md). Its results mean nothing either.
 PROFILES["training"] = dataclasses.replace(PROFILES["smoke"], bulk_rows=100_000, oltp_rows=20_000, oltp_seconds=2, tpch_scale=5.0,

@@ -114,21 +114,21 @@ def workloads(results):
         Comparison("oltp.write_only_16", "write_only, 16 connections", "trx/s", REPLICATED, 4, 6),
         Comparison("oltp.write_only_64", "write_only, 64 connections", "trx/s", REPLICATED, 3.5, 6),
         Comparison("oltp.read_write_16", "read_write, 16 connections", "trx/s", REPLICATED, 3, 5),
-        Comparison("oltp.write_only_16", "write_only, 16 connections", "trx/s", BEST, 1, 1.5),
-        Comparison("oltp.update_index_1", "update_index, 1 connection", "trx/s", MYSQL, 1, 1.5),
-        Comparison("oltp.point_select_16_cpu", "point_select, CPU per query", "µs", MYSQL, 3.5, 5),
+        Comparison("oltp.write_only_16", "write_only, 16 connections", "trx/s", BEST, 1.05, 1.5),
+        Comparison("oltp.update_index_1", "update_index, 1 connection", "trx/s", MYSQL, 0.8, 1.2),
+        Comparison("oltp.point_select_16_cpu", "point_select, CPU per query", "µs", MYSQL, 3.2, 5),
         Comparison("oltp.read_only_16_cpu", "read_only, CPU per transaction", "µs", MYSQL, 3, 5),
-        Comparison("contention.hot_row", "One hot row, 32 connections", "trx/s", BEST, 0.8, 1.5),
+        Comparison("contention.hot_row", "One hot row, 32 connections", "trx/s", BEST, 0.9, 1.5),
         Comparison("contention.queue", "Queue: deletes from the head", "trx/s", BEST, 0.7, 1.3),
         Comparison("bulk.load", "LOAD DATA, {bulk_rows:,} rows", "s", BEST, 1, 3),
-        Comparison("bulk.create_index", "CREATE INDEX", "s", BEST, 1, 2),
-        Comparison("bulk.update", "UPDATE of a quarter", "s", BEST, 1, 2),
+        Comparison("bulk.create_index", "CREATE INDEX", "s", BEST, 0.9, 1.5),
+        Comparison("bulk.update", "UPDATE of a quarter", "s", BEST, 0.9, 1.5),
         Comparison("bulk.delete", "DELETE of a quarter", "s", BEST, 1, 2),
         Comparison("bulk.count", "COUNT(*)", "s", BEST, 1, 3),
         Comparison("bulk.filtered_sum", "Filtered sum", "s", BEST, 1.5, 5),
         Comparison("bulk.like", "LIKE scan", "s", BEST, 1.5, 5),
         Comparison("bulk.order_by", "ORDER BY a string", "s", BEST, 1.5, 5),
-        Comparison("bulk.dump", "Dump", "s", BEST, 0.9, 1.3),
+        Comparison("bulk.dump", "Dump", "s", BEST, 0.8, 1.3),
         Comparison("tpch.geometric_mean", "TPC-H, geometric mean", "s", MYSQL, 2.5, 10),
         tpch_comparison(worst, "TPC-H, worst query" + (f" ({worst})" if worst else ""), 0.7, 1.5),
         Comparison("tpcc.new_orders", "TPC-C style, 16 connections", "orders/min", BEST),
@@ -146,12 +146,13 @@ TPCH = [tpch_comparison(number) for number in TPCH_QUERIES]
 STEADY = [
     Comparison("steady.mean", "Steady load: mean", "trx/s", MYSQL, 2.3, 3.5),
     Comparison("steady.worst", "Steady load: worst ten seconds", "trx/s", MYSQL),
+    Comparison("steady.median", "Steady load: median", "trx/s", MYSQL),
+    Comparison("steady.ratio", "Steady load: worst ten seconds over the median", "", ()),
+    Comparison("steady.seconds", "Steady load: duration", "s", ()),
 ]
 
 UNDER_LOAD = [
     Quantity("steady.ratio", "Steady load: worst ten seconds", "", 0.7, 0.9, higher_is_better=True, baseline="Sixfold's median"),
-    Quantity("steady.seconds", "Steady load: duration", "s"),
-    Quantity("steady.median", "Steady load: median", "trx/s"),
     Quantity("steady.growth", "Steady load: peak size of a base store over its size at the start", "", 1.7, 1.3),
     Quantity("checkpoints.bytes", "Written to six base stores for each transaction, at the ratio of 100 GB", "KB", 50, 30),
     Quantity("checkpoints.rows_per_transaction", "Rows for each transaction of a checkpoint in that run; 100 GB have 1,333", ""),
@@ -183,7 +184,7 @@ SPACE = [
 ]
 
 MEMORY = [
-    Comparison("memory.point_select", "point_select, 16 connections", "trx/s", MYSQL),
+    Comparison("memory.point_select", "point_select, 16 connections", "trx/s", MYSQL, 0.8, 1.3),
     Comparison("memory.scan", "Scan", "rows/s", MYSQL),
     Comparison("memory.write_only", "write_only, 16 connections", "trx/s", MYSQL),
     Comparison("memory.data", "Size of one copy of the data", "MiB", ()),

@@ -155,7 +155,7 @@ class Report(unittest.TestCase):
 
     def test_a_loss_is_shown_against_the_best_single_server(self):
         row = report_row(results_with({"bulk.dump": {"sixfold": 4, "mariadb": 2, "mysql": 8, "mysql_replicated": 1}}), "Dump")
-        self.assertEqual([row[column] for column in ("Compared with", "Ratio", "Floor", "Targets")], ["MariaDB", "**0.500** (loss)", "0.9", "Floor missed"])
+        self.assertEqual([row[column] for column in ("Compared with", "Ratio", "Floor", "Targets")], ["MariaDB", "**0.500** (loss)", "0.8", "Floor missed"])
 
     def test_a_missing_peer_is_left_out(self):
         results = results_with({"contention.hot_row": {"sixfold": 3000, "mariadb": 2000}, "oltp.update_index_1": {"sixfold": 5, "mariadb": 1}})

@@ -24,10 +24,9 @@ def load_large_tables(runner):
     runner.load(LARGE)
 
 
-def duration(runner):
-    """Returns the seconds that each server's load can last within the time limit of the run."""
-    wanted = runner.settings.steady_seconds
-    seconds = int(min(wanted, max(runner.seconds_available() / len(runner.participants()), MIN_SECONDS)))
+def duration(runner, wanted, servers):
+    """Returns the seconds that the load of each of the remaining servers can last within the time limit of the run."""
+    seconds = int(min(wanted, max(runner.seconds_available() / servers, MIN_SECONDS)))
     if seconds < wanted:
         runner.note(f"The load was shortened from {wanted} s to {seconds} s to keep the time limit of the run.")
     return seconds
@@ -58,27 +57,37 @@ def measure_server(runner, server, seconds):
         cause = "the disk was nearly full" if shutil.disk_usage(runner.directory).free < 2 * MIN_FREE_BYTES else sysbench.first_error(load.log.read_text())
         raise RuntimeError(f"the load on {server.name} ended after {len(rates)} of {seconds} s: {cause}")
     runner.record("steady.mean", statistics.mean(rates), server.name)
-    runner.record("steady.worst", worst_and_median_window(rates, WINDOW_S)[0], server.name)
+    worst, median = worst_and_median_window(rates, WINDOW_S)
+    runner.record("steady.worst", worst, server.name)
+    runner.record("steady.median", median, server.name)
+    runner.record("steady.ratio", worst / median if median else 0, server.name)
+    runner.record("steady.seconds", seconds, server.name)
     return peak_bytes
 
 
+def measure_peers(runner):
+    peers = [server for server in runner.participants() if server is not runner.sixfold]
+    if not peers:
+        return
+    runner.load_each({server: [LARGE] for server in peers})
+    seconds = duration(runner, runner.settings.steady_peer_seconds, len(peers) + 1)
+    for server in peers:
+        measure_server(runner, server, seconds)
+        server.settle(runner.settings.settle_seconds)
+    runner.remove_finished_peers()
+
+
 def measure(runner):
-    """Sixfold comes last, because it merges and compacts for some time after its load."""
+    """Sixfold's cluster is created after the peers have run, so that its first scrub falls into its own load."""
+    measure_peers(runner)
     load_large_tables(runner)
-    seconds = duration(runner)
-    for server in runner.participants():
-        if server is not runner.sixfold:
-            measure_server(runner, server, seconds)
-            server.settle(runner.settings.settle_seconds)
     loaded_bytes = runner.sixfold.base_store_bytes()
     runner.record("steady.data", loaded_bytes / MIB)
-    runner.record("steady.growth", measure_server(runner, runner.sixfold, seconds) / loaded_bytes)
-    runner.record("steady.seconds", seconds)
-    worst, median = worst_and_median_window(runner.results.samples[rates_key("sixfold")], WINDOW_S)
-    runner.record("steady.median", median)
-    runner.record("steady.ratio", worst / median if median else 0)
+    peak_bytes = measure_server(runner, runner.sixfold, duration(runner, runner.settings.steady_seconds, 1))
+    runner.record("steady.growth", peak_bytes / loaded_bytes)
 
 
 STEADY = Section("steady", "a long write load on large tables", measure,
-                 lambda settings, servers: 5 + servers * (20e-6 * settings.large_tables * settings.large_rows + settings.steady_seconds),
+                 lambda settings, servers: 5 + servers * 20e-6 * settings.large_tables * settings.large_rows + settings.steady_seconds
+                 + (servers - 1) * settings.steady_peer_seconds,
                  ("mariadb", "mysql"), LARGE)
