@@ -387,7 +387,7 @@ void RequestHandler::SendCompareReply(NodeSession& session, const CompareReply& 
   DiskBudget& budget = serving_.checkpointer().budget();
   const uint64_t now_us = seams_.clock.MonotonicNanos() / 1'000;
   budget.Charge(began_us, now_us);
-  const uint64_t pause_us = paced ? budget.PauseUs(began_us, now_us) : 0;
+  const uint64_t pause_us = paced ? budget.DeferAfterLastStep() : 0;
   auto send = [&session, body = reply.Encode()] {
     session.connection->Send(Code(MessageType::kCompareReply), body);
   };

@@ -48,8 +48,7 @@ void RunMerger::Tick() {
 void RunMerger::Finish(const std::vector<CopySlice>& slices, uint64_t began_us) {
   const uint64_t now_us = NowUs();
   // Commits depend on merges, so these keep at least half of the time.
-  paused_until_us_ =
-      now_us + std::min(checkpointer_.budget().PauseUs(began_us, now_us), now_us - began_us);
+  paused_until_us_ = now_us + std::min(checkpointer_.budget().PauseUs(), now_us - began_us);
   for (const CopySlice& slice : slices) {
     const MergeSlice merged = slice.result.value_or(MergeSlice());
     CopyPace& pace = copies_[slice.slot->number];

@@ -52,7 +52,9 @@ void HistoryScrub::FinishStep(CopySlot& slot, Pass& pass,
                         rebuilds ? "rebuilding its base store from the other copies"
                                  : "the next scrub pass tries again");
   }
-  pass.next_ms = now_ms + (step->ends_pass ? options_.interval_ms : options_.PauseMs(step->bytes));
+  const uint64_t pause_ms = std::max(options_.PauseMs(step->bytes),
+                                     serving_.checkpointer().budget().DeferAfterLastStep() / 1'000);
+  pass.next_ms = now_ms + (step->ends_pass ? options_.interval_ms : pause_ms);
   if (step->corruption.ok()) return;
   SIM_MARK("corrupt history is discarded");
   ++slot.corruptions_found;

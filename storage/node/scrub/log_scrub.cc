@@ -86,6 +86,8 @@ void LogScrub::ReadNext(CopySlot& slot, ScrubProgress& progress, uint64_t now_ms
       [this, &slot, &progress, piece, corruption, alive = alive_] {
         if (!*alive) return;
         progress.reading = false;
+        const uint64_t pause_ms = serving_.checkpointer().budget().DeferAfterLastStep() / 1'000;
+        progress.next_ms = std::max(progress.next_ms, clock_.MonotonicMillis() + pause_ms);
         if (slot.serves_log()) OnRead(slot, progress, *piece, *corruption);
       });
 }
