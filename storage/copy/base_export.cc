@@ -37,7 +37,8 @@ GroupPins::Snapshot BaseExport::Group(size_t index) const {
 }
 
 Status BaseExport::Visit(std::string_view begin, std::string_view end, const RowVisitor& visit,
-                         const CorruptionVisitor& on_corruption) const {
+                         const CorruptionVisitor& on_corruption,
+                         const EntryVisitor& on_entry) const {
   if (!map_.whole()) {
     const KeySpan span{std::string(begin), std::string(end)};
     if (!map_.held().keys().Covers(span)) return NotHeld(span, lsn());
@@ -48,13 +49,16 @@ Status BaseExport::Visit(std::string_view begin, std::string_view end, const Row
     ASSIGN_OR_RETURN(more, visit(key, value, lsn));
     return more;
   };
+  const EntryVisitor enter = [&](std::string_view stored, size_t bytes) {
+    return more = on_entry == nullptr || on_entry(stored, bytes);
+  };
   for (size_t i = map_.IndexOf(begin); more && i < map_.size(); ++i) {
     const GroupRange& group = map_.group(i);
     if (!end.empty() && group.begin >= end) break;
     ASSIGN_OR_RETURN(const auto snapshot, Group(i));
     RETURN_IF_ERROR(VisitRows(snapshot->txn->get(), snapshot->tables,
                               std::max<std::string_view>(begin, group.begin),
-                              LowerEnd(end, group.end), one, on_corruption));
+                              LowerEnd(end, group.end), one, on_corruption, enter));
   }
   return OkStatus();
 }

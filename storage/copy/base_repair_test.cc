@@ -142,6 +142,28 @@ TEST_F(BaseRepairTest, CorruptRetainedRowsOfADroppedTableAreRemoved) {
   EXPECT_EQ(*store_->RangeHash(Lsn(200)), *other_->RangeHash(Lsn(200)));
 }
 
+TEST_F(BaseRepairTest, ARangeEndsAmongTheRetainedRowsOfADroppedTable) {
+  constexpr size_t kRangeBytes = 200;
+  LogCheckpointBatch drop, none;
+  drop.AddDropped("key-", Lsn(200));
+  ASSERT_TRUE(store_->Checkpoint(drop, Lsn(200), {.snapshots = {Lsn(100)}}).ok());
+  ASSERT_TRUE(other_->Checkpoint(drop, Lsn(200), {}).ok());
+  const std::string begin = RowKey(100);
+  const std::string end = Digests(*store_, begin, "", kRangeBytes)[0].end;
+  EXPECT_GT(end, begin);
+  EXPECT_LT(end, RowKey(150));
+
+  // The other copy has removed the rows, so it chooses a range that includes all of them.
+  ASSERT_EQ(Digests(*other_, begin, "", kRangeBytes)[0].end, "");
+  const auto base = store_->Export().value();
+  const std::string shortened = DigestWithChanges(*base, none, begin, "", kRangeBytes).value().end;
+  EXPECT_GT(shortened, end);
+  EXPECT_LT(shortened, RowKey(200));
+  const RangeDigest own = DigestWithChanges(*base, none, begin, shortened, kRangeBytes).value();
+  EXPECT_EQ(own.end, shortened);
+  EXPECT_EQ(own.hash, Digests(*other_, begin, shortened, kRangeBytes)[0].hash);
+}
+
 TEST_F(BaseRepairTest, MissingExtraAndStaleRowsAreReplaced) {
   auto log = std::move(log_);
   log_.clear();

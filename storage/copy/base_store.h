@@ -299,7 +299,8 @@ class BaseExport {
   /// Visits the live rows in [begin, end) across all groups. See VisitRows(). Returns NotHeld()
   /// unless the base store holds all of these keys.
   Status Visit(std::string_view begin, std::string_view end, const RowVisitor& visit,
-               const CorruptionVisitor& on_corruption) const;
+               const CorruptionVisitor& on_corruption,
+               const EntryVisitor& on_entry = nullptr) const;
   /// Returns the live rows in [begin, end), encoded as one chunk (docs/internals/formats/base.md,
   /// "Rows").
   StatusOr<std::string> ChunkOf(std::string_view begin, std::string_view end) const;

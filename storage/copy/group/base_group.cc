@@ -384,7 +384,7 @@ static StatusOr<bool> VisitKeyOfRun(const StoredKeyCursor& keys,
 
 Status VisitRows(MDB_txn* txn, const GroupTables& tables, std::string_view begin,
                  std::string_view end, const RowVisitor& visit,
-                 const CorruptionVisitor& on_corruption) {
+                 const CorruptionVisitor& on_corruption, const EntryVisitor& on_entry) {
   ASSIGN_OR_RETURN(auto dead, ReadDeadPrefixes(txn, tables));
   const std::string from = StoredKeyOf(begin);
   StoredKeyCursor keys(txn, tables, StoredKeyCursor::Scope::kCurrent);
@@ -393,6 +393,7 @@ Status VisitRows(MDB_txn* txn, const GroupTables& tables, std::string_view begin
     // LMDB does not check the order of keys as it moves from page to page.
     if (keys.key() < before) return Corrupt("rows are out of order");
     before = keys.key();
+    if (on_entry != nullptr && !on_entry(keys.key(), keys.bytes())) break;
     ASSIGN_OR_RETURN(const bool more,
                      keys.runs() != nullptr
                          ? VisitKeyOfRun(keys, dead, visit, on_corruption)

@@ -320,12 +320,16 @@ using RowVisitor =
     std::function<StatusOr<bool>(std::string_view key, std::string_view value, Lsn lsn)>;
 /// Receives the error for a row that is corrupt.
 using CorruptionVisitor = std::function<void(const Status& corruption)>;
+/// Receives the key and the size of each stored entry before it is read, whether or not it has a
+/// live row. Returns false to end the scan there.
+using EntryVisitor = std::function<bool(std::string_view stored, size_t bytes)>;
 /// Visits the live rows in [begin, end) in key order, and skips rows under dropped prefixes. An
 /// empty `end` means no upper bound. A corrupt row is reported to `on_corruption`; if that is null,
 /// the scan ends with the error.
 Status VisitRows(MDB_txn* txn, const GroupTables& tables, std::string_view begin,
                  std::string_view end, const RowVisitor& visit,
-                 const CorruptionVisitor& on_corruption = nullptr);
+                 const CorruptionVisitor& on_corruption = nullptr,
+                 const EntryVisitor& on_entry = nullptr);
 /// Visits the live rows in one entry of the table `rows`, which is a single row or a bucket of long
 /// keys. Skips keys before `begin`. Returns false if `visit` has asked to stop.
 StatusOr<bool> VisitStored(std::string_view stored, std::string_view bytes,

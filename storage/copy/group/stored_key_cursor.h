@@ -47,6 +47,10 @@ class StoredKeyCursor {
   std::string_view row() const { return rows_.value(); }
   /// Returns the versions in the sorted runs, or null if they do not have the key.
   const RunCursor* runs() const { return on_run_ ? &*runs_ : nullptr; }
+  /// Returns the size of the key with its row or, if there is none, with its versions in the runs.
+  size_t bytes() const {
+    return on_row_ ? key().size() + row().size() : on_run_ ? runs_->bytes() : key().size();
+  }
   bool has_retained_tombstones() const { return on_retained_; }
 
   /// Visits the entries of the table `rows` at this stored key, in key order.

@@ -169,8 +169,11 @@ TEST_F(TinyRunsTest, AHashWithChangesPredictsTheirCheckpoint) {
     ASSERT_EQ(changes.Add(lsn, RecordView::Parse(&input, Lsn(0)).value()), OkStatus());
   }
   changes.AddDropped("07", Lsn(++lsn_));
-  const uint64_t predicted = HashWithChanges(*store_->Export().value(), changes, "02", "").value();
-  EXPECT_NE(HashWithChanges(*store_->Export().value(), none, "02", "").value(), predicted);
+  const auto hash_with = [&](CheckpointBatch& batch) {
+    return DigestWithChanges(*store_->Export().value(), batch, "02", "", SIZE_MAX).value().hash;
+  };
+  const uint64_t predicted = hash_with(changes);
+  EXPECT_NE(hash_with(none), predicted);
   ASSERT_TRUE(store_->Checkpoint(changes, Lsn(lsn_), {}).ok());
   EXPECT_EQ(HashOfChunk(store_->Export().value()->ChunkOf("02", "").value()).value(), predicted);
 }

@@ -16,6 +16,18 @@ uint64_t HashRow(uint64_t before, std::string_view key, std::string_view value, 
   return Checksum64(value, Checksum64(key, Checksum64(bytes)));
 }
 
+constexpr size_t kReadBytesPerRowByte = 4;
+
+/// Returns a visitor that stops a scan after `factor` times `bytes`, and sets `*end` to that place.
+EntryVisitor StopAfterReading(size_t bytes, size_t factor, std::string* end) {
+  return [=, read = size_t{0}](std::string_view stored, size_t more) mutable {
+    const bool stops = read / factor > bytes;
+    if (stops) *end = RangeEnd(stored);
+    read += more;
+    return !stops;
+  };
+}
+
 struct Walk {
   RangeDigest digest;
   bool whole = false;  // True if the walk reached `digest.end`.
@@ -41,7 +53,8 @@ Walk WalkRange(const BaseExport& copy, std::string_view begin, std::string_view 
   const CorruptionVisitor on_corruption = [&](const Status& corruption) {
     walk.digest.corruption.Update(corruption);
   };
-  const Status walked = copy.Visit(begin, end, visit, on_corruption);
+  const Status walked = copy.Visit(begin, end, visit, on_corruption,
+                                   StopAfterReading(bytes, kReadBytesPerRowByte, &walk.digest.end));
   walk.digest.corruption.Update(walked);
   walk.whole = walked.ok();
   return walk;
@@ -114,8 +127,9 @@ StatusOr<std::vector<RangeDigest>> DigestRange(std::span<const BaseExport* const
   return digests;
 }
 
-StatusOr<uint64_t> HashWithChanges(const BaseExport& copy, CheckpointBatch& changes,
-                                   std::string_view begin, std::string_view end) {
+StatusOr<RangeDigest> DigestWithChanges(const BaseExport& copy, CheckpointBatch& changes,
+                                        std::string_view begin, std::string_view end,
+                                        size_t bytes) {
   ASSIGN_OR_RETURN(const auto keys, changes.Keys(begin, end));
   ChangedRowHasher hasher(*keys, changes.dropped());
   RETURN_IF_ERROR(hasher.NextChange());
@@ -124,11 +138,14 @@ StatusOr<uint64_t> HashWithChanges(const BaseExport& copy, CheckpointBatch& chan
     RETURN_IF_ERROR(hasher.AddRow(key, value, lsn));
     return true;
   };
-  Status corruption;
-  RETURN_IF_ERROR(
-      copy.Visit(begin, end, add, [&](const Status& found) { corruption.Update(found); }));
-  RETURN_IF_ERROR(corruption);
-  return hasher.Finish();
+  RangeDigest digest{.end = std::string(end)};
+  RETURN_IF_ERROR(copy.Visit(
+      begin, end, add, [&](const Status& found) { digest.corruption.Update(found); },
+      StopAfterReading(bytes, 2 * kReadBytesPerRowByte, &digest.end)));
+  RETURN_IF_ERROR(digest.corruption);
+  if (digest.end != end) return digest;
+  ASSIGN_OR_RETURN(digest.hash, hasher.Finish());
+  return digest;
 }
 
 StatusOr<uint64_t> HashOfChunk(std::string_view chunk) {

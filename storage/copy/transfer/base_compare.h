@@ -29,16 +29,21 @@ struct RangeDigest {
 };
 
 /// Returns one digest for each copy, all for the same range. The range starts at `begin`, and ends
-/// at `end` or as soon as any copy has yielded about `bytes` of rows. Returns an error if no copy
-/// can be read that far.
+/// at `end` or as soon as any copy has yielded about `bytes` of rows. It also ends when a copy has
+/// read four times as much, as it does among the rows of a dropped table. Returns an error if no
+/// copy can be read that far.
 StatusOr<std::vector<RangeDigest>> DigestRange(std::span<const BaseExport* const> copies,
                                                std::string_view begin, std::string_view end,
                                                size_t bytes);
-/// Returns the hash that the rows in [begin, end) would have after a checkpoint of `changes`, which
-/// holds only puts and deletions. It also verifies the rows that they replace, and returns the
-/// first error.
-StatusOr<uint64_t> HashWithChanges(const BaseExport& copy, CheckpointBatch& changes,
-                                   std::string_view begin, std::string_view end);
+/// Returns the digest that the rows in [begin, end) would have after a checkpoint of `changes`,
+/// which holds only puts and deletions. It also verifies the rows that they replace, and returns
+/// the first error.
+///
+/// `bytes` is the argument with which DigestRange() has chosen the range in another copy. If this
+/// copy would have to read much more than that one can have, the result has an earlier end and no
+/// hash.
+StatusOr<RangeDigest> DigestWithChanges(const BaseExport& copy, CheckpointBatch& changes,
+                                        std::string_view begin, std::string_view end, size_t bytes);
 
 /// Returns the hash of the rows in a chunk from BaseExport::ChunkOf(), which is comparable with
 /// RangeDigest::hash. Returns DataLoss if the chunk is corrupt.

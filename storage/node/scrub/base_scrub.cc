@@ -92,7 +92,7 @@ bool BaseScrub::SkipToHeldKeys() {
   }
   if (held.empty()) return false;
   position_ = held.spans().front().begin;
-  held_end_ = held.spans().front().end;
+  session_end_ = held.spans().front().end;
   return true;
 }
 
@@ -108,7 +108,7 @@ void BaseScrub::SendRequest(CopyId rows_of) {
   request.copy = rows_of;
   request.begin = position_;
   request.max_bytes = options_.range_bytes;
-  request.end = rows_of != CopyId() ? peer_reply_.end : held_end_;
+  request.end = rows_of != CopyId() ? peer_reply_.end : session_end_;
   PeerLinks::SendRequest(*peer_, MessageType::kCompare, request);
 }
 
@@ -173,12 +173,13 @@ void BaseScrub::TryAlign() {
   }
 }
 
-Status BaseScrub::LocalCopy::Read(std::string_view begin, const std::string& end) {
+Status BaseScrub::LocalCopy::Read(std::string_view begin, const std::string& end, size_t bytes) {
   ASSIGN_OR_RETURN(const auto base, slot->base->Export());
   LogCheckpointBatch none;
-  const auto hash = HashWithChanges(*base, changes != nullptr ? *changes : none, begin, end);
-  if (absl::IsUnavailable(hash.status()) || IsNotHeld(hash.status())) return hash.status();
-  digest = {end, hash.value_or(0), hash.status()};
+  const auto read =
+      DigestWithChanges(*base, changes != nullptr ? *changes : none, begin, end, bytes);
+  if (absl::IsUnavailable(read.status()) || IsNotHeld(read.status())) return read.status();
+  digest = read.value_or(RangeDigest{.end = end, .corruption = read.status()});
   return OkStatus();
 }
 
@@ -187,10 +188,12 @@ void BaseScrub::Read() {
   auto status = std::make_shared<Status>();
   serving_.checkpointer().RunExclusive(
       [this, status] {
-        for (LocalCopy& own : own_) status->Update(own.Read(position_, peer_reply_.end));
+        for (LocalCopy& own : own_)
+          status->Update(own.Read(position_, peer_reply_.end, options_.range_bytes));
       },
       [this, status, alive = alive_] {
         if (!*alive) return;
+        serving_.checkpointer().budget().DeferAfterLastStep();  // The peer paces this session.
         if (absl::IsUnavailable(*status)) log::Info("scrub: postponed: {}", MessageOf(*status));
         // The next step may need to run an exclusive job, and this one has not ended yet.
         loop_.Post([this, status, alive] {
@@ -208,7 +211,19 @@ std::vector<BaseScrub::LocalCopy*> BaseScrub::WrongCopies(uint64_t correct_hash)
   return wrong;
 }
 
+/// This happens if a copy retains the rows of a dropped table, which the peer has already removed.
+bool BaseScrub::ShortenRange() {
+  std::string_view end = peer_reply_.end;
+  for (const LocalCopy& own : own_) end = LowerEnd(end, own.digest.end);
+  if (end == peer_reply_.end) return false;
+  SIM_MARK("a scrub shortens a range");
+  session_end_ = end;
+  SendRequest(CopyId());
+  return true;
+}
+
 void BaseScrub::CompareDigests() {
+  if (ShortenRange()) return;
   std::vector<CopyVote> votes;
   for (const LocalCopy& own : own_) votes.push_back({own.digest.corruption.ok(), own.digest.hash});
   for (const ComparedCopy& copy : peer_reply_.copies) votes.push_back({copy.readable, copy.hash});
@@ -321,7 +336,7 @@ void BaseScrub::AdvanceRange() {
   hold_until_ms_ = 0;
   position_ = peer_reply_.end;
   if (position_.empty()) return EndPass();
-  if (position_ == held_end_ || now_ms >= begun_ms_ + options_.session_ms) return End();
+  if (position_ == session_end_ || now_ms >= begun_ms_ + options_.session_ms) return End();
   stage_ = Stage::kIdle;
   next_ms_ = now_ms + options_.PauseMs(options_.range_bytes);
 }

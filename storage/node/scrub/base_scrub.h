@@ -66,8 +66,9 @@ class BaseScrub final : public PeerLinks::Client {
     std::unique_ptr<CheckpointBatch> changes;  // Those that its base store lacks, if any.
     RangeDigest digest;
 
-    /// Sets `digest`. Returns an error if the rows cannot be reached now, which is not corruption.
-    Status Read(std::string_view begin, const std::string& end);
+    /// Sets `digest`, which ends earlier if the range is too large for one step. Returns an error
+    /// if the rows cannot be reached now, which is not corruption.
+    Status Read(std::string_view begin, const std::string& end, size_t bytes);
   };
   struct RangeRepair;
 
@@ -81,6 +82,8 @@ class BaseScrub final : public PeerLinks::Client {
   /// Returns the changes from `applied` to the peer's LSN, or null if the recent layer lacks some.
   std::unique_ptr<CheckpointBatch> ChangesSince(Lsn applied) const;
   void Read();
+  /// Requests a shorter range and returns true, if a copy has not read to the end of this one.
+  bool ShortenRange();
   void CompareDigests();
   void Fetch(uint64_t correct_hash);
   void Repair(std::string rows, uint64_t correct_hash);
@@ -107,7 +110,7 @@ class BaseScrub final : public PeerLinks::Client {
   uint64_t hold_until_ms_ = 0;  // See HoldCheckpointsIfStarved().
   uint64_t until_ms_ = 0;       // The deadline of the other stages.
   std::string position_;        // The rows before this key have been compared in this pass.
-  std::string held_end_;        // The end of the held range that contains `position_`.
+  std::string session_end_;     // The session ends here, within the held range of `position_`.
   size_t undecided_ = 0;        // The number of peers that have not resolved a tie in this range.
   bool suspect_ = false;        // The range at `position_` is compared without the recent layer.
   uint64_t passes_ = 0;

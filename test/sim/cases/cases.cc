@@ -131,6 +131,7 @@ constexpr std::array kCases = {
     Case{"power-loss-during-merges", WriteManyRuns, LosePowerDuringMerges,
          Canary::kRunDeletedEarly},
     Case{"scrub-without-checkpoints", ScrubContinually, CountCheckpointsDuringScrubs},
+    Case{"scrub-of-dropped-tables", ScrubInSmallRanges, ScrubWhileTablesAreDropped},
     Case{"slow-checkpoints", OutrunCheckpoints, CommitDuringSlowCheckpoints},
 };
 

@@ -106,6 +106,27 @@ void CountCheckpointsDuringScrubs(Harness& harness) {
   }
 }
 
+void ScrubInSmallRanges(ClusterOptions& options) {
+  ScrubContinually(options);
+  options.scrub.range_bytes = 256;
+  options.workload.tables = true;
+  options.workload.large_one_in = 1'000'000;
+  options.lanes = 2;
+}
+
+void ScrubWhileTablesAreDropped(Harness& harness) {
+  AwaitCommits(harness);
+  RunFor(harness, 40 * kSecond);
+  SimCluster& cluster = harness.cluster();
+  if (cluster.oracle().failed()) return;
+  cluster.Writer()->workload()->Stop();  // It creates tables faster than these scrubs read them.
+  for (size_t host = 0; host < kHosts; ++host) {
+    harness.WaitUntil(kWaitTimeoutNs, "a daemon did not complete its scrub",
+                      [&] { return cluster.host(host).node->CollectStatus().row_checks > 0; });
+  }
+  harness.Promote(0);
+}
+
 void OutrunCheckpoints(ClusterOptions& options) {
   UseLongTimeouts(options);
   options.recent_bytes = 1 << 20;

@@ -13,6 +13,11 @@ void ScrubContinually(ClusterOptions& options);
 /// Fails unless every daemon completes scrubs under load with one checkpoint for each interval.
 void CountCheckpointsDuringScrubs(Harness& harness);
 
+/// Makes a dropped table larger than a daemon reads for one range.
+void ScrubInSmallRanges(ClusterOptions& options);
+/// Fails unless every daemon completes the scrub that it has begun under load.
+void ScrubWhileTablesAreDropped(Harness& harness);
+
 void OutrunCheckpoints(ClusterOptions& options);
 /// Delays the checkpoints of all hosts until the recent layers are full. Fails unless commits then
 /// continue for many seconds, and stop when the layers have grown by half.
