@@ -238,14 +238,19 @@ void StopEveryReplica(Harness& harness) {
   SpreadHistory history(harness);
   NodeFleet& fleet = history.fleet();
   history.checker().ExpectFaults();
-  const std::array names = {fleet.Add(0), fleet.Add(1), fleet.Add(2)};
+  // Each AZ balances its nodes by itself. With one more node in each, they would rarely overlap.
+  const std::array names = {fleet.Add(0), fleet.Add(1), fleet.Add(2),
+                            fleet.Add(0), fleet.Add(1), fleet.Add(2)};
   const auto share_a_range = [&] {
     const storage::Placement placement = fleet.placement();
-    storage::KeySet common = storage::KeySet::All();
-    for (const std::string& name : names) common = common.Intersect(placement.OwnedBy(name));
-    return !common.empty() && !FindMove(placement).has_value();
+    for (size_t choice = 0; choice < size_t{1} << kHosts; ++choice) {
+      storage::KeySet common = storage::KeySet::All();
+      for (size_t az = 0; az < kHosts; ++az)
+        common = common.Intersect(placement.OwnedBy(names[az + kHosts * (choice >> az & 1)]));
+      if (!common.empty()) return !FindMove(placement).has_value();
+    }
+    return false;
   };
-  // Each AZ balances its nodes by itself, so their ranges overlap only by chance.
   for (int step = 0; step < 4'000 && !history.failed() && !share_a_range(); ++step)
     history.RunFor(50 * kMs);
   if (!history.Await("the additional nodes have no range in common", share_a_range)) return;
