@@ -25,6 +25,12 @@ uint64_t LargestReserveBytes(uint64_t segment_bytes) {
   return kMinReserveBytes + 2 * segment_bytes;
 }
 
+/// Returns the room below which a copy frees all the space that it can. Another copy on the file
+/// system may have released its reserve, and stays full until there is this much room.
+uint64_t LowBelowBytes(uint64_t segment_bytes) {
+  return LargestReserveBytes(segment_bytes) / 2 + kFullUntilBytes;
+}
+
 /// Returns the bytes of log that have not been checkpointed yet. A difference of LSNs would
 /// overstate them, because every epoch skips a range.
 uint64_t CheckpointBacklogBytes(CopyHost& host) {
@@ -109,7 +115,7 @@ Status DiskSpaceMonitor::Measure(CopySlot& slot, Account& account, uint64_t now_
   if (!full && missing > 0) RETURN_IF_ERROR(ResizeReserve(slot, account, wanted));
 
   account.room_bytes = full ? 0 : room < kUnlimitedFromBytes ? room : SpaceReport::kUnlimited;
-  const bool low = room < std::max(backlog, segment_bytes_);
+  const bool low = room < std::max(backlog, LowBelowBytes(segment_bytes_));
   SetLevel(slot, full  ? CopySpace::Level::kFull
                  : low ? CopySpace::Level::kLow
                        : CopySpace::Level::kAmple);
