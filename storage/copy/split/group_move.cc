@@ -2,6 +2,7 @@
 
 #include "core/base/checksum.h"
 #include "core/base/sim_hooks.h"
+#include "storage/copy/transfer/base_compare.h"
 
 namespace sixfold::storage {
 namespace {
@@ -12,22 +13,22 @@ struct MovedSlice {
   std::string next;  // The first key after the slice, or empty if it reaches the end.
 };
 
-/// Hashes the rows in [begin, end), but stops before `stop` unless it is empty, and after `bytes`.
+/// Hashes the rows in [begin, end), but stops after it has read about `bytes`.
 StatusOr<MovedSlice> HashMovedSlice(const BaseGroup& group, std::string_view begin,
-                                    std::string_view end, std::string_view stop, size_t bytes) {
+                                    std::string_view end, size_t bytes) {
   ASSIGN_OR_RETURN(const auto read, group.BeginRead());
   MovedSlice slice;
   const RowVisitor add = [&](std::string_view key, std::string_view value,
                              Lsn lsn) -> StatusOr<bool> {
-    if (slice.bytes >= bytes || (!stop.empty() && key >= stop)) {
-      slice.next = key;
-      return false;
-    }
     slice.hash = Checksum64(value, Checksum64(key, slice.hash ^ lsn.value()));
-    slice.bytes += key.size() + value.size();
     return true;
   };
-  RETURN_IF_ERROR(VisitRows(read->get(), group.tables(), begin, end, add));
+  const EntryVisitor count = [&](std::string_view stored, size_t more) {
+    if (slice.bytes > bytes) slice.next = RangeEnd(stored);
+    slice.bytes += more;
+    return slice.next.empty();
+  };
+  RETURN_IF_ERROR(VisitRows(read->get(), group.tables(), begin, end, add, nullptr, count));
   return slice;
 }
 
@@ -52,9 +53,9 @@ StatusOr<size_t> GroupMove::Step(size_t bytes) {
 }
 
 StatusOr<size_t> GroupMove::VerifySome(size_t bytes) {
-  ASSIGN_OR_RETURN(const MovedSlice source, HashMovedSlice(*from_, position_, end_, "", bytes));
+  ASSIGN_OR_RETURN(const MovedSlice source, HashMovedSlice(*from_, position_, end_, bytes));
   ASSIGN_OR_RETURN(const MovedSlice copied,
-                   HashMovedSlice(copy_->into(), position_, end_, source.next, SIZE_MAX));
+                   HashMovedSlice(copy_->into(), position_, LowerEnd(end_, source.next), SIZE_MAX));
   if (copied.hash != source.hash && !SIM_BROKEN(kMoveMissesCheckpoint))
     return Corrupt("the copy of group {} differs from its source", from_->id());
   position_ = source.next;
