@@ -369,8 +369,8 @@ Status RequestHandler::OnCompare(NodeSession& session, std::string_view body) {
     session.connection->Send(Code(MessageType::kCompareReply), reply->Encode());
     return OkStatus();
   }
-  // A transfer is paced once for each range, and that of a range with its history paces itself.
-  const bool paced = request.copy == CopyId() && !request.with_history;
+  // A transfer is paced once for each range, when its hashes are requested.
+  const bool paced = request.copy == CopyId() && !request.urgent;
   serving_.export_worker().Run(
       [request, reply, bases = session.compared.get()] { bases->Answer(request, reply.get()); },
       [this, reply, paced, began_us = seams_.clock.MonotonicNanos() / 1'000, raw = &session,

@@ -483,7 +483,8 @@ std::string Compare::Encode() const {
   PutFixed(&out, max_bytes);
   PutLengthPrefixed(&out, begin);
   PutLengthPrefixed(&out, end);
-  if (with_history) PutFixed<uint8_t>(&out, 1);
+  PutFixed<uint8_t>(&out, with_history);
+  PutFixed<uint8_t>(&out, urgent);
   return out;
 }
 StatusOr<Compare> Compare::Decode(std::string_view body) {
@@ -496,6 +497,7 @@ StatusOr<Compare> Compare::Decode(std::string_view body) {
   m.begin = in.LengthPrefixed();
   m.end = in.LengthPrefixed();
   m.with_history = !in.empty() && in.Fixed<uint8_t>() != 0;
+  m.urgent = !in.empty() && in.Fixed<uint8_t>() != 0;
   return Finished(in, std::move(m));
 }
 

@@ -317,8 +317,10 @@ struct Compare {
   uint64_t max_bytes = 1 << 20;
   std::string begin;
   std::string end;  // If empty, the range ends where `max_bytes` is reached.
-  bool with_history =
-      false;  // The hashes are to come with the range's backtrack window, in `rows`.
+  /// The hashes are to come with the range's backtrack window, in `rows`.
+  bool with_history = false;
+  /// The peer does not delay its reply to keep within its DiskBudget.
+  bool urgent = false;
   std::string Encode() const;
   static StatusOr<Compare> Decode(std::string_view body);
 };

@@ -61,7 +61,11 @@ int64_t ManifestTime(const Head& head, const ManifestName& previous, int64_t now
 }  // namespace
 
 RowExporter::RowExporter(const Dependencies& dependencies, const Head& head, bool throttled)
-    : with_(dependencies), start_(head), throttled_(throttled), jobs_(dependencies.worker) {
+    : with_(dependencies),
+      start_(head),
+      throttled_until_ms_(
+          throttled ? with_.clock.MonotonicMillis() + with_.options.export_interval_ms : 0),
+      jobs_(dependencies.worker) {
   // A log that goes back to the creation of the volume needs no rows to start from. If that log has
   // no space, the rows may still fit.
   if (head.last_manifest.empty() && head.complete_from == Lsn() && !head.last_log.empty())
@@ -130,7 +134,7 @@ void RowExporter::LoadPrevious() {
 }
 
 Compare RowExporter::NextRange() const {
-  Compare range{.max_bytes = with_.options.chunk_bytes};
+  Compare range{.max_bytes = with_.options.chunk_bytes, .urgent = !IsThrottled()};
   range.begin = manifest_.BeginOf(manifest_.chunks.size());
   // Small neighbors are combined, so that growth and deletions do not fragment the export.
   const auto& chunks = previous_->chunks;
@@ -226,7 +230,7 @@ void RowExporter::AddChunk(ExportManifest::Chunk chunk) {
     log::Warning("an export of {} MiB does not fit in {}", stored_bytes_ >> 20, with_.store.url());
   busy_ = false;
   const uint64_t now_ms = with_.clock.MonotonicMillis();
-  if (throttled_) next_step_ms_ = now_ms + pause_factor_ * (now_ms - step_started_ms_);
+  if (IsThrottled()) next_step_ms_ = now_ms + pause_factor_ * (now_ms - step_started_ms_);
 }
 
 void RowExporter::StoreManifest(const Head& head) {

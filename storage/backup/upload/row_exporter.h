@@ -40,7 +40,9 @@ class RowExporter {
   };
 
   /// Starts an export in the timeline of `head`. A throttled export pauses after each chunk for as
-  /// long as the chunk took, and four times as long while clients are writing.
+  /// long as the chunk took, and four times as long while clients are writing. It also keeps within
+  /// the DiskBudget of the daemons. Tables may grow faster than that, so the throttling ends when
+  /// the next export would be due.
   RowExporter(const Dependencies& dependencies, const Head& head, bool throttled);
 
   /// Starts the next step if one is due. `head` is the timeline's stored head.
@@ -90,9 +92,11 @@ class RowExporter {
   void RetryLater();
   void UpdateNodes();
 
+  bool IsThrottled() const { return with_.clock.MonotonicMillis() < throttled_until_ms_; }
+
   const Dependencies with_;
   const Head start_;
-  const bool throttled_;
+  const uint64_t throttled_until_ms_;
   uint64_t pause_factor_ = 1;
   /// The previous export. A chunk whose object is lost has no LSN, and is not reused.
   std::optional<ExportManifest> previous_;

@@ -113,9 +113,12 @@ void RangeImporter::Tick() {
 void RangeImporter::KeepExportOpen() {
   if (clock_.MonotonicMillis() < session_.sent_ms + kImportKeepOpenMs) return;
   session_.sent_ms = clock_.MonotonicMillis();
-  PeerLinks::SendRequest(
-      *session_.source, MessageType::kCompare,
-      Compare{.tag = links_.NewTag(), .session = session_.id, .max_bytes = 1, .begin = position_});
+  PeerLinks::SendRequest(*session_.source, MessageType::kCompare,
+                         Compare{.tag = links_.NewTag(),
+                                 .session = session_.id,
+                                 .max_bytes = 1,
+                                 .begin = position_,
+                                 .urgent = true});
 }
 
 void RangeImporter::OnTimeout() {
@@ -180,6 +183,7 @@ void RangeImporter::Send(Stage stage, Compare request) {
   next_ms_ = session_.sent_ms + (kImportReplyMs << (session_.aligned ? timeouts_ : 0));
   request.tag = tag_ = links_.NewTag();
   request.session = session_.id;
+  request.urgent = true;  // The importer pauses between its chunks.
   PeerLinks::SendRequest(*session_.source, MessageType::kCompare, request);
 }
 

@@ -17,8 +17,9 @@ EmptyBase::EmptyBase(const Context& context, PeerLinks& links, CopySlot& slot, P
       links_(links),
       tag_(links.NewTag()),
       deadline_ms_(seams_.clock.MonotonicMillis() + kEmptyBaseReplyMs) {
-  PeerLinks::SendRequest(peer_, MessageType::kCompare,
-                         Compare{.tag = tag_, .max_bytes = 1, .end = std::string(kSystemKeysEnd)});
+  PeerLinks::SendRequest(
+      peer_, MessageType::kCompare,
+      Compare{.tag = tag_, .max_bytes = 1, .end = std::string(kSystemKeysEnd), .urgent = true});
 }
 
 bool EmptyBase::Tick() {

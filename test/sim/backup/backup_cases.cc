@@ -103,6 +103,21 @@ void InterruptBackupUntilGap(Harness& harness) {
   backup.Finish();
 }
 
+void CloseGapOnBusyDisks(Harness& harness) {
+  constexpr uint64_t kJobDelayUs = 50'000;
+  constexpr uint64_t kLongestGapNs = 6 * kSecond;
+  SimBackup backup(harness, LongRetention());
+  if (!RunBackupFor(harness, backup, kSecond)) return;
+  for (size_t n = 0; n < kHosts; ++n) harness.cluster().host(n).machine.job_delay_us = kJobDelayUs;
+  const uint64_t reachable_ns = harness.world().now_ns() + 3 * kSecond;
+  InterruptStore(harness, backup, 3 * kSecond);
+  ExpectTimelines(harness, backup, 2);
+  const uint64_t gap_ns = harness.world().now_ns() - reachable_ns;
+  harness.world().Trace(fmt::format("the backup is restorable again after {} ms", gap_ns / kMs));
+  if (gap_ns > kLongestGapNs) harness.cluster().oracle().Fail("the export after a gap was slow");
+  backup.Finish();
+}
+
 void BackUpToSlowStore(Harness& harness) {
   SimBackup backup(harness, LongRetention());
   backup.store().faults().latency_ns = 30 * kMs;

@@ -16,6 +16,8 @@ void RetainLittleLogForBackup(ClusterOptions& options);
 void InterruptBackupBriefly(Harness& harness);
 /// Makes the store unreachable until the log is released. The backup must report the gap.
 void InterruptBackupUntilGap(Harness& harness);
+/// Causes a gap while the daemons' jobs are slow. The export that ends it must not be paced.
+void CloseGapOnBusyDisks(Harness& harness);
 /// Uses a slow store, so that an export spans several checkpoints and the stored log lags.
 void BackUpToSlowStore(Harness& harness);
 /// Lets the restorable period move past a snapshot.

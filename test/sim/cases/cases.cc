@@ -51,6 +51,7 @@ constexpr std::array kCases = {
     Case{"backup-outage", RetainLogOnlyForBackup, InterruptBackupBriefly,
          Canary::kBackupLogReleased},
     Case{"backup-gap", RetainLittleLogForBackup, InterruptBackupUntilGap},
+    Case{"backup-gap-on-busy-disks", RetainLittleLogForBackup, CloseGapOnBusyDisks},
     Case{"backup-slow-export", RetainLogOnlyForBackup, BackUpToSlowStore,
          Canary::kReplayStartsLate},
     Case{"backup-lagging-log", RetainLogOnlyForBackup, BackUpToSlowStore,
