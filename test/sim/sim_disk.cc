@@ -314,8 +314,8 @@ StatusOr<bool> SimDisk::Exists(const std::string& path) {
 }
 
 StatusOr<DiskSpace> SimDisk::Space(const std::string& path) {
-  constexpr uint64_t kDiskBytes = uint64_t{1} << 30;
-  return DiskSpace{kDiskBytes, drives_.MountOf(path).full ? 0 : kDiskBytes};
+  const SimDrives::Mount& mount = drives_.MountOf(path);
+  return DiskSpace{mount.bytes, mount.full ? 0 : mount.bytes};
 }
 
 Status SimDisk::MakeDirectories(const std::string& path) {

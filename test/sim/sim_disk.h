@@ -32,8 +32,9 @@ class SimDrives {
   /// One disk and the faults that currently affect it.
   struct Mount {
     std::string directory;
-    bool full = false;          // Creating a file fails with ENOSPC.
-    bool fails_writes = false;  // Writes fail with EIO.
+    uint64_t bytes = uint64_t{1} << 30;  // The size that is reported. It limits nothing.
+    bool full = false;                   // Creating a file fails with ENOSPC.
+    bool fails_writes = false;           // Writes fail with EIO.
     /// Reads fail with EIO.
     bool fails_reads = false;
     bool misdirects_write = false;  // The next write goes to another offset of its file.

@@ -121,7 +121,7 @@ constexpr std::array kCases = {
          Canary::kRangeCopiedUnaligned},
     Case{"nodes-lost", PrepareForNodes, LoseNodes, Canary::kMissingRangeIsEmpty},
     Case{"nodes-repaired", PrepareForNodeRepairs, RepairAnAdditionalNode},
-    Case{"nodes-all-stopped", PrepareForNodes, StopEveryReplica},
+    Case{"nodes-all-stopped", PrepareForNodesWithFewSplits, StopEveryReplica},
     Case{"nodes-window-moves", PrepareForNodesInAShortWindow, AddAndRemoveNodes},
     Case{"nodes-window-crashes", PrepareForNodesInALongWindow, CrashWhileRangesMove},
     Case{"nodes-window-lost", PrepareForNodesInALongWindow, LoseNodes},

@@ -61,9 +61,9 @@ std::optional<size_t> NodeFleet::HostOf(const std::string& name) const {
   return std::nullopt;
 }
 
-std::string NodeFleet::Add(uint32_t az) {
+std::string NodeFleet::Add(uint32_t az, uint64_t size_factor) {
   const std::string name = fmt::format("{}-{}", cluster_.host(az).machine.name, ++added_);
-  Create(name, az);
+  for (SimDrives::Mount& mount : Create(name, az).drives.mounts()) mount.bytes *= size_factor;
   return name;
 }
 

@@ -17,8 +17,9 @@ class NodeFleet {
   explicit NodeFleet(Harness& harness);
   ~NodeFleet();
 
-  /// Starts a new node in an AZ, and returns its name.
-  std::string Add(uint32_t az);
+  /// Starts a new node in an AZ, and returns its name. Its disks are `size_factor` times as large
+  /// as those of the first nodes, and so is its share of the rows.
+  std::string Add(uint32_t az, uint64_t size_factor = 1);
   /// Creates the directories in which the nodes put their copies of `clone`.
   void PrepareClone(const SimCluster& clone);
   /// Gives a clone, which must not have run yet, the nodes of its parent with those copies.

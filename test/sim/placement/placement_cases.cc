@@ -153,14 +153,18 @@ void PrepareForNodes(ClusterOptions& options) {
                            .move_bytes_max = 32 << 10};
 }
 
-void PrepareForNodesInALongWindow(ClusterOptions& options) {
+void PrepareForNodesWithFewSplits(ClusterOptions& options) {
   PrepareForNodes(options);
-  options.window_ns = kForeverNs;
-  // The history of a few rows would otherwise fill a group, and the splits would never end.
-  options.group_bytes = 512 << 10;
   options.workload.large_bytes = 2 << 10;
   options.spread.chunk_bytes = 16 << 10;
   options.spread.policy.move_bytes_max = 256 << 10;
+}
+
+void PrepareForNodesInALongWindow(ClusterOptions& options) {
+  PrepareForNodesWithFewSplits(options);
+  options.window_ns = kForeverNs;
+  // The history of a few rows would otherwise fill a group, and the splits would never end.
+  options.group_bytes = 512 << 10;
 }
 
 void PrepareForNodesInAShortWindow(ClusterOptions& options) {
@@ -238,21 +242,16 @@ void StopEveryReplica(Harness& harness) {
   SpreadHistory history(harness);
   NodeFleet& fleet = history.fleet();
   history.checker().ExpectFaults();
-  // Each AZ balances its nodes by itself. With one more node in each, they would rarely overlap.
-  const std::array names = {fleet.Add(0), fleet.Add(1), fleet.Add(2),
-                            fleet.Add(0), fleet.Add(1), fleet.Add(2)};
+  // These nodes take nearly all rows, so their ranges must overlap.
+  constexpr uint64_t kSizeFactor = 100;
+  const std::array names = {fleet.Add(0, kSizeFactor), fleet.Add(1, kSizeFactor),
+                            fleet.Add(2, kSizeFactor)};
   const auto share_a_range = [&] {
     const storage::Placement placement = fleet.placement();
-    for (size_t choice = 0; choice < size_t{1} << kHosts; ++choice) {
-      storage::KeySet common = storage::KeySet::All();
-      for (size_t az = 0; az < kHosts; ++az)
-        common = common.Intersect(placement.OwnedBy(names[az + kHosts * (choice >> az & 1)]));
-      if (!common.empty()) return !FindMove(placement).has_value();
-    }
-    return false;
+    storage::KeySet common = storage::KeySet::All();
+    for (const std::string& name : names) common = common.Intersect(placement.OwnedBy(name));
+    return !common.empty() && !FindMove(placement).has_value();
   };
-  for (int step = 0; step < 4'000 && !history.failed() && !share_a_range(); ++step)
-    history.RunFor(50 * kMs);
   if (!history.Await("the additional nodes have no range in common", share_a_range)) return;
   for (const std::string& name : names) fleet.PowerOff(name, 3 * kNodeLostAfterMs * kMs);
   history.RunFor(3 * kNodeLostAfterMs * kMs);

@@ -8,6 +8,8 @@ namespace sixfold::sim {
 
 /// Makes ranges move in many small chunks, while groups split and merge.
 void PrepareForNodes(ClusterOptions& options);
+/// Also makes the tables grow slowly and move in larger parts, because moves wait for splits.
+void PrepareForNodesWithFewSplits(ClusterOptions& options);
 /// Also keeps a backtrack window that covers the whole history.
 void PrepareForNodesInALongWindow(ClusterOptions& options);
 /// Also keeps a backtrack window whose floor advances during the moves.
