@@ -19,8 +19,8 @@ CMAKE := cmake -S . -G Ninja
 CONFIGURE_RELEASE := $(CMAKE) -B $(RELEASE) -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON --log-level=WARNING >/dev/null
 CONFIGURE_ASAN := $(CMAKE) -B $(ASAN) -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_SANITIZE=address,undefined --log-level=WARNING >/dev/null
 NEW_SEEDS ?= 500
-# With OPTIMIZE=1, the packages get profile-guided and link-time optimization (packaging/README.md).
-OPTIMIZE ?= 0
+# The packages get profile-guided and link-time optimization (packaging/README.md). A local image is built without them.
+OPTIMIZE ?= $(if $(filter-out %image,$(MAKECMDGOALS)),1,0)
 OPTIMIZED := $(if $(filter 0,$(OPTIMIZE)),,-optimized)
 # Prefixes a command that installs a prerequisite of some tests. Its failure is ignored, except with CI=true.
 OPTIONAL := $(if $(filter true,$(CI)),,-)
@@ -63,7 +63,7 @@ programs: deps
 	@$(CONFIGURE_RELEASE)
 	@ninja -C $(RELEASE) -j$(JOBS) programs
 
-programs-optimized: deps-test programs ## Build the programs with a recorded profile (experimental) into build/release-optimized
+programs-optimized: deps-test programs ## Build the programs as the packages have them, into build/release-optimized
 	@packaging/optimize/optimize_programs.sh $(RELEASE) $(RELEASE)-optimized $(JOBS)
 
 run: programs ## Start a local cluster from conf/sixfold.yaml; Ctrl-C stops it
@@ -224,7 +224,7 @@ test-image: deps-test image ## Test the image, the Compose files and the Helm ch
 	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py compose kubernetes
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier image
 
-deb: deps programs$(OPTIMIZED) ## Build the Debian server and client packages into build/deb
+deb: deps programs$(OPTIMIZED) ## Build the Debian packages into build/deb (OPTIMIZE=0 saves time, but gives slower programs)
 	@packaging/install_packages.sh package
 	@packaging/build_deb.sh $(RELEASE)$(OPTIMIZED) build/deb
 

@@ -54,11 +54,11 @@ STAGES = {
     "test-fuzz": Stage("build-asan", DOCUMENTATION),
     "test-tsan": Stage("build-tsan", DOCUMENTATION + CLUSTER_TESTS),
     "test-image": Stage("image", NOTES),
-    "test-dist": Stage("build-portable", CLUSTER_TESTS),
-    "test-deb": Stage("programs", CLUSTER_TESTS),
-    "test-systemd": Stage("programs", CLUSTER_TESTS),
-    "test-rpm": Stage("build-portable", CLUSTER_TESTS),
-    "reproducible": Stage("build-portable", CLUSTER_TESTS),
+    "test-dist": Stage("build-portable-optimized", CLUSTER_TESTS),
+    "test-deb": Stage("programs-optimized", CLUSTER_TESTS),
+    "test-systemd": Stage("programs-optimized", CLUSTER_TESTS),
+    "test-rpm": Stage("build-portable-optimized", CLUSTER_TESTS),
+    "reproducible": Stage("build-portable-optimized", CLUSTER_TESTS),
 }
 
 

@@ -15,7 +15,7 @@ jobs:
       - uses: ./.github/actions/prepare
       - name: Check that the tag names the version
         run: . packaging/release.sh && test "v$version" = "$GITHUB_REF_NAME"
-      - run: make test test-deb test-rpm test-dist test-image
+      - run: make test test-deb test-rpm test-dist test-image OPTIMIZE=1
       - name: Collect the files
         run: |
           mkdir build/files
