@@ -43,8 +43,10 @@ TEST(DiskSpaceMonitorTest, ACopyFreesSpaceWhileItsNeighborCannotRestoreItsReserv
     ASSERT_EQ(CopyHost::Format(disk, slot.directory, {kVolume, "c", "az-a"}, ids[number],
                                MembershipState::kMember, Membership::Initial(ids)),
               OkStatus());
-    slot.host = CopyHost::Open(disk, slot.directory, {.segment_bytes = kSegmentBytes}, Lsn(), [] {
-                }).value();
+    auto host =
+        CopyHost::Open(disk, slot.directory, {.segment_bytes = kSegmentBytes}, Lsn(), [] {});
+    ASSERT_TRUE(host.ok()) << host.status();
+    slot.host = *std::move(host);
     slot.rebuilding = true;  // It has no base store.
   }
   disk.without_reserve = slots[0]->directory;
