@@ -2,7 +2,6 @@
 
 #include "core/base/checksum.h"
 #include "core/base/sim_hooks.h"
-#include "storage/copy/transfer/base_compare.h"
 
 namespace sixfold::storage {
 namespace {
@@ -24,7 +23,7 @@ StatusOr<MovedSlice> HashMovedSlice(const BaseGroup& group, std::string_view beg
     return true;
   };
   const EntryVisitor count = [&](std::string_view stored, size_t more) {
-    if (slice.bytes > bytes) slice.next = RangeEnd(stored);
+    if (slice.bytes > bytes) slice.next = stored;
     slice.bytes += more;
     return slice.next.empty();
   };
