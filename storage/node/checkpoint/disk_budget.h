@@ -6,7 +6,8 @@
 // 2. Every step is charged: checkpoints, merges, splits, moves, rebuilds, scrubs and exports.
 // 3. Work that can wait pauses after a step until the debt is paid. The pause is limited to a
 //    multiple of the step, so that other work cannot starve it.
-// 4. Scrubs and exports together stay within the budget, however many of them are running.
+// 4. Scrubs and exports together stay within the budget, however many of them are running. An
+//    urgent request (Compare::urgent) is charged, but does not pause.
 // 5. Nothing is owed while no commits arrive.
 //
 // This is a pure state machine without I/O. It affects only timing. Not thread-safe.

@@ -16,10 +16,12 @@ constexpr uint64_t kStageLimitMs = 3'000;
 constexpr uint64_t kBetweenSessionsMs = 200;
 // The extra delay if our base stores are ahead, so that the peer can checkpoint too.
 constexpr uint64_t kAheadMs = 300;
+// Spaces the urgent passes if the corruption cannot be repaired.
+constexpr uint64_t kBetweenUrgentPassesMs = 10'000;
 
 std::string NameOfRange(std::string_view begin) {
-  return begin.empty() ? "rows from the first key on"
-                       : fmt::format("rows from key {} on", ToHex(begin));
+  return begin.empty() ? "some of the first rows"
+                       : fmt::format("some rows from key {} on", ToHex(begin));
 }
 
 }  // namespace
@@ -51,14 +53,18 @@ void BaseScrub::Tick() {
   session_ == 0 ? Begin() : SendRequest(CopyId());
 }
 
-/// A pass that is under way may have passed the corrupt rows, so the request waits for its end.
+/// A pass that is under way may have passed the corrupt rows. A regular pass therefore starts
+/// again, and during an urgent one the request waits for its end.
 void BaseScrub::TakeRequestOfReaders(uint64_t now_ms) {
-  constexpr uint64_t kDelayMs = 10'000;  // Spaces the passes if the corruption cannot be repaired.
-  if (stage_ != Stage::kIdle || !position_.empty() || next_ms_ <= now_ms + kDelayMs) return;
+  if (urgent_ || stage_ != Stage::kIdle || now_ms < next_urgent_ms_) return;
   if (serving_.feeder().recent().progress().page().scrub_requested.exchange(0) == 0) return;
-  log::Warning("an instance has read corrupt data in this AZ; a scrub starts in {} s",
-               kDelayMs / 1000);
-  next_ms_ = now_ms + kDelayMs;
+  log::Warning(
+      "an instance has read corrupt data in this AZ or cannot find a file; starting a scrub");
+  urgent_ = true;
+  position_.clear();
+  undecided_ = 0;
+  suspect_ = false;
+  End();
 }
 
 void BaseScrub::Begin() {
@@ -109,6 +115,7 @@ void BaseScrub::SendRequest(CopyId rows_of) {
   request.begin = position_;
   request.max_bytes = options_.range_bytes;
   request.end = rows_of != CopyId() ? peer_reply_.end : session_end_;
+  request.urgent = urgent_;
   PeerLinks::SendRequest(*peer_, MessageType::kCompare, request);
 }
 
@@ -342,10 +349,13 @@ void BaseScrub::AdvanceRange() {
 }
 
 void BaseScrub::EndPass() {
+  log::Info("finished a scrub of the rows");
   ++passes_;
   position_.clear();
   End();
-  next_ms_ = clock_.MonotonicMillis() + options_.interval_ms;
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  next_ms_ = now_ms + options_.interval_ms;
+  if (std::exchange(urgent_, false)) next_urgent_ms_ = now_ms + kBetweenUrgentPassesMs;
 }
 
 void BaseScrub::End() {

@@ -13,6 +13,9 @@
 // A session covers several ranges. It is short, because the peer holds LMDB read transactions on
 // its base stores. Each daemon repairs only its own copies.
 //
+// An instance that reads corrupt data requests a pass. Statements fail until the repair, so that
+// pass is urgent: it does not pause for the peer's DiskBudget.
+//
 // If the volume is spread over nodes, only the held ranges are scrubbed, each against its owners.
 //
 // If there is no majority, nothing is changed and another peer is asked. If no peer resolves the
@@ -113,6 +116,8 @@ class BaseScrub final : public PeerLinks::Client {
   std::string session_end_;     // The session ends here, within the held range of `position_`.
   size_t undecided_ = 0;        // The number of peers that have not resolved a tie in this range.
   bool suspect_ = false;        // The range at `position_` is compared without the recent layer.
+  bool urgent_ = false;         // An instance has requested this pass.
+  uint64_t next_urgent_ms_ = 0;
   uint64_t passes_ = 0;
   /// The position in the round-robin order of peers.
   size_t turn_ = 0;

@@ -133,6 +133,7 @@ constexpr std::array kCases = {
          Canary::kRunDeletedEarly},
     Case{"scrub-without-checkpoints", ScrubContinually, CountCheckpointsDuringScrubs},
     Case{"scrub-of-dropped-tables", ScrubInSmallRanges, ScrubWhileTablesAreDropped},
+    Case{"scrub-after-corrupt-read", ScrubDaily, RequestScrubOnBusyDisks},
     Case{"slow-checkpoints", OutrunCheckpoints, CommitDuringSlowCheckpoints},
 };
 

@@ -4,6 +4,7 @@
 #include <limits>
 #include <set>
 
+#include "storage/recent/progress_page.h"
 #include "test/sim/cases/steps.h"
 
 namespace sixfold::sim {
@@ -43,12 +44,18 @@ double LeastRecentFill(Harness& harness) {
   return least;
 }
 
+}  // namespace
+
 void DelayBackgroundJobs(Harness& harness, uint64_t delay_us) {
   for (size_t host = 0; host < kHosts; ++host)
     harness.cluster().host(host).machine.job_delay_us = delay_us;
 }
 
-}  // namespace
+bool FillRecentLayers(Harness& harness) {
+  DelayBackgroundJobs(harness, 100'000'000);
+  return harness.WaitUntil(kWaitTimeoutNs, "the recent layers did not fill",
+                           [&] { return LeastRecentFill(harness) >= 1; });
+}
 
 void WriteManyRuns(ClusterOptions& options) {
   options.runs = {.allowed = [] { return true; },
@@ -127,6 +134,27 @@ void ScrubWhileTablesAreDropped(Harness& harness) {
   harness.Promote(0);
 }
 
+void ScrubDaily(ClusterOptions& options) {
+  ScrubContinually(options);
+  options.scrub = {.range_bytes = 256};
+  options.workload.large_one_in = 1'000'000;
+  options.workload.tables = false;
+}
+
+void RequestScrubOnBusyDisks(Harness& harness) {
+  constexpr uint64_t kLongestScrubNs = 6 * kSecond;  // A paced scrub takes about 9 s.
+  AwaitCommits(harness);
+  RunFor(harness, 5 * kSecond);
+  DelayBackgroundJobs(harness, 50'000);
+  SimCluster& cluster = harness.cluster();
+  const auto progress = storage::Progress::OpenAbandoned(cluster.SharedMemoryOf(0).List().front());
+  CHECK(progress.ok());
+  progress->page().scrub_requested.store(1);
+  harness.WaitUntil(kLongestScrubNs, "the requested scrub did not finish",
+                    [&] { return cluster.host(0).node->CollectStatus().row_checks > 0; });
+  DelayBackgroundJobs(harness, 0);
+}
+
 void OutrunCheckpoints(ClusterOptions& options) {
   UseLongTimeouts(options);
   options.recent_bytes = 1 << 20;
@@ -140,10 +168,7 @@ void CommitDuringSlowCheckpoints(Harness& harness) {
   constexpr uint64_t kSlowSeconds = 20;
   AwaitCommits(harness);
   Oracle& oracle = harness.cluster().oracle();
-  DelayBackgroundJobs(harness, 100'000'000);
-  if (!harness.WaitUntil(kWaitTimeoutNs, "the recent layers did not fill",
-                         [&] { return LeastRecentFill(harness) >= 1; }))
-    return;
+  if (!FillRecentLayers(harness)) return;
   for (uint64_t second = 0; second < kSlowSeconds && !oracle.failed(); ++second) {
     const uint64_t before = oracle.durable();
     RunFor(harness, kSecond);

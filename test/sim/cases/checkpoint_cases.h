@@ -5,6 +5,11 @@
 
 namespace sixfold::sim {
 
+void DelayBackgroundJobs(Harness& harness, uint64_t delay_us);
+/// Delays the checkpoints of all hosts, and waits until their recent layers are full. Returns false
+/// if the history has failed.
+bool FillRecentLayers(Harness& harness);
+
 void WriteManyRuns(ClusterOptions& options);
 /// Cuts the power of each host several times, at the next commit after a slice of a merge.
 void LosePowerDuringMerges(Harness& harness);
@@ -17,6 +22,10 @@ void CountCheckpointsDuringScrubs(Harness& harness);
 void ScrubInSmallRanges(ClusterOptions& options);
 /// Fails unless every daemon completes the scrub that it has begun under load.
 void ScrubWhileTablesAreDropped(Harness& harness);
+
+void ScrubDaily(ClusterOptions& options);
+/// Reports a corrupt read while the daemons' jobs are slow. The scrub must not be paced.
+void RequestScrubOnBusyDisks(Harness& harness);
 
 void OutrunCheckpoints(ClusterOptions& options);
 /// Delays the checkpoints of all hosts until the recent layers are full. Fails unless commits then
