@@ -216,14 +216,14 @@ void LogUploader::ForgetTimeline() {
   stored_head_.reset();
 }
 
+bool LogUploader::HasTimedOut(std::optional<uint64_t> since_ms) const {
+  return since_ms && clock_.MonotonicMillis() - *since_ms >= options_.gap_timeout_ms;
+}
+
 StatusOr<Lsn> LogUploader::ChooseFetchPosition() {
   const Lsn position = buffer_->position();
   if (stall_.position != position) stall_ = {position};
-  const uint64_t now_ms = clock_.MonotonicMillis();
-  const auto timed_out = [&](std::optional<uint64_t> since_ms) {
-    return since_ms && now_ms - *since_ms >= options_.gap_timeout_ms;
-  };
-  const Lsn earliest = EarliestLogBeyond(survey_, position, timed_out(stall_.refused_since_ms));
+  const Lsn earliest = EarliestLogBeyond(survey_, position, HasTimedOut(stall_.refused_since_ms));
   // A volume whose files were put back may have written other commits up to the same LSN.
   const bool ends_differently =
       survey_.barrier == position && std::ranges::none_of(survey_.copies, [&](const auto& copy) {
@@ -238,8 +238,8 @@ StatusOr<Lsn> LogUploader::ChooseFetchPosition() {
       lost_commits
           ? Unavailable("the volume lacks commits that are backed up to LSN {}", position)
           : Unavailable("the storage daemons no longer retain the log at LSN {}", position);
-  if (!stall_.missing_since_ms) stall_.missing_since_ms = now_ms;
-  if (stored_head_ && !timed_out(stall_.missing_since_ms)) return stuck;
+  if (!stall_.missing_since_ms) stall_.missing_since_ms = clock_.MonotonicMillis();
+  if (stored_head_ && !HasTimedOut(stall_.missing_since_ms)) return stuck;
   // If only the unused LSNs before a new epoch are missing, the chain still continues there.
   if (!lost_commits && buffer_->has_tail()) return earliest;
   EndTimeline(stuck);
@@ -340,7 +340,9 @@ void LogUploader::OnUploaded(const Head& head) {
   if (!behind && head.earliest_us > writer_clock_.NowUs() + kClockSkewUs)
     Abandon(head.timeline, FailedPrecondition("its first export was dated by a wrong clock"));
   if (behind && !progressed) {
-    error_ = Unavailable("no storage daemon provides the log after LSN {}", head.last_log.to);
+    // The daemons provide a batch only when they know that it is durable, which takes time.
+    if (!stall_.refused_since_ms || HasTimedOut(stall_.refused_since_ms))
+      error_ = Unavailable("no storage daemon provides the log after LSN {}", head.last_log.to);
     return;
   }
   if (!std::exchange(error_, OkStatus()).ok()) log::Info("the backup stores the log again");

@@ -106,6 +106,8 @@ class LogUploader {
   };
 
   bool has_stored_log() const { return stored_head_ && !stored_head_->last_log.empty(); }
+  /// Returns true if a stall that began at `since_ms` has lasted for the gap timeout.
+  bool HasTimedOut(std::optional<uint64_t> since_ms) const;
   void StandBy(const Status& reason);
   /// Reads the newest head, and ends the standby if that has stopped changing.
   void WatchHead();

@@ -3,6 +3,7 @@
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/catalog/snapshot_store.h"
 #include "test/sim/backup/sim_backup.h"
+#include "test/sim/cases/checkpoint_cases.h"
 
 namespace sixfold::sim {
 
@@ -51,6 +52,7 @@ void InterruptStore(Harness& harness, SimBackup& backup, uint64_t ns) {
   RunBackupFor(harness, backup, ns + kMs);
 }
 
+constexpr uint64_t kBusyJobDelayUs = 50'000;
 constexpr int64_t kLargeClockErrorUs = int64_t{3} * 86'400'000'000;
 
 /// Gives all clocks an error, and runs the backup for a second.
@@ -104,17 +106,49 @@ void InterruptBackupUntilGap(Harness& harness) {
 }
 
 void CloseGapOnBusyDisks(Harness& harness) {
-  constexpr uint64_t kJobDelayUs = 50'000;
   constexpr uint64_t kLongestGapNs = 6 * kSecond;
   SimBackup backup(harness, LongRetention());
   if (!RunBackupFor(harness, backup, kSecond)) return;
-  for (size_t n = 0; n < kHosts; ++n) harness.cluster().host(n).machine.job_delay_us = kJobDelayUs;
+  DelayBackgroundJobs(harness, kBusyJobDelayUs);
   const uint64_t reachable_ns = harness.world().now_ns() + 3 * kSecond;
   InterruptStore(harness, backup, 3 * kSecond);
   ExpectTimelines(harness, backup, 2);
   const uint64_t gap_ns = harness.world().now_ns() - reachable_ns;
   harness.world().Trace(fmt::format("the backup is restorable again after {} ms", gap_ns / kMs));
   if (gap_ns > kLongestGapNs) harness.cluster().oracle().Fail("the export after a gap was slow");
+  backup.Finish();
+}
+
+void FinishOverdueExports(Harness& harness) {
+  constexpr uint64_t kLongestExportsNs = 10 * kSecond;
+  SimBackup backup(harness, LongRetention());
+  if (!RunBackupFor(harness, backup, kSecond)) return;
+  DelayBackgroundJobs(harness, kBusyJobDelayUs);
+  // The first of the two exports may have begun before the disks were busy.
+  const size_t expected = backup.ObjectsIn("manifests/").size() + 2;
+  const auto finished = [&] { return backup.ObjectsIn("manifests/").size() >= expected; };
+  harness.world().RunUntil(harness.world().now_ns() + kLongestExportsNs, finished);
+  if (!finished()) harness.cluster().oracle().Fail("an overdue export was slow");
+  backup.Finish();
+}
+
+void BackUpDuringBackpressure(ClusterOptions& options) {
+  OutrunCheckpoints(options);
+  options.has_backup = true;
+}
+
+void ReportOnlyLastingStalls(Harness& harness) {
+  backup::BackupOptions options = LongRetention();
+  options.gap_timeout_ms = backup::BackupOptions().gap_timeout_ms;
+  options.export_interval_ms = backup::BackupOptions().export_interval_ms;
+  SimBackup backup(harness, options);
+  backup.StopOperator();
+  if (!RunBackupFor(harness, backup, kSecond) || !FillRecentLayers(harness)) return;
+  const auto reports_error = [&] { return !backup.ErrorOf(0).ok(); };
+  harness.world().RunUntil(harness.world().now_ns() + 15 * kSecond, reports_error);
+  if (reports_error())
+    harness.cluster().oracle().Fail("slow commits caused the error " + ToString(backup.ErrorOf(0)));
+  DelayBackgroundJobs(harness, 0);
   backup.Finish();
 }
 

@@ -18,6 +18,11 @@ void InterruptBackupBriefly(Harness& harness);
 void InterruptBackupUntilGap(Harness& harness);
 /// Causes a gap while the daemons' jobs are slow. The export that ends it must not be paced.
 void CloseGapOnBusyDisks(Harness& harness);
+/// Slows down the daemons' jobs. An export must stop pausing when the next one is due.
+void FinishOverdueExports(Harness& harness);
+void BackUpDuringBackpressure(ClusterOptions& options);
+/// Slows down the commits. The backup must not report an error while it waits for one of them.
+void ReportOnlyLastingStalls(Harness& harness);
 /// Uses a slow store, so that an export spans several checkpoints and the stored log lags.
 void BackUpToSlowStore(Harness& harness);
 /// Lets the restorable period move past a snapshot.

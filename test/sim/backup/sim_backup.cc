@@ -34,6 +34,7 @@ class SimBackup::Process {
   ~Process() { process_.MarkCrashed(); }
 
   SimProcess& process() { return process_; }
+  Status error() const { return backup_.status().error; }
 
  private:
   SimProcess process_;
@@ -108,6 +109,8 @@ void SimBackup::Pause(size_t n, uint64_t for_ns) {
     if (processes_[n] != nullptr) processes_[n]->process().Resume();
   });
 }
+
+Status SimBackup::ErrorOf(size_t n) const { return processes_[n]->error(); }
 
 std::vector<std::string> SimBackup::ObjectsIn(std::string_view directory) {
   std::vector<std::string> names;

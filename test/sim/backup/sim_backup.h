@@ -34,6 +34,8 @@ class SimBackup {
   void Stop(size_t n);
   /// Suspends backup process `n` for `for_ns`.
   void Pause(size_t n, uint64_t for_ns);
+  /// Returns the error that backup process `n` reports. It must be running.
+  Status ErrorOf(size_t n) const;
   /// Ends the random restores and snapshots.
   void StopOperator() { operator_.reset(); }
   /// Limits the size of the store's disk. It has no limit before.

@@ -52,6 +52,8 @@ constexpr std::array kCases = {
          Canary::kBackupLogReleased},
     Case{"backup-gap", RetainLittleLogForBackup, InterruptBackupUntilGap},
     Case{"backup-gap-on-busy-disks", RetainLittleLogForBackup, CloseGapOnBusyDisks},
+    Case{"backup-overdue-export", RetainLogOnlyForBackup, FinishOverdueExports},
+    Case{"backup-of-slow-commits", BackUpDuringBackpressure, ReportOnlyLastingStalls},
     Case{"backup-slow-export", RetainLogOnlyForBackup, BackUpToSlowStore,
          Canary::kReplayStartsLate},
     Case{"backup-lagging-log", RetainLogOnlyForBackup, BackUpToSlowStore,
