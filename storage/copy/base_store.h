@@ -130,8 +130,8 @@ class BaseStore {
   /// Returns true if the files are much larger than their tables. SplitStep() releases the space
   /// when it has nothing else to do. Home thread.
   bool has_reclaimable_space() const;
-  /// Makes the groups return even small amounts of free pages to the file system. Home thread.
-  void SetLowOnSpace(bool low) { groups_->SetLowOnSpace(low); }
+  /// Tells the groups how full their disk is. Home thread.
+  void SetSpaceLevel(SpaceLevel level) { groups_->SetSpaceLevel(level); }
   /// Advances the pending split or merge by copying or removing about `bytes` of rows. Returns the
   /// number of bytes processed. Runs on a background thread, and not concurrently with a
   /// checkpoint.

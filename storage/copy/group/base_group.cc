@@ -597,7 +597,7 @@ Status BaseGroup::CheckReclaimableSpace() {
   ASSIGN_OR_RETURN(const size_t spare, UnusedBytes());
   ASSIGN_OR_RETURN(const size_t used, Bytes());
   unreclaimed_bytes_ = std::min(unreclaimed_bytes_, spare);
-  const size_t worthwhile = low_on_space_.load(std::memory_order_relaxed)
+  const size_t worthwhile = space_level() != SpaceLevel::kAmple
                                 ? kMinReclaimBytesLowOnSpace
                                 : std::max(kMinReclaimBytes, used / 2);
   if (!has_reclaimable_space() && spare > unreclaimed_bytes_ + worthwhile)

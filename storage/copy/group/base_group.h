@@ -46,7 +46,6 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -58,6 +57,7 @@
 #include "storage/copy/group/group_env.h"
 #include "storage/copy/group/history_check.h"
 #include "storage/copy/group/key_set.h"
+#include "storage/copy/group/space_level.h"
 #include "storage/copy/runs/run_cursor.h"
 #include "storage/copy/runs/run_options.h"
 
@@ -145,9 +145,9 @@ class BaseGroup {
   }
   /// Returns the change count of the group map as of the last checkpoint or DeleteRowsBeyondEnd().
   uint64_t stored_map_changes() const { return state_.map_changes; }
-  /// Makes the group return even small amounts of free pages to the file system. Any thread.
-  void set_low_on_space(bool low) { low_on_space_.store(low, std::memory_order_relaxed); }
-  bool low_on_space() const { return low_on_space_.load(std::memory_order_relaxed); }
+  /// Tells the group how full its disk is. Any thread.
+  void set_space_level(SpaceLevel level) { space_level_.store(level, std::memory_order_relaxed); }
+  SpaceLevel space_level() const { return space_level_.load(std::memory_order_relaxed); }
   /// Sets how much memory LMDB may keep from past write transactions (see group_env.h).
   void set_memory_bytes_max(size_t bytes) { memory_bytes_max_ = bytes; }
   /// Enforces that limit after a transaction that put or deleted `changed_entries` entries, by
@@ -306,7 +306,7 @@ class BaseGroup {
   uint64_t map_changes_ = 0;
   std::string end_;
   std::atomic<bool> has_rows_beyond_end_ = false;
-  std::atomic<bool> low_on_space_ = false;
+  std::atomic<SpaceLevel> space_level_ = SpaceLevel::kAmple;
   /// The transaction after which the file had space worth releasing, or 0.
   std::atomic<size_t> reclaimable_since_txn_ = 0;
   size_t unreclaimed_bytes_ = 0;  // Unused bytes that the last ReleaseFreeSpace() left in place.

@@ -47,7 +47,9 @@ Status ChangeRouter::Open() {
   const RunList& list = group_.runs();
   ASSIGN_OR_RETURN(before_, group_.BeginRead());
   ASSIGN_OR_RETURN(const size_t bytes, GroupBytes(before_->get(), group_.tables()));
-  const bool has_room = !group_.low_on_space() &&
+  // Runs are not merged while a disk is low on space, so they would fill it. A full disk needs them
+  // again, because a page for each row would turn its reserve into scattered free pages.
+  const bool has_room = group_.space_level() != SpaceLevel::kLow &&
                         list.runs.size() < kFullTiersMax * options.fan_in &&
                         list.bytes() < bytes / 2;
   if (bytes >= options.group_bytes_min && has_room && options.allowed())

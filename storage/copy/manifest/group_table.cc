@@ -130,7 +130,7 @@ void GroupTable::Configure(BaseGroup& group, size_t index) {
   group.SetMapPosition(map_.changes(), map_.group(index).end);
   group.set_memory_bytes_max(options_.memory_bytes /
                              std::min(map_.size(), options_.open_groups_max));
-  group.set_low_on_space(low_on_space_.load());
+  group.set_space_level(space_level_.load());
 }
 
 void GroupTable::CloseLeastRecentlyUsed() {
@@ -161,9 +161,9 @@ std::vector<std::shared_ptr<BaseGroup>> GroupTable::OpenGroups() const {
   return groups;
 }
 
-void GroupTable::SetLowOnSpace(bool low) {
-  if (low_on_space_.exchange(low) == low) return;
-  for (const auto& group : OpenGroups()) group->set_low_on_space(low);
+void GroupTable::SetSpaceLevel(SpaceLevel level) {
+  if (space_level_.exchange(level) == level) return;
+  for (const auto& group : OpenGroups()) group->set_space_level(level);
 }
 
 Lsn GroupTable::AppliedLsnOf(size_t index) const {

@@ -65,7 +65,7 @@ class GroupTable {
   Status Refresh(BaseGroup& group);
   /// Returns the groups that are open now.
   std::vector<std::shared_ptr<BaseGroup>> OpenGroups() const;
-  void SetLowOnSpace(bool low);
+  void SetSpaceLevel(SpaceLevel level);
 
   /// Returns the LSN up to which every change is in its group.
   Lsn applied() const { return Lsn(applied_.load(std::memory_order_acquire)); }
@@ -123,7 +123,7 @@ class GroupTable {
 
   const BaseOptions options_;
   std::atomic<uint64_t> applied_ = 0;
-  std::atomic<bool> low_on_space_ = false;
+  std::atomic<SpaceLevel> space_level_ = SpaceLevel::kAmple;
   uint64_t sequence_ = 0;   // The sequence of the last attempt to store the manifest.
   bool unsettled_ = false;  // See Settle().
 

@@ -250,9 +250,17 @@ TEST_F(DefaultRunsTest, SamplesCountTheKeysThatOnlyRunsHave) {
 }
 
 TEST_F(DefaultRunsTest, ADiskThatIsLowOnSpaceGetsNoRuns) {
-  store_->SetLowOnSpace(true);
+  store_->SetSpaceLevel(SpaceLevel::kLow);
   UpdateAtRandom(100);
   EXPECT_EQ(store_->totals().runs, 0u);
+}
+
+TEST_F(DefaultRunsTest, ACheckpointOnAFullDiskNeedsLittleMoreSpaceThanItsChanges) {
+  constexpr uint64_t kUpdates = 2'000;
+  store_->SetSpaceLevel(SpaceLevel::kFull);
+  const uint64_t before = FileBytes();
+  UpdateAtRandom(kUpdates);
+  EXPECT_LT(FileBytes() - before, 2 * kUpdates * kRowBytes);
 }
 
 TEST_F(DefaultRunsTest, ASplitMakesNoMergeOverdue) {

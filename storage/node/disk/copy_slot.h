@@ -13,12 +13,7 @@ namespace sixfold::storage {
 
 /// Describes the free space on a copy's disk, as DiskSpaceMonitor last measured it.
 struct CopySpace {
-  enum class Level {
-    kAmple,
-    kLow,   // Checkpoints run early, and no log is retained for peers.
-    kFull,  // The copy has room only for commits that free space.
-  };
-  Level level = Level::kAmple;
+  SpaceLevel level = SpaceLevel::kAmple;
   /// A write to the base store has failed for lack of space since the last measurement.
   bool write_failed = false;
   /// Checkpoints and rebuilds are not tried again before this time of the monotonic clock.
@@ -29,8 +24,8 @@ struct CopySpace {
   /// The least free space on any data mount that holds groups of the copy.
   uint64_t data_available_bytes = UINT64_MAX;
 
-  bool low() const { return level != Level::kAmple; }
-  bool full() const { return level == Level::kFull; }
+  bool low() const { return level != SpaceLevel::kAmple; }
+  bool full() const { return level == SpaceLevel::kFull; }
 };
 
 struct CopySlot {

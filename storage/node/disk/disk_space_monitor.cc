@@ -116,9 +116,7 @@ Status DiskSpaceMonitor::Measure(CopySlot& slot, Account& account, uint64_t now_
 
   account.room_bytes = full ? 0 : room < kUnlimitedFromBytes ? room : SpaceReport::kUnlimited;
   const bool low = room < std::max(backlog, LowBelowBytes(segment_bytes_));
-  SetLevel(slot, full  ? CopySpace::Level::kFull
-                 : low ? CopySpace::Level::kLow
-                       : CopySpace::Level::kAmple);
+  SetLevel(slot, full ? SpaceLevel::kFull : low ? SpaceLevel::kLow : SpaceLevel::kAmple);
   return OkStatus();
 }
 
@@ -128,11 +126,11 @@ Status DiskSpaceMonitor::ResizeReserve(const CopySlot& slot, Account& account, u
   return OkStatus();
 }
 
-void DiskSpaceMonitor::SetLevel(CopySlot& slot, CopySpace::Level level) {
+void DiskSpaceMonitor::SetLevel(CopySlot& slot, SpaceLevel level) {
   const bool was_full = slot.space.full();
   slot.space.level = level;
   slot.host->log().SetLowOnSpace(slot.space.low());
-  if (slot.serves()) slot.base->SetLowOnSpace(slot.space.low());
+  if (slot.serves()) slot.base->SetSpaceLevel(level);
   if (slot.space.full() == was_full) return;
   if (was_full) {
     log::Info("copy {} at {}: its disk has free space again", slot.id(), slot.directory);

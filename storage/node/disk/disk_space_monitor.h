@@ -54,7 +54,7 @@ class DiskSpaceMonitor {
 
   Status Measure(CopySlot& slot, Account& account, uint64_t now_ms);
   Status ResizeReserve(const CopySlot& slot, Account& account, uint64_t bytes);
-  void SetLevel(CopySlot& slot, CopySpace::Level level);
+  void SetLevel(CopySlot& slot, SpaceLevel level);
   void UpdateLagging(CopySlot& slot, const CopySlot* served);
 
   Disk& disk_;
