@@ -181,8 +181,9 @@ void MappedVolumeReader::ReselectAz() const {
 }
 
 void MappedVolumeReader::RecordFailure(const AzMaps& az, const Status& status) const {
-  if (!absl::IsUnavailable(status) && !absl::IsDataLoss(status)) return;
-  if (absl::IsDataLoss(status)) az.RequestScrub();
+  const bool damaged = absl::IsDataLoss(status) || absl::IsNotFound(status);
+  if (!absl::IsUnavailable(status) && !damaged) return;
+  if (damaged) az.RequestScrub();
   uint64_t now = clock_.MonotonicNanos();
   size_t at = current_.load();
   for (const auto& one : azs_) {

@@ -14,7 +14,8 @@
 namespace sixfold::storage {
 namespace {
 
-/// Checks the data file before it is opened, because LMDB would create an empty one.
+/// Checks that the data file exists. LMDB would create an empty one, or go on writing to an open
+/// file that has been deleted.
 Status RequireDataFile(const std::string& directory) {
   const std::string path = directory + "/data.mdb";
   struct stat info;
@@ -96,10 +97,15 @@ GroupTable::Group GroupTable::Write(size_t index) {
 GroupTable::Group GroupTable::Use(size_t index) {
   CHECK_LT(index, map_.size());
   const uint64_t id = map_.group(index).id.value();
+  const std::string directory = [&] {
+    MutexLock lock(mutex_);
+    return manifest_.DirectoryOf(options_.directory, index);
+  }();
+  RETURN_IF_ERROR(RequireDataFile(directory));
   if (const auto open = open_by_id_.find(id); open != open_by_id_.end()) {
     open_.splice(open_.begin(), open_, open->second);
   } else {
-    ASSIGN_OR_RETURN(auto group, OpenFiles(index));
+    ASSIGN_OR_RETURN(auto group, OpenFiles(index, directory));
     open_.push_front({std::move(group), entry(index).incarnation});
     open_by_id_[id] = open_.begin();
   }
@@ -108,13 +114,8 @@ GroupTable::Group GroupTable::Use(size_t index) {
   return group;
 }
 
-GroupTable::Group GroupTable::OpenFiles(size_t index) {
+GroupTable::Group GroupTable::OpenFiles(size_t index, const std::string& directory) {
   const GroupEntry known = entry(index);
-  const std::string directory = [&] {
-    MutexLock lock(mutex_);
-    return manifest_.DirectoryOf(options_.directory, index);
-  }();
-  RETURN_IF_ERROR(RequireDataFile(directory));
   ASSIGN_OR_RETURN(
       std::shared_ptr<BaseGroup> group,
       BaseGroup::Open(directory, map_.group(index).id, options_.volume, options_.map_bytes));

@@ -116,7 +116,8 @@ class GroupTable {
   explicit GroupTable(const BaseOptions& options) : options_(options) {}
   Status Inspect(size_t index);
   Group Use(size_t index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(open_mutex_);
-  Group OpenFiles(size_t index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(open_mutex_);
+  Group OpenFiles(size_t index, const std::string& directory)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(open_mutex_);
   void Configure(BaseGroup& group, size_t index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(open_mutex_);
   void CloseLeastRecentlyUsed() ABSL_EXCLUSIVE_LOCKS_REQUIRED(open_mutex_);
   void ApplyLayout(const Manifest& next) ABSL_EXCLUSIVE_LOCKS_REQUIRED(open_mutex_, mutex_);

@@ -46,6 +46,13 @@ class ManyGroupsTest : public GroupSplitTest {
   std::set<std::shared_ptr<LmdbEnv>> envs_;
 };
 
+TEST_F(ManyGroupsTest, AGroupThatIsDeletedWhileItIsOpenIsDataLoss) {
+  PutAndCheckpoint({"001"}, "first");
+  std::filesystem::remove_all(PathOf("pg-1"));
+  EXPECT_EQ(store_->OpenGroup(0).status().code(), StatusCode::kDataLoss);
+  EXPECT_EQ(store_->RangeHash(Lsn(lsn_)).status().code(), StatusCode::kDataLoss);
+}
+
 TEST_F(ManyGroupsTest, OnlyChangedGroupsAreWritten) {
   const auto view = SmallView();
   PutAndCheckpoint({"001", "101"}, "first");
