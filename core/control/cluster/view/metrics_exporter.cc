@@ -316,7 +316,7 @@ void AddLoadMetrics(const Sources& cluster, const RecentLoad& load, MetricsText*
 
 void AddVolumeMetrics(const Sources& cluster, MetricsText* text) {
   if (const StorageStatus* sized = cluster.storage.monitor().Newest()) {
-    text->Set("sixfold_VolumeBytesUsed", "Disk space used by one copy of the volume, in bytes.",
+    text->Set("sixfold_VolumeBytesUsed", "Size of the data in one copy of the volume, in bytes.",
               sized->bytes);
     text->Set("sixfold_volume_groups", "Number of protection groups in the volume.", sized->groups);
   }
