@@ -23,6 +23,8 @@ constexpr uint64_t kConvergenceTimeoutNs = 120 * kSecond;
 constexpr uint64_t kCanaryTimeoutNs =
     60 * kSecond;  // With a canary, the copies may never converge.
 constexpr uint64_t kFinalCommits = 5;
+/// All copies share the simulator's address space, which has room to map fewer than 2,048 groups.
+constexpr size_t kOpenGroupsMax = 128;
 
 /// The world and the cluster whose trace receives the log lines.
 SimWorld* logging_world = nullptr;
@@ -61,6 +63,7 @@ ClusterOptions RandomClusterOptions(Random& random) {
   options.volume.commit_timeout_ms = 1000 + random.Uniform(5000);
   options.volume.part_bytes = (2 << 10) << random.Uniform(4);
   options.volume.batch_bytes = (8 << 10) << random.Uniform(4);
+  options.volume.open_groups_max = kOpenGroupsMax;
   options.workload.think_ns = (2 + random.Uniform(30)) * kMs;
   options.workload.large_one_in = 10 + random.Uniform(40);
   options.lanes = 2 + random.Uniform(4);
