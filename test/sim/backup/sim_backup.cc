@@ -219,8 +219,11 @@ void SimBackup::InjectStoreFault() {
 // ---- Final checks ----
 
 /// A backup gives up its last restorable point only if a new export is sure to fit, together with
-/// the log since its checkpoint. A small disk may therefore need a pause in the commits.
+/// the log since its checkpoint. A small disk may therefore need a pause in the commits. So may
+/// daemons that retain no log for the backup, because each checkpoint can then cause a gap.
 bool SimBackup::AwaitCatchUp() {
+  const bool may_need_pause =
+      capacity_bytes_ != 0 || harness_.cluster().options().retain_log_bytes == 0;
   const uint64_t pause_ns = harness_.world().now_ns() + kBackupCatchUpNs / 2;
   const Lsn acknowledged = harness_.cluster().oracle().highest_acked();
   uint64_t next_poll_ns = 0;
@@ -228,7 +231,7 @@ bool SimBackup::AwaitCatchUp() {
     if (harness_.world().now_ns() < next_poll_ns) return false;
     next_poll_ns = harness_.world().now_ns() + kBackupPollNs;
     SimInstance* const writer = harness_.cluster().Writer();
-    if (capacity_bytes_ != 0 && next_poll_ns > pause_ns && writer != nullptr &&
+    if (may_need_pause && next_poll_ns > pause_ns && writer != nullptr &&
         writer->workload() != nullptr)
       writer->workload()->Stop();
     const std::vector<backup::Head> heads = oracle_.Heads();
