@@ -82,6 +82,15 @@ class TwoAzTest : public testing::Test {
     azs_[i].recent->progress().page().durable.store(lsn.value());
     ASSERT_TRUE(azs_[i].recent->Apply(std::span(&durable, 1), lsn).ok());
   }
+  /// Moves the rows up to `lsn` from the recent layer of the first AZ to its empty base store.
+  void Checkpoint(Lsn lsn) {
+    RecentLayer& recent = *azs_[0].recent;
+    const CheckpointFloors floors = PrepareCheckpoint(recent, lsn);
+    const auto batch = CheckpointBatchFromRecent(recent, Lsn(), lsn);
+    ASSERT_TRUE(batch.ok()) << batch.status();
+    ASSERT_TRUE(azs_[0].base->Checkpoint(**batch, lsn, floors).ok());
+    ASSERT_TRUE(recent.Trim(lsn).ok());
+  }
   std::string Get(Lsn lsn) {
     auto view = reader_->OpenView(lsn);
     if (!view.ok()) return ToString(view.status());
@@ -98,14 +107,8 @@ class TwoAzTest : public testing::Test {
 };
 
 TEST_F(TwoAzTest, AViewAlternatesBetweenCheckpointedAndRecentRows) {
-  RecentLayer& recent = *azs_[0].recent;
   Put(0, Lsn(10), "1");
-  const CheckpointFloors floors = PrepareCheckpoint(recent, Lsn(10));
-  ASSERT_TRUE(
-      azs_[0]
-          .base->Checkpoint(**CheckpointBatchFromRecent(recent, Lsn(), Lsn(10)), Lsn(10), floors)
-          .ok());
-  ASSERT_TRUE(recent.Trim(Lsn(10)).ok());
+  Checkpoint(Lsn(10));
   Put(0, Lsn(20), "2");
   OpenReader();
   const auto view = *reader_->OpenView(Lsn(10));
@@ -293,6 +296,22 @@ TEST_F(TwoAzTest, AReaderThatFindsCorruptionTellsTheDaemonAndReadsElsewhere) {
   EXPECT_EQ(Get(Lsn(10)), value);
 }
 
+TEST_F(TwoAzTest, AReaderThatCannotFindAGroupRequestsAScrubAndReadsElsewhere) {
+  Put(0, Lsn(10), "1");
+  Put(1, Lsn(10), "1");
+  Checkpoint(Lsn(10));
+  const std::string group = azs_[0].base->Envs().front()->directory();
+  azs_[0].base.reset();  // A reader in this process would otherwise share the open file.
+  OpenReader();
+  ASSERT_TRUE(std::filesystem::remove(group + "/data.mdb"));
+  const auto view = reader_->OpenView(Lsn(10));
+  ASSERT_TRUE(view.ok()) << view.status();
+  RowView row;
+  EXPECT_EQ((*view)->Get("k", &row).status().code(), StatusCode::kNotFound);
+  EXPECT_NE(azs_[0].recent->progress().page().scrub_requested.load(), 0u);
+  EXPECT_EQ(Get(Lsn(10)), "1");
+}
+
 TEST_F(TwoAzTest, OlderFirstPagesDoNotShowAnOlderRow) {
   Put(0, Lsn(10), "1");
   OpenReader();
@@ -418,13 +437,7 @@ TEST_F(TwoAzTest, ATruncatedBaseStoreFileFailsOnlyTheCurrentRead) {
     ASSERT_TRUE(azs_[0].recent->Apply(std::span(&durable, 1), Lsn(i)).ok());
   }
   page.durable.store(1000);
-  auto batch = CheckpointBatchFromRecent(*azs_[0].recent, Lsn(0), Lsn(1000));
-  ASSERT_TRUE(batch.ok());
-  ASSERT_TRUE(
-      azs_[0]
-          .base->Checkpoint(**batch, Lsn(1000), PrepareCheckpoint(*azs_[0].recent, Lsn(1000)))
-          .ok());
-  ASSERT_TRUE(azs_[0].recent->Trim(Lsn(1000)).ok());
+  Checkpoint(Lsn(1000));
   OpenReader();
   auto view = reader_->OpenView(Lsn(1000));
   ASSERT_TRUE(view.ok()) << view.status();
