@@ -92,6 +92,8 @@ void SeedSecondaries(Harness& harness) {
   script.region(0).client.drop_one_in = 0;
   harness.cluster().wires().SetSlowMessageRate(10, 20 * kMs);
   if (!StartRegions(script) || !OutlastRetainedLog(script)) return;
+  // The last rows then arrive long before the log that makes them consistent.
+  script.region(script.primary()).WithholdLog(300 * kMs);
   script.set_fault_interval_ns(300 * kMs);
   if (script.RunFor(2 * kSecond)) script.Finish();
 }

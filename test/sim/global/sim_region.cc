@@ -90,6 +90,13 @@ void SimRegion::CutOffFrom(SimRegion& other) {
   links_.Cut(other.gateway(), gateway());
 }
 
+void SimRegion::WithholdLog(uint64_t for_ns) {
+  SimCluster& cluster = harness_.cluster();
+  for (size_t host = 0; host < kHosts; ++host)
+    cluster.wires().Cut(cluster.host(host).machine, gateway());
+  harness_.RunAfter(for_ns, [&wires = cluster.wires()] { wires.HealAll(); });
+}
+
 std::vector<std::unique_ptr<GlobalInstance>> SimRegion::HoldSnapshots() {
   std::vector<std::unique_ptr<GlobalInstance>> holders;
   for (size_t host = 0; host < kHosts; ++host) {

@@ -31,6 +31,8 @@ class SimRegion {
   void PowerOff(size_t host);
   /// Blocks all messages between the two regions.
   void CutOffFrom(SimRegion& other);
+  /// Delays the replies of the storage daemons to the replicator, which can then read only rows.
+  void WithholdLog(uint64_t for_ns);
   /// Starts an instance that does nothing but hold a snapshot on each host.
   std::vector<std::unique_ptr<GlobalInstance>> HoldSnapshots();
 
