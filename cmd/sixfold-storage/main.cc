@@ -24,6 +24,7 @@
 #include "core/cluster/config/runtime_mounts.h"
 #include "core/cluster/release/feature_level.h"
 #include "storage/lmdb/map_guard.h"
+#include "storage/node/checkpoint/host_checkpoint_lock.h"
 #include "storage/node/storage_node.h"
 
 namespace sixfold {
@@ -153,7 +154,6 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.log.segment_bytes = RoundUpToBlock(SegmentBytesOf(cluster));
   options.checkpoint.interval_ms = settings.checkpoint_interval_ms;
   options.checkpoint.bytes = settings.checkpoint_bytes;
-  options.checkpoint.host_lock_file = cluster.RunDir() + "/checkpoint.lock";
   options.checkpoint.keep_log_bytes = settings.keep_log_bytes;
   options.runs.allowed = [data_dir = cluster.data_dir] {
     return ReadFeatureLevel(data_dir).value_or(0) >= feature_level::kSortedRuns;
@@ -210,7 +210,7 @@ Status Run(const Arguments& arguments) {
   RETURN_IF_ERROR(cluster.SelectHost(arguments.host));
   RETURN_IF_ERROR(CheckThisRelease(cluster.id, cluster.data_dir));
   log::Init("storage " + arguments.name(), LevelOf(cluster.settings.log_level));
-  ASSIGN_OR_RETURN(const storage::NodeOptions options, OptionsFrom(cluster, arguments));
+  ASSIGN_OR_RETURN(storage::NodeOptions options, OptionsFrom(cluster, arguments));
   EventLoop loop;
   PosixDisk disk(loop, cluster.settings.direct_io);
   ASSIGN_OR_RETURN(const auto tls, LoadTlsIdentity(cluster));
@@ -219,6 +219,9 @@ Status Run(const Arguments& arguments) {
   SystemRandom random;
   RETURN_IF_ERROR(disk.MakeDirectories(cluster.RunDir()));
   ASSIGN_OR_RETURN(const UniqueFd lock, LockAz(cluster, arguments.name()));
+  const UniqueFd checkpoint_lock =
+      storage::HostCheckpointLock::OpenFile(cluster.RunDir() + "/checkpoint.lock");
+  options.checkpoint.host_lock_fd = checkpoint_lock.get();
   Status outcome;
   const auto restart = [&](const Status& cause) {
     outcome = WithContext(cause, "exiting to rebuild shared memory");

@@ -44,7 +44,7 @@ struct CheckpointOptions {
   uint64_t turn = 0;               // This daemon's place among them.
   uint64_t daemons_on_disk = 1;    // See DiskBudget.
   bool paced = false;              // Pacing needs a worker that has a thread of its own.
-  std::string host_lock_file;      // The file of the HostCheckpointLock, or empty.
+  int host_lock_fd = -1;           // The file of the HostCheckpointLock, if any.
   /// The volume is idle after `idle_ms` in which its log has grown by less than `idle_log_bytes`.
   uint64_t idle_ms = 45'000;
   uint64_t idle_log_bytes = 1 << 20;
@@ -195,7 +195,7 @@ class Checkpointer {
   double checkpoint_intervals_ = 0;              // The length of the last checkpoint.
   DiskBudget budget_{options_.daemons_on_disk};
   IdleDetector activity_;
-  HostCheckpointLock host_lock_{options_.host_lock_file};
+  HostCheckpointLock host_lock_{options_.host_lock_fd};
   struct Pace;
   std::shared_ptr<Pace> pace_;  // Null unless a checkpoint is running.
   bool busy_ = false;

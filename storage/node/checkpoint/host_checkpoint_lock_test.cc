@@ -7,9 +7,15 @@
 namespace sixfold::storage {
 namespace {
 
-TEST(HostCheckpointLockTest, HasOneHolderAtATime) {
-  const TemporaryDirectory directory("checkpoint-lock");
-  HostCheckpointLock first(directory / "lock"), second(directory / "lock");
+class HostCheckpointLockTest : public testing::Test {
+ protected:
+  const TemporaryDirectory directory_{"checkpoint-lock"};
+  const UniqueFd first_file_ = HostCheckpointLock::OpenFile(directory_ / "lock");
+  const UniqueFd second_file_ = HostCheckpointLock::OpenFile(directory_ / "lock");
+};
+
+TEST_F(HostCheckpointLockTest, HasOneHolderAtATime) {
+  HostCheckpointLock first(first_file_.get()), second(second_file_.get());
   EXPECT_TRUE(first.TryAcquire());
   EXPECT_TRUE(first.TryAcquire());
   EXPECT_FALSE(second.TryAcquire());
@@ -17,9 +23,19 @@ TEST(HostCheckpointLockTest, HasOneHolderAtATime) {
   EXPECT_TRUE(second.TryAcquire());
 }
 
-TEST(HostCheckpointLockTest, AnUnusableFileDoesNotPreventCheckpoints) {
-  const TemporaryDirectory directory("checkpoint-lock");
-  EXPECT_TRUE(HostCheckpointLock(directory / "missing/lock").TryAcquire());
+TEST_F(HostCheckpointLockTest, IsReleasedWhenItIsDestroyed) {
+  HostCheckpointLock second(second_file_.get());
+  {
+    HostCheckpointLock first(first_file_.get());
+    EXPECT_TRUE(first.TryAcquire());
+    EXPECT_FALSE(second.TryAcquire());
+  }
+  EXPECT_TRUE(second.TryAcquire());
+}
+
+TEST_F(HostCheckpointLockTest, AnUnusableFileDoesNotPreventCheckpoints) {
+  const UniqueFd file = HostCheckpointLock::OpenFile(directory_ / "missing/lock");
+  EXPECT_TRUE(HostCheckpointLock(file.get()).TryAcquire());
 }
 
 }  // namespace
