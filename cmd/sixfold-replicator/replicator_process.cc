@@ -7,7 +7,7 @@
 #include "core/base/log.h"
 #include "core/cluster/messages/replicator_commands.h"
 #include "core/cluster/messages/storage_commands.h"
-#include "core/cluster/release/feature_level.h"
+#include "core/cluster/release/feature_gate.h"
 
 namespace sixfold::storage::global {
 namespace {
@@ -82,9 +82,7 @@ VolumeOptions ReplicatorProcess::OptionsOfVolume() const {
   options.quorum_loss_timeout_ms = cluster_.settings.quorum_loss_timeout_ms;
   options.commit_timeout_ms = cluster_.settings.commit_timeout_ms;
   options.open_groups_max = cluster_.settings.open_groups_max;
-  options.allows_compression = [data_dir = cluster_.data_dir] {
-    return ReadFeatureLevel(data_dir).value_or(0) >= feature_level::kCompressedParts;
-  };
+  options.allows_compression = FeatureGate(cluster_.data_dir, feature_level::kCompressedParts);
   return options;
 }
 

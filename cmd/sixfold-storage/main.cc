@@ -22,6 +22,7 @@
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/config/data_key_files.h"
 #include "core/cluster/config/runtime_mounts.h"
+#include "core/cluster/release/feature_gate.h"
 #include "core/cluster/release/feature_level.h"
 #include "storage/lmdb/map_guard.h"
 #include "storage/node/checkpoint/host_checkpoint_lock.h"
@@ -155,9 +156,7 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.checkpoint.interval_ms = settings.checkpoint_interval_ms;
   options.checkpoint.bytes = settings.checkpoint_bytes;
   options.checkpoint.keep_log_bytes = settings.keep_log_bytes;
-  options.runs.allowed = [data_dir = cluster.data_dir] {
-    return ReadFeatureLevel(data_dir).value_or(0) >= feature_level::kSortedRuns;
-  };
+  options.runs.allowed = FeatureGate(cluster.data_dir, feature_level::kSortedRuns);
   options.retain_log_bytes = settings.retain_log_bytes;
   options.creates_log_only = cluster.full_copies == 3;
   options.has_backup = cluster.backup.enabled();

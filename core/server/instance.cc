@@ -7,7 +7,7 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/base/log.h"
-#include "core/cluster/release/feature_level.h"
+#include "core/cluster/release/feature_gate.h"
 #include "core/cluster/topology/access_files.h"
 #include "core/cluster/topology/topology.h"
 #include "core/engine/txn/transaction_manager.h"
@@ -79,9 +79,7 @@ storage::VolumeOptions Instance::Options() const {
   options.lease_ms = WriterLeaseMs(cluster_);
   options.indexes_commit_times = cluster_.settings.backtrack_window_s > 0;
   options.open_groups_max = cluster_.settings.open_groups_max;
-  options.allows_compression = [data_dir = cluster_.data_dir] {
-    return ReadFeatureLevel(data_dir).value_or(0) >= feature_level::kCompressedParts;
-  };
+  options.allows_compression = FeatureGate(cluster_.data_dir, feature_level::kCompressedParts);
   options.cpus_are_busy = [load = HostCpuLoad()]() mutable {
     std::ifstream proc_stat("/proc/stat");
     return load.IsBusy(proc_stat);

@@ -5,6 +5,7 @@
 
 #include "core/base/disk/temporary_directory.h"
 #include "core/base/version.h"
+#include "core/cluster/release/feature_gate.h"
 #include "core/cluster/release/feature_level.h"
 
 namespace sixfold {
@@ -48,6 +49,26 @@ TEST(FeatureLevel, AClusterThatWasStoppedAtTheFirstLevelStillOpens) {
   EXPECT_TRUE(CheckThisRelease("c", data_dir).ok());
   ASSERT_TRUE(WriteFeatureLevel(data_dir, feature_level::kHighestSupported + 1).ok());
   EXPECT_THAT(std::string(MessageOf(CheckThisRelease("c", data_dir))), HasSubstr("too old"));
+}
+
+TEST(FeatureGate, OpensWhenTheLevelRises) {
+  const TemporaryDirectory directory("level");
+  const std::string data_dir = directory / ".";
+  ASSERT_TRUE(WriteFeatureLevel(data_dir, feature_level::kLowestSupported).ok());
+  const auto is_open = FeatureGate(data_dir, feature_level::kHighestSupported);
+  EXPECT_FALSE(is_open());
+  ASSERT_TRUE(WriteFeatureLevel(data_dir, feature_level::kHighestSupported).ok());
+  EXPECT_TRUE(is_open());
+}
+
+TEST(FeatureGate, DoesNotNeedTheDirectoryOnceItIsOpen) {
+  std::function<bool()> is_open;
+  {
+    const TemporaryDirectory directory("level");
+    ASSERT_TRUE(WriteFeatureLevel(directory / ".", feature_level::kHighestSupported).ok());
+    is_open = FeatureGate(directory / ".", feature_level::kHighestSupported);
+  }
+  EXPECT_TRUE(is_open());
 }
 
 }  // namespace
