@@ -54,6 +54,7 @@ from integration.lib.skips import MachineLimit, skip_is_failure
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 UNIT_TIMEOUT_S = 600
+SLOW_UNIT_TIMEOUT_S = 1800
 SQL_TIMEOUT_S = 1200
 INTEGRATION_TIMEOUT_S = 1800
 MODEL_TIMEOUT_S = 1800
@@ -193,9 +194,10 @@ def run_unit(binary, options):
         filters += "-*Slow*"
     command.append(f"--gtest_filter={filters}")
     seeds = {"SEEDS": str(CONTROL_SIM_SANITIZED_SEEDS)} if options.tier == "sanitize" else {}
-    status = run(command, log, UNIT_TIMEOUT_S, sanitizer_environment() | seeds)
+    timeout_s = SLOW_UNIT_TIMEOUT_S if options.tier in ("slow", "all") else UNIT_TIMEOUT_S
+    status = run(command, log, timeout_s, sanitizer_environment() | seeds)
     if not report.exists():
-        outcome.fail(f"{binary.name}: {describe_exit(status, UNIT_TIMEOUT_S)}", log)
+        outcome.fail(f"{binary.name}: {describe_exit(status, timeout_s)}", log)
         return outcome
     for suite in json.loads(report.read_text())["testsuites"]:
         for case in suite["testsuite"]:
@@ -208,7 +210,7 @@ def run_unit(binary, options):
             elif case.get("status") == "RUN":
                 outcome.passed += 1
     if status != 0 and outcome.failed == 0:
-        outcome.fail(f"{binary.name}: {describe_exit(status, UNIT_TIMEOUT_S)}", log)
+        outcome.fail(f"{binary.name}: {describe_exit(status, timeout_s)}", log)
     return outcome
 
 
