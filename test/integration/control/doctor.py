@@ -4,6 +4,7 @@ import shutil
 import socket
 import subprocess
 
+from lib.backups import wait_until_backed_up
 from lib.cluster import eventually
 from lib.hosts.host_faults import blocked_relay_ports
 from lib.runtime_clusters import ctl_json
@@ -30,6 +31,7 @@ class Doctor(IntegrationTest):
             cluster.query(f"CREATE TABLE d.t SELECT '{PRIVATE}' AS a")
             token, key = ctl_json(cluster, "token", "create")["token"], ctl_json(cluster, "key", "create")["key"]["secret_key"]
             cluster.ctl("wait", "--healthy")
+            wait_until_backed_up(cluster)
             path = cluster.directory / "bundle.json"
             report = cluster.ctl("doctor", "--bundle", str(path)).stdout
             self.assertRegex(report, f"6 of the 6 copies are on the same disk, .*{ROW_KEY}")
