@@ -33,6 +33,25 @@ class WritersTest(MultiWriterTest):
         return cluster
 
 
+class BinaryLog(WritersTest):
+    def test_every_writer_reports_the_acknowledged_position(self):
+        def log_changes(config):
+            with_writers(2)(config)
+            config["parameters"] = {"binlog_format": "ROW"}
+        cluster = self.start(log_changes)
+        first = coordinator_of(cluster)
+        second = next(name for name, role in roles_of(cluster).items() if role == "writer" and name != first)
+        coordinator, peer = self.session(cluster, first), self.session(cluster, second)
+        for statement in ("SHOW MASTER STATUS", "SHOW BINARY LOGS", "SHOW BINLOG EVENTS") * 50:
+            run(coordinator, INCREMENT)
+            self.assertEqual(run(peer, statement)[-1], run(coordinator, statement)[-1], statement)
+        cluster.kill(first)
+        eventually(lambda: coordinator_of(cluster) == second, 60, "the promotion of the other writer")
+        before = run(peer, "SHOW MASTER STATUS")
+        increment(peer)
+        self.assertNotEqual(run(peer, "SHOW MASTER STATUS"), before)
+
+
 class LossOfTheCoordinator(WritersTest):
     def test_the_clients_of_the_other_writers_keep_their_connections(self):
         cluster = self.start(with_writers(3))

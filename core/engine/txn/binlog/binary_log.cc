@@ -59,6 +59,17 @@ std::unique_ptr<storage::ReadView> OpenBinlogView(storage::VolumeReader& reader,
   return *std::move(view);
 }
 
+std::unique_ptr<storage::ReadView> OpenWhenApplied(TransactionManager& manager, Lsn lsn,
+                                                   const std::atomic<int>* killed) {
+  manager.WaitApplied(lsn, killed);
+  return OpenBinlogView(manager.reader(), lsn);
+}
+
+/// Replaces OpenLatest() during a promotion, when there is no coordinator to ask.
+std::unique_ptr<storage::ReadView> OpenAtPromotion(TransactionManager& manager) {
+  return OpenWhenApplied(manager, manager.SnapshotLsn(), /*killed=*/nullptr);
+}
+
 }  // namespace
 
 void BinaryLog::set_activation(std::function<Activation()> activation) {
@@ -87,12 +98,13 @@ void BinaryLog::Open(storage::VolumeWriter& writer) {
     captures_.store(false);
   }
   manager_.RecordCommit(writer.durable());
-  std::optional<BinlogHead> head = BinlogStore(*OpenLatest()).Head();
-  const uint64_t removed = BinlogStore(*OpenLatest()).LastRemovedNumber();
+  std::optional<BinlogHead> head = BinlogStore(*OpenAtPromotion(manager_)).Head();
+  const uint64_t removed = BinlogStore(*OpenAtPromotion(manager_)).LastRemovedNumber();
   // Continuing files that a backtrack has brought back would issue their later GTIDs again.
   if (head && (!wanted.enabled || head->file.number <= removed)) {
     Remove(writer, *std::exchange(head, std::nullopt), removed);
-  } else if (const auto closed = BinlogStore(*OpenLatest()).ClosedFile(); closed && removed == 0) {
+  } else if (const auto closed = BinlogStore(*OpenAtPromotion(manager_)).ClosedFile();
+             closed && removed == 0) {
     RecordRemoval(writer, {}, closed->number);  // An older release has turned the log off.
   }
   if (wanted.enabled) Start(writer, head.value_or(BinlogHead()), wanted.volume);
@@ -103,10 +115,10 @@ void BinaryLog::Open(storage::VolumeWriter& writer) {
 void BinaryLog::Start(storage::VolumeWriter& writer, BinlogHead head, const Uuid& volume) {
   const bool continues = head.file.identity.volume == volume;
   const BinlogIdentity identity = continues ? head.file.identity : NewBinlogIdentity(volume);
-  const uint64_t removed = BinlogStore(*OpenLatest()).LastRemovedNumber();
+  const uint64_t removed = BinlogStore(*OpenAtPromotion(manager_)).LastRemovedNumber();
   if (head.file.number == 0 && removed != 0) {
     head.file.number = removed;
-    head.gtids = BinlogStore(*OpenLatest()).PurgedGtids();
+    head.gtids = BinlogStore(*OpenAtPromotion(manager_)).PurgedGtids();
     // This GTID is in no file. It stands for the changes that were made while the log was off, so
     // that a replica which lacks them gets an error.
     head.gtids.Add({identity.server_uuid, 1});
@@ -129,7 +141,7 @@ void BinaryLog::Start(storage::VolumeWriter& writer, BinlogHead head, const Uuid
 }
 
 void BinaryLog::Remove(storage::VolumeWriter& writer, const BinlogHead& head, uint64_t removed) {
-  const BinlogPurge purge(*OpenLatest(), UINT64_MAX);
+  const BinlogPurge purge(*OpenAtPromotion(manager_), UINT64_MAX);
   BinlogFile closed = head.file;
   closed.previous_gtids = head.gtids;
   const std::string closed_key = BinlogClosedKey(), closed_value = closed.Encode();
@@ -161,9 +173,7 @@ void BinaryLog::CommitOrThrow(storage::VolumeWriter* writer, storage::CommitRequ
 }
 
 std::unique_ptr<storage::ReadView> BinaryLog::OpenLatest(const std::atomic<int>* killed) {
-  const Lsn newest = manager_.SnapshotLsn();
-  manager_.WaitApplied(newest, killed);
-  return OpenBinlogView(manager_.reader(), newest);
+  return OpenWhenApplied(manager_, manager_.FetchSnapshotLsn(killed), killed);
 }
 
 std::unique_ptr<storage::ReadView> BinaryLog::OpenApplied() {

@@ -48,8 +48,8 @@ class BinaryLog {
   bool enabled() { return identity().has_value(); }
   /// Returns the server UUID and ID, or nullopt if the log is off. Does not wait.
   std::optional<BinlogIdentity> identity();
-  /// Returns a view for a BinlogStore that includes every commit this instance knows of. Waits as
-  /// TransactionManager::WaitApplied() does.
+  /// Returns a view for a BinlogStore that includes the same commits as a new snapshot. Waits and
+  /// throws as TransactionManager::FetchSnapshotLsn() and WaitApplied() do.
   std::unique_ptr<storage::ReadView> OpenLatest(const std::atomic<int>* killed = nullptr);
   /// Returns a view of the commits that are readable without waiting.
   std::unique_ptr<storage::ReadView> OpenApplied();
