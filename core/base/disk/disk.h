@@ -88,9 +88,9 @@ class Disk {
   virtual Status Rename(const std::string& from, const std::string& to) = 0;
   /// Removes a file. The change is durable when the call returns.
   virtual Status Remove(const std::string& path) = 0;
-  /// Removes a file in the background, because freeing its blocks may take seconds. Removals become
-  /// durable in the order in which they were requested. A crash may leave the file in place. A
-  /// failure is logged.
+  /// Removes a file in the background, because freeing its blocks may take seconds. The removals in
+  /// one directory become durable in the order in which they were requested. A crash may leave the
+  /// file in place. A failure is logged.
   virtual void RemoveInBackground(const std::string& path) = 0;
   /// Returns true if a background removal of `path` is pending. The file may still exist, but it
   /// must not be written to.

@@ -188,9 +188,17 @@ class PosixDisk::PosixFile final : public File {
 };
 
 PosixDisk::PosixDisk(EventLoop& loop, bool use_io_uring)
-    : ring_(std::make_unique<WriteRing>(loop, use_io_uring)),
-      background_(std::make_unique<WorkerThread>(loop)) {}
+    : loop_(loop), ring_(std::make_unique<WriteRing>(loop, use_io_uring)) {}
 PosixDisk::~PosixDisk() = default;
+
+BackgroundWorker& PosixDisk::WorkerFor(const std::string& path) {
+  struct stat info;
+  // If the directory is inaccessible, the job reports that.
+  const dev_t device = stat(ParentOf(path).c_str(), &info) == 0 ? info.st_dev : 0;
+  std::unique_ptr<BackgroundWorker>& worker = workers_[device];
+  if (worker == nullptr) worker = std::make_unique<WorkerThread>(loop_);
+  return *worker;
+}
 
 StatusOr<std::unique_ptr<File>> PosixDisk::Open(const std::string& path) {
   auto target = std::make_shared<WriteRing::Target>();
@@ -203,6 +211,7 @@ StatusOr<std::unique_ptr<File>> PosixDisk::Open(const std::string& path) {
   if (!target->fd.valid()) return ErrnoStatus(errno, fmt::format("open {}", path));
   struct stat info;
   if (fstat(target->fd.get(), &info) != 0) return ErrnoStatus(errno, fmt::format("stat {}", path));
+  target->device = info.st_dev;
   return std::make_unique<PosixFile>(*this, std::move(target), static_cast<uint64_t>(info.st_size));
 }
 
@@ -228,7 +237,7 @@ void PosixDisk::AllocateInBackground(const std::string& path, uint64_t bytes, Op
 void PosixDisk::CreateInBackground(const std::string& path, std::function<Status()> create,
                                    OpenDone done) {
   auto status = std::make_shared<Status>();
-  background_->Run(
+  WorkerFor(path).Run(
       [create = std::move(create), status] { *status = create(); },
       // This callback is posted to the loop, so it may run after the disk is destroyed.
       [this, alive = std::weak_ptr<bool>(alive_), path, status, done = std::move(done)] {
@@ -294,7 +303,7 @@ bool PosixDisk::IsBeingRemoved(const std::string& path) { return removing_.conta
 
 void PosixDisk::RemoveInBackground(const std::string& path) {
   removing_.insert(path);
-  background_->Run(
+  WorkerFor(path).Run(
       [path] {
         if (unlink(path.c_str()) != 0) {
           if (errno != ENOENT) log::Warning("cannot remove {}: {}", path, strerror(errno));

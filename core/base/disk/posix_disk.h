@@ -3,11 +3,15 @@
 // If the file system does not support O_DIRECT, the page cache is used. If io_uring is unavailable
 // or rejects a write, writes fall back to pwrite() and fdatasync().
 //
-// One background thread fills new files with zeros and removes files that are no longer needed.
-// Everything else runs on the thread of the event loop.
+// Each device has a background thread, which fills new files with zeros and removes files that are
+// no longer needed. A device that hangs therefore delays only its own files. Everything else runs
+// on the thread of the event loop.
 #pragma once
 
+#include <sys/types.h>
+
 #include <atomic>
+#include <map>
 #include <set>
 
 #include "core/base/disk/disk.h"
@@ -50,7 +54,7 @@ class PosixDisk final : public Disk {
   /// Returns the number of writes that are queued or in flight.
   size_t pending_writes() const;
 
-  /// Describes the foreground activity by which the background thread throttles its zero filling.
+  /// Describes the foreground activity by which background threads throttle their zero filling.
   struct ForegroundActivity {
     std::atomic<uint64_t> written_bytes = 0;
     /// A caller waits for the requested files up to this number. They are numbered from 1.
@@ -60,16 +64,19 @@ class PosixDisk final : public Disk {
  private:
   class PosixFile;
 
-  /// Runs `create` on the background thread, and then passes the opened file to `done`.
+  /// Returns the background thread of the device that holds the directory of `path`.
+  BackgroundWorker& WorkerFor(const std::string& path);
+  /// Runs `create` on a background thread, and then passes the opened file to `done`.
   void CreateInBackground(const std::string& path, std::function<Status()> create, OpenDone done);
 
+  EventLoop& loop_;
   std::unique_ptr<WriteRing> ring_;
   ForegroundActivity foreground_;
   uint64_t files_requested_ = 0;  // The number of calls that create a file in the background.
   /// Expires when the disk is destroyed.
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   std::multiset<std::string> removing_;
-  std::unique_ptr<BackgroundWorker> background_;
+  std::map<dev_t, std::unique_ptr<BackgroundWorker>> workers_;
 };
 
 }  // namespace sixfold

@@ -3,6 +3,8 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "core/base/check.h"
 
 namespace sixfold {
@@ -10,6 +12,7 @@ namespace sixfold {
 namespace {
 
 constexpr unsigned kRingEntries = 256;
+constexpr size_t kInFlightPerDeviceMax = 64;
 constexpr size_t kMaxCoalescedBytes = 1 << 20;
 
 }  // namespace
@@ -41,8 +44,14 @@ void WriteRing::CoalescedWrite::Add(WritePtr write) {
 /// completions. IORING_SETUP_DEFER_TASKRUN with an eventfd is not used: the eventfd is signaled
 /// once, and some kernels then hold completed writes indefinitely without signaling it again.
 bool WriteRing::Start(io_uring* ring) {
-  return io_uring_queue_init(kRingEntries, ring, IORING_SETUP_COOP_TASKRUN) == 0 ||
-         io_uring_queue_init(kRingEntries, ring, 0) == 0;  // For kernels before Linux 5.19.
+  if (io_uring_queue_init(kRingEntries, ring, IORING_SETUP_COOP_TASKRUN) != 0 &&
+      io_uring_queue_init(kRingEntries, ring, 0) != 0)  // For kernels before Linux 5.19.
+    return false;
+  // A write that hangs can occupy a kernel thread, and the default limit is four for each
+  // processor. Kernels before Linux 5.15 refuse this request.
+  unsigned thread_limits[] = {kRingEntries, 0};
+  (void)io_uring_register_iowq_max_workers(ring, thread_limits);
+  return true;
 }
 
 WriteRing::WriteRing(EventLoop& loop, bool use_io_uring)
@@ -63,56 +72,73 @@ WriteRing::WriteRing(EventLoop& loop, bool use_io_uring)
 WriteRing::~WriteRing() {
   ring_watch_.Cancel();
   if (!has_ring_) return;
-  while (in_flight_ > 0) {
+  const auto has_in_flight = [](const auto& entry) { return entry.second.in_flight > 0; };
+  while (std::ranges::any_of(queues_, has_in_flight)) {
     io_uring_cqe* cqe = nullptr;
     const int waited = io_uring_wait_cqe(&ring_, &cqe);
     if (waited == -EINTR) continue;
     CHECK_EQ(waited, 0);
-    delete static_cast<CoalescedWrite*>(io_uring_cqe_get_data(cqe));
-    io_uring_cqe_seen(&ring_, cqe);
-    --in_flight_;
+    TakeCompleted(cqe);
   }
   io_uring_queue_exit(&ring_);
 }
 
 void WriteRing::Submit(std::shared_ptr<Target> target, uint64_t offset, std::string_view bytes,
                        Done done) {
-  queued_.push_back(
+  DeviceQueue& queue = queues_[target->device];
+  queue.writes.push_back(
       std::make_unique<Write>(Write{std::move(target), offset, bytes, std::move(done)}));
 }
 
+size_t WriteRing::pending() const {
+  size_t count = finished_.size();
+  for (const auto& [device, queue] : queues_) count += queue.writes.size() + queue.in_flight;
+  return count;
+}
+
 void WriteRing::Flush() {
-  while (!queued_.empty()) {
-    if (!has_ring_ || queued_.front()->target->synchronous) {
-      WriteNow(TakeQueued());
-    } else if (!PrepareSubmission()) {
-      break;  // The rest is submitted when completions make room.
+  for (auto& [device, queue] : queues_) {
+    while (!queue.writes.empty()) {
+      if (!has_ring_ || queue.writes.front()->target->synchronous) {
+        WriteNow(queue.Take());
+      } else if (!PrepareSubmission(queue)) {
+        break;  // The rest is submitted when completions make room.
+      }
     }
   }
   // This also resubmits entries that the kernel lacked memory for last time.
   if (has_ring_ && io_uring_sq_ready(&ring_) > 0) io_uring_submit(&ring_);
 }
 
-WriteRing::WritePtr WriteRing::TakeQueued() {
-  WritePtr write = std::move(queued_.front());
-  queued_.pop_front();
+WriteRing::WritePtr WriteRing::DeviceQueue::Take() {
+  WritePtr write = std::move(writes.front());
+  writes.pop_front();
   return write;
 }
 
-/// Adds the next queued write, coalesced with the adjacent writes that follow it, to the submission
-/// queue. Returns false if the ring is full.
-bool WriteRing::PrepareSubmission() {
-  io_uring_sqe* sqe = in_flight_ < kRingEntries ? io_uring_get_sqe(&ring_) : nullptr;
+bool WriteRing::PrepareSubmission(DeviceQueue& queue) {
+  io_uring_sqe* sqe = queue.in_flight < kInFlightPerDeviceMax ? io_uring_get_sqe(&ring_) : nullptr;
   if (sqe == nullptr) return false;
   auto coalesced = std::make_unique<CoalescedWrite>();
-  coalesced->Add(TakeQueued());
-  while (!queued_.empty() && coalesced->CanAppend(*queued_.front())) coalesced->Add(TakeQueued());
+  coalesced->Add(queue.Take());
+  while (!queue.writes.empty() && coalesced->CanAppend(*queue.writes.front()))
+    coalesced->Add(queue.Take());
   const Write& first = *coalesced->writes.front();
   io_uring_prep_writev(sqe, first.target->fd.get(), coalesced->pieces.data(),
                        static_cast<unsigned>(coalesced->pieces.size()), first.offset);
   io_uring_sqe_set_data(sqe, coalesced.release());
-  ++in_flight_;
+  ++queue.in_flight;
   return true;
+}
+
+std::unique_ptr<WriteRing::CoalescedWrite> WriteRing::TakeCompleted(io_uring_cqe* cqe) {
+  std::unique_ptr<CoalescedWrite> coalesced(
+      static_cast<CoalescedWrite*>(io_uring_cqe_get_data(cqe)));
+  io_uring_cqe_seen(&ring_, cqe);
+  DeviceQueue& queue = queues_.at(coalesced->writes.front()->target->device);
+  CHECK_GT(queue.in_flight, 0u);
+  --queue.in_flight;
+  return coalesced;
 }
 
 void WriteRing::ProcessCompletions() {
@@ -120,12 +146,8 @@ void WriteRing::ProcessCompletions() {
   finished.swap(finished_);
   io_uring_cqe* cqe = nullptr;
   while (has_ring_ && io_uring_peek_cqe(&ring_, &cqe) == 0) {
-    const std::unique_ptr<CoalescedWrite> coalesced(
-        static_cast<CoalescedWrite*>(io_uring_cqe_get_data(cqe)));
     const int result = cqe->res;
-    io_uring_cqe_seen(&ring_, cqe);
-    --in_flight_;
-    OnCompletion(*coalesced, result, &finished);
+    OnCompletion(*TakeCompleted(cqe), result, &finished);
   }
   for (auto& [write, status] : finished) {
     if (write->target->callbacks_enabled) write->done(std::move(status));
@@ -144,7 +166,8 @@ void WriteRing::OnCompletion(CoalescedWrite& coalesced, int result,
                      (result >= 0 && result < static_cast<int>(coalesced.bytes));
   for (WritePtr& write : coalesced.writes) {
     if (again) {
-      queued_.push_back(std::move(write));
+      DeviceQueue& queue = queues_.at(write->target->device);
+      queue.writes.push_back(std::move(write));
       continue;
     }
     Status status = result >= 0

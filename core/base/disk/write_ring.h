@@ -2,13 +2,18 @@
 //
 // If io_uring is unavailable, or the kernel rejects it for a file, Flush() performs the writes with
 // pwrite() and fdatasync() instead.
+//
+// Each device has its own queue and its own limit on the writes in flight, so that a device that
+// hangs does not hold up the writes to another.
 #pragma once
 
 #include <liburing.h>
+#include <sys/types.h>
 #include <sys/uio.h>
 
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -33,6 +38,7 @@ class WriteRing {
   struct Target {
     std::string path;
     UniqueFd fd;
+    dev_t device = 0;
     bool synchronous = false;       // True if writes use pwrite() and fdatasync().
     bool callbacks_enabled = true;  // If false, the callbacks of its writes are skipped.
   };
@@ -53,7 +59,7 @@ class WriteRing {
   /// Sets a function that runs after each round of completion callbacks.
   void set_after(std::function<void()> after) { after_ = std::move(after); }
   /// Returns the number of writes that are queued, in flight or waiting for their callback.
-  size_t pending() const { return queued_.size() + in_flight_ + finished_.size(); }
+  size_t pending() const;
 
  private:
   struct Write {
@@ -72,6 +78,12 @@ class WriteRing {
     bool CanAppend(const Write& next) const;
     void Add(WritePtr write);
   };
+  struct DeviceQueue {
+    std::deque<WritePtr> writes;
+    size_t in_flight = 0;  // The number of submissions.
+
+    WritePtr Take();
+  };
   struct Finished {
     WritePtr write;
     Status status;
@@ -79,10 +91,11 @@ class WriteRing {
 
   /// Initializes `ring`. Returns false if io_uring is unavailable.
   static bool Start(io_uring* ring);
-  WritePtr TakeQueued();
   /// Moves the first queued write, and the adjacent ones after it, into one io_uring submission.
-  /// Returns false if the ring is full.
-  bool PrepareSubmission();
+  /// Returns false if the ring is full or the device has reached its limit.
+  bool PrepareSubmission(DeviceQueue& queue);
+  /// Removes a completion from the ring, and returns its writes.
+  std::unique_ptr<CoalescedWrite> TakeCompleted(io_uring_cqe* cqe);
   void ProcessCompletions();
   void OnCompletion(CoalescedWrite& coalesced, int result, std::vector<Finished>* finished);
   void WriteNow(WritePtr write);
@@ -93,9 +106,8 @@ class WriteRing {
   UniqueFd wakeup_;  // An eventfd that signals new entries in `finished_`.
   EventLoop::Watch wakeup_watch_;
   EventLoop::Watch ring_watch_;
-  std::deque<WritePtr> queued_;
+  std::map<dev_t, DeviceQueue> queues_;
   std::vector<Finished> finished_;  // Writes completed by WriteNow().
-  size_t in_flight_ = 0;
   std::function<void()> after_;
 };
 

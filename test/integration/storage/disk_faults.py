@@ -140,6 +140,26 @@ class DiskFaults(IntegrationTest):
 
     # -- Disk faults
 
+    def test_a_hung_disk_does_not_stop_the_log_of_the_other_copy(self):
+        """A disk hangs in two AZs, so every commit needs the other copy in both. No checkpoint is due."""
+        cluster = self.cluster(settings={"segment_bytes": 1 << 20})
+        disks = [self.loop_disk(cluster, cluster.directory / f"az-{az}/disk2") for az in "bc"]
+        with cluster, contextlib.closing(cluster.connect(timeout_s=60)) as connection, connection.cursor() as cursor:
+            def commit(count):
+                for _ in range(count):
+                    cursor.execute("INSERT INTO d.t (b) VALUES (%s)", (random.randbytes(4000),))
+
+            cursor.execute("CREATE DATABASE d")
+            cursor.execute("CREATE TABLE d.t (id SERIAL, b BLOB)")
+            commit(500)  # The reserves grow with the log, up to two segments.
+            with contextlib.ExitStack() as frozen:
+                for disk in disks:
+                    run("fsfreeze", "--freeze", disk.mount)
+                    frozen.callback(run, "fsfreeze", "--unfreeze", disk.mount)
+                commit(1000)  # This needs several new segments, and more writes than may be in flight.
+            eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
+            self.assertEqual(cluster.query("SELECT COUNT(*) FROM d.t"), ((1500,),))
+
     def test_a_copy_on_a_full_disk_waits_for_free_space(self):
         cluster = self.new_cluster()
         mount = cluster.directory / "az-b/disk2"
