@@ -17,7 +17,7 @@ bool BaseStore::has_pending_splits() const {
 bool BaseStore::can_advance_split() const {
   if (!obsolete_.empty() || totals().with_rows_beyond_end.has_value()) return true;
   const std::vector<GroupChange> changes = group_changes();
-  return !changes.empty() && AllGroupsApplied(changes.front().lsn);
+  return !changes.empty() && AllGroupsApplied(changes.front().lsn) && HasRoomFor(changes.front());
 }
 
 bool BaseStore::has_reclaimable_space() const {
@@ -32,6 +32,26 @@ bool BaseStore::AllGroupsApplied(Lsn lsn) const {
          totals().highest <= applied_lsn();
 }
 
+/// Returns true if the change has begun, or its destination has room for the whole group. A change
+/// that ran out of space would make commits fail, release the reserve, and start over.
+bool BaseStore::HasRoomFor(const GroupChange& change) const {
+  if (split_.has_value() || !map_.Allows(change)) return true;
+  const size_t index = map_.IndexOfGroup(change.group);
+  const MountLabel label =
+      change.merges() ? groups_->entry(index - 1).mount : MountOfNewGroup(index);
+  const std::vector<DataMount> mounts = mover_.mounts();
+  const auto mount = std::ranges::find(mounts, label, &DataMount::label);
+  const std::string parent = mount == mounts.end() ? directory() : MountDirectory(options_, *mount);
+  // If the space cannot be measured, the attempt reports the cause.
+  const uint64_t available = AvailableBytesAt(parent).value_or(UINT64_MAX);
+  const uint64_t copies = label == kHomeMount ? options_.copies_on_file_system : 1;
+  return available / copies >= groups_->entry(index).bytes;
+}
+
+MountLabel BaseStore::MountOfNewGroup(size_t index) const {
+  return PlaceGroup(totals().usage, mover_.mounts(), groups_->entry(index).bytes / 2);
+}
+
 StatusOr<size_t> BaseStore::SplitStep(size_t bytes) {
   CHECK(!has_new_map());
   RETURN_IF_ERROR(groups_->Settle());
@@ -39,7 +59,8 @@ StatusOr<size_t> BaseStore::SplitStep(size_t bytes) {
   if (removed) return 0;
   if (const auto index = totals().with_rows_beyond_end) return DeleteRowsBeyondEnd(*index, bytes);
   const std::vector<GroupChange> to_do = group_changes();
-  if (to_do.empty()) return ReleaseFreeSpace();
+  if (split_.has_value() && split_->copy->out_of_sync()) AbortSplit();
+  if (to_do.empty() || !HasRoomFor(to_do.front())) return ReleaseFreeSpace();
   if (!AllGroupsApplied(to_do.front().lsn)) return 0;
   if (!map_.Allows(to_do.front())) {
     SIM_MARK("a split or merge has no effect");
@@ -48,7 +69,6 @@ StatusOr<size_t> BaseStore::SplitStep(size_t bytes) {
     RETURN_IF_ERROR(groups_->Commit(std::move(next)));
     return 0;
   }
-  if (split_.has_value() && split_->copy->out_of_sync()) AbortSplit();
   if (!split_.has_value()) RETURN_IF_ERROR(BeginSplit(to_do.front()));
   auto copied = split_->copy->Step(bytes);
   if (!copied.ok()) {
@@ -111,8 +131,7 @@ Status BaseStore::PrepareMerge(size_t index, const GroupChange& change, Split* s
 }
 
 Status BaseStore::PrepareSplit(size_t index, const GroupChange& change, Split* split) {
-  const GroupEntry source = groups_->entry(index);
-  split->made.mount = PlaceGroup(totals().usage, mover_.mounts(), source.bytes / 2);
+  split->made.mount = MountOfNewGroup(index);
   ASSIGN_OR_RETURN(split->made_directory, mover_.MakeDirectory(change.made(), split->made));
   auto copy = GroupSplit::Split(*split->from, map_.group(index), change, split->made_directory,
                                 options_.volume, options_.map_bytes);

@@ -125,7 +125,7 @@ class BaseStore {
   /// remove. Home thread.
   bool has_pending_splits() const;
   /// Returns true if such work is pending and SplitStep() can do it without waiting for another
-  /// checkpoint. Must not run concurrently with a checkpoint.
+  /// checkpoint or for free space. Must not run concurrently with a checkpoint.
   bool can_advance_split() const;
   /// Returns true if the files are much larger than their tables. SplitStep() releases the space
   /// when it has nothing else to do. Home thread.
@@ -267,6 +267,9 @@ class BaseStore {
   Status FinishSplit();
   void AbortSplit();
   bool AllGroupsApplied(Lsn lsn) const;
+  bool HasRoomFor(const GroupChange& change) const;
+  /// Returns the mount for the group that a split of the group at `index` creates.
+  MountLabel MountOfNewGroup(size_t index) const;
   StatusOr<size_t> DeleteRowsBeyondEnd(size_t index, size_t bytes);
   StatusOr<size_t> ReleaseFreeSpace();
 

@@ -41,6 +41,8 @@ struct BaseOptions {
   /// The number of groups that stay open while they are not in use.
   size_t open_groups_max = 512;
   RunOptions runs;
+  /// The number of copies on the file system of `directory`. They all split at about the same time.
+  uint32_t copies_on_file_system = 1;
 };
 
 }  // namespace sixfold::storage

@@ -81,7 +81,8 @@ BaseOptions CopySet::BaseOptionsOf(const CopySlot& slot) const {
                       .volume = volume_,
                       .mounts = data_mounts_.MountsOfCopy(slot.number, slot.directory),
                       .open_groups_max = options_.open_groups_max,
-                      .runs = options_.runs};
+                      .runs = options_.runs,
+                      .copies_on_file_system = options_.copies_on_file_system[slot.number]};
   if (options.mounts.size() == 1) return options;
   UsageByMount usage = slot.serves() ? slot.base->totals().usage : UsageByMount();
   for (DataMount& mount : options.mounts) {
