@@ -214,7 +214,8 @@ bool StorageNode::IsIdle() const {
 
 void StorageNode::WatchDiskSpace() {
   const CopySlot* const served = serving_.served();
-  if (!disk_space_->Tick(seams_.clock.MonotonicMillis(), served)) return;
+  const Lsn last_drop = serving_.feeder().last_drop();
+  if (!disk_space_->Tick(seams_.clock.MonotonicMillis(), served, last_drop)) return;
   if (served != nullptr && disk_space_->ShouldServeSibling(*served))
     serving_.MoveReadersOff(*served);
   sessions_.SendSpaceReport(disk_space_->Report());

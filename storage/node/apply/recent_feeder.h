@@ -79,6 +79,8 @@ class RecentFeeder {
   Lsn complete_from() const { return std::max(recent_->covered_from(), changes_from_); }
   /// Returns the key prefixes that were dropped in (from, to].
   std::vector<DroppedPrefix> Dropped(Lsn from, Lsn to) const;
+  /// Returns the LSN of the newest drop that has not been forgotten, or 0 if there is none.
+  Lsn last_drop() const { return dropped_.empty() ? Lsn() : dropped_.back().lsn; }
   /// Returns the splits and merges of protection groups that were logged in (from, to].
   std::vector<GroupChange> GroupChanges(Lsn from, Lsn to) const;
   /// Forgets the drops, splits and merges up to `lsn`, which the base stores now contain.

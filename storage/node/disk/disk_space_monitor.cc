@@ -73,20 +73,20 @@ DiskSpaceMonitor::DiskSpaceMonitor(Disk& disk, const std::vector<std::unique_ptr
   for (size_t n = 0; n < accounts_.size(); ++n) accounts_[n].copies = copies_on_file_system[n];
 }
 
-bool DiskSpaceMonitor::Tick(uint64_t now_ms, const CopySlot* served) {
+bool DiskSpaceMonitor::Tick(uint64_t now_ms, const CopySlot* served, Lsn last_drop) {
   if (now_ms < next_ms_) return false;
   next_ms_ = now_ms + kMeasureEveryMs;
   for (const auto& slot : slots_) {
     Account& account = accounts_[slot->number];
     // A disk that fails or disappears is noticed by the log and by CopySwitch.
-    if (!slot->online() || !Measure(*slot, account, now_ms).ok())
+    if (!slot->online() || !Measure(*slot, account, now_ms, last_drop).ok())
       account = {.copies = account.copies};
     UpdateLagging(*slot, served);
   }
   return true;
 }
 
-Status DiskSpaceMonitor::Measure(CopySlot& slot, Account& account, uint64_t now_ms) {
+Status DiskSpaceMonitor::Measure(CopySlot& slot, Account& account, uint64_t now_ms, Lsn last_drop) {
   SegmentLog& segments = slot.host->log();
   const uint64_t wanted =
       std::min(kMinReserveBytes + segments.bytes_on_disk(), LargestReserveBytes(segment_bytes_));
@@ -110,13 +110,26 @@ Status DiskSpaceMonitor::Measure(CopySlot& slot, Account& account, uint64_t now_
       std::min(SaturatingMinus(share, missing + backlog + margin) / 2,
                SaturatingMinus(slot.space.data_available_bytes, backlog + margin));
   if (borrows_disks_ && share <= LargestReserveBytes(segment_bytes_) + kMarginBytes)
-    slot.space.retry_at_ms = now_ms + kFullAfterFailureMs;
+    RETURN_IF_ERROR(ProtectOwner(slot, account, space.available_bytes, now_ms, last_drop));
   const bool full = failing || room < (slot.space.full() ? kFullUntilBytes : kFullBelowBytes);
   if (!full && missing > 0) RETURN_IF_ERROR(ResizeReserve(slot, account, wanted));
+  if (!full) account.owner_bytes.reset();
 
   account.room_bytes = full ? 0 : room < kUnlimitedFromBytes ? room : SpaceReport::kUnlimited;
   const bool low = room < std::max(backlog, LowBelowBytes(segment_bytes_));
   SetLevel(slot, full ? SpaceLevel::kFull : low ? SpaceLevel::kLow : SpaceLevel::kAmple);
+  return OkStatus();
+}
+
+/// Holds back the writes to a base store on a borrowed disk, unless its own reserve pays for them.
+Status DiskSpaceMonitor::ProtectOwner(CopySlot& slot, Account& account, uint64_t available_bytes,
+                                      uint64_t now_ms, Lsn last_drop) {
+  if (!account.owner_bytes.has_value() && slot.serves() && last_drop > slot.host->base_applied()) {
+    account.owner_bytes = available_bytes;
+    return ResizeReserve(slot, account, 0);
+  }
+  if (available_bytes <= account.owner_bytes.value_or(UINT64_MAX))
+    slot.space.retry_at_ms = now_ms + kFullAfterFailureMs;
   return OkStatus();
 }
 

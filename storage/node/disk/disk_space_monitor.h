@@ -11,7 +11,8 @@
 // checkpoints that free the table's space. The copy has no room until the reserve is restored.
 //
 // A cluster that *borrows* the disks of another, such as a clone, is full while the owner still has
-// room. Its checkpoints stop before they could take the reserve that the owner has released.
+// room. Its checkpoints stop before they could take the reserve that the owner has released. When a
+// table is dropped, it releases its own reserve, and they resume until they have used that much.
 //
 // The result is stored in CopySlot::space. Must be used only on the home thread, which runs the
 // daemon's event loop.
@@ -19,6 +20,7 @@
 
 #include <array>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "core/base/disk/disk.h"
@@ -35,8 +37,9 @@ class DiskSpaceMonitor {
                    bool borrows_disks = false);
 
   /// Measures the disks if that is due, and returns true if it did. `served` is the copy whose base
-  /// store the readers use, or null.
-  bool Tick(uint64_t now_ms, const CopySlot* served);
+  /// store the readers use, or null. `last_drop` is the LSN of the newest drop that a base store
+  /// may lack, or 0.
+  bool Tick(uint64_t now_ms, const CopySlot* served, Lsn last_drop);
   /// Returns true if the disk of `served` is full and the AZ's other copy is the better copy to
   /// read.
   bool ShouldServeSibling(const CopySlot& served) const;
@@ -50,9 +53,13 @@ class DiskSpaceMonitor {
     uint64_t reserve_bytes = 0;
     uint64_t room_bytes = SpaceReport::kUnlimited;
     uint64_t last_failure_ms = 0;  // When a write last failed for lack of space; 0 if none has.
+    /// The free space on a borrowed disk before the reserve was released for a drop.
+    std::optional<uint64_t> owner_bytes;
   };
 
-  Status Measure(CopySlot& slot, Account& account, uint64_t now_ms);
+  Status Measure(CopySlot& slot, Account& account, uint64_t now_ms, Lsn last_drop);
+  Status ProtectOwner(CopySlot& slot, Account& account, uint64_t available_bytes, uint64_t now_ms,
+                      Lsn last_drop);
   Status ResizeReserve(const CopySlot& slot, Account& account, uint64_t bytes);
   void SetLevel(CopySlot& slot, SpaceLevel level);
   void UpdateLagging(CopySlot& slot, const CopySlot* served);
