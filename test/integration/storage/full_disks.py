@@ -9,7 +9,8 @@ import subprocess
 import pymysql
 
 from lib.cluster import eventually
-from lib.copies import all_copies_equal
+from lib.copies import all_copies_equal, storage_request
+from lib.runtime_clusters import address_of, query_at
 from lib.skips import MachineLimit
 from lib.test_case import IntegrationTest, enter_mount_namespace
 
@@ -22,6 +23,11 @@ def fill_up(path):
     with open(path, "ab", buffering=0) as file, contextlib.suppress(OSError):
         while True:
             file.write(bytes(1 << 16))
+
+
+def pending_splits(cluster):
+    """Returns the number of copies that have a split or merge to do."""
+    return sum(copy["splitting"] for az in "abc" for copy in storage_request(cluster, f"az-{az}", {"cmd": "status"})["copies"])
 
 
 class FullDisks(IntegrationTest):
@@ -38,6 +44,12 @@ class FullDisks(IntegrationTest):
         self.addCleanup(shutil.rmtree, cluster.directory, ignore_errors=True)
         self.addCleanup(subprocess.run, ["umount", "-l", mount], capture_output=True)
         cluster.allow_error("No space left")
+
+    def mount_six_disks(self, cluster, megabytes):
+        disks = [cluster.directory / f"az-{az}/disk{n}" for az in "abc" for n in (1, 2)]
+        for disk in disks:
+            self.mount_small_disk(cluster, disk, megabytes)
+        return disks
 
     def create_tables(self, cluster):
         cluster.query("CREATE DATABASE d")
@@ -87,6 +99,55 @@ class FullDisks(IntegrationTest):
             self.assertEqual(cluster.query("SELECT b FROM d.kept"), ((b"kept",), (b"new",)))
             eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
             self.assert_logs_are_clean(cluster)
+
+    def test_a_split_without_room_neither_fails_commits_nor_keeps_dropped_rows(self):
+        """A group of 48 MiB fits on each disk, but there is no room to copy half of it."""
+        cluster = self.cluster(settings={**SETTINGS, "group_bytes": 48 << 20, "checkpoint_interval_ms": 200})
+        disks = self.mount_six_disks(cluster, 84)
+        with cluster:
+            self.create_tables(cluster)
+
+            def insert_and_checkpoint(megabytes):
+                for _ in range(2 * megabytes):
+                    cluster.query(INSERT_HALF_A_MEGABYTE, timeout_s=60)
+                eventually(lambda: all_copies_equal(cluster), 60, "a checkpoint")
+
+            for _ in range(10):
+                insert_and_checkpoint(5)
+            eventually(lambda: pending_splits(cluster) == 6, 30, "a pending split")
+            for _ in range(3):
+                insert_and_checkpoint(1)
+            self.assertEqual(pending_splits(cluster), 6)
+
+            cluster.query("DROP TABLE d.big", timeout_s=60)
+            eventually(lambda: all(shutil.disk_usage(disk).free > 50 << 20 for disk in disks), 60, "DROP to free space")
+            eventually(lambda: pending_splits(cluster) == 0, 60, "the end of the split")
+            self.assert_logs_are_clean(cluster)
+
+    def test_a_drop_frees_space_on_borrowed_disks(self):
+        """A clone or a restored cluster stops its checkpoints before the disks are full, to protect their owner."""
+        cluster = self.cluster(settings=SETTINGS)
+        disks = self.mount_six_disks(cluster, 128)
+        with cluster:
+            self.create_tables(cluster)
+            cluster.ctl("cluster", "clone", cluster.id + "-c", timeout_s=180)
+            clone = address_of(cluster, cluster.id + "-c")
+            query_at(clone, *[INSERT_HALF_A_MEGABYTE] * 80)
+            cluster.ctl("--cluster", cluster.id + "-c", "copy", "verify", timeout_s=120)  # This checkpoints the rows.
+
+            def is_refused():
+                for disk in disks:
+                    fill_up(disk / "filler")
+                try:
+                    query_at(clone, "INSERT INTO d.kept (b) VALUES ('old')")
+                except pymysql.MySQLError as error:
+                    return error.args[0] == ER_DISK_FULL
+                return False
+            eventually(is_refused, 60, "full disks")
+
+            query_at(clone, "DROP TABLE d.big")
+            eventually(lambda: query_at(clone, "INSERT INTO d.kept (b) VALUES ('new')") == (), 60, "DROP to free space")
+            eventually(lambda: cluster.query("INSERT INTO d.kept (b) VALUES ('owner')") == (), 60, "a commit of the owner")
 
     def test_a_full_disk_leaves_the_other_copy_of_its_az_working(self):
         """In two AZs the copy that serves reads is full, so every commit needs the other copy in both of them."""
