@@ -30,7 +30,7 @@ provider "aws" {
 
 resource "aws_rds_cluster_parameter_group" "shop" {
   name   = "shop"
-  family = "aurora-mysql8.0"
+  family = "aurora-mysql8.4"
 
   parameter {
     name  = "slow_query_log"

@@ -7,10 +7,6 @@
 namespace sixfold {
 
 inline constexpr char kVersion[] = "0.1.0";
-/// The version reported to clients: the MySQL version that Sixfold is compatible with, followed by
-/// the Sixfold release.
-inline constexpr char kServerVersion[] = "8.0.36-sixfold-0.1.0";
-static_assert(std::string_view(kServerVersion).ends_with(kVersion));
 
 /// The version of all of a cluster's on-disk formats. Increase it with any format change that
 /// earlier releases would reject or misread. sixfoldd and the packages refuse data with a higher

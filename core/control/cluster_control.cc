@@ -352,7 +352,8 @@ void ClusterControl::CreateServices(const HttpServers& http) {
                                                          [this] { return pause_->Describe(); },
                                                          [this] { return encryption_->Describe(); },
                                                          &nodes_->monitor(),
-                                                         context_.etcd});
+                                                         context_.etcd,
+                                                         &reconfigurer_->engine_upgrade()});
   peer_requests_ = std::make_unique<PeerRequestHandler>(PeerRequestHandler::Dependencies{
       clock_, config_, *supervisor_, *topology_, *failover_, reconfigurer_->maintenance(),
       *backup_monitor_, *upgrade_, *pause_});
@@ -430,7 +431,8 @@ uint64_t ClusterControl::Poll() {
     return kResumingPollUs;
   // Other hosts report changes that only a poll discovers.
   const bool settled = failover_->election().settled() || config_.instances.empty();
-  const bool idle = !config_.is_multi_host() && settled && !pause_->activity().working();
+  const bool idle = !config_.is_multi_host() && settled && !pause_->activity().working() &&
+                    !reconfigurer_->engine_upgrade().in_progress();
   return idle ? kIdlePollUs : kBusyPollUs;
 }
 
@@ -469,6 +471,7 @@ void ClusterControl::PollProcesses() {
     return reconfigurer_->parameters().SyncGroups();  // The rest can wait.
   }
   instance_events_->Poll(view_->writer());
+  reconfigurer_->engine_upgrade().Poll();
   failover_->reboots().Poll(now_ms);
   membership_->Poll();
   pending_password_->Poll();

@@ -143,6 +143,8 @@ void AccountCopier::Create(const Account& account) {
 }
 
 void AccountCopier::GrantPrivileges(Refusals refusals) {
+  // This translates the privileges of another engine version.
+  target_.Execute("SET pseudo_replica_mode = 1");
   for (const Account& account : accounts_) {
     const std::string name = account.Quoted();
     if (state_.Get("account", name).empty()) continue;

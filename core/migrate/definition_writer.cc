@@ -18,7 +18,7 @@ DefinitionWriter::DefinitionWriter(const ServerAddress& target, const SourceServ
   target_.Execute(
       fmt::format("SET foreign_key_checks = 0, unique_checks = 0, "
                   "explicit_defaults_for_timestamp = 1, "
-                  "sql_require_primary_key = 0, "
+                  "sql_require_primary_key = 0, pseudo_replica_mode = 1, "
                   "sql_generate_invisible_primary_key = 0, default_collation_for_utf8mb4 = {}",
                   source.is_mysql_8() ? "utf8mb4_0900_ai_ci" : "utf8mb4_general_ci"));
 }

@@ -11,7 +11,8 @@ namespace sixfold::server {
 Status BootstrapCatalog(Instance& instance, Accounts& accounts) {
   try {
     if (txn::BootstrapCatalog(*instance.transactions(), accounts.Master(),
-                              instance.cluster().database_name)) {
+                              instance.cluster().database_name,
+                              instance.cluster().engine_version.value_or(kDefaultEngineVersion))) {
       log::Info("initialized the catalog of a new volume");
     }
   } catch (const SqlError& error) {

@@ -13,7 +13,7 @@ namespace {
 /// Returns the first lines of a query log file, in the format that MySQL uses.
 std::string QueryLogBanner(const Instance& instance) {
   return fmt::format("sixfold-compute {}, Version: {}. started with:\nTcp port: 0  Unix socket: {}",
-                     instance.id(), kServerVersion, instance.cluster().MysqlSocket(instance.id()));
+                     instance.id(), kVersion, instance.cluster().MysqlSocket(instance.id()));
 }
 
 }  // namespace

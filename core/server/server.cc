@@ -42,8 +42,10 @@
 #include "core/server/session/shared_plans.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/tick_pace.h"
+#include "core/server/upgrade/version_switch.h"
 #include "core/server/variables/server_variables.h"
 #include "core/server/variables/variable_ids.h"
+#include "core/server/variables/versioned_variables.h"
 #include "core/server/worker_pool.h"
 #include "storage/backtrack/backtrack_guard.h"
 
@@ -116,7 +118,12 @@ Status Server::Start() {
   ASSIGN_OR_RETURN(keys_, protocol::KeyPair::LoadOrCreate(cluster_.ControlDir() + "-tls"));
   RETURN_IF_ERROR(OpenControlSocket());
   RETURN_IF_ERROR(OpenVolume());
-  if (!instance_->backtrack_guard().Poll().in_progress) variables_->persisted().Load();
+  if (!instance_->backtrack_guard().Poll().in_progress) {
+    // The instance must start even if the volume cannot be read yet. sixfoldd repeats this step.
+    if (const Status followed = FollowEngineVersion(*this); !followed.ok())
+      log::Warning("{}", MessageOf(followed));
+    variables_->persisted().Load();
+  }
   GlobalsChanged();
   if (writers_ != nullptr) RETURN_IF_ERROR(writers_->Start());
   StartWorkers();
@@ -135,7 +142,12 @@ Status Server::ApplyConfiguration() {
   variables_->SetStartupValues(cluster_, self_.id);
   // This must happen before the value becomes the parameter's default.
   connections_->limit().ClampVariable();
-  return variables_->parameters().Initialize({cluster_.parameters, self_.parameters, self_.az});
+  RETURN_IF_ERROR(
+      variables_->parameters().Initialize({cluster_.parameters, self_.parameters, self_.az}));
+  // This is the version of a new volume. An existing one overrides it.
+  ApplyEngineVersion(cluster_.engine_version.value_or(kDefaultEngineVersion),
+                     variables_->parameters());
+  return OkStatus();
 }
 
 Status Server::OpenControlSocket() {

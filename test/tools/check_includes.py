@@ -42,14 +42,14 @@ MODULES["storage/backup"] = MODULES["storage/node"] + ["storage/node", "core/clu
 # top of the module. Where it is not listed, those files are exempt: they hold the module's interfaces as well as the
 # classes that combine its parts.
 LAYERS = {
-    "core/base": "input os runtime disk net",
+    "core/base": "input versions os runtime disk net",
     "core/engine/types": "error numeric weights text temporal geometry json xml",
     "core/engine/sql": "ast print parse",
     "core/engine/txn": "encoding binlog stats catalog lock overlay state table maintenance online_ddl xa outbox backtrack multi_writer",
     "core/engine/plan": ". services advice query expression physical optimize bind/state bind/call bind",
     "core/engine/exec": "functions operators parallel pushdown dml ddl maintenance",
     "core/server": "limits capacity variables monitor logs backtrack remote admin services session auth dispatch replication/source programs "
-                   "mysql handoff replication/forwarding replication/multi_writer system_tables replication/replica statements export",
+                   "mysql handoff replication/forwarding replication/multi_writer system_tables replication/replica statements export upgrade",
     "core/control": "store/state monitoring/events host/supervisor store/operations host/access cluster/health host/peers host/etcd store store/resources "
                     "store/spec cluster/failover cluster/reconfigure host/disks cluster/scaling cluster/capacity monitoring/load host/enrollment "
                     "host/certificates host/nodes monitoring/publishing fleet/credentials cluster/encryption cluster/backtrack cluster/backup cluster/pause "

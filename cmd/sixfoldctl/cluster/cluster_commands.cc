@@ -146,6 +146,7 @@ ClusterCommands::ClusterCommands(CLI::App& app)
     options_.AddCommon(*command);
   }
   options_.AddRemovals(*modify_);
+  modify_->add_flag("--dry-run", dry_run_, "Check and describe the change, but do not make it");
   for (CLI::App* const command : {create_, restore_, clone_, stop_, start_, delete_})
     AddNoWaitFlag(*command, no_wait_);
 }
@@ -222,6 +223,7 @@ int ClusterCommands::Modify(const ClusterConfig& owner, bool as_json) const {
     return ReportFailure(MessageOf(added));
   if (body.empty())
     return ReportFailure("specify what to change; see `sixfoldctl cluster modify --help`");
+  if (dry_run_) body["dry_run"] = true;
   const auto response = SendApiRequest(owner, "PUT", "/v1/clusters/" + id_, FormatJsonLossy(body),
                                        kModifyClusterTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
@@ -229,7 +231,7 @@ int ClusterCommands::Modify(const ClusterConfig& owner, bool as_json) const {
   if (deletion_protection_ && !as_json)
     json["changes"].push_back(fmt::format("deletion protection of cluster {} is {}", id_,
                                           *deletion_protection_ ? "on" : "off"));
-  return ReportChanges(json, as_json);
+  return ReportChanges(json, as_json, dry_run_);
 }
 
 int ClusterCommands::Delete(const ClusterConfig& owner, bool as_json) const {

@@ -55,6 +55,7 @@ class ClusterCommands final : public Command {
   std::string url_;
   std::string backup_source_;
   bool no_wait_ = false;
+  bool dry_run_ = false;
 };
 
 }  // namespace sixfold::control

@@ -89,6 +89,9 @@ void ClusterOptions::AddCommon(CLI::App& command) {
             "scheduled events, durable Lambda calls and event subscriptions");
   AddKey<Text>(command, "--engine-mode", "/engine_mode", "MODE",
                "provisioned for one writer, or multimaster for up to four");
+  AddKey<Text>(
+      command, "--engine-version", "/engine_version", "VERSION",
+      "8.0 or 8.4; existing data is checked and upgraded (default: 8.4, or that of the data)");
   AddKey<Text>(command, "--upgrade", "/upgrade", "POLICY",
                "When to upgrade: immediate, maintenance_window or manual");
   AddKey<Text>(command, "--maintenance-window", "/maintenance_window", "WINDOW",

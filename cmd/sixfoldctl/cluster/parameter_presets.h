@@ -14,7 +14,7 @@ inline std::map<std::string, std::vector<std::string>> ParameterPresets() {
                                     "character_set_server=latin1",
                                     "collation_server=latin1_swedish_ci",
                                     "default_collation_for_utf8mb4=utf8mb4_general_ci",
-                                    "default_authentication_plugin=mysql_native_password",
+                                    "authentication_policy=*:mysql_native_password",
                                     "explicit_defaults_for_timestamp=OFF"};
   };
   return {{"mysql-5.6", with_sql_mode("NO_ENGINE_SUBSTITUTION")},

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/base/versions/version_differences.h"
 #include "core/cluster/config/host_list.h"
 #include "core/cluster/config/size_class.h"
 
@@ -137,6 +138,11 @@ bool ClusterConfig::HasAdditionalNodes() const {
 bool ClusterConfig::ReadsRemotely(const InstanceConfig& instance) const {
   return instance.storage_access == StorageAccess::kRemote ||
          std::ranges::find(azs, HostOf(instance), &AzConfig::host) == azs.end();
+}
+
+std::string ClusterConfig::MasterAuthPluginIn(EngineVersion version) const {
+  if (!master_auth_plugin.empty()) return master_auth_plugin;
+  return std::string(ValueIn(version, "master_auth_plugin"));
 }
 
 bool ClusterConfig::AcceptsWrites(const InstanceConfig& instance) const {

@@ -13,7 +13,6 @@
 // and so on), so that all programs agree on them.
 #pragma once
 
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -21,6 +20,7 @@
 
 #include "core/base/net/tls_identity.h"
 #include "core/base/status.h"
+#include "core/base/versions/engine_version.h"
 #include "core/cluster/config/backup_config.h"
 #include "core/cluster/config/maintenance_window.h"
 #include "core/cluster/config/network_range.h"
@@ -282,9 +282,11 @@ struct ClusterConfig {
   std::string explicit_storage_id;  // Empty if storage_id() equals `id`.
   std::string master_user;
   std::string master_password;
-  /// The master user's authentication plugin: mysql_native_password, which Aurora uses and every
-  /// client supports, or caching_sha2_password.
-  std::string master_auth_plugin = "mysql_native_password";
+  /// The master user's authentication plugin: mysql_native_password or caching_sha2_password. If it
+  /// is empty, the parameter authentication_policy or else the engine version decides.
+  std::string master_auth_plugin;
+  /// The requested version. Without one, a volume keeps its version and a new one gets the default.
+  std::optional<EngineVersion> engine_version;
   std::string database_name;  // A database that is created together with the master user.
   std::string data_dir;
   std::string log_dir;            // Empty means <data_dir>/log.
@@ -334,6 +336,9 @@ struct ClusterConfig {
   const InstanceConfig* FindInstance(std::string_view instance_id) const;
   const HostConfig* FindHost(std::string_view name) const;
   const EndpointConfig* FindEndpoint(std::string_view name) const;
+
+  /// Returns `master_auth_plugin`, or its default in that version.
+  std::string MasterAuthPluginIn(EngineVersion version) const;
 
   /// Returns the storage nodes of all AZs. Each AZ's first node precedes its other nodes.
   std::vector<StorageNodeConfig> StorageNodes() const;

@@ -2,6 +2,7 @@
 // the line and the key.
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
+#include <fmt/ranges.h>
 #include <yaml-cpp/yaml.h>
 
 #include <charconv>
@@ -152,17 +153,17 @@ StatusOr<RegionConfig> ConfigParser::Region(const Location& location) {
 
 StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
   RETURN_IF_ERROR(CheckMap(
-      location,
-      {"id", "master_user", "master_password", "master_password_file", "master_auth_plugin",
-       "data_dir", "log_dir", "metrics", "console", "hosts", "tls", "etcd", "first_port", "azs",
-       "instances", "endpoints", "parameters", "tags", "settings", "backup", "runtime_clusters",
-       "deletion_protection", "database_name", "parameter_group", "annotations",
-       "iam_authentication", "data_api", "local_write_forwarding", "global_write_forwarding",
-       "full_copies", "engine_mode", "side_effects", "override_persisted", "storage_id",
-       // External services.
-       "aws", "encryption", "cloudwatch", "event_subscriptions", "region",
-       // Changes that sixfoldd makes automatically.
-       "auto_scaling", "maintenance_window", "serverless", "upgrade"}));
+      location, {"id", "master_user", "master_password", "master_password_file",
+                 "master_auth_plugin", "data_dir", "log_dir", "metrics", "console", "hosts", "tls",
+                 "etcd", "first_port", "azs", "instances", "endpoints", "parameters", "tags",
+                 "settings", "backup", "runtime_clusters", "deletion_protection", "database_name",
+                 "parameter_group", "annotations", "iam_authentication", "data_api",
+                 "local_write_forwarding", "global_write_forwarding", "full_copies", "engine_mode",
+                 "engine_version", "side_effects", "override_persisted", "storage_id",
+                 // External services.
+                 "aws", "encryption", "cloudwatch", "event_subscriptions", "region",
+                 // Changes that sixfoldd makes automatically.
+                 "auto_scaling", "maintenance_window", "serverless", "upgrade"}));
   ClusterConfig cluster;
   ASSIGN_OR_RETURN(cluster.id, Id(location, "id", "the cluster's id"));
   if (Key(location, "storage_id").node.IsDefined()) {
@@ -229,6 +230,12 @@ Status ConfigParser::Features(const Location& location, ClusterConfig* cluster) 
   ASSIGN_OR_RETURN(cluster->database_name, OptionalText(location, "database_name", kDatabaseName));
   if (!cluster->database_name.empty() && !IsDatabaseName(cluster->database_name))
     return Expected(Key(location, "database_name"), kDatabaseName);
+  if (const Location version = Key(location, "engine_version"); version.node.IsDefined()) {
+    if (version.node.IsScalar())
+      cluster->engine_version = ParseEngineVersion(version.node.Scalar());
+    if (!cluster->engine_version)
+      return Expected(version, fmt::format("{}", fmt::join(kEngineVersionNames, " or ")));
+  }
   ASSIGN_OR_RETURN(cluster->parameter_group, OptionalText(location, "parameter_group", "a name"));
   ASSIGN_OR_RETURN(cluster->annotations, StringMap(location, "annotations", kMaxParameterBytes));
   for (const auto& [key, enabled] :

@@ -115,6 +115,27 @@ struct SessionCounts {
 };
 JSON_STRUCT(SessionCounts) { JSON_REQUIRED(kept, closed); }
 
+/// Checks the volume for an upgrade of its engine version. Unless there are errors or `check_only`
+/// is set, the writer then performs it. The result is UpgradeFindings.
+struct UpgradeEngineCommand {
+  static constexpr char kCommand[] = "upgrade_engine";
+  std::string version;
+  std::vector<std::string> parameters = {};  // The names of those that the cluster sets.
+  bool check_only = false;
+};
+JSON_STRUCT(UpgradeEngineCommand) { JSON_REQUIRED(version, parameters, check_only); }
+
+struct UpgradeFindings {
+  std::vector<std::string> errors;  // They prevent the upgrade.
+  std::vector<std::string> warnings;
+};
+JSON_STRUCT(UpgradeFindings) { JSON_REQUIRED(errors, warnings); }
+
+/// Makes the instance read the engine version of the volume and switch to it.
+struct FollowEngineVersionCommand {
+  static constexpr char kCommand[] = "follow_engine_version";
+};
+
 /// Asks for the name, value and source of each parameter.
 struct ParametersCommand {
   static constexpr char kCommand[] = "parameters";

@@ -177,6 +177,8 @@ InstanceStatus InstanceStatus::Of(const InstanceStatusPage& page) {
                          page.cache_misses.load(), page.cache_bytes.load()};
   status.multimaster = page.multimaster.load() != 0;
   status.attached = page.attached.load() != 0;
+  if (const uint64_t index = page.engine_version.load() - 1; index < std::size(kEngineVersions))
+    status.engine_version = kEngineVersionNames[index];
   status.isolated = page.isolated.load() != 0;
   if (const uint64_t confirmed_ms = page.confirmed_ms.load(); confirmed_ms != 0)
     status.stalled_ms = std::max(SystemClock().MonotonicMillis(), confirmed_ms) - confirmed_ms;

@@ -24,6 +24,7 @@
 
 #include "core/base/mutex.h"
 #include "core/base/status.h"
+#include "core/base/versions/engine_version.h"
 #include "core/cluster/topology/memory_file.h"
 
 namespace sixfold::topology {
@@ -85,7 +86,9 @@ struct InstanceStatusPage {
   /// CLOCK_MONOTONIC, in milliseconds, at which a writer was last known to be able to commit.
   std::atomic<uint64_t> confirmed_ms;
   std::atomic<uint64_t> isolated;  // 1 for a writer that has been without its lease for a second.
-  uint64_t reserved[7];
+  /// The EngineVersion of the volume plus 1, or 0 until the instance has read it.
+  std::atomic<uint64_t> engine_version;
+  uint64_t reserved[6];
   EndpointSessions endpoints[kMaxStatusEndpoints];
 };
 static_assert(sizeof(InstanceStatusPage) == 16 + 64 + 128 + 88 + 128 + kMaxStatusEndpoints * 72);
@@ -112,6 +115,9 @@ class InstanceStatusWriter {
   InstanceStatusPage& page() { return *page_; }
   void SetRole(InstanceRole role) { page_->role.store(static_cast<uint32_t>(role)); }
   void SetState(InstanceState state) { page_->state.store(static_cast<uint32_t>(state)); }
+  void SetEngineVersion(EngineVersion version) {
+    page_->engine_version.store(static_cast<uint64_t>(version) + 1);
+  }
 
   /// Counts a new session, in the total and for its endpoint. Call it before confirming the
   /// handoff. Returns the index to pass to EndSession(). It is -1, and only the total is counted,
@@ -165,6 +171,7 @@ struct InstanceStatus {
   bool attached = false;
   uint64_t stalled_ms = 0;  // For a writer, the age of InstanceStatusPage::confirmed_ms.
   bool isolated = false;
+  std::string engine_version;  // It is empty until the instance has read it from the volume.
   RemoteReads remote_reads;
   std::vector<std::pair<std::string, uint32_t>> endpoints;
 

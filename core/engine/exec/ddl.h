@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/versions/engine_version.h"
 #include "core/engine/exec/plan_names.h"
 #include "core/engine/exec/result_sink.h"
 #include "core/engine/types/temporal/time_zone.h"
@@ -74,7 +75,8 @@ std::string ShowCreateView(const catalog::ViewDef& view, std::string_view curren
 /// Returns the CREATE TRIGGER statement that SHOW CREATE TRIGGER displays.
 std::string ShowCreateTrigger(const catalog::TableDef& table, const catalog::TriggerDef& trigger);
 /// Returns the CREATE EVENT statement that SHOW CREATE EVENT displays.
-std::string ShowCreateEvent(const catalog::EventDef& event);
+std::string ShowCreateEvent(const catalog::EventDef& event,
+                            EngineVersion version = kOriginalEngineVersion);
 /// Returns true if the view is updatable, as reported by information_schema.VIEWS.IS_UPDATABLE.
 bool IsUpdatableView(const catalog::ViewDef& view, txn::CatalogView& catalog);
 /// Returns the CREATE DATABASE statement that SHOW CREATE DATABASE displays.

@@ -1,4 +1,4 @@
-// The keywords of MySQL 8.0 and their classes.
+// The keywords of MySQL and their classes.
 //
 // The token of an unquoted word that is listed here carries its Keyword value. The class determines
 // whether the word can also be used as an identifier:
@@ -7,6 +7,8 @@
 //   IGNORE_SPACE, whitespace may come before the '('.
 // - A kOrdinary or kContext word can always be an identifier. kContext words are not keywords in
 //   MySQL; the parser recognizes each of them only in a specific position.
+// - A word that only some engine versions reserve is kContext. The table in
+//   core/base/versions/version_differences.h says where it cannot be an identifier.
 #pragma once
 
 #include <cstdint>
@@ -366,6 +368,7 @@ enum class Keyword : uint16_t {
   kLoop,
   kLowPriority,
   kManifest,
+  kManual,
   kMaster,
   kMasterAutoPosition,
   kMasterBind,
@@ -486,6 +489,7 @@ enum class Keyword : uint16_t {
   kOwner,
   kPackKeys,
   kPage,
+  kParallel,
   kParser,
   kPartial,
   kPartition,
@@ -523,6 +527,7 @@ enum class Keyword : uint16_t {
   kProfiles,
   kProxy,
   kPurge,
+  kQualify,
   kQuarter,
   kQuery,
   kQuick,
@@ -725,6 +730,7 @@ enum class Keyword : uint16_t {
   kSystemUser,
   kTable,
   kTables,
+  kTablesample,
   kTablespace,
   kTableChecksum,
   kTableName,

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "core/base/text.h"
+#include "core/base/versions/version_differences.h"
 #include "core/base/work_monitor.h"
 #include "core/engine/sql/hint_placer.h"
 #include "core/engine/sql/parse/grammar.h"
@@ -92,6 +93,12 @@ void Parser::SyntaxErrorAt(uint32_t begin, std::string_view what) const {
   }
   throw MakeError(ErrorCode::kParseError, what, TruncateUtf8(text.substr(begin), kNearTextBytes),
                   line);
+}
+
+void Parser::RequireSyntax(std::string_view syntax) const {
+  const VersionDifference* const row = FindDifference(DifferenceKind::kSyntax, syntax);
+  CHECK(row != nullptr, "{}", syntax);
+  if (options_.dialect && !row->ExistsIn(*options_.dialect)) SyntaxError();
 }
 
 std::string_view Parser::TextBetween(uint32_t begin, uint32_t end) const {

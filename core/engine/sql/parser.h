@@ -12,6 +12,7 @@
 #include <optional>
 #include <string_view>
 
+#include "core/base/versions/engine_version.h"
 #include "core/engine/sql/ast/node.h"
 
 namespace sixfold::sql {
@@ -45,6 +46,10 @@ struct ParseOptions {
   /// caller that parses a multi-statement text sets this so that each call does not have to search
   /// the remaining statements.
   std::optional<bool> may_have_hints;
+  /// The engine version whose syntax and reserved words apply. Without one, the syntax of every
+  /// version is accepted. Stored and replicated statements are parsed that way, so that they keep
+  /// working after an upgrade.
+  std::optional<EngineVersion> dialect = {};
 };
 
 struct ParseResult {

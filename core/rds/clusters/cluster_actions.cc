@@ -59,6 +59,7 @@ std::string RequestedNewId(const Call& call, const DbCluster& cluster) {
 Json ModifyDbCluster(const Call& call) {
   LockedCluster cluster(call, RequestedCluster(call).id());
   cluster->CheckRunning();
+  CheckEngineVersionChange(call.parameters, EngineVersionIn(cluster->json()));
   const std::string new_id = RequestedNewId(call, *cluster);
   Json change = Json::object();
   if (const auto enabled = call.parameters.Bool("DeletionProtection");

@@ -3,6 +3,8 @@
 #include <absl/strings/match.h>
 
 #include "core/cluster/config/maintenance_window.h"
+#include "core/control/store/resources/parameter_group.h"
+#include "core/rds/action/engine.h"
 #include "core/rds/clusters/fixed_parameters.h"
 #include "core/rds/clusters/log_exports.h"
 #include "core/rds/clusters/stored_parameters.h"
@@ -100,6 +102,7 @@ Json ParseClusterOptions(const Call& call, const DbCluster& cluster) {
   Json config = Json::object();
   if (Json stored = ParseStoredParameters(parameters); !stored.empty())
     config["annotations"] = std::move(stored);
+  ParseEngineVersionOption(parameters, &config);
   ParseRecoveryOptions(parameters, cluster, &config);
   ParseLogExports(parameters, cluster.config(), &config);
   if (const auto port = parameters.Integer("Port", kMinClusterPort, UINT16_MAX))
@@ -125,7 +128,7 @@ Json ParseClusterOptions(const Call& call, const DbCluster& cluster) {
 Json ParameterGroupValue(const Call& call, GroupType type, const std::string& name) {
   try {
     const std::string group = RequireGroup(call, type, name);
-    return group == kDefaultParameterGroup ? Json() : Json(group);
+    return control::VersionOfDefaultGroup(group) ? Json() : Json(group);
   } catch (const AwsError& error) {
     // The actions on clusters have another error code for this than the actions on groups.
     if (type == GroupType::kClusterParameters && error.code().name == kParameterGroupNotFound.name)

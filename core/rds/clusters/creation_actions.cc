@@ -114,6 +114,7 @@ void CreateEmptyCluster(const Call& call, const NewCluster& cluster, Json config
   if (const auto given = call.parameters.Text("DatabaseName"); given && !given->empty())
     name = *given;
   if (!name.is_null()) config["database_name"] = name;
+  if (global) config.emplace("engine_version", ToString(global->Version()));
   const MasterPasswordChange password(call, cluster.id(), user, /*secret_arn=*/nullptr);
   if (!password.sets_password())
     throw AwsError(kInvalidParameterValue,

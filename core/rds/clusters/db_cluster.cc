@@ -21,6 +21,7 @@ std::string DbCluster::Status() const {
 
 std::string DbCluster::StatusWhileRunning() const {
   if (json_.at("backtracking")) return "backtracking";
+  if (json_.value("upgrading_engine", false)) return "upgrading";
   bool any_available = false, any_starting = false, writer_available = false;
   for (const Json& instance : instances()) {
     const std::string status = StatusOf(instance);

@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "core/control/store/resources/parameter_group.h"
 #include "core/rds/action/cluster_lookup.h"
 #include "core/rds/action/engine.h"
 #include "core/rds/action/tags.h"
@@ -32,7 +33,7 @@ Json SharedShapeMembers(const DbCluster& cluster) {
   return {
       {"DBClusterIdentifier", cluster.id()},
       {"Engine", kEngine},
-      {"EngineVersion", kEngineVersion},
+      {"EngineVersion", DescribedEngineVersion(cluster.json())},
       {"EngineLifecycleSupport", stored.Text("EngineLifecycleSupport")},
       {"MasterUsername", config.at("master_user")},
       {"IAMDatabaseAuthenticationEnabled", config.at("iam_authentication")},
@@ -130,9 +131,13 @@ Json InstanceEndpointShape(const DbCluster& cluster, const Json& instance) {
   return nullptr;
 }
 
-Json InstanceParameterGroups(const Json& instance) {
+std::string DefaultGroupOf(const DbCluster& cluster) {
+  return control::DefaultParameterGroup(EngineVersionIn(cluster.json()));
+}
+
+Json InstanceParameterGroups(const DbCluster& cluster, const Json& instance) {
   const Json group{
-      {"DBParameterGroupName", NonEmptyOr(instance.at("parameter_group"), kDefaultParameterGroup)},
+      {"DBParameterGroupName", NonEmptyOr(instance.at("parameter_group"), DefaultGroupOf(cluster))},
       {"ParameterApplyStatus", ParameterApplyStatusOf(instance)}};
   return List("DBParameterGroup", Json::array({group}));
 }
@@ -156,7 +161,8 @@ Json ClusterShape(const Account& account, const DbCluster& cluster) {
       {"CloneGroupId", NonEmptyOr(json.at("clone_group"))},
       {"EngineMode", config.value("engine_mode", kProvisionedMode)},
       {"DatabaseName", NonEmptyOr(config.at("database_name"))},
-      {"DBClusterParameterGroup", NonEmptyOr(config.at("parameter_group"), kDefaultParameterGroup)},
+      {"DBClusterParameterGroup",
+       NonEmptyOr(config.at("parameter_group"), DefaultGroupOf(cluster))},
       {"DBSubnetGroup", StoredParameters(config).SubnetGroup()},
       {"DeletionProtection", json.at("deletion_protection")},
       {"HttpEndpointEnabled", config.at("data_api")},
@@ -194,7 +200,7 @@ Json InstanceShape(const Call& call, const DbCluster& cluster, const Json& insta
       {"MultiAZ", false},
       {"PromotionTier", instance.at("tier")},
       {"DBName", NonEmptyOr(cluster.config().at("database_name"))},
-      {"DBParameterGroups", InstanceParameterGroups(instance)},
+      {"DBParameterGroups", InstanceParameterGroups(cluster, instance)},
       {"DBSubnetGroup",
        DescribeSubnetGroup(call, StoredParameters(cluster.config()).SubnetGroup())},
       {"PubliclyAccessible", StoredParameters(instance).Flag("PubliclyAccessible")},

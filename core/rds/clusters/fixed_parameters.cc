@@ -32,19 +32,12 @@ constexpr FixedParameter kFixedParameters[] = {
 
 }  // namespace
 
-bool IsEngineVersion(const std::string& version) {
-  return version == kEngineVersion || version == kMajorEngineVersion;
-}
-
 void CheckFixedParameters(const Parameters& parameters) {
   for (const auto& [name, value, reason] : kFixedParameters)
     if (!absl::EqualsIgnoreCase(parameters.Text(name).value_or(value), value))
       throw AwsError(kInvalidParameterValue, "The parameter {} must be {}, because {}.", name,
                      value, reason);
-  if (const auto version = parameters.Text("EngineVersion"); version && !IsEngineVersion(*version))
-    throw AwsError(kInvalidParameterCombination,
-                   "Cannot find version {} for {}. Specify {}, or omit EngineVersion.", *version,
-                   kEngine, kEngineVersion);
+  RequestedEngineVersion(parameters);
 }
 
 }  // namespace sixfold::rds

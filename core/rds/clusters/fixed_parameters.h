@@ -16,9 +16,6 @@ inline constexpr char kLicenseModel[] = "general-public-license";
 inline constexpr char kDatabaseInsightsMode[] = "standard";
 inline constexpr int kPerformanceInsightsRetentionDays = 7;
 
-/// Returns true if `version` is the engine's version or its major version.
-bool IsEngineVersion(const std::string& version);
-
 /// Throws InvalidParameterValue if the request has another value for one of these parameters.
 void CheckFixedParameters(const Parameters& parameters);
 

@@ -1,6 +1,7 @@
 #include "core/rds/clusters/global_cluster_actions.h"
 
 #include "core/rds/action/cluster_lookup.h"
+#include "core/rds/action/engine.h"
 #include "core/rds/action/identifier.h"
 #include "core/rds/action/tags.h"
 #include "core/rds/clusters/descriptions.h"
@@ -60,7 +61,7 @@ Json CreateGlobalCluster(const Call& call) {
             {"deletion_protection", parameters.Bool("DeletionProtection").value_or(false)},
             {"tags", ParseTags(parameters)},
             {"annotations", {{kAwsRegionAnnotation, call.account.region}}}};
-  for (const char* name : {"DatabaseName", "EngineLifecycleSupport"})
+  for (const char* name : {"DatabaseName", "EngineLifecycleSupport", "EngineVersion"})
     if (const auto value = parameters.Text(name)) body["annotations"][name] = *value;
   if (parameters.Bool("StorageEncrypted") == true) body["annotations"]["StorageEncrypted"] = "true";
   if (const auto source = parameters.Text("SourceDBClusterIdentifier")) {
@@ -100,6 +101,11 @@ Json DescribeGlobalClusters(const Call& call) {
 Json ModifyGlobalCluster(const Call& call) {
   CheckFixedParameters(call.parameters);
   const GlobalCluster global = RequestedGlobalCluster(call);
+  if (const auto version = RequestedEngineVersion(call.parameters);
+      version && version != global.Version())
+    throw AwsError(kInvalidParameterCombination,
+                   "To change the major version of a global cluster, call ModifyDBCluster for its "
+                   "primary cluster. The secondary clusters follow it.");
   Json change = Json::object();
   if (call.parameters.Text("NewGlobalClusterIdentifier").value_or(global.id()) != global.id())
     change["id"] = UnusedGlobalIdentifier(call, "NewGlobalClusterIdentifier");

@@ -110,6 +110,14 @@ Json GlobalCluster::FailoverStateShape() const {
   return shape;
 }
 
+EngineVersion GlobalCluster::Version() const {
+  for (const Json& cluster : call_->control.ListClusters())
+    if (FindLocalMember(cluster.at("id")) != nullptr) return EngineVersionIn(cluster);
+  const Json given = Annotation(kEngineVersionAnnotation);
+  return MajorVersionOf(given.is_string() ? given.get<std::string>() : "")
+      .value_or(kDefaultEngineVersion);
+}
+
 Json GlobalCluster::Shape() const {
   Json shapes = Json::array();
   for (const Json& member : members()) shapes.push_back(MemberShape(member));
@@ -118,7 +126,7 @@ Json GlobalCluster::Shape() const {
           {"GlobalClusterArn", Arn()},
           {"Status", json_.at("state")},
           {"Engine", kEngine},
-          {"EngineVersion", kEngineVersion},
+          {"EngineVersion", FullEngineVersion(Version(), Annotation(kEngineVersionAnnotation))},
           {"EngineLifecycleSupport", Annotation("EngineLifecycleSupport")},
           {"DatabaseName", Annotation("DatabaseName")},
           {"StorageEncrypted", Annotation("StorageEncrypted") == "true"},

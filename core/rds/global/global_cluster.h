@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/versions/engine_version.h"
 #include "core/rds/action/action.h"
 
 namespace sixfold::rds {
@@ -35,6 +36,9 @@ class GlobalCluster {
   const Json& members() const { return json_.at("members"); }
   /// Returns an annotation, or null if it is not set.
   Json Annotation(const char* name) const { return json_.at("annotations").value(name, Json()); }
+
+  /// Returns the version of the members in this region, or else the version that was requested.
+  EngineVersion Version() const;
 
   std::string Arn() const;
   /// Returns the AWS region of an element of members().

@@ -12,8 +12,7 @@ namespace sixfold::rds {
 
 enum class GroupType { kClusterParameters, kInstanceParameters, kSubnets };
 
-// The default groups always exist and cannot be changed.
-inline constexpr char kDefaultParameterGroup[] = "default.aurora-mysql8.0";
+/// The default group always exists and cannot be changed.
 inline constexpr char kDefaultSubnetGroup[] = "default";
 /// The annotation of a cluster that names its subnet group.
 inline constexpr char kSubnetGroupAnnotation[] = "DBSubnetGroupName";

@@ -45,9 +45,9 @@ Json PageOfParameters(const Call& call, KeyedItems items) {
 }
 
 Json DescribeDefaults(const Call& call) {
-  CheckParameterGroupFamily(call.parameters);
+  const EngineVersion version = RequestedGroupFamily(call.parameters);
   Json defaults = PageOfParameters(call, EngineDefaults(call));
-  defaults["DBParameterGroupFamily"] = kParameterGroupFamily;
+  defaults["DBParameterGroupFamily"] = ParameterGroupFamily(version);
   return {{"EngineDefaults", std::move(defaults)}};
 }
 

@@ -1,6 +1,7 @@
 // The actions that create, copy, describe and delete parameter groups of both types.
 #include <absl/strings/ascii.h>
 
+#include "core/control/store/resources/parameter_group.h"
 #include "core/rds/action/engine.h"
 #include "core/rds/action/tags.h"
 #include "core/rds/groups/group_actions.h"
@@ -13,12 +14,12 @@ namespace {
 Json ParameterGroupShape(const ParameterGroupType& type, const Call& call, const Json& group) {
   const std::string name = group.at("name");
   return {{type.name, name},
-          {"DBParameterGroupFamily", kParameterGroupFamily},
+          {"DBParameterGroupFamily", ParameterGroupFamily(EngineVersionIn(group))},
           {"Description", group.at("description")},
           {std::string(type.shape) + "Arn", call.account.ArnOf(type.arn_type, name)}};
 }
 
-/// Creates a group with the parameters of `source`, or with none if that is empty.
+/// Creates a group with the parameters and the family of `source`.
 Json AddGroup(const ParameterGroupType& type, const Call& call, const char* name_key,
               const char* description_key, const std::string& source) {
   const Json group{{"name", absl::AsciiStrToLower(call.parameters.RequiredText(name_key))},
@@ -31,12 +32,12 @@ Json AddGroup(const ParameterGroupType& type, const Call& call, const char* name
                                                    .body = group,
                                                    .not_found = kParameterGroupNotFound,
                                                    .conflict = {"DBParameterGroupAlreadyExists"}});
-  return {{type.shape, ParameterGroupShape(type, call, group)}};
+  return {{type.shape, ParameterGroupShape(type, call, type.Read(call, group.at("name")))}};
 }
 
 Json CreateGroup(const ParameterGroupType& type, const Call& call) {
-  CheckParameterGroupFamily(call.parameters);
-  return AddGroup(type, call, type.name, "Description", /*source=*/"");
+  return AddGroup(type, call, type.name, "Description",
+                  control::DefaultParameterGroup(RequestedGroupFamily(call.parameters)));
 }
 
 Json CopyGroup(const ParameterGroupType& type, const Call& call) {

@@ -19,12 +19,14 @@ Json ParameterGroupType::Send(const Call& call, const std::string& method, const
        .conflict = {"InvalidDBParameterGroupState"}});
 }
 
-void CheckParameterGroupFamily(const Parameters& parameters) {
+EngineVersion RequestedGroupFamily(const Parameters& parameters) {
   const std::string family = parameters.RequiredText("DBParameterGroupFamily");
-  if (absl::AsciiStrToLower(family) != kParameterGroupFamily)
-    throw AwsError(kInvalidParameterValue,
-                   "ParameterGroupFamily {} is not a valid parameter group family. Use {}.", family,
-                   kParameterGroupFamily);
+  for (const EngineVersion version : kEngineVersions)
+    if (absl::AsciiStrToLower(family) == ParameterGroupFamily(version)) return version;
+  throw AwsError(kInvalidParameterValue,
+                 "ParameterGroupFamily {} is not a valid parameter group family. Use {} or {}.",
+                 family, ParameterGroupFamily(kOriginalEngineVersion),
+                 ParameterGroupFamily(kNewestEngineVersion));
 }
 
 }  // namespace sixfold::rds

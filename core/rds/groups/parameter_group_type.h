@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "core/base/versions/engine_version.h"
 #include "core/rds/action/action.h"
 
 namespace sixfold::rds {
@@ -46,7 +47,7 @@ inline constexpr ParameterGroupType kInstanceParameterGroups{"instance",
                                                              "TargetDBParameterGroupIdentifier",
                                                              "TargetDBParameterGroupDescription"};
 
-/// Throws InvalidParameterValue unless the parameter `DBParameterGroupFamily` names the engine's.
-void CheckParameterGroupFamily(const Parameters& parameters);
+/// Returns the version of the parameter `DBParameterGroupFamily`, or throws InvalidParameterValue.
+EngineVersion RequestedGroupFamily(const Parameters& parameters);
 
 }  // namespace sixfold::rds

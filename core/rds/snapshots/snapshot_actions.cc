@@ -46,7 +46,7 @@ Json SnapshotShape(const Call& call, const Snapshot& snapshot) {
           {"AvailabilityZones", List("AvailabilityZone", json.value("azs", Json::array()))},
           {"Engine", kEngine},
           {"EngineMode", "provisioned"},
-          {"EngineVersion", kEngineVersion},
+          {"EngineVersion", FullEngineVersion(EngineVersionIn(json))},
           {"LicenseModel", kEngine},
           {"MasterUsername", TextOrNull(json.value("master_user", ""))},
           {"StorageEncrypted", snapshot.available() ? Json(snapshot.encrypted()) : Json()},

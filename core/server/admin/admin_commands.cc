@@ -24,6 +24,7 @@
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
+#include "core/server/variables/versioned_variables.h"
 
 namespace sixfold::server {
 namespace {
@@ -95,10 +96,11 @@ StatusOr<MasterAccountReset> CommitMasterAccount(Server& server, std::string_vie
   const auto transaction = server.instance().transactions()->Begin(options);
   transaction->BeginStatement();
   transaction->catalog_writer().LockTable("mysql", "user");
-  MasterAccountReset reset =
-      ResetMasterAccount(*transaction->catalog().Accounts(),
-                         {cluster.master_user, cluster.master_auth_plugin, password},
-                         server.clock().WallMicros(), server.random());
+  const EngineVersion version = EngineVersionOf(server.globals());
+  MasterAccountReset reset = ResetMasterAccount(
+      *transaction->catalog().Accounts(),
+      {cluster.master_user, cluster.MasterAuthPluginIn(version), password, version},
+      server.clock().WallMicros(), server.random());
   transaction->catalog_writer().PutAccount(reset.account);
   transaction->EndStatement();
   switch (txn::CommitAndWaitFor(*transaction)) {

@@ -39,6 +39,7 @@
 #include "core/server/services/durable_call_sender.h"
 #include "core/server/services/service_clients.h"
 #include "core/server/session/session.h"
+#include "core/server/upgrade/version_switch.h"
 #include "core/server/variables/parameter_value.h"
 #include "core/server/variables/parameters.h"
 #include "core/server/variables/persisted_variables.h"
@@ -132,6 +133,7 @@ Status TakeWriterRole(Server& server, const messages::PromoteCommand& command) {
   RETURN_IF_ERROR(instance.Promote(command.stall_ms != 0 ? &condition : nullptr));
   if (!instance.backtracking()) {
     RETURN_IF_ERROR(BootstrapCatalog(instance, server.accounts()));
+    RETURN_IF_ERROR(FollowEngineVersion(server));
     server.variables().persisted().Load();
     server.GlobalsChanged();
   }
@@ -223,6 +225,13 @@ void ControlRequests::Execute(const ReceivedCommand& request, const Reply& reply
     return RunInBackground([=, this] { reply(ShowParameters()); });
   if (const auto command = request.As<messages::ConfigureCommand>())
     return RunInBackground([=, this] { reply(ApplyConfiguration(server_, *command)); });
+  if (const auto command = request.As<messages::UpgradeEngineCommand>())
+    return RunInBackground([=, this] { answer(UpgradeEngine(server_, *command)); });
+  if (request.Is<messages::FollowEngineVersionCommand>())
+    return RunInBackground([=, this] {
+      const sixfold::Status followed = FollowEngineVersion(server_);
+      reply(followed.ok() ? EncodeSuccess() : EncodeRefusal(followed));
+    });
   if (const auto command = request.As<messages::SessionsCommand>())
     return reply(ListSessions(server_, command->after));
   if (const auto command = request.As<messages::KillCommand>())

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "core/engine/catalog/versioned_privileges.h"
 #include "core/protocol/password.h"
 
 namespace sixfold::server {
@@ -40,8 +41,9 @@ void RestorePrivileges(const catalog::Account& initial, MasterAccountReset* rese
 MasterAccountReset ResetMasterAccount(const catalog::AccountSet& accounts,
                                       const MasterCredentials& credentials, int64_t now_us,
                                       Random& random) {
-  const catalog::Account initial =
+  catalog::Account initial =
       catalog::MasterAccount(credentials.user, credentials.default_plugin, "");
+  catalog::UpgradePrivileges(credentials.version, &initial);
   const catalog::Account* const existing = accounts.Find(initial.user, initial.host);
   MasterAccountReset reset{initial, {}};
   if (existing == nullptr || existing->is_role) {

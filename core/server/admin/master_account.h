@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/random.h"
+#include "core/base/versions/engine_version.h"
 #include "core/engine/catalog/accounts.h"
 
 namespace sixfold::server {
@@ -18,6 +19,7 @@ struct MasterCredentials {
   std::string_view user;
   std::string_view default_plugin;  // Used if the account has to be created.
   std::string_view password;
+  EngineVersion version = kOriginalEngineVersion;  // It determines the privileges.
 };
 
 /// Holds the result of ResetMasterAccount().

@@ -6,7 +6,9 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/engine/catalog/builtin_roles.h"
+#include "core/engine/catalog/versioned_privileges.h"
 #include "core/engine/exec/ddl.h"
+#include "core/engine/exec/ddl/version_rules.h"
 #include "core/engine/plan/query/plan_memory.h"
 #include "core/engine/txn/transaction_manager.h"
 #include "core/engine/types/error/error_codes.h"
@@ -21,6 +23,7 @@
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/variables/session_variables.h"
+#include "core/server/variables/versioned_variables.h"
 
 namespace sixfold::server {
 namespace {
@@ -49,9 +52,17 @@ bool HasOnSomeColumn(const BoundAccount& bound, Privilege privilege, std::string
 
 Account Accounts::Master() {
   const ClusterConfig& cluster = instance_.cluster();
-  return catalog::MasterAccount(
-      cluster.master_user, cluster.master_auth_plugin,
-      protocol::HashPassword(cluster.master_auth_plugin, cluster.master_password, &random_));
+  const EngineVersion version = EngineVersionOf(globals_);
+  const std::string policy = globals_.Get(FindVariable("authentication_policy")).text;
+  const std::string_view chosen = exec::PluginOfPolicy(policy);
+  const std::string plugin = cluster.master_auth_plugin.empty() && !chosen.empty()
+                                 ? std::string(chosen)
+                                 : cluster.MasterAuthPluginIn(version);
+  Account master =
+      catalog::MasterAccount(cluster.master_user, plugin,
+                             protocol::HashPassword(plugin, cluster.master_password, &random_));
+  catalog::UpgradePrivileges(version, &master);
+  return master;
 }
 
 catalog::AccountSetPtr Accounts::Current() {

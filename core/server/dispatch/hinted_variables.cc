@@ -18,6 +18,7 @@
 #include "core/server/dispatch/statements.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/variable_ids.h"
+#include "core/server/variables/versioned_variables.h"
 
 namespace sixfold::server {
 namespace {
@@ -102,7 +103,7 @@ HintedVariables::~HintedVariables() {
 }
 
 void HintedVariables::Set(StatementRunner& runner, std::string_view name, std::string_view value) {
-  const VariableIndex index = FindVariable(name);
+  const VariableIndex index = FindVariableIn(session_.settings().engine_version(), name);
   if (index == kNoVariable) {
     session_.diagnostics().Warn(ErrorCode::kUnresolvedHintName, fmt::format("'{}'", name),
                                 "SET_VAR");

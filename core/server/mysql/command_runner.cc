@@ -3,8 +3,10 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/base/log.h"
+#include "core/base/versions/version_differences.h"
 #include "core/engine/sql/ast/ast.h"
 #include "core/engine/sql/parser.h"
+#include "core/engine/sql/version_comments.h"
 #include "core/engine/types/error/error_classes.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -282,6 +284,8 @@ CommandRunner::Outcome CommandRunner::QueryText(std::string_view text) {
   StatusCounters::Add(server_.monitoring().counters().queries);
   // Copy the text, because LOAD DATA LOCAL reads further packets while syntax trees point into it.
   CopyStatementText(text, *session_.client_collation(), &text_);
+  sql::EnableVersionComments(MysqlVersionNumber(session_.settings().engine_version()),
+                             /*is_mariadb=*/false, session_.sql_mode(), &text_);
   rest_ = text_;
   may_have_hints_.reset();
   session_.activity().SetCommand(CommandName(Command::kQuery), text_, true);
@@ -314,6 +318,7 @@ std::optional<StatementRunner::Outcome> CommandRunner::RunCached() {
 sql::ParseResult CommandRunner::Parse(std::string_view text, Arena* arena) {
   sql::ParseOptions options;
   options.sql_mode = session_.sql_mode();
+  options.dialect = session_.settings().dialect();
   options.may_have_hints = may_have_hints_;
   const WorkMonitorScope monitor(&session_.limits());
   return sql::Parse(text, options, arena);

@@ -9,8 +9,9 @@
 #include "core/base/net/tcp_options.h"
 #include "core/base/net/trusted_hosts.h"
 #include "core/base/random.h"
-#include "core/base/version.h"
+#include "core/base/versions/version_differences.h"
 #include "core/cluster/topology/instance_status.h"
+#include "core/engine/exec/ddl/version_rules.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/protocol/handshake.h"
@@ -58,10 +59,12 @@ constexpr size_t kLoginPayloadBytes = 256 * 1024;
 // MySQL, a short SLEEP() or lock wait still completes and the statement's changes are kept.
 constexpr uint64_t kAbandonedWaitMs = 5'000;
 
-std::string_view DefaultAuthenticationPlugin(Server& server) {
-  static const VariableIndex index = FindVariable("default_authentication_plugin");
-  constexpr std::string_view kPlugins[] = {protocol::kNativePlugin, protocol::kCachingSha2Plugin};
-  return kPlugins[server.variables().globals().Get(index).integer];
+std::string PluginOfGreeting(const SessionSettings& settings) {
+  static const VariableIndex policy = FindVariable("authentication_policy");
+  static const VariableIndex plugin = FindVariable("default_authentication_plugin");
+  return exec::DefaultAuthenticationPlugin(
+      settings.engine_version(), settings.Variable(policy).text,
+      VariableText(AllVariables()[plugin], settings.Variable(plugin)));
 }
 
 }  // namespace
@@ -94,15 +97,17 @@ void Connection::Start() {
     return ResumeReading();
   }
   challenge_ = protocol::NewChallenge(&server_.random());
+  const std::string version = ServerVersionText(session_->settings().engine_version());
+  const std::string plugin = PluginOfGreeting(session_->settings());
   protocol::Greeting greeting;
-  greeting.server_version = kServerVersion;
+  greeting.server_version = version;
   greeting.connection_id = static_cast<uint32_t>(id_.value());
   greeting.scramble = challenge_;
   greeting.capabilities =
       protocol::kServerCapabilities | (server_.keys() != nullptr ? capability::kSsl : 0);
   greeting.collation = protocol::kCollationUtf8mb4;
   greeting.status = protocol::server_status::kAutocommit;
-  greeting.auth_plugin = DefaultAuthenticationPlugin(server_);
+  greeting.auth_plugin = plugin;
   channel_.out().set_sequence(0);
   protocol::WriteGreeting(&channel_.out(), greeting);
   ResumeReading();

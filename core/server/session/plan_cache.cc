@@ -88,6 +88,8 @@ CachedPlan* PlanCache::Find(Session& session, std::string_view text,
   if (NeedConversion(parameterized_.literals, *session.connection_collation()->charset))
     return nullptr;
   key_.assign(session.settings().PlanVariables(session));
+  const std::optional<EngineVersion> dialect = session.settings().dialect();
+  key_.push_back(dialect ? static_cast<char>(*dialect) : '*');
   PutLengthPrefixed(&key_, session.current_schema());
   key_ += parameterized_.key;
   CachedPlan* entry = nullptr;
@@ -118,6 +120,7 @@ std::unique_ptr<CachedPlan> PlanCache::Parse(Session& session, std::string_view 
   source->text = text;
   sql::ParseOptions options;
   options.sql_mode = session.sql_mode();
+  options.dialect = session.settings().dialect();
   options.parameterized = &parameterized_;
   const sql::ParseResult parsed = sql::Parse(source->text, options, &source->arena);
   if (!parsed.is_last || parsed.parameter_count != parameterized_.literals.size()) return nullptr;

@@ -4,10 +4,12 @@
 
 #include "core/base/check.h"
 #include "core/base/text.h"
+#include "core/base/versions/version_differences.h"
 #include "core/engine/exec/parameter_conversion.h"
 #include "core/engine/sql/ast/ast.h"
 #include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/sql/parser.h"
+#include "core/engine/sql/version_comments.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/names.h"
@@ -160,10 +162,13 @@ void BindOne(Session& session, const protocol::Parameter& p, std::string_view lo
 }
 
 void ParseAndPlan(Session& session, Prepared* prepared) {
+  sql::EnableVersionComments(MysqlVersionNumber(session.settings().engine_version()),
+                             /*is_mariadb=*/false, session.sql_mode(), &prepared->text);
   const StatementCrashContext crash_context(session, prepared->text);
   const WorkMonitorScope monitor(&session.limits());
   sql::ParseOptions options;
   options.sql_mode = session.sql_mode();
+  options.dialect = session.settings().dialect();
   options.allow_parameters = true;
   const sql::ParseResult parsed = sql::Parse(prepared->text, options, &prepared->arena);
   if (!parsed.is_last) {

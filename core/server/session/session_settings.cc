@@ -17,6 +17,7 @@
 #include "core/server/monitor/statement_profiles.h"
 #include "core/server/session/statement_state.h"
 #include "core/server/variables/variable_ids.h"
+#include "core/server/variables/versioned_variables.h"
 
 namespace sixfold::server {
 namespace {
@@ -327,7 +328,7 @@ VariableValue SessionSettings::CurrentValue(VariableIndex index, bool global) co
 
 Value SessionSettings::SystemVariable(std::string_view name, plan::VariableScope scope,
                                       DataType* type, Arena* arena) const {
-  const VariableIndex index = FindVariable(name);
+  const VariableIndex index = FindVariableIn(engine_version(), name);
   if (index == kNoVariable) throw MakeError(ErrorCode::kUnknownSystemVariable, name);
   const VariableDef& def = AllVariables()[index];
   if (scope == plan::VariableScope::kGlobal && !def.has_global()) {
@@ -378,6 +379,15 @@ uint64_t SessionSettings::UnsignedVariable(std::string_view name) const {
   const VariableValue value = CurrentValue(index, !def.has_session());
   if (def.type == VariableType::kDouble) return static_cast<uint64_t>(value.real);
   return static_cast<uint64_t>(value.integer);
+}
+
+EngineVersion SessionSettings::engine_version() const {
+  return static_cast<EngineVersion>(Variable(vars::SixfoldEngineVersion()).integer);
+}
+
+std::optional<EngineVersion> SessionSettings::dialect() const {
+  if (Variable(vars::PseudoReplicaMode()).integer != 0) return std::nullopt;
+  return engine_version();
 }
 
 uint64_t SessionSettings::max_allowed_packet() const {

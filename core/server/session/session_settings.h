@@ -8,12 +8,14 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "core/base/ids.h"
+#include "core/base/versions/engine_version.h"
 #include "core/engine/binlog/origin.h"
 #include "core/engine/plan/session_context.h"
 #include "core/protocol/reply.h"
@@ -74,6 +76,9 @@ class SessionSettings {
   bool foreign_key_checks() const { return foreign_key_checks_; }
   binlog::SessionLogging& binlog() { return binlog_; }
   uint64_t sql_mode() const { return sql_mode_; }
+  EngineVersion engine_version() const;
+  /// Returns the value for sql::ParseOptions::dialect. With pseudo_replica_mode there is none.
+  std::optional<EngineVersion> dialect() const;
   const std::string& time_zone() const { return time_zone_; }
   /// Returns max_execution_time in milliseconds. 0 means no limit.
   uint64_t max_execution_time_ms() const { return max_execution_time_ms_; }

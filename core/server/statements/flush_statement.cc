@@ -2,6 +2,7 @@
 // statement only resets counters, reopens or rotates logs and takes the locks that backup programs
 // request.
 #include "core/base/clock.h"
+#include "core/base/versions/version_differences.h"
 #include "core/engine/exec/handler.h"
 #include "core/engine/txn/binlog/binary_log.h"
 #include "core/engine/txn/catalog/missing_table.h"
@@ -80,6 +81,8 @@ std::string_view DynamicFlushPrivilege(sql::FlushKind kind) {
       return "FLUSH_USER_RESOURCES";
     case sql::FlushKind::kOptimizerCosts:
       return "FLUSH_OPTIMIZER_COSTS";
+    case sql::FlushKind::kPrivileges:
+      return "FLUSH_PRIVILEGES";
     default:
       return "";
   }
@@ -89,7 +92,8 @@ std::string_view DynamicFlushPrivilege(sql::FlushKind kind) {
 void RequireFlushPrivilege(Session& session, sql::FlushKind kind) {
   Accounts& accounts = session.server().accounts();
   const std::string_view dynamic_privilege = DynamicFlushPrivilege(kind);
-  if (dynamic_privilege.empty())
+  if (dynamic_privilege.empty() ||
+      !ExistsIn(session.settings().engine_version(), DifferenceKind::kPrivilege, dynamic_privilege))
     return accounts.RequireGlobal(session, catalog::Privilege::kReload);
   if (!accounts.HasGlobal(session, catalog::Privilege::kReload) &&
       !accounts.HasDynamic(session, dynamic_privilege))

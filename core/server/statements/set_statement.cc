@@ -30,6 +30,7 @@
 #include "core/server/variables/variable_checks.h"
 #include "core/server/variables/variable_effects.h"
 #include "core/server/variables/variable_ids.h"
+#include "core/server/variables/versioned_variables.h"
 
 namespace sixfold::server {
 namespace {
@@ -268,18 +269,18 @@ void SetGlobal(Session& session, sql::VariableScope scope, VariableIndex index,
 /// Returns the variable that a SET item names, or throws ER_UNKNOWN_SYSTEM_VARIABLE (1193). A
 /// prefix before a dot names a component or a MyISAM key cache. All key caches share one set of
 /// variables.
-VariableIndex VariableOf(const sql::SetItem& item) {
+VariableIndex VariableOf(Session& session, const sql::SetItem& item) {
   const bool plain = item.base.empty() || LowerName(item.name).starts_with("key_");
   const std::string name =
       plain ? std::string(item.name) : fmt::format("{}.{}", item.base, item.name);
-  const VariableIndex index = FindVariable(name);
+  const VariableIndex index = FindVariableIn(session.settings().engine_version(), name);
   if (index == kNoVariable) throw MakeError(ErrorCode::kUnknownSystemVariable, name);
   return index;
 }
 
 void SetSystemVariable(StatementContext& context, const sql::SetItem& item) {
   Session& session = context.session;
-  const VariableIndex index = VariableOf(item);
+  const VariableIndex index = VariableOf(session, item);
   const VariableDef& def = AllVariables()[index];
   const bool global = IsGlobalScope(item.scope);
   RequireSettable(def, item.scope);
@@ -291,7 +292,7 @@ void SetSystemVariable(StatementContext& context, const sql::SetItem& item) {
   } else if (!HasDefault(def)) {
     throw MakeError(ErrorCode::kNoDefault, def.name);
   } else if (global) {
-    value = VariableDefault(def);
+    value = VariableDefaultIn(session.settings().engine_version(), def);
   } else {
     value = def.has_global() ? context.server.globals().Get(index) : VariableDefault(def);
   }

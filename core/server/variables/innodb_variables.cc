@@ -160,7 +160,7 @@ constexpr VariableDef kInnodbVariables[] = {
     {"innodb_use_fdatasync", B, G, kDynamic, "OFF"},
     {"innodb_use_native_aio", B, G, kStatic, "ON"},
     {"innodb_validate_tablespace_paths", B, G, kStatic, "ON"},
-    {"innodb_version", S, G, kStatic, "8.0.36"},
+    {"innodb_version", S, G, kStatic, ""},  // ApplyEngineVersion() sets it.
     {"innodb_write_io_threads", U, G, kStatic, "4", 1, 64},
 };
 

@@ -42,6 +42,7 @@ constexpr ClusterVariable kClusterVariables[] = {
     {"secure_file_priv", "it is determined by the cluster's settings.secure_file_priv"},
     {"server_id", kById},
     {"server_uuid", kById},
+    {"sixfold_engine_version", "it is determined by the cluster's engine_version"},
     {"sixfold_storage_encrypted", "it is determined by the cluster's encryption section"},
     {"slow_query_log_file", kByDirectories},
     {"socket", kByEndpoints},

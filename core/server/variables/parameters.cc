@@ -7,6 +7,7 @@
 #include "core/server/variables/parameter_value.h"
 #include "core/server/variables/variable_effects.h"
 #include "core/server/variables/variable_ids.h"
+#include "core/server/variables/versioned_variables.h"
 
 namespace sixfold::server {
 namespace {
@@ -150,11 +151,13 @@ std::string_view Parameters::SourceOf(VariableIndex index, const VariableValue& 
 
 std::vector<Parameters::Row> Parameters::Rows() const {
   MutexLock lock(mutex_);
+  const EngineVersion version = EngineVersionOf(globals_);
   std::vector<Row> rows;
   const auto all = AllVariables();
   for (VariableIndex index = 0; index < all.size(); ++index) {
     const VariableDef& def = all[index];
-    if (!IsParameter(def) || CanonicalVariable(index) != index) continue;
+    if (!IsParameter(def) || CanonicalVariable(index) != index || !IsVariableIn(version, def))
+      continue;
     const VariableValue value = globals_.Get(index);
     rows.push_back({def.name, value.null ? "" : VariableText(def, value), SourceOf(index, value),
                     !NeedsRestart(def), IsPending(index), AllowedValues(def), HasEffect(def)});

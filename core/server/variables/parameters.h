@@ -50,7 +50,7 @@ class Parameters {
   /// Applies a new configuration to the running instance. Returns InvalidArgument and changes
   /// nothing if a parameter is invalid.
   Status Change(const Configuration& configuration);
-  /// Changes the default of a dynamic variable. A new default takes effect unless the variable is a
+  /// Changes the default of a variable. A new default takes effect unless the variable is a
   /// parameter or has a persisted value.
   void ChangeDefault(VariableIndex index, const VariableValue& value);
   /// Returns the names of the static variables that will change at the next restart. The list

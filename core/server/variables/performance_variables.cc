@@ -32,6 +32,8 @@ constexpr VariableDef kPerformanceVariables[] = {
     {"performance_schema_max_index_stat", I, G, kStatic, "-1", -1, 1048576},
     {"performance_schema_max_memory_classes", U, G, kStatic, "450", 0, 1024},
     {"performance_schema_max_metadata_locks", I, G, kStatic, "-1", -1, 104857600},
+    {"performance_schema_max_meter_classes", U, G, kStatic, "30", 0, 64},
+    {"performance_schema_max_metric_classes", U, G, kStatic, "600", 0, 11000},
     {"performance_schema_max_mutex_classes", U, G, kStatic, "350", 0, 1024},
     {"performance_schema_max_mutex_instances", I, G, kStatic, "-1", -1, 104857600},
     {"performance_schema_max_prepared_statements_instances", I, G, kStatic, "-1", -1, 4194304},

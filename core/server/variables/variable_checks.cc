@@ -11,6 +11,7 @@
 #include <string>
 
 #include "core/engine/catalog/storage_engines.h"
+#include "core/engine/exec/ddl/version_rules.h"
 #include "core/engine/plan/advice/pinned_hints.h"
 #include "core/engine/txn/binlog/binary_log.h"
 #include "core/engine/types/error/error_codes.h"
@@ -18,6 +19,7 @@
 #include "core/engine/types/temporal/locale.h"
 #include "core/engine/types/temporal/time_zone.h"
 #include "core/engine/types/text/collation.h"
+#include "core/protocol/password.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/replication/source/binlog_source.h"
 #include "core/server/server.h"
@@ -76,6 +78,14 @@ void CheckEngine(const VariableDef& def, VariableValue* value) {
   if (known == nullptr || known->comment.empty())
     throw MakeError(ErrorCode::kUnknownStorageEngine, value->text);
   value->text = known->name;
+}
+
+/// Only the first factor is examined, because Sixfold has no multifactor authentication.
+void CheckAuthenticationPolicy(const VariableDef& def, VariableValue* value) {
+  RequireText(def, *value);
+  const std::string_view plugin = exec::PluginOfPolicy(value->text);
+  if (value->text.empty() || (!plugin.empty() && !protocol::KnownAuthPlugin(plugin)))
+    throw MakeError(ErrorCode::kWrongValueForVar, def.name, value->text);
 }
 
 void CheckAuditedUsers(const VariableDef& def, VariableValue* value) {
@@ -172,6 +182,7 @@ const std::map<std::string_view, Check>& Checks() {
       {"sixfold_pinned_hints", CheckPinnedHints},
       {"server_audit_incl_users", CheckAuditedUsers},
       {"aurora_replica_read_consistency", CheckReadConsistency},
+      {"authentication_policy", CheckAuthenticationPolicy},
       {"character_set_client", CheckCharset},
       {"character_set_connection", CheckCharset},
       {"character_set_database", CheckCharset},

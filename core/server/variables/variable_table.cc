@@ -1,4 +1,4 @@
-// The table of all system variables, sorted by name. It contains those of MySQL 8.0, Aurora and
+// The table of all system variables, sorted by name. It contains those of MySQL, Aurora and
 // Sixfold, and a few that scripts written for MariaDB set. A default describes Sixfold's behavior;
 // for a feature that Sixfold does not have, it is MySQL's default.
 #include <algorithm>

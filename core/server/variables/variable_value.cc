@@ -204,7 +204,9 @@ bool ChangeFlags(const VariableDef& def, std::string_view text, VariableValue* v
     if (!to_default && !SameName(state, "on") && !SameName(state, "off")) return false;
     const int index = NameIndex(def.values, name);
     if (index < 0) {
-      if (NameIndex(kMariadbSwitches, name) < 0) return false;
+      // MySQL 8.4 has one more flag, which could have no effect here either.
+      if (NameIndex(kMariadbSwitches, name) < 0 && !SameName(name, "hash_set_operations"))
+        return false;
       continue;
     }
     const uint64_t bit = uint64_t{1} << index;

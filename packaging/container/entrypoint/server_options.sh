@@ -8,6 +8,7 @@ writer_port=${MYSQL_TCP_PORT:-3306}
 set_server_option() {
   case $1 in
     port) writer_port=$2 ;;
+    default_authentication_plugin) parameters[authentication_policy]="*:$2" ;;
     default_time_zone) parameters[time_zone]=$2 ;;
     log_bin) if [[ $2 == OFF ]]; then parameters[binlog_format]=OFF; else : "${parameters[binlog_format]:=ROW}"; fi ;;
     datadir) [[ ${2%/} == "$VOLUME" ]] || fail "the option datadir is not supported; mount the volume at $VOLUME" ;;

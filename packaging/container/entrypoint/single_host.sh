@@ -16,6 +16,7 @@ clusters:
   - id: main
     master_user: root
     master_password_file: $STATE/master_password
+    ${SIXFOLD_ENGINE_VERSION:+engine_version: $(quoted "$SIXFOLD_ENGINE_VERSION")}
     data_dir: $data
     console: "0.0.0.0:8306"
     runtime_clusters: {address_pool: 0.0.0.0/32, port: 3310}

@@ -4,6 +4,7 @@
 
 #include "core/base/checksum.h"
 #include "core/base/json_text.h"
+#include "core/cluster/topology/recorded_engine_version.h"
 
 namespace sixfold::storage::backup {
 
@@ -18,9 +19,11 @@ std::string AttributesObjectName(const Snapshot& snapshot) {
 Json AttributesOfCluster(const ClusterConfig& cluster) {
   std::vector<std::string> azs;
   for (const AzConfig& az : cluster.azs) azs.push_back(az.name);
+  const EngineVersion version = topology::EngineVersionOf(cluster);
   Json attributes = messages::SnapshotAttributes{.master_user = cluster.master_user,
                                                  .master_auth_plugin = cluster.master_auth_plugin,
                                                  .database_name = cluster.database_name,
+                                                 .engine_version = std::string(ToString(version)),
                                                  .iam_authentication = cluster.iam_authentication,
                                                  .azs = azs};
   attributes["cluster"] = cluster.id;
@@ -50,6 +53,7 @@ StatusOr<messages::SnapshotDescription> DescribeSnapshot(EncryptedStore& store,
   messages::SnapshotDescription description{DescribePoint(snapshot.point), encryption,
                                             attributes.get<messages::SnapshotAttributes>(),
                                             snapshot.name};
+  if (!description.engine_version) description.engine_version = ToString(kOriginalEngineVersion);
   if (!description.tags) description.tags.emplace();
   const std::string cluster = JsonMemberText(attributes, "cluster");
   if (!cluster.empty()) description.cluster = cluster;

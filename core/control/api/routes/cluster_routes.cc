@@ -109,7 +109,7 @@ void StartRuntimeCluster(Exchange& call) {
 
 void ModifyCluster(Exchange& call) {
   const size_t known = call.body.count("deletion_protection") + call.body.count("config");
-  if (known == 0 || known != call.body.size())
+  if (known == 0 || known + call.body.count("dry_run") != call.body.size())
     return SendError(call.reply, 400,
                      R"(expected {"deletion_protection": true or false, "config": {...}})");
   const NewClusterRequest values = NewClusterOf(call);
@@ -119,7 +119,9 @@ void ModifyCluster(Exchange& call) {
     json["cluster"] = result.cluster;
     return json;
   });
-  call.deployment.lifecycle.Modify({call.name, values.deletion_protection, values.config}, send);
+  call.deployment.lifecycle.Modify(
+      {call.name, values.deletion_protection, values.config, call.body.value("dry_run", false)},
+      send);
 }
 
 /// Many HTTP clients cannot send a body with DELETE, so the arguments may also be in the query.

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <span>
 
+#include "core/cluster/topology/recorded_engine_version.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -254,6 +256,21 @@ void CompareWriters(const ClusterConfig& running, const ClusterConfig& wanted,
   }
 }
 
+void CompareEngineVersions(const ClusterConfig& running, const ClusterConfig& wanted,
+                           ConfigChange* change) {
+  if (running.engine_version == wanted.engine_version) return;
+  const EngineVersion current = topology::EngineVersionOf(running);
+  if (wanted.engine_version > current) {
+    change->pending.push_back(
+        fmt::format("engine version {}, effective as soon as the writer has upgraded the volume; "
+                    "all sessions are then closed",
+                    ToString(*wanted.engine_version)));
+  } else {
+    change->applied.push_back(
+        fmt::format("engine_version changed; the version remains {}", ToString(current)));
+  }
+}
+
 void CompareBackups(const ClusterConfig& running, const ClusterConfig& wanted,
                     ConfigChange* change) {
   const BackupConfig& backup = wanted.backup;
@@ -339,6 +356,7 @@ StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const Clust
     change.applied.push_back(DescribeCapacityRange(wanted));
   CompareAccess(running, wanted, &change);
   CompareWriters(running, wanted, &change);
+  CompareEngineVersions(running, wanted, &change);
   CompareBackups(running, wanted, &change);
   CompareScalingAndMaintenance(running, wanted, &change);
   CompareParameters("", running.parameters, wanted.parameters, &change);

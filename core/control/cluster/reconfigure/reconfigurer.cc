@@ -32,6 +32,8 @@ Reconfigurer::Reconfigurer(const Dependencies& dependencies)
       events_(dependencies.events),
       blocking_(dependencies.loop),
       parameters_(config_, supervisor_.instances(), resources_),
+      engine_upgrade_(
+          {clock_, config_, supervisor_.instances(), failover_.election(), resources_, events_}),
       maintenance_(clock_, config_, dependencies.state, supervisor_.instances(),
                    failover_.election(),
                    [this](const std::string& id, uint64_t drain_timeout_ms, const std::string& turn,
@@ -47,11 +49,21 @@ void Reconfigurer::Check(const ClusterConfig& wanted, EditPermissions permission
     const StatusOr<ConfigChange> change = resumed.ok() ? Compare(wanted, permissions) : resumed;
     if (!change.ok()) return done(change.status());
     if (const Status opened = sockets_.OpenNew(wanted).status(); !opened.ok()) return done(opened);
-    parameters_.Check(change->parameters,
-                      [done, described = *change](const auto& findings) mutable {
+    CheckInInstances(wanted, *change, done);
+  });
+}
+
+void Reconfigurer::CheckInInstances(const ClusterConfig& wanted, ConfigChange change,
+                                    const ChangeCallback& done) {
+  engine_upgrade_.Check(wanted, [=, this](const StatusOr<std::vector<std::string>>& warnings) {
+    if (!warnings.ok()) return done(warnings.status());
+    parameters_.Check(change.parameters,
+                      [done, warnings, described = change](const auto& findings) mutable {
                         if (!findings.ok()) return done(findings.status());
                         described.DescribeParameters(*findings);
-                        done(SummaryOf(described));
+                        ChangeSummary summary = SummaryOf(described);
+                        summary.upgrade_warnings = *warnings;
+                        done(summary);
                       });
   });
 }
@@ -100,7 +112,8 @@ void Reconfigurer::WhenChangeable(const ClusterConfig& wanted, const StatusCallb
   if (!change.ok()) return next(change.status());
   const bool needs_processes = !change->parameters.empty() || !change->new_instances.empty() ||
                                !change->removed_instances.empty() || wanted.azs != config_.azs ||
-                               wanted.backup != config_.backup;
+                               wanted.backup != config_.backup ||
+                               engine_upgrade_.IsRequestedBy(wanted);
   CheckDirectories(wanted, [=, this](const Status& checked) {
     if (!checked.ok() || !check_pause_ || !check_pause_(needs_processes, next)) next(checked);
   });

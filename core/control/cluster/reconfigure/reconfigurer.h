@@ -1,5 +1,6 @@
 // Reconfigurer puts a spec into effect in the running processes of a cluster on this host. It also
-// owns the delivery of parameters to the instances and the maintenance window.
+// owns the delivery of parameters to the instances, the upgrade of the engine version and the
+// maintenance window.
 //
 // Invariants
 // 1. After the start, nothing else modifies the running ClusterConfig.
@@ -16,6 +17,7 @@
 #include "core/base/runtime/blocking_calls.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/control/cluster/reconfigure/config_change.h"
+#include "core/control/cluster/reconfigure/engine_upgrade.h"
 #include "core/control/cluster/reconfigure/instance_parameters.h"
 #include "core/control/cluster/reconfigure/maintenance.h"
 #include "core/control/host/supervisor/callbacks.h"
@@ -46,6 +48,8 @@ struct ChangeSummary {
   std::vector<std::string> warnings;
   uint64_t revision = 0;  // This and `hosts` are set only if several hosts share the change.
   std::vector<HostOutcome> hosts = {};
+  /// The warnings of the check before an engine upgrade. SpecEditor moves them to `warnings`.
+  std::vector<std::string> upgrade_warnings = {};
 };
 using ChangeCallback = ResultCallback<ChangeSummary>;
 
@@ -104,6 +108,7 @@ class Reconfigurer {
   void set_check_pause(PauseCheck check) { check_pause_ = std::move(check); }
 
   InstanceParameters& parameters() { return parameters_; }
+  EngineUpgrade& engine_upgrade() { return engine_upgrade_; }
   Maintenance& maintenance() { return maintenance_; }
 
  private:
@@ -113,6 +118,9 @@ class Reconfigurer {
   /// Checks new directories, resumes the cluster if the change needs its processes, and runs
   /// `next`.
   void WhenChangeable(const ClusterConfig& wanted, const StatusCallback& next);
+  /// Adds the findings of the instances to the description of a change.
+  void CheckInInstances(const ClusterConfig& wanted, ConfigChange change,
+                        const ChangeCallback& done);
   void Commit(const DefinedCluster& wanted, const ParameterFindings& findings,
               const ChangeCallback& done);
   void NotifyFileObservers(ChangeSummary* summary) const;
@@ -137,6 +145,7 @@ class Reconfigurer {
   std::vector<FileObserver> file_observers_;
   PauseCheck check_pause_;
   InstanceParameters parameters_;
+  EngineUpgrade engine_upgrade_;
   Maintenance maintenance_;
 };
 

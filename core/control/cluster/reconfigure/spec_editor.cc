@@ -78,12 +78,14 @@ void SpecEditor::Propose() {
   auto proposal = ProposeChange(parts_.specs, parts_.config.id, change());
   if (!proposal.ok()) return Finish(proposal.status());
   proposal_ = *std::move(proposal);
-  parts_.reconfigurer.Check(proposal_.after.config, change().permissions,
-                            [this](StatusOr<ChangeSummary> expected) {
-                              if (!expected.ok()) return Finish(expected.status());
-                              summary_ = *std::move(expected);
-                              ValidateOnOtherHosts();
-                            });
+  parts_.reconfigurer.Check(
+      proposal_.after.config, change().permissions, [this](StatusOr<ChangeSummary> expected) {
+        if (!expected.ok()) return Finish(expected.status());
+        summary_ = *std::move(expected);
+        for (std::string& warning : std::exchange(summary_.upgrade_warnings, {}))
+          proposal_.warnings.push_back(std::move(warning));
+        ValidateOnOtherHosts();
+      });
 }
 
 void SpecEditor::ValidateOnOtherHosts() {

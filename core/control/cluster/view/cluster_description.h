@@ -114,6 +114,8 @@ struct ClassLimits {
 struct ClusterDescription {
   std::string id;
   EngineMode engine_mode = EngineMode::kProvisioned;
+  EngineVersion engine_version = kOriginalEngineVersion;
+  bool is_upgrading_engine = false;
   Health health;
   PauseStatus pause;
   EncryptionStatus encryption;

@@ -6,12 +6,14 @@
 
 #include "core/base/uuid.h"
 #include "core/cluster/topology/endpoint_rule.h"
+#include "core/cluster/topology/recorded_engine_version.h"
 #include "core/cluster/topology/unix_socket.h"
 #include "core/control/cluster/backtrack/backtracks.h"
 #include "core/control/cluster/backup/backup_monitor.h"
 #include "core/control/cluster/failover/election.h"
 #include "core/control/cluster/health/storage_health.h"
 #include "core/control/cluster/pause/pause_conditions.h"
+#include "core/control/cluster/reconfigure/engine_upgrade.h"
 #include "core/control/cluster/reconfigure/maintenance.h"
 #include "core/control/cluster/scaling/reader_scaling.h"
 #include "core/control/host/certificates/certificate_keeper.h"
@@ -209,6 +211,7 @@ Health ClusterView::CheckProcesses() const {
   if (sources_.etcd != nullptr) sources_.etcd->Describe().Report(&health);
   ReportReplication(sources_.supervisor.replicator().health(), &health);
   sources_.certificates.Report(&health);
+  sources_.engine_upgrade->Report(&health);
   sources_.supervisor.AddWarnings(&health.warnings);
   if (!sources_.config.side_effects)
     health.warnings.push_back(PausedSideEffectsText(sources_.config.id));
@@ -229,6 +232,8 @@ ClusterDescription ClusterView::Describe() const {
   ClusterDescription cluster;
   cluster.id = config.id;
   cluster.engine_mode = config.engine_mode;
+  cluster.engine_version = topology::EngineVersionOf(config);
+  cluster.is_upgrading_engine = sources_.engine_upgrade->in_progress() && config.engine_version;
   cluster.health = CheckHealth();
   cluster.pid = static_cast<uint64_t>(::getpid());
   cluster.tags = config.tags;

@@ -22,6 +22,7 @@ class ControlGroups;
 class Election;
 class EndpointSockets;
 class EtcdMonitor;
+class EngineUpgrade;
 class Instance;
 class Maintenance;
 class NodeMonitor;
@@ -55,6 +56,7 @@ class ClusterView {
     std::function<EncryptionStatus()> describe_encryption = [] { return EncryptionStatus(); };
     const NodeMonitor* nodes = nullptr;
     const EtcdMonitor* etcd = nullptr;  // Null on a single host.
+    const EngineUpgrade* engine_upgrade = nullptr;
   };
 
   /// The sources must outlive the view.

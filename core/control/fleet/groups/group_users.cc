@@ -1,14 +1,15 @@
 #include "core/control/fleet/groups/group_users.h"
 
+#include "core/cluster/topology/recorded_engine_version.h"
 #include "core/control/fleet/lifecycle/runtime_clusters.h"
 
 namespace sixfold::control {
 namespace {
 
 void AddGroupUsers(const ClusterConfig& cluster, GroupUsers& users) {
-  const auto add = [&users](ParameterGroupType type, const std::string& group, std::string user) {
-    users.by_group[{type, group.empty() ? kDefaultParameterGroup : group}].push_back(
-        std::move(user));
+  const std::string default_group = DefaultParameterGroup(topology::EngineVersionOf(cluster));
+  const auto add = [&](ParameterGroupType type, const std::string& group, std::string user) {
+    users.by_group[{type, group.empty() ? default_group : group}].push_back(std::move(user));
   };
   add(ParameterGroupType::kCluster, cluster.parameter_group, cluster.id);
   for (const InstanceConfig& instance : cluster.instances)

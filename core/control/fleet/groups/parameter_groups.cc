@@ -12,7 +12,7 @@ namespace sixfold::control {
 namespace {
 
 Status CheckIsNotDefaultGroup(const ParameterGroupId& id) {
-  if (id.name != kDefaultParameterGroup) return OkStatus();
+  if (!VersionOfDefaultGroup(id.name)) return OkStatus();
   return InvalidArgument("{} is a default group and cannot be changed; create a group of your own",
                          id.Label());
 }
@@ -80,9 +80,10 @@ void ParameterGroups::Describe(const std::optional<ParameterGroupId>& only,
 std::set<ParameterGroupId> ParameterGroups::AllIds() const {
   std::set<ParameterGroupId> ids;
   for (const auto type : {ParameterGroupType::kCluster, ParameterGroupType::kInstance}) {
-    const ParameterGroupId default_group{type, kDefaultParameterGroup};
-    ids.insert(default_group);
-    for (const auto& [name, record] : store_.List(default_group.Kind())) ids.insert({type, name});
+    for (const EngineVersion version : kEngineVersions)
+      ids.insert({type, DefaultParameterGroup(version)});
+    for (const auto& [name, record] : store_.List(ParameterGroupId{type, ""}.Kind()))
+      ids.insert({type, name});
   }
   return ids;
 }
@@ -101,8 +102,8 @@ StatusOr<ParameterGroups::Descriptions> ParameterGroups::DescriptionsOf(
 void ParameterGroups::Create(const ParameterGroupId& id, const std::string& source,
                              const GroupChange& change, const ChangeCallback& done) {
   if (const Status valid = CheckNewGroupName(id.name); !valid.ok()) return done(valid);
-  Validate(std::make_shared<Request>(
-      Request{id, source.empty() ? kDefaultParameterGroup : source, change, done}));
+  Validate(std::make_shared<Request>(Request{
+      id, source.empty() ? DefaultParameterGroup(kDefaultEngineVersion) : source, change, done}));
 }
 
 void ParameterGroups::Modify(const ParameterGroupId& id, const GroupChange& change,

@@ -25,8 +25,9 @@ namespace sixfold::control {
 /// Describes how far a cluster has started, as this host sees it.
 struct ClusterReadiness {
   bool can_commit = false;
-  bool complete = false;     // All its instances and endpoints are ready.
-  bool initialized = false;  // The volume has its master account (see kBootstrapInstance).
+  bool complete = false;  // All its instances and endpoints are ready.
+  /// The volume has its master account (see kBootstrapInstance) and the requested engine version.
+  bool initialized = false;
 };
 
 class ClusterFleet {

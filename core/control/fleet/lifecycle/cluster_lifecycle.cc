@@ -440,7 +440,7 @@ void ClusterLifecycle::Modify(const ModifyClusterRequest& request,
   };
   CheckCanModify(request, [=, this](const Status& allowed) {
     if (!allowed.ok()) return done(allowed);
-    ModifyClusterConfig(clusters_, request.id, request.config, edited);
+    ModifyClusterConfig(clusters_, request.id, request.config, edited, request.dry_run);
   });
 }
 
@@ -458,7 +458,7 @@ void ClusterLifecycle::CheckCanModify(const ModifyClusterRequest& request,
 
 void ClusterLifecycle::SetDeletionProtection(const ModifyClusterRequest& request,
                                              const StatusCallback& done) {
-  if (!request.deletion_protection) return done(OkStatus());
+  if (!request.deletion_protection || request.dry_run) return done(OkStatus());
   const auto modify = [enabled = *request.deletion_protection](ClusterRecord& record) {
     if (record.state == ClusterState::kDeleting)
       return FailedPrecondition("cluster {} is already being deleted", record.id);

@@ -40,6 +40,7 @@ struct ModifyClusterRequest {
   std::string id;
   std::optional<bool> deletion_protection;
   ClusterPatch config = ClusterPatch::object();
+  bool dry_run = false;  // If true, the change is only checked and described.
 };
 
 struct ModifiedCluster {

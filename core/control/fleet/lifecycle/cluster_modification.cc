@@ -171,7 +171,7 @@ void ChangeCluster(RuntimeClusters& clusters, const std::string& id, const SpecC
 }
 
 void ModifyClusterConfig(RuntimeClusters& clusters, const std::string& id,
-                         const ClusterPatch& patch, const ChangeCallback& done) {
+                         const ClusterPatch& patch, const ChangeCallback& done, bool dry_run) {
   if (const Status valid = CheckClusterPatch(patch); !valid.ok()) return done(valid);
   if (patch.empty()) return done(ChangeSummary());
   const auto edit = [patch, &clusters](ClusterSpec& spec, const ClusterConfig& cluster) {
@@ -182,8 +182,9 @@ void ModifyClusterConfig(RuntimeClusters& clusters, const std::string& id,
                                 address.ToString());
     });
   };
-  ChangeCluster(clusters, id, {edit}, [=, &clusters](StatusOr<ChangeSummary> summary) {
-    if (!summary.ok() || !patch.contains("master_password")) return done(summary);
+  const SpecChange change{.edit = edit, .dry_run = dry_run};
+  ChangeCluster(clusters, id, change, [=, &clusters](StatusOr<ChangeSummary> summary) {
+    if (!summary.ok() || dry_run || !patch.contains("master_password")) return done(summary);
     SetPasswordOf(clusters, id, patch["master_password"],
                   [done, summary](const StatusOr<bool>& applied) mutable {
                     if (!applied.ok()) return done(applied.status());

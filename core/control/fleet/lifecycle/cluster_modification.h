@@ -17,7 +17,8 @@ void ChangeCluster(RuntimeClusters& clusters, const std::string& id, const SpecC
 /// Applies a patch (store/spec/cluster_patch.h). A new master password that no writer
 /// can store yet is kept until one can.
 void ModifyClusterConfig(RuntimeClusters& clusters, const std::string& id,
-                         const ClusterPatch& patch, const ChangeCallback& done);
+                         const ClusterPatch& patch, const ChangeCallback& done,
+                         bool dry_run = false);
 
 struct ApplyRequest {
   std::string cluster;

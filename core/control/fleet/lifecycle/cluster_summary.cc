@@ -8,6 +8,7 @@
 #include "core/base/json_text.h"
 #include "core/cluster/config/endpoints/advertised_host.h"
 #include "core/cluster/topology/instance_status.h"
+#include "core/cluster/topology/recorded_engine_version.h"
 #include "core/control/cluster/backtrack/backtracks.h"
 #include "core/control/cluster/view/cluster_view.h"
 #include "core/control/fleet/lifecycle/config_summary.h"
@@ -145,6 +146,7 @@ void AddLiveSummary(const ClusterFacts& facts, SummaryJson& json) {
   const ClusterDescription& live = facts.running ? *facts.running : kNotRunning;
   json["writer"] = WriterOf(facts);
   json["pending_master_password"] = facts.password_pending;
+  json["upgrading_engine"] = live.is_upgrading_engine;
   json["backtracking"] = facts.backtracking;
   json["paused"] = live.pause.state != PauseState::kRunning;
   json["volume_bytes"] = live.volume.bytes;
@@ -152,6 +154,28 @@ void AddLiveSummary(const ClusterFacts& facts, SummaryJson& json) {
   json["latest_restorable_us"] = live.backup.latest_restorable_us();
   json["earliest_backtrack_us"] =
       live.backtrack && live.backtrack->window ? live.backtrack->window->earliest_us : 0;
+}
+
+/// Until an instance has read the version of a new cluster, this returns the expected one.
+EngineVersion SummarizedEngineVersion(const RuntimeClusters& clusters, const ClusterRecord& record,
+                                      const ClusterFacts& facts) {
+  if (facts.described == nullptr) return kOriginalEngineVersion;
+  const ClusterConfig& config = facts.described->config;
+  if (const auto recorded = topology::ReadRecordedEngineVersion(config)) return *recorded;
+  if (config.engine_version) return *config.engine_version;
+  if (record.origin == kFileOrigin || !clusters.has_origin(record.origin))
+    return kOriginalEngineVersion;
+  if (!clusters.origin(record.origin).has_data()) {
+    const bool is_new =
+        record.state == ClusterState::kCreating || record.state == ClusterState::kStarting;
+    return is_new ? kDefaultEngineVersion : kOriginalEngineVersion;
+  }
+  const SpecValue parameters(record.origin_parameters);
+  if (const SpecValue& name = MemberOf(MemberOf(parameters, "plan"), "engine_version");
+      name.is_string())
+    return ParseEngineVersion(name.get<std::string>()).value_or(kOriginalEngineVersion);
+  const auto source = clusters.specs().Find(record.source);
+  return source.ok() ? topology::EngineVersionOf((*source)->config) : kOriginalEngineVersion;
 }
 
 /// Returns the clone group of a cluster that is not a clone: its volume, if it has been cloned.
@@ -194,6 +218,7 @@ SummaryJson SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecor
       {"state_reached", record.reports.contains(clusters.owner().this_host)},
       {"deletion_protection", record.deletion_protection},
       {"source", record.source},
+      {"engine_version", ToString(SummarizedEngineVersion(clusters, record, facts))},
       {"volume", volume},
       {"resource_id", ResourceIdOf(volume)},
       {"clone_group",

@@ -35,6 +35,7 @@ ConfigJson ClusterConfigJson(const DefinedCluster& cluster) {
                    data_api, local_write_forwarding, global_write_forwarding, side_effects);
   json["azs"] = ConfigJson::array();
   for (const AzConfig& az : config.azs) json["azs"].push_back(JSON_MEMBERS(az, name, mounts));
+  if (config.engine_version) json["engine_version"] = ToString(*config.engine_version);
   json["engine_mode"] = ToString(config.engine_mode);
   json["cloudwatch"] = JSON_MEMBERS(config.cloudwatch, logs, os_metrics, metrics);
   json["encryption"] = MasterKeyNames(config.encryption);

@@ -4,6 +4,7 @@
 
 #include "core/base/log.h"
 #include "core/cluster/config/endpoints/endpoint_addresses.h"
+#include "core/control/cluster/reconfigure/engine_upgrade.h"
 #include "core/control/cluster/view/cluster_view.h"
 #include "core/control/fleet/lifecycle/cluster_directories.h"
 #include "core/control/fleet/lifecycle/cluster_summary.h"
@@ -159,14 +160,19 @@ StatusOr<ClusterReadiness> RuntimeClusters::Readiness(const std::string& id) con
   if (cluster == nullptr) return ClusterReadiness();
   if (const auto problem = cluster->supervisor().FatalProblem())
     return FailedPrecondition("{}", *problem);
+  const EngineUpgrade& upgrade = *cluster->view().sources().engine_upgrade;
+  const auto record = catalog().records().find(id);
+  if (record != catalog().records().end() && record->second.state == ClusterState::kStarting)
+    RETURN_IF_ERROR(upgrade.Problem());
   const Health health = cluster->view().CheckHealth();
   const bool needs_writer = !cluster->config().instances.empty();
   const bool can_commit = std::ranges::none_of(health.reasons, [&](const HealthReason& reason) {
     return (needs_writer && reason.kind == ReasonKind::kWriter) ||
            reason.kind == ReasonKind::kQuorum;
   });
-  return ClusterReadiness{can_commit, health.missing.empty(),
-                          cluster->config().FindInstance(kBootstrapInstance) == nullptr};
+  return ClusterReadiness{
+      can_commit, health.missing.empty(),
+      cluster->config().FindInstance(kBootstrapInstance) == nullptr && !upgrade.in_progress()};
 }
 
 std::unique_ptr<VolumeStep> RuntimeClusters::StartFinalSnapshot(OperationContext& operation,

@@ -2,6 +2,16 @@
 
 namespace sixfold::control {
 
+std::string DefaultParameterGroup(EngineVersion version) {
+  return fmt::format("default.aurora-mysql{}", ToString(version));
+}
+
+std::optional<EngineVersion> VersionOfDefaultGroup(std::string_view name) {
+  for (const EngineVersion version : kEngineVersions)
+    if (name == DefaultParameterGroup(version)) return version;
+  return std::nullopt;
+}
+
 std::string_view ParameterGroupId::TypeName() const {
   return type == ParameterGroupType::kCluster ? "cluster" : "instance";
 }
@@ -10,8 +20,9 @@ std::string ParameterGroupId::Kind() const { return fmt::format("{} parameter gr
 
 StatusOr<ParameterGroup> FindParameterGroup(const ResourceStore& store,
                                             const ParameterGroupId& id) {
-  if (id.name == kDefaultParameterGroup)
-    return ParameterGroup{.description = "Default " + id.Kind()};
+  if (const auto version = VersionOfDefaultGroup(id.name))
+    return ParameterGroup{.description = "Default " + id.Kind(),
+                          .engine_version = std::string(ToString(*version))};
   if (!store.known()) return Unavailable("the parameter groups have not been read yet; try again");
   const std::string* const record = store.Find(id.Kind(), id.name);
   if (record == nullptr)

@@ -1,6 +1,6 @@
 // A parameter group is a named set of system variables that clusters or instances can follow. The
-// two types have separate names. Each type has a default group, which sets nothing, cannot be
-// changed and has no record. The other groups are records of the ResourceStore.
+// two types have separate names. Each type has a default group for each engine version, which sets
+// nothing, cannot be changed and has no record. The other groups are records of the ResourceStore.
 #pragma once
 
 #include <string>
@@ -12,7 +12,10 @@
 
 namespace sixfold::control {
 
-inline constexpr char kDefaultParameterGroup[] = "default.aurora-mysql8.0";
+/// Returns the name of the default group of a version, such as "default.aurora-mysql8.4".
+std::string DefaultParameterGroup(EngineVersion version);
+/// Returns the version whose default group has this name, if there is one.
+std::optional<EngineVersion> VersionOfDefaultGroup(std::string_view name);
 
 enum class ParameterGroupType { kCluster, kInstance };
 
@@ -36,8 +39,13 @@ struct ParameterGroup {
   /// The `ApplyMethod` with which the RDS API has set each parameter. It is only stored.
   TextMap apply_methods;
   TextMap tags;
+  /// The version of the group's family in the RDS API. A cluster of any version can use the group.
+  std::string engine_version{ToString(kOriginalEngineVersion)};
 };
-JSON_STRUCT(ParameterGroup) { JSON_REQUIRED(description, parameters, apply_methods, tags); }
+JSON_STRUCT(ParameterGroup) {
+  JSON_REQUIRED(description, parameters, apply_methods, tags);
+  JSON_LENIENT(engine_version);
+}
 
 /// Returns a group as the store last read it. Returns NotFound if there is none, and Unavailable if
 /// the store has not been read yet.

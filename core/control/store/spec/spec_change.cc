@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "core/base/versions/version_differences.h"
 #include "core/cluster/config/endpoints/endpoint_addresses.h"
+#include "core/cluster/topology/recorded_engine_version.h"
 #include "core/control/store/spec/host_edits.h"
 #include "core/control/store/spec/host_record.h"
 #include "core/control/store/spec/port_assignment.h"
@@ -107,6 +109,29 @@ Status CheckAddressesAreFree(const SpecCatalog& specs, const ClusterConfig& befo
   return OkStatus();
 }
 
+/// Refuses a downgrade, and a new parameter that the version lacks.
+Status CheckEngineVersion(const ClusterConfig& before, const ClusterConfig& after) {
+  const std::optional<EngineVersion> current = topology::ReadRecordedEngineVersion(before);
+  if (after.engine_version && after.engine_version != before.engine_version &&
+      after.engine_version < current)
+    return FailedPrecondition(
+        "cluster {} has engine version {} and cannot be downgraded to {}. Restore a snapshot or a "
+        "time from before the upgrade instead; nothing was changed",
+        after.id, ToString(*current), ToString(*after.engine_version));
+  const std::optional<EngineVersion> version = std::max(current, after.engine_version);
+  const auto check = [&](const TextMap& old, const TextMap& parameters) -> Status {
+    for (const auto& [name, value] : parameters)
+      if (version && !old.contains(name) && !ExistsIn(*version, DifferenceKind::kVariable, name))
+        return InvalidArgument("parameter {}: {}", name, DescribeMissingVariable(*version, name));
+    return OkStatus();
+  };
+  for (const InstanceConfig& instance : after.instances) {
+    const InstanceConfig* const old = before.FindInstance(instance.id);
+    RETURN_IF_ERROR(check(old != nullptr ? old->parameters : TextMap(), instance.parameters));
+  }
+  return check(before.parameters, after.parameters);
+}
+
 void WarnOfKeptChanges(const ClusterSpec& file, SpecProposal& proposal) {
   const auto kept = CompareWithFile(proposal.after.stored.spec, file);
   if (!kept.empty())
@@ -190,6 +215,7 @@ StatusOr<SpecProposal> ProposeChange(const SpecCatalog& specs, const std::string
   AssignPorts(next.spec, before);
   ASSIGN_OR_RETURN(proposal.after,
                    (change.own_file ? *change.own_file : specs.file()).Define(id, std::move(next)));
+  RETURN_IF_ERROR(CheckEngineVersion(before, proposal.after.config));
   if (!change.swaps_addresses)
     RETURN_IF_ERROR(CheckAddressesAreFree(specs, before, proposal.after.config));
   if (change.file && !change.permissions.force)

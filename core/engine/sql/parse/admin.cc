@@ -174,6 +174,7 @@ Statement* Parser::ParseStatementByKeyword() {
 Statement* Parser::ParsePurge() {
   PurgeBinaryLogsStatement* purge = New<PurgeBinaryLogsStatement>();
   Expect(K::kPurge);
+  if (Is(K::kMaster)) RequireSyntax("PURGE MASTER LOGS");
   if (!Accept(K::kMaster)) Expect(K::kBinary);
   Expect(K::kLogs);
   if (Accept(K::kTo)) {
@@ -331,7 +332,9 @@ Statement* Parser::ParseFlush() {
       Add(&flush->kinds, FlushKind::kPrivileges);
     } else if (Accept(K::kStatus)) {
       Add(&flush->kinds, FlushKind::kStatus);
-    } else if (Accept(K::kHosts)) {
+    } else if (Is(K::kHosts)) {
+      RequireSyntax("FLUSH HOSTS");
+      Advance();
       Add(&flush->kinds, FlushKind::kHosts);
       WarnReplaced("FLUSH HOSTS", "TRUNCATE TABLE performance_schema.host_cache");
     } else if (Accept(K::kUserResources)) {
@@ -342,6 +345,19 @@ Statement* Parser::ParseFlush() {
     }
   } while (Accept(T::kComma));
   return Finish(flush);
+}
+
+// Parses {MANUAL | AUTO} UPDATE. As in Aurora, histograms are updated only by ANALYZE TABLE.
+void Parser::ParseHistogramUpdateMode() {
+  RequireSyntax("histogram update mode");
+  if (Upper(lexer_.TextOf(token_)) == "AUTO") {
+    Warn(ErrorCode::kNotSupportedYet,
+         "AUTO UPDATE has no effect: run ANALYZE TABLE again to update the histogram");
+  } else if (!Is(K::kManual)) {
+    SyntaxError();
+  }
+  Advance();
+  Expect(K::kUpdate);
 }
 
 Statement* Parser::ParseMaintain(MaintainKind kind) {
@@ -370,7 +386,9 @@ Statement* Parser::ParseMaintain(MaintainKind kind) {
     } else if (maintain->update_histogram && Accept(K::kUsing)) {
       Expect(K::kData);
       maintain->histogram_data = String();
+      return Finish(maintain);
     }
+    if (maintain->update_histogram && PeekIs(1, K::kUpdate)) ParseHistogramUpdateMode();
     return Finish(maintain);
   }
   const bool takes_options = kind == MaintainKind::kCheck || kind == MaintainKind::kChecksum ||

@@ -72,6 +72,9 @@ class Parser {
   /// message.
   [[noreturn]] void SyntaxError(std::string_view what = {}) const;
   [[noreturn]] void SyntaxErrorAt(uint32_t begin, std::string_view what = {}) const;
+  /// Throws ER_PARSE_ERROR (1064) at the current token if the dialect lacks `syntax`, which names a
+  /// row in the table of version differences.
+  void RequireSyntax(std::string_view syntax) const;
   /// Enters one level of recursion. Throws ER_STACK_OVERRUN_NEED_MORE (1436) if it is too deep.
   [[nodiscard]] TreeDepth::Scope Descend() { return {&depth_, 1, pending_ != nullptr}; }
   /// Tracks the tree depth of a chain of operators such as a + b + c. The caller calls
@@ -116,7 +119,7 @@ class Parser {
   void WarnIfDeprecatedVariable(std::string_view name);
 
   // --- identifiers and other small elements (names.cc)
-  static bool IsIdentifier(const Token& token);
+  bool IsIdentifier(const Token& token) const;
   bool IsIdentifier() const { return IsIdentifier(token_); }
   bool IsIdentifierOrString() const { return IsIdentifier() || Is(T::kString); }
   std::string_view Identifier();
@@ -488,6 +491,7 @@ class Parser {
   Statement* ParseFlush();
   void ParseFlushTables(FlushStatement* flush);
   Statement* ParseMaintain(MaintainKind kind);
+  void ParseHistogramUpdateMode();
   Statement* ParseHelp();
   Statement* ParseCreateUser();
   Statement* ParseAlterUser();

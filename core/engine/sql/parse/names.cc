@@ -2,16 +2,19 @@
 #include <algorithm>
 #include <charconv>
 
+#include "core/base/versions/version_differences.h"
 #include "core/engine/sql/parse/grammar.h"
 
 namespace sixfold::sql {
 
-bool Parser::IsIdentifier(const Token& token) {
+bool Parser::IsIdentifier(const Token& token) const {
   if (token.type == T::kQuotedIdentifier) return true;
   if (token.type != T::kIdentifier) return false;
   if (token.keyword == K::kNotKeyword) return true;
-  const KeywordClass keyword_class = InfoOf(token.keyword).keyword_class;
-  return keyword_class == KeywordClass::kOrdinary || keyword_class == KeywordClass::kContext;
+  const KeywordInfo& info = InfoOf(token.keyword);
+  if (info.keyword_class != KeywordClass::kContext)
+    return info.keyword_class == KeywordClass::kOrdinary;
+  return !options_.dialect || !IsReservedOnlyIn(*options_.dialect, info.text);
 }
 
 std::string_view Parser::Identifier() {

@@ -44,7 +44,9 @@ Statement* Parser::ParseChangeReplication() {
   ReplicaStatement* change = New<ReplicaStatement>();
   Expect(K::kChange);
   change->action = ReplicaStatement::Action::kChangeSource;
-  if (Accept(K::kMaster)) {
+  if (Is(K::kMaster)) {
+    RequireSyntax("CHANGE MASTER");
+    Advance();
     WarnReplaced("CHANGE MASTER", "CHANGE REPLICATION SOURCE");
     Expect(K::kTo);
   } else if (Accept(K::kReplication, K::kFilter)) {
@@ -65,6 +67,8 @@ Statement* Parser::ParseReplicaControl() {
   ReplicaStatement* control = New<ReplicaStatement>();
   control->action = Is(K::kStart) ? Action::kStart : Is(K::kStop) ? Action::kStop : Action::kReset;
   const std::string verb(Upper(AnyWord()));
+  if (Is(K::kMaster)) RequireSyntax("RESET MASTER");
+  if (Is(K::kSlave)) RequireSyntax(verb + " SLAVE");
   const bool has_new_name = Accept(K::kBinary);
   if (has_new_name) {
     Expect(K::kLogs, K::kAnd);
@@ -105,6 +109,8 @@ void Parser::ParseReplicaThreads(ReplicaStatement* control) {
 void Parser::ParseReplicaOptions(ReplicaStatement* statement) {
   do {
     const uint32_t begin = token_.begin;
+    if (Upper(lexer_.TextOf(token_)).find("MASTER") != std::string_view::npos)
+      RequireSyntax("MASTER options");
     ReplicaOption option;
     option.name =
         arena_->Copy(absl::StrReplaceAll(std::string(Upper(AnyWord())), {{"MASTER", "SOURCE"}}));

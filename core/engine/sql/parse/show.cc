@@ -197,6 +197,7 @@ bool Parser::ParseShowNamed(ShowStatement* show) {
     case K::kBinary:
     case K::kMaster: {
       const bool master = Is(K::kMaster);
+      if (master) RequireSyntax("SHOW MASTER");
       Advance();
       const bool log = !master && IsIdentifier() && Upper(lexer_.TextOf(token_)) == "LOG";
       if (log && PeekIs(1, K::kStatus)) Advance();
@@ -228,6 +229,7 @@ bool Parser::ParseShowNamed(ShowStatement* show) {
     case K::kReplica:
     case K::kSlave: {
       const bool old_name = Is(K::kSlave);
+      if (old_name) RequireSyntax("SHOW SLAVE");
       Advance();
       if (Accept(K::kHosts)) {
         if (old_name) WarnReplaced("SHOW SLAVE HOSTS", "SHOW REPLICAS");

@@ -92,6 +92,7 @@ Statement* Parser::ParseLock() {
     if (Accept(K::kRead)) {
       item.lock = Accept(K::kLocal) ? TableLock::kReadLocal : TableLock::kRead;
     } else {
+      if (Is(K::kLowPriority)) RequireSyntax("LOW_PRIORITY WRITE");
       if (Accept(K::kLowPriority)) WarnReplaced("LOW_PRIORITY WRITE", "WRITE");
       Expect(K::kWrite);
       item.lock = TableLock::kWrite;

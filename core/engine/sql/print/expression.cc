@@ -6,6 +6,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/stack_guard.h"
+#include "core/base/versions/version_differences.h"
 #include "core/engine/sql/keyword.h"
 #include "core/engine/sql/print/statement_printer.h"
 #include "core/engine/types/error/error_codes.h"
@@ -127,6 +128,7 @@ bool NeedsQuotes(std::string_view name) {
     digits = digits && std::isdigit(byte) != 0;
   }
   if (digits) return true;
+  if (FindDifference(DifferenceKind::kReservedWord, name) != nullptr) return true;
   const Keyword keyword = LookUpKeyword(name);
   return keyword != Keyword::kNotKeyword && InfoOf(keyword).keyword_class != KeywordClass::kContext;
 }

@@ -1,6 +1,7 @@
 #include "core/engine/txn/catalog/bootstrap.h"
 
 #include "core/engine/txn/catalog/catalog_writer.h"
+#include "core/engine/txn/catalog/stored_engine_version.h"
 #include "core/engine/txn/commit_and_wait.h"
 #include "core/engine/txn/commit_refusal.h"
 #include "core/engine/txn/transaction_manager.h"
@@ -18,7 +19,7 @@ constexpr std::string_view kCatalogVersion = "1";
 }  // namespace
 
 bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& master,
-                      std::string_view database) {
+                      std::string_view database, EngineVersion engine_version) {
   VolumeTransaction transaction(manager, {});
   transaction.BeginStatement();
   CatalogReader reader(transaction.parts().views.NewestView(), nullptr);
@@ -39,6 +40,7 @@ bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& maste
   }
   writer.PutAccount(master);
   transaction.parts().changes.Put(PropertyKey(kVersionProperty), kCatalogVersion);
+  transaction.parts().changes.Put(PropertyKey(kEngineVersionProperty), ToString(engine_version));
   if (CommitAndWaitFor(transaction) != CommitResult::kOk) {
     throw CommitRefusedError(manager.writer());
   }

@@ -1,7 +1,8 @@
-// Initializes the catalog of a new volume with the schemas mysql and sys, the master account and
-// the format version. The first writer does this once.
+// Initializes the catalog of a new volume with the schemas mysql and sys, the master account, the
+// engine version and the format version. The first writer does this once.
 #pragma once
 
+#include "core/base/versions/engine_version.h"
 #include "core/engine/catalog/accounts.h"
 
 namespace sixfold::txn {
@@ -12,6 +13,7 @@ class TransactionManager;
 /// catalog already exists. Throws SqlError if its format is not supported or if the commit fails.
 /// A `database` that is not empty is created in the same transaction.
 bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& master,
-                      std::string_view database = {});
+                      std::string_view database = {},
+                      EngineVersion engine_version = kOriginalEngineVersion);
 
 }  // namespace sixfold::txn

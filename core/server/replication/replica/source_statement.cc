@@ -5,6 +5,7 @@
 #include "core/engine/sql/ast/ast.h"
 #include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/sql/printer.h"
+#include "core/engine/sql/version_comments.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/server/replication/replica/statement_targets.h"
@@ -13,30 +14,6 @@ namespace sixfold::server {
 namespace {
 
 using replication::FilterResult;
-
-/// Turns the comments that the source has executed and the lexer would skip, such as /*!80400 ...
-/// */ and MariaDB's /*M! ... */, into those that always apply. A source removes the exclamation
-/// mark from a comment that it did not execute.
-void EnableExecutedComments(const binlog::SourceDialect& dialect, uint64_t sql_mode,
-                            std::string* text) {
-  if (text->find("/*") == std::string::npos) return;
-  sql::Lexer lexer(*text, sql_mode);
-  for (sql::Token token = lexer.Next();
-       token.type != sql::TokenType::kEnd && token.type != sql::TokenType::kInvalid;)
-    token = lexer.Next();
-  for (const sql::SourceSpan& span : lexer.comments()) {
-    const std::string comment = text->substr(span.begin, span.end - span.begin);
-    const bool is_for_mariadb = dialect.is_mariadb && comment.starts_with("/*M!");
-    if (!is_for_mariadb && !comment.starts_with("/*!")) continue;
-    const size_t start = comment.find('!') + 1;
-    size_t digits =
-        std::min(comment.find_first_not_of("0123456789", start), comment.size()) - start;
-    digits = digits < 5 ? 0 : std::min<size_t>(digits, 6);
-    const auto version = static_cast<uint32_t>(std::atoi(comment.substr(start, digits).c_str()));
-    if (is_for_mariadb || (version > sql::kMysqlVersion && version <= dialect.version))
-      text->replace(span.begin, start + digits, fmt::format("{:{}}", "/*!", start + digits));
-  }
-}
 
 /// Keeps the items for which `keeps` is true. Returns true if it has removed any.
 template <typename Item>
@@ -61,7 +38,8 @@ SourceStatement::SourceStatement(std::string text, const binlog::QueryEvent& que
                                  const replication::ReplicationFilter& filter,
                                  const replication::TableLookup& find_table)
     : query_(query), dialect_(dialect), filter_(filter), schema_(LocalSchema(query.schema)) {
-  EnableExecutedComments(dialect, query.sql_mode, &text);
+  // A source removes the exclamation mark from a comment that it did not execute.
+  sql::EnableVersionComments(dialect.version, dialect.is_mariadb, query.sql_mode, &text);
   if (dialect.is_mariadb) {
     auto translated = replication::TranslateMariaDbStatement(
         text, query.sql_mode, dialect.version, [&](const sql::TableName& name) {

@@ -2,6 +2,7 @@
 // As in MySQL, they commit implicitly, and report most failures as result rows instead of errors.
 #include <optional>
 
+#include "core/base/versions/version_differences.h"
 #include "core/engine/sql/ast/ast.h"
 #include "core/engine/types/error/error_classes.h"
 #include "core/engine/types/error/error_codes.h"
@@ -125,6 +126,11 @@ class MaintenanceRun {
 exec::StatementResult MaintainTables(StatementContext& context,
                                      const sql::MaintainTableStatement& statement) {
   if (statement.maintain == MaintainKind::kChecksum) return ChecksumTables(context, statement);
+  constexpr std::string_view kLocalPrivilege = "OPTIMIZE_LOCAL_TABLE";
+  if (statement.maintain == MaintainKind::kOptimize && statement.no_binlog &&
+      ExistsIn(context.session.settings().engine_version(), DifferenceKind::kPrivilege,
+               kLocalPrivilege))
+    context.session.RequirePrivilege(kLocalPrivilege, "", "", "");
   MaintenanceRun run(context, statement.maintain, /*of_partitions=*/false);
   std::vector<MaintenanceTarget> targets;  // All privileges are checked before any work is done.
   for (const sql::TableName& name : statement.tables)

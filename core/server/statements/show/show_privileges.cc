@@ -5,7 +5,9 @@
 #include <string_view>
 
 #include "core/engine/catalog/accounts.h"
+#include "core/engine/catalog/versioned_privileges.h"
 #include "core/server/dispatch/result_rows.h"
+#include "core/server/session/session.h"
 #include "core/server/statements/show/show_statements.h"
 
 namespace sixfold::server {
@@ -60,7 +62,8 @@ static_assert(std::size(kShownPrivileges) == catalog::kPrivilegeCount + 1,
 exec::StatementResult ShowPrivileges(StatementContext& context) {
   ResultRows rows(context.sink, {{"Privilege", 10}, {"Context", 15}, {"Comment", 64}});
   for (const auto& [name, where, comment] : kShownPrivileges) rows.Add({name, where, comment});
-  for (const std::string& name : catalog::DynamicPrivileges())
+  for (const std::string& name :
+       catalog::DynamicPrivilegesIn(context.session.settings().engine_version()))
     rows.Add({name, kServerAdminContext, ""});
   return rows.Finish();
 }

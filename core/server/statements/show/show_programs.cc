@@ -151,7 +151,8 @@ exec::StatementResult ShowCreateEvent(StatementContext& context, const sql::Show
     context.session.RequirePrivilege("EVENT", schema, "", "");
     for (const catalog::EventPtr& event : catalog.ListEvents(schema)) {
       if (!EqualNames(event->name, name)) continue;
-      const std::string text = exec::ShowCreateEvent(*event);
+      const std::string text =
+          exec::ShowCreateEvent(*event, context.session.settings().engine_version());
       const std::string modes = types::PrintSqlMode(event->sql_mode);
       ResultRows rows(context.sink, {{"Event", 64},
                                      {"sql_mode", modes.size()},

@@ -10,6 +10,7 @@
 #include <set>
 #include <utility>
 
+#include "core/base/versions/version_differences.h"
 #include "core/engine/exec/statement.h"
 #include "core/engine/plan/bind/ast_walk.h"
 #include "core/engine/sql/keyword.h"
@@ -39,11 +40,14 @@ constexpr Column Number(std::string_view name) { return {name, Type::kUint, 0, f
 
 constexpr Column kKeywords[] = {{"WORD", Type::kText, 128}, {"RESERVED", Type::kInt32}};
 
-void FillKeywords(Session&, const VirtualHints&, VirtualRow& row) {
+void FillKeywords(Session& session, const VirtualHints&, VirtualRow& row) {
   for (const sql::KeywordInfo& keyword : sql::Keywords()) {
     if (keyword.text.empty()) continue;
-    row.Text(keyword.text).Int(keyword.keyword_class == sql::KeywordClass::kReserved ? 1 : 0);
-    row.Send();
+    const EngineVersion version = session.settings().engine_version();
+    if (!ExistsIn(version, DifferenceKind::kReservedWord, keyword.text)) continue;
+    const bool is_reserved = keyword.keyword_class == sql::KeywordClass::kReserved ||
+                             IsReservedOnlyIn(version, keyword.text);
+    row.Text(keyword.text).Int(is_reserved ? 1 : 0).Send();
   }
 }
 

@@ -1,4 +1,5 @@
 // information_schema.TRIGGERS and EVENTS.
+#include "core/base/versions/version_differences.h"
 #include "core/engine/exec/ddl.h"
 #include "core/engine/sql/printer.h"
 #include "core/engine/txn/catalog/catalog_view.h"
@@ -143,7 +144,9 @@ void ScheduledOrNull(const catalog::EventDef& event, int64_t us, VirtualRow& row
 
 void FillEvent(Session& session, const catalog::SchemaDef& schema, const catalog::EventDef& event,
                VirtualRow& row) {
-  constexpr std::string_view kStatus[] = {"ENABLED", "DISABLED", "SLAVESIDE_DISABLED"};
+  const std::string_view statuses[] = {
+      "ENABLED", "DISABLED",
+      ValueIn(session.settings().engine_version(), "status of a replicated event")};
   const bool once = event.at_us != 0;
   row.Text("def").Text(schema.name).Text(event.name).Text(event.definer).Text(event.time_zone);
   row.Text("SQL").Text(event.body).Text(once ? "ONE TIME" : "RECURRING");
@@ -158,7 +161,7 @@ void FillEvent(Session& session, const catalog::SchemaDef& schema, const catalog
   row.Text(types::PrintSqlMode(event.sql_mode));
   ScheduledOrNull(event, event.starts_us, row);
   ScheduledOrNull(event, event.ends_us, row);
-  row.Text(kStatus[static_cast<size_t>(event.status)]);
+  row.Text(statuses[static_cast<size_t>(event.status)]);
   row.Text(event.preserve ? "PRESERVE" : "NOT PRESERVE");
   DatetimeOrNull(session, event.created_us, row);
   DatetimeOrNull(session, event.altered_us, row);

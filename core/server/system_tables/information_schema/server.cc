@@ -5,6 +5,7 @@
 
 #include "core/base/arena.h"
 #include "core/base/clock.h"
+#include "core/base/versions/version_differences.h"
 #include "core/cluster/topology/instance_status.h"
 #include "core/cluster/topology/topology.h"
 #include "core/engine/catalog/storage_engines.h"
@@ -19,6 +20,7 @@
 #include "core/server/system_tables/visible_sessions.h"
 #include "core/server/variables/persisted_variables.h"
 #include "core/server/variables/variable_def.h"
+#include "core/server/variables/versioned_variables.h"
 
 namespace sixfold::server {
 namespace {
@@ -50,7 +52,8 @@ void FillVariablesOf(Session& session, bool global, bool upper_case, const Virtu
   for (VariableIndex index = 0; index < all.size(); ++index) {
     if (!wanted.empty() && index != only) continue;
     const VariableDef& def = all[index];
-    if (global && !def.has_global()) continue;
+    if ((global && !def.has_global()) || !IsVariableIn(session.settings().engine_version(), def))
+      continue;
     // Tools take the presence of these variables to mean that password validation is enabled.
     if (def.name.starts_with("validate_password.") &&
         session.UnsignedVariable("sixfold_validate_password") == 0)
@@ -282,14 +285,16 @@ constexpr Column kPlugins[] = {
     {"PLUGIN_DESCRIPTION", Type::kLongText},         {"PLUGIN_LICENSE", Type::kText, 80},
     {"LOAD_OPTION", Type::kText, 64, false}};
 
-void FillPlugins(Session&, const VirtualHints&, VirtualRow& row) {
+void FillPlugins(Session& session, const VirtualHints&, VirtualRow& row) {
+  const std::string type_version =
+      fmt::format("{}.0", MysqlVersionNumber(session.settings().engine_version()));
   const std::pair<std::string_view, std::string_view> plugins[] = {
       {"mysql_native_password", "AUTHENTICATION"},
       {"caching_sha2_password", "AUTHENTICATION"},
       {"AWSAuthenticationPlugin", "AUTHENTICATION"},
       {"InnoDB", "STORAGE ENGINE"}};
   for (const auto& [name, type] : plugins) {
-    row.Text(name).Text("1.0").Text("ACTIVE").Text(type).Text("80036.0").Nulls(2);
+    row.Text(name).Text("1.0").Text("ACTIVE").Text(type).Text(type_version).Nulls(2);
     row.Text("Sixfold").Text("").Text("Apache-2.0").Text("FORCE").Send();
   }
 }

@@ -1,7 +1,7 @@
 // The information_schema tables that describe the tablespaces created with CREATE TABLESPACE and
 // their files. Sixfold stores no rows in tablespaces, so all sizes are 0.
 #include "core/base/arena.h"
-#include "core/base/version.h"
+#include "core/base/versions/version_differences.h"
 #include "core/engine/txn/catalog/catalog_view.h"
 #include "core/engine/txn/transaction.h"
 #include "core/server/server.h"
@@ -44,7 +44,7 @@ constexpr Column kInnodbTablespaces[] = {{"SPACE", Type::kUint32, 0, false},
                                          {"STATE", Type::kText, 10}};
 
 void FillTablespaces(Session& session, const VirtualHints&, VirtualRow& row) {
-  const std::string_view version = kServerVersion;
+  const std::string_view version = ValueIn(session.settings().engine_version(), "release");
   Arena arena;
   types::DataType type;
   // A cluster is encrypted as a whole, whatever the option of a tablespace said.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/clock.h"
+#include "core/base/versions/version_differences.h"
 #include "core/engine/types/temporal/temporal.h"
 #include "core/engine/types/temporal/time_zone.h"
 #include "core/protocol/compression.h"
@@ -278,9 +279,10 @@ constexpr std::string_view kZeroStatus[] = {
     "Threads_cached",
 };
 
-// MySQL 8.0 also shows these counters under their former names. The former name is first.
-constexpr std::pair<std::string_view, std::string_view> kFormerStatusNames[] = {
+// These counters have a second name, which is first here. Not every version shows both.
+constexpr std::pair<std::string_view, std::string_view> kSecondStatusNames[] = {
     {"Com_change_master", "Com_change_replication_source"},
+    {"Com_show_binary_log_status", "Com_show_master_status"},
     {"Com_show_slave_hosts", "Com_show_replicas"},
     {"Com_show_slave_status", "Com_show_replica_status"},
     {"Com_slave_start", "Com_replica_start"},
@@ -302,9 +304,9 @@ void AddCounts(const auto& counters, StatusLines* lines) {
   const auto variants = StatementVariantNames();
   for (size_t i = 0; i < variants.size(); ++i)
     add(fmt::format("Com_{}", variants[i]), CountedVariant(i));
-  for (const auto& [former, name] : kFormerStatusNames) {
+  for (const auto& [second_name, name] : kSecondStatusNames) {
     std::string count = std::ranges::find(*lines, name, &StatusLines::value_type::first)->second;
-    lines->emplace_back(former, std::move(count));
+    lines->emplace_back(second_name, std::move(count));
   }
 }
 
@@ -419,7 +421,9 @@ void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
   lines.emplace_back("Innodb_page_size", "16384");
   for (const std::string_view name : kZeroStatus) lines.emplace_back(name, "0");
   std::sort(lines.begin(), lines.end());
-  for (const auto& [name, value] : lines) row.Text(name).Text(value).Send();
+  for (const auto& [name, value] : lines)
+    if (ExistsIn(session.settings().engine_version(), DifferenceKind::kStatusVariable, name))
+      row.Text(name).Text(value).Send();
 }
 
 void FillSessionStatus(Session& session, const VirtualHints&, VirtualRow& row) {

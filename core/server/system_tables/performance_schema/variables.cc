@@ -7,6 +7,7 @@
 #include "core/server/server.h"
 #include "core/server/system_tables/table_text.h"
 #include "core/server/system_tables/visible_sessions.h"
+#include "core/server/variables/versioned_variables.h"
 
 namespace sixfold::server {
 namespace {
@@ -29,7 +30,9 @@ void FillThreadVariables(Session& session, const VirtualHints& hints, VirtualRow
   for (const auto& [thread, variables] : MapVisibleSessions(session, extract)) {
     for (VariableIndex index = 0; index < AllVariables().size(); ++index) {
       const VariableDef& def = AllVariables()[index];
-      if (!def.has_session() || (!wanted.empty() && index != only)) continue;
+      if (!def.has_session() || (!wanted.empty() && index != only) ||
+          !IsVariableIn(session.settings().engine_version(), def))
+        continue;
       const VariableValue& value = variables->Get(CanonicalVariable(index));
       row.Uint(thread).Text(def.name).Text(value.null ? "" : VariableText(def, value)).Send();
     }
@@ -43,7 +46,7 @@ std::string_view SourceOf(Session& session, VariableIndex index, bool persisted)
   const VariableValue global = session.server().globals().Get(index);
   if (def.has_session() && session.settings().Variable(index) != global) return "DYNAMIC";
   if (persisted) return "PERSISTED";
-  if (global == VariableDefault(def)) return "COMPILED";
+  if (global == VariableDefaultIn(session.settings().engine_version(), def)) return "COMPILED";
   return def.read_only ? "GLOBAL" : "DYNAMIC";
 }
 
@@ -55,6 +58,7 @@ void FillVariablesInfo(Session& session, const VirtualHints&, VirtualRow& row) {
   }
   for (VariableIndex index = 0; index < AllVariables().size(); ++index) {
     const VariableDef& def = AllVariables()[index];
+    if (!IsVariableIn(session.settings().engine_version(), def)) continue;
     const VariableIndex newest = CanonicalVariable(index);
     const bool has_range = def.type == VariableType::kInt || def.type == VariableType::kUint ||
                            def.type == VariableType::kDouble;

@@ -31,6 +31,7 @@ function creationRequest(values) {
     id, inherit: "storage", deletion_protection: values.protect !== undefined,
     config: {
       master_user: values.master_user, master_password: newPassword(values), database_name: values.database_name,
+      engine_version: values.engine_version,
       serverless: serverless ? { min_acu, max_acu, pause_after_s } : undefined,
       allow: values.allow && splitList(values.allow),
       instances: Array.from({ length: values.readers + 1 }, (_, i) =>
@@ -45,7 +46,8 @@ export async function createDatabase() {
     title: "Create database", ok: "Create",
     text: "The new cluster has an empty volume, a writer endpoint and a reader endpoint.",
     fields: [
-      { name: "id", label: "Cluster ID", required: true, placeholder: "shop" },
+      { name: "id", label: "Cluster ID", required: true, placeholder: "shop", half: true },
+      { name: "engine_version", label: "Engine version", choices: [["8.4", "MySQL 8.4"], ["8.0", "MySQL 8.0"]], half: true },
       { name: "master_user", label: "Master user", value: "admin", required: true, half: true },
       { name: "database_name", label: "Initial database (optional)", half: true },
       ...passwordFields("Master password"),

@@ -5,6 +5,17 @@ import { newPassword, passwordFields, showDialog } from "../shared/dialog.js";
 import { $, actionButton, actionsCell, definitionList, hint, show, table } from "../shared/elements.js";
 import { state } from "../shared/state.js";
 
+const kNewestVersion = "8.4";
+
+function upgradeEngine() {
+  showDialog({
+    title: `Upgrade to MySQL ${kNewestVersion}`, ok: "Check and upgrade",
+    text: "Nothing changes if the check finds an error. Otherwise all sessions are closed. An upgrade cannot be undone, so take a snapshot first.",
+    fields: [],
+    act: () => callOwner("PUT", url`/v1/clusters/${clusterId}`, { config: { engine_version: kNewestVersion } }),
+  });
+}
+
 function changeWindow() {
   showDialog({
     title: "Maintenance window", ok: "Save", text: "Instances that have pending changes are restarted in this weekly window.",
@@ -77,7 +88,9 @@ export function showSettings() {
     ["Data API", onOrOff(config.data_api)], ["Deletion protection", onOrOff(isProtected)],
     ["Local write forwarding", onOrOff(config.local_write_forwarding)], ["Global write forwarding", onOrOff(config.global_write_forwarding)],
     ["Side effects", config.side_effects ? "on" : "paused"],
-    ["Engine mode", config.engine_mode], ["Encryption at rest", encryptionText(state.status.encryption)]]));
-  show($("security-actions"), actionButton("Reset the master password…", "admin", resetPassword), actionButton("Change the access…", "admin", changeAccess));
+    ["Engine version", state.status.engine_version], ["Engine mode", config.engine_mode],
+    ["Encryption at rest", encryptionText(state.status.encryption)]]));
+  show($("security-actions"), actionButton("Reset the master password…", "admin", resetPassword), actionButton("Change the access…", "admin", changeAccess),
+    ...(state.status.engine_version === kNewestVersion ? [] : [actionButton(`Upgrade to ${kNewestVersion}…`, "admin", upgradeEngine)]));
   showTags();
 }

@@ -2,7 +2,10 @@
 // columns) and routine.
 #include <algorithm>
 
+#include "core/base/versions/version_differences.h"
+#include "core/engine/catalog/versioned_privileges.h"
 #include "core/engine/exec/ddl/account/account_editor.h"
+#include "core/engine/exec/ddl/version_rules.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/plan/virtual_table.h"
 #include "core/engine/txn/catalog/catalog_view.h"
@@ -109,14 +112,15 @@ void AddStatic(const GrantTarget& target, Privilege privilege, const sql::Privil
 }
 
 template <typename Statement>
-RequestedPrivileges CollectPrivileges(const GrantTarget& target, const Statement& tree) {
+RequestedPrivileges CollectPrivileges(SessionContext& session, const GrantTarget& target,
+                                      const Statement& tree) {
+  const EngineVersion version = EngineVersionOf(session);
+  const std::set<std::string> known = catalog::DynamicPrivilegesIn(version);
   RequestedPrivileges requested;
   if (tree.all) {
     requested.whole = target.allowed();
-    if (target.kind == GrantTarget::Kind::kGlobal) {
-      const auto& all = catalog::DynamicPrivileges();
-      requested.dynamic.assign(all.begin(), all.end());
-    }
+    if (target.kind == GrantTarget::Kind::kGlobal)
+      requested.dynamic.assign(known.begin(), known.end());
   }
   for (const sql::PrivilegeItem& item : tree.privileges) {
     if (item.name == "USAGE") continue;
@@ -125,7 +129,12 @@ RequestedPrivileges CollectPrivileges(const GrantTarget& target, const Statement
       AddStatic(target, *privilege, item, &requested);
       continue;
     }
-    if (!catalog::DynamicPrivileges().contains(name)) throw MakeError(ErrorCode::kSyntaxError);
+    if (!ExistsIn(version, DifferenceKind::kPrivilege, name) && AcceptsAllVersions(session)) {
+      for (std::string& equivalent : catalog::EquivalentPrivileges(version, name))
+        requested.dynamic.push_back(std::move(equivalent));
+      continue;
+    }
+    if (!known.contains(name)) throw MakeError(ErrorCode::kSyntaxError);
     if (target.kind != GrantTarget::Kind::kGlobal)
       throw MakeError(ErrorCode::kIllegalPrivilegeLevelFor, name);
     requested.dynamic.push_back(name);
@@ -369,7 +378,7 @@ void AccountEditor::Grant(const sql::GrantStatement& tree) {
   if (tree.roles) return GrantRoles(tree);
   WarnIfSuperListed(session_, tree);
   const GrantTarget target = ResolveGrantTarget(session_, tree);
-  RequestedPrivileges requested = CollectPrivileges(target, tree);
+  RequestedPrivileges requested = CollectPrivileges(session_, target, tree);
   if (tree.with_grant_option) requested.whole.Add(Privilege::kGrantOption);
   const bool is_global = target.kind == GrantTarget::Kind::kGlobal;
   if (tree.has_as && !is_global) throw MakeError(ErrorCode::kUnsupportedUseOfGrantAs);
@@ -413,7 +422,7 @@ void AccountEditor::Revoke(const sql::RevokeStatement& tree) {
     session_.RequirePrivilege("CREATE USER", "", "", "");
   } else {
     target = ResolveGrantTarget(session_, tree);
-    requested = CollectPrivileges(target, tree);
+    requested = CollectPrivileges(session_, target, tree);
     RequireMayGrant(session_, Grantor(), target, requested);
   }
   const bool partial = session_.UnsignedVariable("partial_revokes") != 0;

@@ -5,8 +5,10 @@
 #include <algorithm>
 
 #include "core/base/random.h"
+#include "core/base/versions/version_differences.h"
 #include "core/engine/exec/ddl/account/account_editor.h"
 #include "core/engine/exec/ddl/account/password_strength.h"
+#include "core/engine/exec/ddl/version_rules.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
@@ -58,11 +60,18 @@ void ApplyIamAuth(const sql::AuthOption& auth, Account* account) {
 }
 
 bool DefaultsToNativePassword(SessionContext& session) {
+  const EngineVersion version = EngineVersionOf(session);
   Arena arena;
   types::DataType type;
-  const types::Value plugin = session.SystemVariable("default_authentication_plugin",
-                                                     plan::VariableScope::kGlobal, &type, &arena);
-  return plugin.is_string() && plugin.bytes() == protocol::kNativePlugin;
+  const auto text_of = [&](std::string_view name) -> std::string_view {
+    if (!ExistsIn(version, DifferenceKind::kVariable, name)) return {};
+    const types::Value value =
+        session.SystemVariable(name, plan::VariableScope::kGlobal, &type, &arena);
+    return value.is_string() ? value.bytes() : std::string_view();
+  };
+  return DefaultAuthenticationPlugin(version, text_of("authentication_policy"),
+                                     text_of("default_authentication_plugin")) ==
+         protocol::kNativePlugin;
 }
 
 }  // namespace

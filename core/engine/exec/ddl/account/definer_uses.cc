@@ -3,7 +3,9 @@
 #include <array>
 #include <set>
 
+#include "core/engine/catalog/versioned_privileges.h"
 #include "core/engine/exec/ddl/account/account_editor.h"
+#include "core/engine/exec/ddl/version_rules.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/txn/catalog/catalog_view.h"
 #include "core/engine/txn/transaction.h"
@@ -52,7 +54,8 @@ void CheckDefinerUses(SessionContext& session, std::string_view operation,
     const std::string quoted = fmt::format("'{}'@'{}'", account.user, account.host);
     for (uint8_t kind = 0; kind < kDefinedObjectKinds; ++kind) {
       if (!definers.Has(static_cast<DefinedObjectKind>(kind), name)) continue;
-      if (!HasPrivilege(session, "SET_USER_ID")) {
+      if (!HasPrivilege(session, catalog::PrivilegeIn(EngineVersionOf(session),
+                                                      "ALLOW_NONEXISTENT_DEFINER"))) {
         throw MakeError(ErrorCode::kCannotUserReferencedAsDefiner, operation, quoted,
                         kDefinedObjectNames[kind]);
       }

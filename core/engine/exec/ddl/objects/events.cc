@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/clock.h"
+#include "core/base/versions/version_differences.h"
 #include "core/engine/catalog/event_schedule.h"
 #include "core/engine/exec/ddl.h"
 #include "core/engine/exec/ddl/ddl_internal.h"
@@ -262,7 +263,7 @@ StatementResult DropEvent(SessionContext& session, const sql::DropRoutineStateme
   return {};
 }
 
-std::string ShowCreateEvent(const EventDef& event) {
+std::string ShowCreateEvent(const EventDef& event, EngineVersion version) {
   const size_t at = event.definer.rfind('@');
   std::string text = "CREATE DEFINER=";
   sql::AppendIdentifier(&text, event.definer.substr(0, at));
@@ -272,8 +273,9 @@ std::string ShowCreateEvent(const EventDef& event) {
   sql::AppendIdentifier(&text, event.name);
   text.append(" ON SCHEDULE ").append(ScheduleText(event));
   text += event.preserve ? " ON COMPLETION PRESERVE" : " ON COMPLETION NOT PRESERVE";
-  constexpr std::string_view kStatus[] = {" ENABLE", " DISABLE", " DISABLE ON SLAVE"};
-  text += kStatus[static_cast<size_t>(event.status)];
+  const std::string_view clauses[] = {"ENABLE", "DISABLE",
+                                      ValueIn(version, "clause of a replicated event")};
+  text.append(" ").append(clauses[static_cast<size_t>(event.status)]);
   if (!event.comment.empty()) {
     text += " COMMENT ";
     sql::AppendString(&text, event.comment);

@@ -4,9 +4,11 @@
 #include <algorithm>
 
 #include "core/base/clock.h"
+#include "core/engine/catalog/versioned_privileges.h"
 #include "core/engine/exec/ddl.h"
 #include "core/engine/exec/ddl/ddl_internal.h"
 #include "core/engine/exec/ddl/table/table_builder.h"
+#include "core/engine/exec/ddl/version_rules.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/sql/ast/trigger.h"
 #include "core/engine/sql/printer.h"
@@ -95,10 +97,13 @@ std::string ResolveDefiner(SessionContext& session, bool written, const sql::Acc
   CheckAccountNameLength(account);
   std::string definer = fmt::format("{}@{}", account.user, account.host);
   if (definer == session.account()) return definer;
-  session.RequirePrivilege("SET_USER_ID", "", "", "");
+  const EngineVersion version = EngineVersionOf(session);
+  session.RequirePrivilege(catalog::PrivilegeIn(version, "SET_ANY_DEFINER"), "", "", "");
   const catalog::AccountSetPtr accounts = session.transaction().catalog().Accounts();
   const catalog::Account* found = accounts->Find(account.user, account.host);
   if (found == nullptr) {
+    session.RequirePrivilege(catalog::PrivilegeIn(version, "ALLOW_NONEXISTENT_DEFINER"), "", "",
+                             "");
     session.diagnostics().Note(ErrorCode::kNoSuchUser, account.user, account.host);
   } else if (found->dynamic.contains("SYSTEM_USER")) {
     session.RequirePrivilege("SYSTEM_USER", "", "", "");

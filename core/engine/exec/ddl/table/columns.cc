@@ -13,6 +13,7 @@
 #include "core/engine/exec/ddl/table/table_builder.h"
 #include "core/engine/exec/ddl/table/timestamp_defaults.h"
 #include "core/engine/exec/ddl/table/utf8mb4_collation.h"
+#include "core/engine/exec/ddl/version_rules.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/sql/parser.h"
 #include "core/engine/sql/printer.h"
@@ -74,10 +75,13 @@ void SetColumnSrid(SessionContext& session, uint32_t srid, ColumnDef* column) {
 
 /// Checks that an AUTO_INCREMENT column has an integer or floating-point type and no default other
 /// than NULL.
-void CheckAutoIncrementColumn(const ColumnDef& column, const sql::ColumnDefinition& syntax) {
+void CheckAutoIncrementColumn(SessionContext& session, const ColumnDef& column,
+                              const sql::ColumnDefinition& syntax) {
   const bool numeric = column.type.IsInteger() || column.type.id == TypeId::kFloat ||
                        column.type.id == TypeId::kDouble;
-  if (!numeric) throw MakeError(ErrorCode::kWrongFieldSpec, column.name);
+  const bool is_removed =
+      HasRemovedAutoIncrement(EngineVersionOf(session), column) && !AcceptsAllVersions(session);
+  if (!numeric || is_removed) throw MakeError(ErrorCode::kWrongFieldSpec, column.name);
   if (syntax.default_value != nullptr && !IsNullLiteral(syntax.default_value))
     throw MakeError(ErrorCode::kInvalidDefault, column.name);
 }
@@ -245,7 +249,7 @@ ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& synt
   column.type.nullable = takes_nulls && !primary;
   column.auto_increment = syntax.auto_increment || serial;
   if (column.auto_increment && syntax.generated == sql::GeneratedKind::kNone)
-    CheckAutoIncrementColumn(column, syntax);
+    CheckAutoIncrementColumn(session, column, syntax);
   if (syntax.generated != sql::GeneratedKind::kNone) {
     RejectValueAttributes(syntax);
     column.generated = StoredText(session, *syntax.generated_as);

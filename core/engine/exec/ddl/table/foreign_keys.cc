@@ -1,9 +1,11 @@
 // Validates foreign keys across tables and maintains the references between parents and children.
 #include <algorithm>
 
+#include "core/base/versions/version_differences.h"
 #include "core/engine/exec/ddl/alter/table_changes.h"
 #include "core/engine/exec/ddl/ddl_internal.h"
 #include "core/engine/exec/ddl/table/table_builder.h"
+#include "core/engine/exec/ddl/version_rules.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/txn/catalog/catalog_view.h"
 #include "core/engine/txn/catalog/catalog_writer.h"
@@ -72,8 +74,29 @@ const catalog::IndexDef* FindIndexStartingWith(const TableDef& parent,
   return found == parent.indexes.end() ? nullptr : &*found;
 }
 
-void CheckAgainstParent(const TableDef& child, const ForeignKeyDef& key, const TableDef& parent,
-                        Charsets charsets) {
+/// Applies restrict_fk_on_non_standard_key to a foreign key that is being linked to its parent.
+void CheckParentKeyIsUnique(SessionContext& session, const ForeignKeyDef& key,
+                            const TableDef& parent) {
+  constexpr std::string_view kVariable = "restrict_fk_on_non_standard_key";
+  constexpr ErrorCode kDeprecatedNonStandardKey{6124}, kFkNoUniqueIndexParent{6125};
+  if (!ExistsIn(EngineVersionOf(session), DifferenceKind::kVariable, kVariable) ||
+      IsUniqueKey(parent, key.parent_columns))
+    return;
+  if (session.UnsignedVariable(kVariable) != 0 && !AcceptsAllVersions(session))
+    throw SqlError(kFkNoUniqueIndexParent, "HY000",
+                   fmt::format("Failed to add the foreign key constraint. Missing unique key for "
+                               "constraint '{}' in the referenced table '{}'",
+                               key.name, key.parent_table));
+  session.diagnostics().Add(
+      types::Severity::kWarning, kDeprecatedNonStandardKey,
+      fmt::format("Foreign key '{}' refers to non-unique key or partial key. This is deprecated "
+                  "and will be removed in a future release.",
+                  key.name));
+}
+
+/// `is_new` is false if the foreign key was already linked to this parent.
+void CheckAgainstParent(SessionContext& session, const TableDef& child, const ForeignKeyDef& key,
+                        const TableDef& parent, Charsets charsets, bool is_new) {
   if (parent.partitioning.active()) throw MakeError(ErrorCode::kForeignKeyOnPartitioned);
   for (size_t i = 0; i < key.columns.size(); ++i) {
     const catalog::ColumnDef* column = parent.FindColumn(key.parent_columns[i]);
@@ -85,6 +108,7 @@ void CheckAgainstParent(const TableDef& child, const ForeignKeyDef& key, const T
       throw MakeError(ErrorCode::kFkCannotUseVirtualColumn, key.name, column->name);
     RequireCompatible(key, child.columns[key.columns[i]], *column, charsets);
   }
+  if (is_new) CheckParentKeyIsUnique(session, key, parent);
   if (FindIndexStartingWith(parent, key.parent_columns) == nullptr) {
     throw MakeError(ErrorCode::kFkNoIndexParent, key.name, key.parent_table);
   }
@@ -224,7 +248,7 @@ void CheckOrphanedForeignKeys(SessionContext& session, const TableDef* old_table
         &child == &table ||
         (old_table != nullptr &&
          std::ranges::count(old_table->referenced_by, std::pair{child.schema, child.name}) > 0);
-    if (!known) CheckAgainstParent(child, key, table, Charsets::kEqual);
+    if (!known) CheckAgainstParent(session, child, key, table, Charsets::kEqual, /*is_new=*/true);
   });
 }
 
@@ -262,8 +286,9 @@ void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
         old_table != nullptr && NamesParent(*old_table, key.parent_schema, key.parent_table);
     if (!known) session.RequirePrivilege("REFERENCES", key.parent_schema, key.parent_table, "");
     if (!renamed && (checks || parent->engine == "InnoDB"))
-      CheckAgainstParent(new_table, key, *parent,
-                         existed ? CharsetRuleForExistingKeys(session) : Charsets::kEqual);
+      CheckAgainstParent(session, new_table, key, *parent,
+                         existed ? CharsetRuleForExistingKeys(session) : Charsets::kEqual,
+                         !existed);
     const std::pair child{new_table.schema, new_table.name};
     if (known && std::ranges::count(parent->referenced_by, child) > 0) {
       // The parent's definition does not change, so other sessions may still access its rows.

@@ -1,0 +1,22 @@
+// Only an instance can read the engine version of a volume. sixfoldd therefore records what the
+// instances report in the file <data_dir>/control/engine_version of each host, so that the version
+// is also known while the cluster is stopped, and to programs that do not open the volume.
+#pragma once
+
+#include <optional>
+
+#include "core/base/status.h"
+#include "core/cluster/config/cluster_config.h"
+
+namespace sixfold::topology {
+
+/// Returns nullopt if this host has not yet seen an instance of this release that knows the
+/// version.
+std::optional<EngineVersion> ReadRecordedEngineVersion(const ClusterConfig& cluster);
+/// Replaces the file durably.
+Status RecordEngineVersion(const ClusterConfig& cluster, EngineVersion version);
+
+/// Returns the recorded version, or else the requested one, or else kOriginalEngineVersion.
+EngineVersion EngineVersionOf(const ClusterConfig& cluster);
+
+}  // namespace sixfold::topology
