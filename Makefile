@@ -154,9 +154,10 @@ fuzz-sql: deps-clang ## Run random statements against a cluster under ASan and U
 	@ninja -C $(ASAN) -j$(JOBS) programs
 	@$(PYTHON) test/fuzz/random_statements.py --build $(ASAN) --seconds $(or $(SECONDS),60) --seed $(or $(SEED),1)
 
-fuzz-differential: deps-test programs ## Compare random scripts with MySQL: SECONDS=n (default: 60) or STATEMENTS=n, SEED=n (default: 1)
+fuzz-differential: deps-test programs ## Compare random scripts with MySQL: SECONDS=n (default: 60) or STATEMENTS=n, SEED=n, ENGINE_VERSION=8.4
 	@$(PYTHON) test/integration/differential/run_stateful_fuzzer.py --build $(RELEASE) --jobs $(JOBS) --first-seed $(or $(SEED),1) \
-	  $(if $(SECONDS),--seconds $(SECONDS)) $(if $(STATEMENTS),--statements $(STATEMENTS)) --output $(RELEASE)/fuzz-differential
+	  $(if $(SECONDS),--seconds $(SECONDS)) $(if $(STATEMENTS),--statements $(STATEMENTS)) --output $(RELEASE)/fuzz-differential \
+	  --engine-version $(or $(ENGINE_VERSION),8.0)
 
 fuzz-plans: deps-test programs ## Find queries that examine far more rows than in MySQL: SEEDS=n (default: 5), SEED=n (default: 1)
 	@$(PYTHON) test/integration/differential/run_plan_fuzzer.py --build $(RELEASE) --first-seed $(or $(SEED),1) $(if $(SEEDS),--seeds $(SEEDS))

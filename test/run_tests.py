@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Runs the tests of a build and ends with the line `N passed, N failed, N skipped`.
 
-    run_tests.py --build build/release [--tier TIER] [--only unit|sim|sql|remote|peer|mysql|integration|model ...]
+    run_tests.py --build build/release [--tier TIER] [--only KIND ...]
                  [--part PART] [--filter TEXT] [--jobs 2] [--new-seeds 500]
 
 unit         every bin/*_test (GoogleTest)
@@ -10,13 +10,15 @@ sql          test/sql/**/*.test against a cluster started for it
 remote       the same files against an instance that uses read servers, with a tiny cache
 peer         the same files against a writer of a multi-master cluster that is not the coordinator
 mysql        the same files against a real MySQL 8.0 (test/sql/mysql_server.py), which must give the same results
+mysql-8.4    the same files against a real MySQL 8.4
+sql-8.0      the same files against a cluster of engine version 8.0
 integration  every file in test/integration/*/*.py that defines test cases (unittest)
 model        the models of the quorum protocol, checked by SPIN (test/model)
 
 A unit test is slow if its name contains "Slow", an integration test if it is marked @slow. The tiers are:
 
 test      everything except slow tests, browser tests, image tests and long simulations (the default; `make test`)
-slow      the slow tests, and the SQL tests on a remote instance and on a second writer
+slow      the slow tests, and the SQL tests on a remote instance, a second writer, version 8.0 and MySQL 8.4
 browser   the integration tests marked @browser
 image     the integration tests marked @image, which need `make image`
 long-sim  the remaining fixed seeds, coverage of the rare branches, and seeds that are drawn at random
@@ -59,9 +61,10 @@ SQL_TIMEOUT_S = 1200
 INTEGRATION_TIMEOUT_S = 1800
 MODEL_TIMEOUT_S = 1800
 SIM_TIMEOUT_S = 600
-KINDS = ("model", "mysql", "remote", "peer", "sql", "integration", "unit", "sim")  # Jobs of unknown length start in this order.
-KINDS_OF_TIER = {"test": tuple(kind for kind in KINDS if kind not in ("remote", "peer")), "all": KINDS,
-                 "slow": ("remote", "peer", "unit", "integration"), "browser": ("integration",), "image": ("integration",),
+SLOW_SQL_KINDS = ("mysql-8.4", "sql-8.0", "remote", "peer")
+KINDS = ("model", "mysql", *SLOW_SQL_KINDS, "sql", "integration", "unit", "sim")  # Jobs of unknown length start in this order.
+KINDS_OF_TIER = {"test": tuple(kind for kind in KINDS if kind not in SLOW_SQL_KINDS), "all": KINDS,
+                 "slow": (*SLOW_SQL_KINDS, "unit", "integration"), "browser": ("integration",), "image": ("integration",),
                  "long-sim": ("sim",), "check": ("unit", "sim", "sql", "integration"),
                  "sanitize": ("unit", "sim", "sql", "integration")}
 # The subjects of each part. A subject is a directory of test/integration, or else a kind. "control" has all the others.
@@ -271,10 +274,12 @@ def run_sql(options, server="sql"):
     outcome = Outcome()
     log = options.logs / f"{server}.log"
     command = [sys.executable]
-    if server == "mysql":
-        command += [str(ROOT / "test/sql/run_on_mysql.py")]
+    if server.startswith("mysql"):
+        command += [str(ROOT / "test/sql/run_on_mysql.py"), "--version", "8.4" if server == "mysql-8.4" else "8.0"]
     else:
         command += [str(ROOT / "test/integration/run_sql_on_cluster.py"), "--build", str(options.build)]
+    if server == "sql-8.0":
+        command += ["--engine-version", "8.0"]
     if server in ("remote", "peer"):
         command.append(f"--{server}")
     if options.filter:
@@ -365,15 +370,15 @@ def jobs_of_kind(kind, options):
     binaries = options.build / "bin"
     if kind == "model":
         return {kind: run_models}
-    if kind == "mysql":
-        return {kind: functools.partial(run_sql, server="mysql")}
+    if kind in ("mysql", "mysql-8.4"):
+        return {kind: functools.partial(run_sql, server=kind)}
     if kind == "unit":
         return {f"unit {binary.name}": functools.partial(run_unit, binary) for binary in sorted(binaries.glob("*_test"))}
     if kind == "sim":
         return sim_jobs(options) if (binaries / "sim").exists() and not options.filter else {}
     if not all((binaries / name).exists() for name in ("sixfoldd", "sixfold-storage", "sixfold-compute", "sixfold-proxy", "sixfoldctl")):
         return {kind: lambda _: missing_programs(kind)}
-    if kind in ("sql", "remote", "peer"):
+    if kind in ("sql", "sql-8.0", "remote", "peer"):
         return {kind: functools.partial(run_sql, server=kind)}
     return {f"integration {test_file.stem}": functools.partial(run_integration, test_file)
             for test_file in sorted((ROOT / "test/integration").glob("*/*.py"))

@@ -1,5 +1,8 @@
 #!/usr/bin/python3
-"""Starts a cluster and runs the tests in test/sql against its writer. The last line of output gives the totals."""
+"""Starts a cluster and runs the tests in test/sql against its writer. The last line of output gives the totals.
+
+By default, the files run on the default engine version, and those that mention 8.0 in a directive also on that version.
+"""
 import argparse
 import pathlib
 import re
@@ -9,6 +12,9 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 from lib.cluster import ROOT, Cluster
 from lib.replication.multi_writer import PATIENT, coordinator_of, with_writers
+
+sys.path.insert(0, str(ROOT / "test/sql"))
+from run_sql_tests import select_for_version
 
 STATEMENT_TIMEOUT_S = 60
 TINY_CACHE_BYTES = 64 << 10
@@ -37,9 +43,17 @@ def run_remotely(cluster, files):
     cluster.query("SET GLOBAL sixfold_pushdown_min_rows = 0")
     if others := [path for path in files if path not in explaining]:
         runs.append(run_files(cluster, others))
-    totals = [re.findall(r"(\d+) passed, (\d+) failed, (\d+) skipped", run.stdout)[-1] for run in runs]
-    print("{} passed, {} failed, {} skipped".format(*(sum(map(int, column)) for column in zip(*totals))))
-    return max(abs(run.returncode) for run in runs)
+    return runs
+
+
+def run_on_version(options, version, files):
+    """Returns the completed runs of the files on a new cluster."""
+    change = read_remotely if options.remote else with_writers(2) if options.peer else None
+    settings = {"backtrack_window_s": 3600, **(PATIENT if options.peer else {})}
+    with Cluster(options.build.resolve(), settings=settings, change=change, engine_version=version) as cluster:
+        if options.peer:
+            return [run_files(cluster, files, peer="db-2" if coordinator_of(cluster) == "db-1" else "db-1")]
+        return run_remotely(cluster, files) if options.remote else [run_files(cluster, files)]
 
 
 def main():
@@ -48,16 +62,20 @@ def main():
     parser.add_argument("--filter", default="")
     parser.add_argument("--remote", action="store_true", help="let the instances use read servers, with a tiny cache and push-down of all scans")
     parser.add_argument("--peer", action="store_true", help="use a writer of a multi-master cluster that is not the coordinator")
+    parser.add_argument("--engine-version", choices=("8.0", "8.4"), help="run all files on this version only")
     options = parser.parse_args()
     files = sorted(path for path in (ROOT / "test/sql").rglob("*.test") if options.filter in str(path))
     if not files:
         print("0 passed, 0 failed, 0 skipped")
         return 0
-    change = read_remotely if options.remote else with_writers(2) if options.peer else None
-    with Cluster(options.build.resolve(), settings={"backtrack_window_s": 3600, **(PATIENT if options.peer else {})}, change=change) as cluster:
-        if options.peer:
-            return run_files(cluster, files, peer="db-2" if coordinator_of(cluster) == "db-1" else "db-1").returncode
-        return run_remotely(cluster, files) if options.remote else run_files(cluster, files).returncode
+    for_8_0 = [path for path in files if re.search(rb"^# (engine version 8.0|in 8.0 only)$", path.read_bytes(), re.M)]
+    runs = []
+    for version, candidates in ({options.engine_version: files} if options.engine_version else {"8.4": files, "8.0": for_8_0}).items():
+        if selected := select_for_version(candidates, version):
+            runs += run_on_version(options, version, selected)
+    totals = [re.findall(r"(\d+) passed, (\d+) failed, (\d+) skipped", run.stdout)[-1] for run in runs]
+    print("{} passed, {} failed, {} skipped".format(*(sum(map(int, column)) for column in zip((0, 0, 0), *totals))))
+    return max((abs(run.returncode) for run in runs), default=0)
 
 
 if __name__ == "__main__":

@@ -1,7 +1,8 @@
-"""Starts a real MySQL 8.0 server, which the tests use as the reference for MySQL's behaviour.
+"""Starts a real MySQL server, which the tests use as the reference for MySQL's behaviour.
 
 Debian does not package MySQL. The binaries are taken from the directory in SIXFOLD_MYSQL, which must
-contain bin/mysqld. If that is not set, micromamba downloads them from conda-forge, once per user.
+contain bin/mysqld. If that is not set, micromamba downloads them from conda-forge, once per user. MySQL 8.4 is one of the
+programs of conda_programs.py.
 
     with MySqlServer(programs()) as server:
         ...  # Connect to 127.0.0.1 and server.port as root, without a password.
@@ -12,9 +13,14 @@ import pathlib
 import shutil
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
+from lib.services.conda_programs import MYSQL_84  # noqa: E402
+
+VERSIONS = ("8.0", "8.4")
 PACKAGES = ["mysql-server=8.0", "mysql-client=8.0"]
 CACHE_DIRECTORY = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "sixfold/mysql-8.0"
 
@@ -23,8 +29,12 @@ class Missing(Exception):
     """Raised if MySQL is not installed and cannot be downloaded. The message gives the reason."""
 
 
-def programs():
+def programs(version="8.0"):
     """Returns the directory of the MySQL binaries, downloading them on first use. Raises Missing on failure."""
+    if version == "8.4":
+        if problem := MYSQL_84.install():
+            raise Missing(f"cannot install MySQL 8.4 from conda-forge: {problem}")
+        return pathlib.Path(MYSQL_84.find()).parent
     configured = os.environ.get("SIXFOLD_MYSQL")
     if configured:
         directory = pathlib.Path(configured) / "bin"
@@ -89,7 +99,7 @@ class MySqlServer:
         self.process = subprocess.Popen(
             [*common, f"--port={self.port}", "--bind-address=127.0.0.1", f"--socket={self.directory / 'socket'}",
              "--mysqlx=0", "--disable-log-bin", "--character-set-server=utf8mb4",
-             "--collation-server=utf8mb4_0900_ai_ci", "--local-infile=1", *self.settings],
+             "--collation-server=utf8mb4_0900_ai_ci", "--local-infile=1", "--loose-mysql-native-password=ON", *self.settings],
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         deadline = time.monotonic() + 60
         while self.query("SELECT 1").returncode != 0:

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs test/sql against a real MySQL 8.0, to verify that the expected results match MySQL's behaviour.
+"""Runs test/sql against a real MySQL, to verify that the expected results match MySQL's behaviour.
 
 Files marked `# sixfold only` are reported as not applicable and are not counted. If MySQL is not
 available (see mysql_server.py), all other files are skipped. The last line of output has the totals."""
@@ -8,8 +8,8 @@ import pathlib
 import subprocess
 import sys
 
-from mysql_server import Missing, MySqlServer, programs
-from run_sql_tests import select_for_mysql
+from mysql_server import VERSIONS, Missing, MySqlServer, programs
+from run_sql_tests import select_for_mysql, select_for_version
 
 DIRECTORY = pathlib.Path(__file__).resolve().parent
 # InnoDB recalculates a table's statistics in a background thread. If that happens during an INSERT, a row is counted twice, which
@@ -20,10 +20,12 @@ MYSQL_OPTIONS = ["--innodb-flush-log-at-trx-commit=0", "--skip-innodb-doublewrit
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--filter", default="")
+    parser.add_argument("--version", choices=VERSIONS, default="8.0")
     options = parser.parse_args()
     files = select_for_mysql(sorted(path for path in DIRECTORY.rglob("*.test") if options.filter in str(path)))
+    files = select_for_version(files, options.version)
     try:
-        directory = programs()
+        directory = programs(options.version)
     except Missing as reason:
         print(f"{reason}\n0 passed, 0 failed, {len(files)} skipped")
         return 0

@@ -43,6 +43,12 @@ Lines that begin with '#' are comments. The following comments are directives:
     # coordinator only: REASON     The file shows state that only the coordinator of a multi-master cluster
                                    has, so it is not run on the other writers.
     # alone                        The file would disturb other files, so it runs by itself after them.
+    # engine version V             The file applies only to a server of version V, which is 8.0 or 8.4.
+
+The following directives apply to the next step:
+
+    # in V only                    The step is skipped on servers of other versions.
+    # differs from MySQL V: REASON On a stock server of that version, the step runs, but its result is not compared.
 
 --record replaces the expected results with the actual ones. Review the diff before committing it.
 
@@ -75,6 +81,12 @@ class Step:
     def __init__(self, line, connection, statement, expected):
         self.line, self.connection, self.statement, self.expected = line, connection, statement, expected
         self.comments = []
+
+    def applies_to(self, version):
+        return all(match[1] == version for line in self.comments if (match := re.fullmatch(r"# in (\S+) only", line)))
+
+    def differs_from_mysql(self, version):
+        return any(line.startswith(f"# differs from MySQL {version}: ") for line in self.comments)
 
 
 def parse(path):
@@ -294,9 +306,11 @@ class FileRun:
             return
         recorded = []
         for step in steps:
-            actual = self.step(step)
+            actual = self.step(step) if step.applies_to(self.options.version) else step.expected
             if self.options.record:
                 recorded.append((step, actual))
+            elif self.options.stock and step.differs_from_mysql(self.options.version):
+                continue
             elif not matches(step.expected, actual):
                 self.failures.append(f"{self.path}:{step.line}: {step.statement}\n  expected:\n    "
                                      + "\n    ".join(step.expected) + "\n  got:\n    " + "\n    ".join(actual))
@@ -346,6 +360,17 @@ def select_for_mysql(files):
     return selected
 
 
+def select_for_version(files, version):
+    """Returns the files that apply to servers of this version."""
+    return [path for path in files if set(re.findall(rb"^# engine version (\S+)$", path.read_bytes(), re.M)) <= {version.encode()}]
+
+
+def server_version(options):
+    """Returns the first two numbers of the server's version, such as "8.4"."""
+    with Connection(options, None).raw as connection:
+        return ".".join(connection.get_server_info().split(".")[:2])
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--host", default="127.0.0.1")
@@ -363,6 +388,8 @@ def main():
     if options.stock and options.user != "admin":
         become_admin(options)
     files = [f.resolve() for f in options.files] or sorted(ROOT.rglob("*.test"))
+    options.version = server_version(options)
+    files = select_for_version(files, options.version)
     if options.stock:
         files = select_for_mysql(files)
     if options.coordinator_port:

@@ -58,6 +58,7 @@ class Sixfold(Server):
             for mount in pair:
                 mount.mkdir(parents=True, exist_ok=True)
         lines = ["clusters:", "  - id: bench", f"    master_user: {USER}", f"    master_password: {PASSWORD}",
+                 "    master_auth_plugin: mysql_native_password",  # The other servers use this plugin too.
                  f"    data_dir: {self.directory}/var", "    azs:",
                  *(f"      - {{name: {zone}, mounts: [{first}, {second}]}}" for zone, (first, second) in mounts.items()),
                  "    instances:",

@@ -26,10 +26,10 @@ class Clusters(DbClusterTest):
             self.created, DBClusterIdentifier=self.main.id, DBClusterArn=f"arn:aws:rds:{REGION}:{ACCOUNT}:cluster:{self.main.id}",
             Engine=ENGINE, MasterUsername="admin", DatabaseName="app", BackupRetentionPeriod=3, BacktrackWindow=600,
             DBSubnetGroup="private", PreferredMaintenanceWindow="sun:03:00-sun:04:00", DBClusterMembers=[], DeletionProtection=False,
-            IAMDatabaseAuthenticationEnabled=False, HttpEndpointEnabled=False, DBClusterParameterGroup="default.aurora-mysql8.0",
+            IAMDatabaseAuthenticationEnabled=False, HttpEndpointEnabled=False, DBClusterParameterGroup="default.aurora-mysql8.4",
             ServerlessV2ScalingConfiguration=None, TagList=[{"Key": "team", "Value": "a b"}])
         self.assertEqual([group["VpcSecurityGroupId"] for group in self.created["VpcSecurityGroups"]], ["sg-01", "sg-02"])
-        self.assertEqual(self.main.query("USE app", "SELECT CONCAT('8.0.mysql_aurora.', @@aurora_version)"), [self.created["EngineVersion"]])
+        self.assertEqual(self.main.query("USE app", "SELECT CONCAT('8.4.mysql_aurora.', @@aurora_version)"), [self.created["EngineVersion"]])
 
     def test_clusters_are_found_by_any_name_and_by_filters(self):
         def found(**selection):
@@ -200,9 +200,10 @@ class Clusters(DbClusterTest):
 
     def test_the_engine_and_its_classes_are_listed(self):
         (version,) = self.rds.describe_db_engine_versions(Engine=ENGINE, DefaultOnly=True)["DBEngineVersions"]
-        self.assertHas(version, EngineVersion=self.created["EngineVersion"], DBParameterGroupFamily="aurora-mysql8.0")
+        self.assertHas(version, EngineVersion=self.created["EngineVersion"], DBParameterGroupFamily="aurora-mysql8.4")
         self.assertEqual(self.rds.describe_db_engine_versions(Engine="postgres")["DBEngineVersions"], [])
-        pages = list(self.rds.get_paginator("describe_orderable_db_instance_options").paginate(Engine=ENGINE, PaginationConfig={"PageSize": 20}))
+        pages = list(self.rds.get_paginator("describe_orderable_db_instance_options").paginate(
+            Engine=ENGINE, EngineVersion="8.4", PaginationConfig={"PageSize": 20}))
         classes = [option["DBInstanceClass"] for page in pages for option in page["OrderableDBInstanceOptions"]]
         self.assertEqual((len(pages[0]["OrderableDBInstanceOptions"]), len(set(classes))), (20, len(classes)))
         self.assertLessEqual({"db.r6g.large", "db.t4g.medium", "db.serverless"}, set(classes))

@@ -8,7 +8,7 @@ from lib.rds_clusters import ENGINE, DbClusterTest
 FURTHER_FILTERS = {"DescribeGlobalClusters": {"db-cluster-id", "region"}, "DescribeDBClusters": {"db-cluster-resource-id"},
                    "DescribeDBClusterParameters": {"parameter-name"}, "DescribeDBParameters": {"parameter-name"},
                    "DescribeEngineDefaultParameters": {"parameter-name"}}
-DEFAULT_GROUP = "default.aurora-mysql8.0"
+DEFAULT_GROUP = "default.aurora-mysql8.4"
 
 
 def documented_filters(operation):
@@ -24,7 +24,7 @@ def documented_filters(operation):
 class Filters(DbClusterTest):
     def test_no_documented_filter_is_refused_or_ignored(self):
         required = {"DBClusterIdentifier": self.server.id, "DBClusterParameterGroupName": DEFAULT_GROUP, "DBParameterGroupName": DEFAULT_GROUP,
-                    "DBParameterGroupFamily": "aurora-mysql8.0"}
+                    "DBParameterGroupFamily": "aurora-mysql8.4"}
         self.rds.create_global_cluster(GlobalClusterIdentifier="empty", Engine=ENGINE)
         self.rds.create_db_cluster_snapshot(DBClusterIdentifier=self.server.id, DBClusterSnapshotIdentifier="first")
         supported = set(re.findall(r"`(Describe\w+)`", (ROOT / "docs/reference/aws-actions.md").read_text()))

@@ -3,7 +3,7 @@ from lib.aws import ACCOUNT, REGION, AwsCluster, AwsTest
 from lib.backups import one_instance
 from lib.runtime_clusters import ctl_json
 
-FAMILY = "aurora-mysql8.0"
+FAMILY = "aurora-mysql8.4"
 DEFAULT = "default." + FAMILY
 
 

@@ -22,7 +22,7 @@ class Serving(BinlogTest):
     def setUp(self):
         self.sql = self.enterContext(self.server.connect(timeout_s=60))
         run(self.sql, "FLUSH BINARY LOGS")
-        self.file, self.position, _, _, self.gtids = run(self.sql, "SHOW MASTER STATUS")[0]
+        self.file, self.position, _, _, self.gtids = run(self.sql, "SHOW BINARY LOG STATUS")[0]
 
     def follower(self):
         connection = self.server.connect(timeout_s=60)
@@ -135,7 +135,7 @@ class Serving(BinlogTest):
             with self.assertSqlError(1290):
                 run(reader, "FLUSH BINARY LOGS")
             with self.assertSqlError(1235, "connect to the writer"):
-                run(reader, "FLUSH LOGS", "FLUSH TABLES WITH READ LOCK", "SHOW MASTER STATUS")
+                run(reader, "FLUSH LOGS", "FLUSH TABLES WITH READ LOCK", "SHOW BINARY LOG STATUS")
 
 
 class Lifecycle(BinlogTest):
@@ -164,13 +164,13 @@ class Lifecycle(BinlogTest):
             self.assertEqual([event.type for event in dump(cluster.connect())[3:]], TRANSACTION)
             for instance in ("db-1", "db-2", "db-3"):
                 self.assertEqual(cluster.query("SELECT @@log_bin, @@server_uuid, @@server_id", instance), identity)
-            gtids = cluster.query("SHOW MASTER STATUS")[0][4]
+            gtids = cluster.query("SHOW BINARY LOG STATUS")[0][4]
             self.assertEqual(gtids, f"{identity[0][1]}:1")
 
             self.switch(cluster, "OFF")
             with self.assertSqlError(1381):
                 cluster.query("SHOW BINARY LOGS")
-            cluster.query("RESET MASTER")
+            cluster.query("RESET BINARY LOGS AND GTIDS")
             self.assertEqual(cluster.query("SELECT @@gtid_executed, @@gtid_purged"), (("", ""),))
             self.switch(cluster, "ROW")
             self.assertEqual([row[0] for row in cluster.query("SHOW BINARY LOGS")], ["mysql-bin-changelog.000002"])
@@ -189,7 +189,7 @@ class Lifecycle(BinlogTest):
             used_uuids = set()
             # The second time has the files of the log, and the first precedes them.
             for time, pending in ((times[1], True), (times[1], False), (times[0], True)):
-                file, _, _, _, gtids = cluster.query("SHOW MASTER STATUS")[0]
+                file, _, _, _, gtids = cluster.query("SHOW BINARY LOG STATUS")[0]
                 used_uuids.add(cluster.query("SELECT @@server_uuid"))
                 self.switch(cluster, "OFF")
                 if pending:

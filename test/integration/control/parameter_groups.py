@@ -9,7 +9,7 @@ from lib.runtime_clusters import address_of, ctl_json, query_at
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
 
-DEFAULT = "default.aurora-mysql8.0"
+DEFAULT = "default.aurora-mysql8.4"
 
 
 class ParameterGroups(IntegrationTest):

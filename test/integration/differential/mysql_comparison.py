@@ -75,7 +75,7 @@ class MySqlComparison(IntegrationTest):
 
         `ours` and `theirs` are functions that return the script of a seed for Sixfold and for MySQL.
         """
-        with self.cluster() as cluster:
+        with self.cluster(engine_version="8.0") as cluster:
             for seed in SEEDS:
                 schema = f"{name}{seed}"
                 both = zip(run_script(cluster.port(), schema, ours(seed)), run_script(self.mysql.port, schema, theirs(seed)), strict=True)
@@ -94,7 +94,7 @@ class MySqlComparison(IntegrationTest):
         self.compare_scripts("families", script, script)
 
     def test_definitions_give_the_same_dump_and_restore_on_either(self):
-        with self.cluster() as cluster:
+        with self.cluster(engine_version="8.0") as cluster:
             text = EVERYTHING.read_text()
             # MySQL's dump changes slightly after a dump and restore, so both rounds are compared.
             for schema in ("everything", "restored"):
@@ -106,7 +106,7 @@ class MySqlComparison(IntegrationTest):
                 text = dumps[1]
 
     def test_mysql_client_programs_work(self):
-        with self.cluster() as cluster:
+        with self.cluster(engine_version="8.0") as cluster:
             port = cluster.port()
             self.load(port, "everything", EVERYTHING.read_text())
             self.assertIn("Uptime:", self.run_program("mysqladmin", port, "status"))
@@ -119,7 +119,7 @@ class MySqlComparison(IntegrationTest):
             self.assertIn("Average number of seconds", out)
 
     def test_zlib_and_zstd_compression(self):
-        with self.cluster() as cluster:
+        with self.cluster(engine_version="8.0") as cluster:
             for algorithm in ("zlib", "zstd"):
                 for tls in ("DISABLED", "REQUIRED"):
                     text = self.run_program("mysql", cluster.port(), f"--compression-algorithms={algorithm}", f"--ssl-mode={tls}",

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs random scripts on Sixfold and on MySQL 8.0, and prints a small script for each kind of difference.
+"""Runs random scripts on Sixfold and on MySQL, and prints a small script for each kind of difference.
 
 It starts both servers (--build), or uses two that are running on 127.0.0.1 (--port and --mysql-port). The run ends at
 the first limit that it reaches; without a limit it takes 60 seconds. The exit status is 1 if there is a difference.

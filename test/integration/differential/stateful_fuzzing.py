@@ -38,6 +38,15 @@ class StatefulFuzzing(IntegrationTest):
         """Differences in errors, affected rows and insert ids are only reported here, because a few are known to remain."""
         self.assert_no_differences(Options(first_seed=1001, seeds=200, jobs=2, examples=1, shrink_seconds=10), ("rows", "contents"))
 
+    @slow
+    def test_scripts_agree_with_mysql_8_4(self):
+        try:
+            self.servers = self.enterContext(start_servers(self.build, "8.4"))
+        except Missing as reason:
+            self.skipTest(str(reason))
+        self.assert_no_differences(Options(first_seed=1, seeds=8, jobs=2, examples=1, shrink_seconds=10))
+        self.assert_no_differences(Options(first_seed=1001, seeds=40, jobs=2, examples=1, shrink_seconds=10), ("rows", "contents"))
+
     def test_a_difference_in_contents_is_found_and_shrunk(self):
         # The servers have different versions, so storing the version is a difference that is always there.
         columns = comma_list(["version TEXT", removable("n INT", "n")])

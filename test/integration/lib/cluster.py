@@ -100,9 +100,12 @@ class Cluster:
     `settings` overrides entries under `settings` in the configuration file, and `mounts` is the number of mounts per
     AZ. `change` is a function that edits the cluster's configuration before it is written. If `fakes` is true, the
     programs in test/integration/fakes replace the real ones, which is sufficient for testing supervision.
+
+    Without `engine_version`, the cluster has the version in SIXFOLD_ENGINE_VERSION, or else the default version. The
+    master account uses mysql_native_password in every version, because many tests log in with handmade packets.
     """
 
-    def __init__(self, build, settings=None, mounts=2, fakes=False, change=None):
+    def __init__(self, build, settings=None, mounts=2, fakes=False, change=None, engine_version=None):
         self.build = pathlib.Path(build)
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="sixfold-t-"))
         self.id = "t" + self.directory.name.rsplit("-", 1)[1].replace("_", "x")  # The RDS API allows no underscores.
@@ -120,7 +123,8 @@ class Cluster:
                 shutil.copy2(fake if fake.exists() else self.build / "bin" / name, self.programs / name)
         base = {"hang_after_ms": 1000 * self.slow, "segment_bytes": 4 << 20, "recent_bytes": 64 << 20}
         self.config = {"clusters": [{
-            "id": self.id, "master_user": "admin", "master_password": "secret", "data_dir": str(self.directory / "var"),
+            "id": self.id, "master_user": "admin", "master_password": "secret", "master_auth_plugin": "mysql_native_password",
+            "data_dir": str(self.directory / "var"),
             "azs": [{"name": f"az-{az}", "mounts": [str(self.directory / f"az-{az}/disk{n + 1}") for n in range(mounts)]}
                     for az in "abc"],
             "instances": [{"id": "db-1", "az": "az-a", "tier": 0}, {"id": "db-2", "az": "az-b", "tier": 1},
@@ -134,6 +138,8 @@ class Cluster:
             ] + [{"name": f"db-{n}", "type": "instance", "listen": "127.0.0.1:0", "instance": f"db-{n}"} for n in (1, 2, 3)],
             "settings": {**base, **(settings or {})},
         }]}
+        if engine_version := engine_version or os.environ.get("SIXFOLD_ENGINE_VERSION"):
+            self.config["clusters"][0]["engine_version"] = engine_version
         if change:
             change(self.config["clusters"][0])
         self.config_path = self.directory / "sixfold.yaml"

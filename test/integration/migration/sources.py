@@ -17,7 +17,7 @@ class EverySource:
         self.assert_reported(result["warnings"], "`no_key` has no unique key")
         self.assert_reported(result["warnings"], "`no_transactions` uses the MyISAM engine")
         self.assert_same_contents(*AWKWARD_DATABASES)
-        self.assertEqual([row[1] for row in self.target.query(EVENTS)], ["SLAVESIDE_DISABLED", "DISABLED"])
+        self.assertEqual([row[1] for row in self.target.query(EVENTS)], ["REPLICA_SIDE_DISABLED", "DISABLED"])
         collations = "SELECT column_name, REPLACE(collation_name, 'mb3', '') FROM information_schema.columns WHERE table_name = 'strings' ORDER BY 1"
         self.assertEqual(self.target.query(collations), self.source.query(collations))
 

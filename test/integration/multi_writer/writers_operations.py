@@ -42,14 +42,14 @@ class BinaryLog(WritersTest):
         first = coordinator_of(cluster)
         second = next(name for name, role in roles_of(cluster).items() if role == "writer" and name != first)
         coordinator, peer = self.session(cluster, first), self.session(cluster, second)
-        for statement in ("SHOW MASTER STATUS", "SHOW BINARY LOGS", "SHOW BINLOG EVENTS") * 50:
+        for statement in ("SHOW BINARY LOG STATUS", "SHOW BINARY LOGS", "SHOW BINLOG EVENTS") * 50:
             run(coordinator, INCREMENT)
             self.assertEqual(run(peer, statement)[-1], run(coordinator, statement)[-1], statement)
         cluster.kill(first)
         eventually(lambda: coordinator_of(cluster) == second, 60, "the promotion of the other writer")
-        before = run(peer, "SHOW MASTER STATUS")
+        before = run(peer, "SHOW BINARY LOG STATUS")
         increment(peer)
-        self.assertNotEqual(run(peer, "SHOW MASTER STATUS"), before)
+        self.assertNotEqual(run(peer, "SHOW BINARY LOG STATUS"), before)
 
 
 class LossOfTheCoordinator(WritersTest):

@@ -23,5 +23,6 @@ class OldBackups(IntegrationTest):
                 self.assertNotIn("warning", output.stdout)
                 address = address_of(cluster, new)
                 self.assertEqual({name: checksum(query_at(address, sql)) for name, sql in QUERIES.items()}, checksums, options)
+                self.assertEqual(query_at(address, "SELECT @@sixfold_engine_version"), (("8.0",),))
                 self.assertEqual(query_at(address, "SELECT @@GLOBAL.wait_timeout, @@GLOBAL.net_read_timeout"), ((222, 11),))
                 cluster.ctl("cluster", "delete", new, "--skip-final-snapshot")

@@ -25,6 +25,7 @@ class Upgrade(IntegrationTest):
         expected = json.loads((cluster.directory / CHECKSUMS).read_text())
         with cluster:
             self.assert_every_instance_has(cluster, expected)
+            self.assertEqual((cluster.query("SELECT VERSION()")[0][0][:4], cluster.status()["engine_version"]), ("8.0.", "8.0"))
             eventually(lambda: int((cluster.directory / "var/format").read_text().split()[0]) > data_format, 60,
                        "the data format to rise")
             self.assert_no_copy_was_rebuilt(cluster)

@@ -12,7 +12,7 @@ DUPLICATE_KEY, KEY_NOT_FOUND, BAD_CHECKSUM, MUST_STOP, PURGED, FATAL, TYPE_MISMA
 class FromMySql(ReplicaTest):
     @classmethod
     def setUpClass(cls):
-        cls.start_servers(MySql80(), change=one_instance)
+        cls.start_servers(MySql80(), change=one_instance, engine_version="8.0")
 
     def setUp(self):
         self.follow()

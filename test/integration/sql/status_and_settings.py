@@ -91,11 +91,11 @@ class StatusAndSettings(IntegrationTest):
                 ("Com_alter_tablespace", "CREATE TABLESPACE s", "DROP TABLESPACE s"),
                 ("Com_install_component Com_uninstall_component", "INSTALL COMPONENT 'file://component_validate_password'",
                  "UNINSTALL COMPONENT 'file://component_validate_password'"),
-                ("Com_change_replication_source Com_change_master", "CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = 1"),
+                ("Com_change_replication_source", "CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = 1"),
                 ("Com_change_repl_filter", "CHANGE REPLICATION FILTER REPLICATE_DO_DB = ()"),
-                ("Com_replica_start Com_slave_start", "START REPLICA SQL_THREAD"),
-                ("Com_show_replica_status Com_show_slave_status", "SHOW REPLICA STATUS"),
-                ("Com_replica_stop Com_slave_stop Com_reset", "STOP REPLICA", "RESET REPLICA ALL"),
+                ("Com_replica_start", "START REPLICA SQL_THREAD"),
+                ("Com_show_replica_status", "SHOW REPLICA STATUS"),
+                ("Com_replica_stop Com_reset", "STOP REPLICA", "RESET REPLICA ALL"),
                 ("Created_tmp_files", "SET tmp_table_size = 1024",
                  "WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 900) "
                  "SELECT COUNT(*) FROM (SELECT DISTINCT CONCAT(i, REPEAT('x', 4000)) FROM n) AS wide")):

@@ -8,7 +8,7 @@ resource "aws_db_subnet_group" "shop" {
 
 resource "aws_db_parameter_group" "reports" {
   name       = "reports"
-  family     = "aurora-mysql8.0"
+  family     = "aurora-mysql8.4"
   depends_on = [aws_db_subnet_group.shop]
 
   parameter {

@@ -20,7 +20,7 @@
             DBClusterIdentifier: ${cluster}
             DBClusterMembers:
               DBClusterMember: {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: db-1, IsClusterWriter: 'true', PromotionTier: '0'}
-            DBClusterParameterGroup: default.aurora-mysql8.0
+            DBClusterParameterGroup: default.aurora-mysql8.4
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DbClusterResourceId: masked
@@ -29,7 +29,7 @@
             Endpoint: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
             HttpEndpointEnabled: 'false'
             IAMDatabaseAuthenticationEnabled: 'true'
@@ -70,7 +70,7 @@
           DBInstanceIdentifier: shop-1
           DBName: shop
           DBParameterGroups:
-            DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0}
+            DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4}
           DBSubnetGroup: {DBSubnetGroupArn: 'arn:aws:rds:us-east-1:000000000000:subgrp:default', DBSubnetGroupName: default}
     status: 200
 - request:
@@ -94,7 +94,7 @@
             DBClusterIdentifier: shop
             DBClusterMembers:
               DBClusterMember: {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: shop-1, IsClusterWriter: 'true', PromotionTier: '1'}
-            DBClusterParameterGroup: default.aurora-mysql8.0
+            DBClusterParameterGroup: default.aurora-mysql8.4
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DatabaseName: shop
@@ -104,7 +104,7 @@
             Endpoint: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
             HttpEndpointEnabled: 'false'
             IAMDatabaseAuthenticationEnabled: 'false'
@@ -143,7 +143,7 @@
             DBInstanceStatus: available
             DBName: shop
             DBParameterGroups:
-              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0, ParameterApplyStatus: in-sync}
+              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -156,7 +156,7 @@
             DeletionProtection: 'false'
             Endpoint: {Address: masked, Port: masked}
             Engine: aurora-mysql
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
             LicenseModel: general-public-license
@@ -226,7 +226,7 @@
           DBInstanceIdentifier: shop-1
           DBName: shop
           DBParameterGroups:
-            DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0}
+            DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4}
           DBSubnetGroup: {DBSubnetGroupArn: 'arn:aws:rds:us-east-1:000000000000:subgrp:default', DBSubnetGroupName: default}
     status: 200
 - request:

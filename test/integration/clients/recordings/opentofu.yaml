@@ -10,7 +10,7 @@
     status: 200
 - request:
     headers: {Content-Type: application/x-www-form-urlencoded}
-    parameters: {Action: CreateDBClusterParameterGroup, DBClusterParameterGroupName: shop, DBParameterGroupFamily: aurora-mysql8.0, Description: Managed by Terraform,
+    parameters: {Action: CreateDBClusterParameterGroup, DBClusterParameterGroupName: shop, DBParameterGroupFamily: aurora-mysql8.4, Description: Managed by Terraform,
       Version: '2014-10-31'}
     path: /
     service: rds
@@ -38,7 +38,7 @@
     members:
       DescribeDBClusterParameterGroupsResult:
         DBClusterParameterGroups:
-          DBClusterParameterGroup: {DBClusterParameterGroupArn: 'arn:aws:rds:us-east-1:000000000000:cluster-pg:shop', DBClusterParameterGroupName: shop, DBParameterGroupFamily: aurora-mysql8.0,
+          DBClusterParameterGroup: {DBClusterParameterGroupArn: 'arn:aws:rds:us-east-1:000000000000:cluster-pg:shop', DBClusterParameterGroupName: shop, DBParameterGroupFamily: aurora-mysql8.4,
             Description: Managed by Terraform}
     status: 200
 - request:
@@ -115,7 +115,7 @@
             Endpoint: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
             HttpEndpointEnabled: 'true'
             IAMDatabaseAuthenticationEnabled: 'false'
@@ -159,7 +159,7 @@
           DBInstanceIdentifier: shop-1
           DBName: shop
           DBParameterGroups:
-            DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0}
+            DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4}
           DBSubnetGroup: {DBSubnetGroupArn: 'arn:aws:rds:us-east-1:000000000000:subgrp:default', DBSubnetGroupName: default}
     status: 200
 - request:
@@ -194,7 +194,7 @@
             Endpoint: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
             HttpEndpointEnabled: 'true'
             IAMDatabaseAuthenticationEnabled: 'false'
@@ -235,7 +235,7 @@
             DBInstanceStatus: available
             DBName: shop
             DBParameterGroups:
-              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0, ParameterApplyStatus: in-sync}
+              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -248,7 +248,7 @@
             DeletionProtection: 'false'
             Endpoint: {Address: masked, Port: masked}
             Engine: aurora-mysql
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
             LicenseModel: general-public-license
@@ -281,7 +281,7 @@
           DBInstanceIdentifier: shop-2
           DBName: shop
           DBParameterGroups:
-            DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0}
+            DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4}
           DBSubnetGroup: {DBSubnetGroupArn: 'arn:aws:rds:us-east-1:000000000000:subgrp:default', DBSubnetGroupName: default}
     status: 200
 - request:
@@ -318,7 +318,7 @@
             Endpoint: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
             HttpEndpointEnabled: 'true'
             IAMDatabaseAuthenticationEnabled: 'false'
@@ -359,7 +359,7 @@
             DBInstanceStatus: available
             DBName: shop
             DBParameterGroups:
-              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0, ParameterApplyStatus: in-sync}
+              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -372,7 +372,7 @@
             DeletionProtection: 'false'
             Endpoint: {Address: masked, Port: masked}
             Engine: aurora-mysql
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
             LicenseModel: general-public-license
@@ -431,7 +431,7 @@
     members:
       DescribeDBClusterParameterGroupsResult:
         DBClusterParameterGroups:
-          DBClusterParameterGroup: {DBClusterParameterGroupArn: 'arn:aws:rds:us-east-1:000000000000:cluster-pg:shop', DBClusterParameterGroupName: shop, DBParameterGroupFamily: aurora-mysql8.0,
+          DBClusterParameterGroup: {DBClusterParameterGroupArn: 'arn:aws:rds:us-east-1:000000000000:cluster-pg:shop', DBClusterParameterGroupName: shop, DBParameterGroupFamily: aurora-mysql8.4,
             Description: Managed by Terraform}
     status: 200
 - request:
@@ -490,7 +490,7 @@
             Endpoint: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
             HttpEndpointEnabled: 'true'
             IAMDatabaseAuthenticationEnabled: 'false'
@@ -531,7 +531,7 @@
             DBInstanceStatus: available
             DBName: shop
             DBParameterGroups:
-              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0, ParameterApplyStatus: in-sync}
+              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -544,7 +544,7 @@
             DeletionProtection: 'false'
             Endpoint: {Address: masked, Port: masked}
             Engine: aurora-mysql
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
             LicenseModel: general-public-license
@@ -584,7 +584,7 @@
             DBInstanceStatus: available
             DBName: shop
             DBParameterGroups:
-              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0, ParameterApplyStatus: in-sync}
+              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -597,7 +597,7 @@
             DeletionProtection: 'false'
             Endpoint: {Address: masked, Port: masked}
             Engine: aurora-mysql
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
             LicenseModel: general-public-license
@@ -671,7 +671,7 @@
     members:
       DescribeDBClusterParameterGroupsResult:
         DBClusterParameterGroups:
-          DBClusterParameterGroup: {DBClusterParameterGroupArn: 'arn:aws:rds:us-east-1:000000000000:cluster-pg:shop', DBClusterParameterGroupName: shop, DBParameterGroupFamily: aurora-mysql8.0,
+          DBClusterParameterGroup: {DBClusterParameterGroupArn: 'arn:aws:rds:us-east-1:000000000000:cluster-pg:shop', DBClusterParameterGroupName: shop, DBParameterGroupFamily: aurora-mysql8.4,
             Description: Managed by Terraform}
     status: 200
 - request:
@@ -758,7 +758,7 @@
             Endpoint: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
             HttpEndpointEnabled: 'true'
             IAMDatabaseAuthenticationEnabled: 'false'
@@ -802,7 +802,7 @@
           DBInstanceIdentifier: shop-2
           DBName: shop
           DBParameterGroups:
-            DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0}
+            DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4}
           DBSubnetGroup: {DBSubnetGroupArn: 'arn:aws:rds:us-east-1:000000000000:subgrp:default', DBSubnetGroupName: default}
     status: 200
 - request:
@@ -840,7 +840,7 @@
             Endpoint: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
             HttpEndpointEnabled: 'true'
             IAMDatabaseAuthenticationEnabled: 'false'
@@ -882,7 +882,7 @@
             DBInstanceStatus: available
             DBName: shop
             DBParameterGroups:
-              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0, ParameterApplyStatus: in-sync}
+              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -895,7 +895,7 @@
             DeletionProtection: 'false'
             Endpoint: {Address: masked, Port: masked}
             Engine: aurora-mysql
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
             LicenseModel: general-public-license
@@ -996,7 +996,7 @@
     status: 200
 - request:
     headers: {Content-Type: application/x-www-form-urlencoded}
-    parameters: {Action: CreateDBParameterGroup, DBParameterGroupFamily: aurora-mysql8.0, DBParameterGroupName: reports, Description: Managed by Terraform, Version: '2014-10-31'}
+    parameters: {Action: CreateDBParameterGroup, DBParameterGroupFamily: aurora-mysql8.4, DBParameterGroupName: reports, Description: Managed by Terraform, Version: '2014-10-31'}
     path: /
     service: rds
   response:
@@ -1023,7 +1023,7 @@
     members:
       DescribeDBParameterGroupsResult:
         DBParameterGroups:
-          DBParameterGroup: {DBParameterGroupArn: 'arn:aws:rds:us-east-1:000000000000:pg:reports', DBParameterGroupFamily: aurora-mysql8.0, DBParameterGroupName: reports,
+          DBParameterGroup: {DBParameterGroupArn: 'arn:aws:rds:us-east-1:000000000000:pg:reports', DBParameterGroupFamily: aurora-mysql8.4, DBParameterGroupName: reports,
             Description: Managed by Terraform}
     status: 200
 - request:
@@ -1086,7 +1086,7 @@
             DbClusterResourceId: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             LicenseModel: aurora-mysql
             MasterUsername: admin
@@ -1128,7 +1128,7 @@
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop-restored
             DBClusterIdentifier: shop-restored
             DBClusterMembers: ''
-            DBClusterParameterGroup: default.aurora-mysql8.0
+            DBClusterParameterGroup: default.aurora-mysql8.4
             DBSubnetGroup: shop
             DatabaseInsightsMode: standard
             DatabaseName: shop
@@ -1138,7 +1138,7 @@
             Endpoint: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
             HttpEndpointEnabled: 'false'
             IAMDatabaseAuthenticationEnabled: 'false'
@@ -1197,7 +1197,7 @@
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop-clone
             DBClusterIdentifier: shop-clone
             DBClusterMembers: ''
-            DBClusterParameterGroup: default.aurora-mysql8.0
+            DBClusterParameterGroup: default.aurora-mysql8.4
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DatabaseName: shop
@@ -1207,7 +1207,7 @@
             Endpoint: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
             HttpEndpointEnabled: 'false'
             IAMDatabaseAuthenticationEnabled: 'false'
@@ -1265,7 +1265,7 @@
     members:
       DescribeDBClusterParameterGroupsResult:
         DBClusterParameterGroups:
-          DBClusterParameterGroup: {DBClusterParameterGroupArn: 'arn:aws:rds:us-east-1:000000000000:cluster-pg:shop', DBClusterParameterGroupName: shop, DBParameterGroupFamily: aurora-mysql8.0,
+          DBClusterParameterGroup: {DBClusterParameterGroupArn: 'arn:aws:rds:us-east-1:000000000000:cluster-pg:shop', DBClusterParameterGroupName: shop, DBParameterGroupFamily: aurora-mysql8.4,
             Description: Managed by Terraform}
     status: 200
 - request:
@@ -1321,7 +1321,7 @@
             DbClusterResourceId: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             LicenseModel: aurora-mysql
             MasterUsername: admin
@@ -1368,7 +1368,7 @@
             Endpoint: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
             HttpEndpointEnabled: 'true'
             IAMDatabaseAuthenticationEnabled: 'false'
@@ -1409,7 +1409,7 @@
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop-clone
             DBClusterIdentifier: shop-clone
             DBClusterMembers: ''
-            DBClusterParameterGroup: default.aurora-mysql8.0
+            DBClusterParameterGroup: default.aurora-mysql8.4
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DatabaseName: shop
@@ -1419,7 +1419,7 @@
             Endpoint: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
             HttpEndpointEnabled: 'false'
             IAMDatabaseAuthenticationEnabled: 'false'
@@ -1457,7 +1457,7 @@
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop-restored
             DBClusterIdentifier: shop-restored
             DBClusterMembers: ''
-            DBClusterParameterGroup: default.aurora-mysql8.0
+            DBClusterParameterGroup: default.aurora-mysql8.4
             DBSubnetGroup: shop
             DatabaseInsightsMode: standard
             DatabaseName: shop
@@ -1467,7 +1467,7 @@
             Endpoint: masked
             Engine: aurora-mysql
             EngineMode: provisioned
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
             HttpEndpointEnabled: 'false'
             IAMDatabaseAuthenticationEnabled: 'false'
@@ -1506,7 +1506,7 @@
             DBInstanceStatus: available
             DBName: shop
             DBParameterGroups:
-              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0, ParameterApplyStatus: in-sync}
+              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -1519,7 +1519,7 @@
             DeletionProtection: 'false'
             Endpoint: {Address: masked, Port: masked}
             Engine: aurora-mysql
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
             LicenseModel: general-public-license
@@ -1559,7 +1559,7 @@
             DBInstanceStatus: available
             DBName: shop
             DBParameterGroups:
-              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0, ParameterApplyStatus: in-sync}
+              DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -1572,7 +1572,7 @@
             DeletionProtection: 'false'
             Endpoint: {Address: masked, Port: masked}
             Engine: aurora-mysql
-            EngineVersion: 8.0.mysql_aurora.3.06.0
+            EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
             LicenseModel: general-public-license
@@ -1599,7 +1599,7 @@
     members:
       DescribeDBParameterGroupsResult:
         DBParameterGroups:
-          DBParameterGroup: {DBParameterGroupArn: 'arn:aws:rds:us-east-1:000000000000:pg:reports', DBParameterGroupFamily: aurora-mysql8.0, DBParameterGroupName: reports,
+          DBParameterGroup: {DBParameterGroupArn: 'arn:aws:rds:us-east-1:000000000000:pg:reports', DBParameterGroupFamily: aurora-mysql8.4, DBParameterGroupName: reports,
             Description: Managed by Terraform}
     status: 200
 - request:
@@ -1812,7 +1812,7 @@
           DBInstanceIdentifier: shop-2
           DBName: shop
           DBParameterGroups:
-            DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0}
+            DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4}
           DBSubnetGroup: {DBSubnetGroupArn: 'arn:aws:rds:us-east-1:000000000000:subgrp:default', DBSubnetGroupName: default}
     status: 200
 - request:
@@ -1838,7 +1838,7 @@
           DBInstanceIdentifier: shop-1
           DBName: shop
           DBParameterGroups:
-            DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.0}
+            DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4}
           DBSubnetGroup: {DBSubnetGroupArn: 'arn:aws:rds:us-east-1:000000000000:subgrp:default', DBSubnetGroupName: default}
     status: 200
 - request:

@@ -35,7 +35,7 @@ class Topology:
         return Client(*self.login)
 
     def position(self):
-        return run(self.source, self.peer.position_statement if self.from_peer else "SHOW MASTER STATUS")[0][:2]
+        return run(self.source, self.peer.position_statement if self.from_peer else "SHOW BINARY LOG STATUS")[0][:2]
 
     def reset(self, databases):
         """Ends replication, and drops the databases on both sides."""
@@ -90,7 +90,8 @@ def start_topology(build, name):
     # With one applier thread, MySQL shows the cause of an error in its status.
     options = ["--local-infile=1", "--character-set-server=utf8mb4", "--loose-replica-parallel-workers=0",
                *(option.replace("--", "--loose-") for option in MYSQL_OPTIONS)]
-    with PEERS[peer_name](options, parent="/dev/shm") as peer, Cluster(build, settings={"hang_after_ms": 60000}, change=configure) as cluster:
+    with (PEERS[peer_name](options, parent="/dev/shm") as peer,
+          Cluster(build, settings={"hang_after_ms": 60000}, change=configure, engine_version="8.0") as cluster):
         cluster.allow_error("replication (applier|receiver): ")
         for server, definer in ((cluster, USER), (peer, "admin")):
             server.query(f"CREATE USER {definer} ACCOUNT LOCK")

@@ -10,7 +10,7 @@ from lib.cluster import Cluster
 from .comparison import Servers
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "sql"))
-from mysql_server import Missing, MySqlServer, programs
+from mysql_server import VERSIONS, Missing, MySqlServer, programs
 
 __all__ = ["Missing", "add_server_options", "chosen_servers", "start_servers"]
 
@@ -25,7 +25,7 @@ def keep_only_writer(config):
 
 
 @contextlib.contextmanager
-def start_mysql():
+def start_mysql(version):
     """Yields a MySQL server that is restarted whenever it crashes, which random statements occasionally make it do."""
     stopping = threading.Event()
 
@@ -34,7 +34,7 @@ def start_mysql():
             if mysql.process.poll() is not None:
                 mysql.process = subprocess.Popen(mysql.process.args, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
-    with MySqlServer(programs(), MYSQL_OPTIONS) as mysql:
+    with MySqlServer(programs(version), MYSQL_OPTIONS) as mysql:
         mysql.query("CREATE USER admin IDENTIFIED BY 'secret'; GRANT ALL ON *.* TO admin").check_returncode()
         watcher = threading.Thread(target=restart_after_crashes)
         watcher.start()
@@ -46,14 +46,15 @@ def start_mysql():
 
 
 @contextlib.contextmanager
-def start_servers(build):
-    """Yields the addresses of both servers. Raises Missing if MySQL is not available."""
-    with start_mysql() as mysql, Cluster(build, settings={"hang_after_ms": 60000}, change=keep_only_writer) as cluster:
+def start_servers(build, version="8.0"):
+    """Yields the addresses of both servers, which have the same version. Raises Missing if MySQL is not available."""
+    with start_mysql(version) as mysql, Cluster(build, settings={"hang_after_ms": 60000}, change=keep_only_writer, engine_version=version) as cluster:
         yield Servers(cluster.port(), mysql.port)
 
 
 def add_server_options(parser):
     parser.add_argument("--build", type=pathlib.Path, help="start a cluster from this build directory, and a MySQL server")
+    parser.add_argument("--engine-version", choices=VERSIONS, default="8.0", help="the version of both servers with --build (default: %(default)s)")
     parser.add_argument("--port", type=int, help="the port of a running Sixfold cluster")
     parser.add_argument("--mysql-port", type=int, help="the port of a running MySQL server")
     parser.add_argument("--user", default=Servers.user, help="the account on both running servers (default: %(default)s)")
@@ -67,7 +68,7 @@ def chosen_servers(arguments):
         sys.exit("Specify either --build, or --port and --mysql-port.")
     running = contextlib.nullcontext(Servers(arguments.port, arguments.mysql_port, arguments.user, arguments.password))
     try:
-        with start_servers(arguments.build.resolve()) if arguments.build else running as servers:
+        with start_servers(arguments.build.resolve(), arguments.engine_version) if arguments.build else running as servers:
             yield servers
     except Missing as reason:
         sys.exit(str(reason))

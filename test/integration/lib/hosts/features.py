@@ -200,7 +200,7 @@ def binary_log(s):
     s.config["parameters"] = {"binlog_format": "ROW"}
     yield
     yield
-    name, position, *_ = s.sql("SHOW MASTER STATUS")[0]
+    name, position, *_ = s.sql("SHOW BINARY LOG STATUS")[0]
     s.change()
     s.test.assertIn("Update_rows", [event[2] for event in s.sql(f"SHOW BINLOG EVENTS IN '{name}' FROM {position}")])
 
@@ -211,7 +211,7 @@ def external_source(s):
                       endpoints=[{"name": "main", "type": "cluster", "listen": "0.0.0.0:0"}])
     source = s.test.enterContext(Cluster(s.test.build, settings={"hang_after_ms": 20_000}, change=serve_binary_log))
     yield
-    name, position, *_ = source.query("SHOW MASTER STATUS")[0]
+    name, position, *_ = source.query("SHOW BINARY LOG STATUS")[0]
     s.sql(f"CALL mysql.rds_set_external_source('{BRIDGE}', {source.port()}, 'admin', 'secret', '{name}', {position}, 0)", "START REPLICA")
     source.query("CREATE DATABASE e")
     yield

@@ -37,7 +37,7 @@ def run(connection, *statements):
 
 def position_of(connection):
     """Returns the current file and position."""
-    return run(connection, "SHOW MASTER STATUS")[0][:2]
+    return run(connection, "SHOW BINARY LOG STATUS")[0][:2]
 
 
 def encode_gtids(text):
@@ -113,7 +113,7 @@ class MySqlReplica(mysql_server.MySqlServer):
 
     def catch_up(self, cluster, timeout_s=60):
         """Waits until the replica has applied everything that the cluster has logged."""
-        gtids = cluster.query("SHOW MASTER STATUS")[0][4]
+        gtids = cluster.query("SHOW BINARY LOG STATUS")[0][4]
         eventually(lambda: self.execute(f"SELECT WAIT_FOR_EXECUTED_GTID_SET('{gtids}', 1)") == ((0,),) or self.errors(), timeout_s, "the replica")
         if errors := self.errors():
             raise Failure(f"replication has stopped: {errors}")
