@@ -1438,6 +1438,7 @@ paths:
               properties:
                 deletion_protection: {type: boolean}
                 config: {$ref: "#/components/schemas/ClusterPatch"}
+                dry_run: {type: boolean, description: "The change is checked and described, but not made."}
       responses:
         "200":
           description: The modified cluster.
@@ -3058,6 +3059,8 @@ components:
         port: {type: integer, description: The port of the cluster endpoint.}
         writer: {type: string, description: "The ID of the writer, or an empty string."}
         pending_master_password: {type: boolean, description: A new master password is waiting for a writer.}
+        engine_version: {type: string, enum: ["8.0", "8.4"], description: The version of the data. The member of `config` is the requested version.}
+        upgrading_engine: {type: boolean}
         backtracking: {type: boolean}
         paused: {type: boolean, description: "True if the cluster is pausing, paused or resuming. Its state remains available."}
         secondary: {type: boolean, description: "True if the cluster is a secondary of a global cluster, which is ok without being writable."}
@@ -3144,7 +3147,7 @@ components:
       description: |
         Keys of the configuration file. Mappings are merged key by key, and null removes a key. The keys are
         `master_password`, `parameters`, `parameter_group`, `tags`, `annotations`, `serverless`, `iam_authentication`,
-        `data_api`, `local_write_forwarding`, `global_write_forwarding`, `side_effects`, `engine_mode`,
+        `data_api`, `local_write_forwarding`, `global_write_forwarding`, `side_effects`, `engine_mode`, `engine_version`,
         `cloudwatch`, `upgrade`, `maintenance_window`, `auto_scaling`, `settings`, `backup` (`retention_days` and
         `verify_interval_s`; for a new cluster also `enabled`), `instances` and `endpoints`. `port` and `allow` apply to all TCP endpoints.
 
@@ -3384,6 +3387,7 @@ components:
         used_by: {type: array, items: {type: string}, description: "Cluster IDs, or instances as <cluster>/<instance>."}
         parameters: {$ref: "#/components/schemas/StringMap"}
         apply_methods: {$ref: "#/components/schemas/StringMap"}
+        engine_version: {type: string, description: The version of the group's family in the RDS API.}
         tags: {$ref: "#/components/schemas/StringMap"}
 
     ParameterGroupChange:
@@ -3602,7 +3606,8 @@ components:
         lsn: {type: integer, format: int64}
         bytes: {type: integer, format: int64}
         tags: {$ref: "#/components/schemas/StringMap"}
-        master_user: {type: string, description: This member and the next four describe the cluster when the snapshot was taken.}
+        master_user: {type: string, description: This member and the next five describe the cluster when the snapshot was taken.}
+        engine_version: {type: string}
         master_auth_plugin: {type: string}
         database_name: {type: string}
         encryption:
@@ -3715,6 +3720,7 @@ components:
       properties:
         cluster: {type: string}
         engine_mode: {type: string, enum: [provisioned, multimaster]}
+        engine_version: {type: string, enum: ["8.0", "8.4"]}
         health: {$ref: "#/components/schemas/Health"}
         pause: {$ref: "#/components/schemas/Pause"}
         encryption: {$ref: "#/components/schemas/Encryption"}
