@@ -94,7 +94,7 @@ class Groups(AwsTest):
             self.instances.create(name)
         pages = self.instances.pages("parameter_groups", PaginationConfig={"PageSize": 20})
         listed = [group["DBParameterGroupName"] for page in pages for group in page["DBParameterGroups"]]
-        self.assertEqual((len(pages), listed[0], [name for name in listed if name in names]), (2, DEFAULT, names))
+        self.assertEqual((len(pages), listed[:2], [name for name in listed if name in names]), (2, ["default.aurora-mysql8.0", DEFAULT], names))
 
         first = self.rds.describe_engine_default_cluster_parameters(DBParameterGroupFamily=FAMILY)["EngineDefaults"]
         second = self.rds.describe_engine_default_parameters(DBParameterGroupFamily=FAMILY, Marker=first["Marker"])["EngineDefaults"]

@@ -83,6 +83,12 @@ class StockClients(IntegrationTest):
             refused.exception.close()
 
     def test_mysqld_exporter_works_unchanged(self):
+        self.check_mysqld_exporter("8.0")
+
+    def test_mysqld_exporter_works_with_version_8_4(self):
+        self.check_mysqld_exporter("8.4", "--no-collect.slave_status")  # Debian's release sends SHOW SLAVE STATUS, which MySQL 8.4 refuses too.
+
+    def check_mysqld_exporter(self, engine_version, *options):
         exporter = shutil.which("prometheus-mysqld-exporter")
         if not exporter:
             self.skipTest("prometheus-mysqld-exporter is not installed")
@@ -91,13 +97,13 @@ class StockClients(IntegrationTest):
         collectors = ("info_schema.processlist", "info_schema.innodb_metrics", "info_schema.tables", "auto_increment.columns",
                 "engine_innodb_status", "perf_schema.eventsstatements", "perf_schema.eventswaits", "perf_schema.tableiowaits",
                 "perf_schema.indexiowaits")
-        with self.cluster() as cluster:
+        with self.cluster(engine_version=engine_version) as cluster:
             cluster.query("CREATE DATABASE seen")
             with contextlib.closing(cluster.connect(database="seen")) as connection, connection.cursor() as cursor:
                 cursor.execute("CREATE TABLE t (id INT PRIMARY KEY)")
                 cursor.execute("INSERT INTO t VALUES (1), (2)")
             source = f"admin:secret@(127.0.0.1:{cluster.port()})/"
-            running = subprocess.Popen([exporter, f"--web.listen-address={address}", *(f"--collect.{name}" for name in collectors)],
+            running = subprocess.Popen([exporter, f"--web.listen-address={address}", *options, *(f"--collect.{name}" for name in collectors)],
                                        env={**os.environ, "DATA_SOURCE_NAME": source}, stderr=subprocess.PIPE, text=True)
             try:
                 def scrape():
@@ -342,7 +348,7 @@ class StockClients(IntegrationTest):
             out = self.run_client(cluster, "mysql", "-N", "-e", "SELECT 1 + 1; SELECT @@version; SELECT CURRENT_USER()").stdout
             lines = out.split("\n")
             self.assertEqual(lines[0], "2")
-            self.assertRegex(lines[1], r"^8\.0\.\d+-sixfold-")
+            self.assertRegex(lines[1], r"^8\.4\.\d+-sixfold-")
             self.assertEqual(lines[2], "admin@%")
             self.assertIn("Uptime", self.run_client(cluster, "mysql", "-e", "status").stdout)
             tables = self.run_client(cluster, "mariadb-show", "mysql").stdout

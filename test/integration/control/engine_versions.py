@@ -100,7 +100,7 @@ class EngineVersions(IntegrationTest):
                 cluster.query("INSERT INTO app.pages VALUES (1)")
             self.assertIn("GRANT ALLOW_NONEXISTENT_DEFINER,SET_ANY_DEFINER ON *.* TO `deployer`@`%` WITH GRANT OPTION",
                           [row[0] for row in cluster.query("SHOW GRANTS FOR deployer")])
-            eventually(lambda: "from 8.0 to 8.4" in cluster.ctl("events").stdout, what="the event")
+            eventually(lambda: "from 8.0 to 8.4" in cluster.ctl("event", "list").stdout, what="the event")
 
             cluster.stop()
             cluster.start()
@@ -112,6 +112,7 @@ class EngineVersions(IntegrationTest):
                 cluster.ctl("cluster", command[0], f"{cluster.id}-{command[1]}", *command[2:], timeout_s=180)
                 return version_at(cluster, f"{cluster.id}-{command[1]}"), listed(cluster)[f"{cluster.id}-{command[1]}"]["engine_version"]
 
+            cluster.allow_error(r"-(refused|older) was not created")
             execute(cluster, *BROKEN_BY_8_4[:2])
             self.assertEqual(create("clone", "same"), ("8.0", "8.0"))
             with self.assertRaisesRegex(AssertionError, "column app.measures.id"):
