@@ -108,6 +108,8 @@ TEST_F(Auth, Sha2FullThenFastPath) {
             Step::kAllowed);
   auto wrong = Make(account);
   EXPECT_EQ(wrong.Start(kCachingSha2Plugin, Sha2Scramble("other", challenge_), &out_),
+            Step::kWrotePacket);
+  EXPECT_EQ(wrong.Continue(EncryptPassword("other", challenge_, keys_->public_key_pem()), &out_),
             Step::kDenied);
   // The cache entry of the old password does not apply to a new password.
   auto changed = Make(Account(kCachingSha2Plugin, "new"));

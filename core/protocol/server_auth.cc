@@ -126,7 +126,7 @@ ServerAuth::Step ServerAuth::CheckCachedDigests(std::string_view response, Outpu
     WriteAuthMoreData(out, kFastAuthSuccess);
     return Finish(true);
   }
-  if (first && (second || account_.second.empty())) return Finish(false);
+  // As in MySQL, a mismatch is not final. PyMySQL computes a wrong scramble after a plugin switch.
   state_ = State::kFull;
   WriteAuthMoreData(out, kPerformFullAuth);
   return Step::kWrotePacket;
