@@ -2,10 +2,12 @@
 import pymysql
 
 from lib.cluster import eventually
+from lib.regions import Regions
 from lib.replication.binlog import enable_binlog, run
 from lib.replication.migration import one_instance
 from lib.runtime_clusters import address_of, ctl_json, listed, query_at
 from lib.test_case import IntegrationTest, check
+from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
 
 INSTANCES = ("db-1", "db-2", "db-3")
 PLUGIN_OF = "SELECT plugin FROM mysql.user WHERE user = '{}'"
@@ -139,6 +141,27 @@ class EngineVersions(IntegrationTest):
             self.assertEqual(version_at(cluster, cluster.id), "8.0")
             execute(cluster, REPAIRS[0])
             eventually(lambda: version_at(cluster, cluster.id) == "8.4", 60, "the upgrade")
+
+    def test_any_host_upgrades_the_instances_of_all_hosts(self):
+        if reason := three_hosts_skip_reason():
+            self.skipTest(reason)
+        with ThreeHosts(self.build, change=lambda config: config.update(engine_version="8.0")) as cluster:
+            host = cluster.others(cluster.host_of(cluster.hosts["host-a"].writer()))[0]
+            host.ctl("cluster", "modify", cluster.id, "--engine-version", "8.4")
+            for port in (3311, 3312, 3313):
+                eventually(lambda: cluster.query("SELECT @@sixfold_engine_version", port=port) == (("8.4",),), what=f"the upgrade at port {port}")
+            eventually(lambda: {each.status()["engine_version"] for each in cluster.hosts.values()} == {"8.4"}, what="all hosts to report 8.4")
+
+    def test_a_secondary_cluster_follows_its_primary(self):
+        regions = Regions(self.build)
+        east, west = regions.all
+        east.rewrite(lambda config: config.update(engine_version="8.0"))
+        with regions:
+            regions.form_global_cluster()
+            eventually(lambda: west.query("SELECT @@sixfold_engine_version", "main-ro") == (("8.0",),), what="the version of the primary")
+            self.assertIn("upgrade that cluster", west.ctl("cluster", "modify", west.id, "--engine-version", "8.4", check=False).stderr)
+            east.ctl("cluster", "modify", east.id, "--engine-version", "8.4")
+            eventually(lambda: west.query("SELECT @@sixfold_engine_version", "main-ro") == (("8.4",),), what="the upgrade of the secondary")
 
     def test_the_versions_replicate_in_both_directions(self):
         def configure(config):
