@@ -69,7 +69,6 @@ constexpr VersionDifference kRows[] = {
     {kVariable, "relay_log_info_file",                    kRemoved},
     {kVariable, "relay_log_info_repository",              kRemoved},
     {kVariable, "show_old_temporals",                     kRemoved},
-    {kVariable, "slave_rows_search_algorithms",           kRemoved},
     {kVariable, "transaction_write_set_extraction",       kRemoved},
     {kVariable, "explain_json_format_version",            kAdded},
     {kVariable, "performance_schema_max_meter_classes",   kAdded},
