@@ -96,7 +96,7 @@ class StockClients(IntegrationTest):
             address = "127.0.0.1:%d" % free.getsockname()[1]
         collectors = ("info_schema.processlist", "info_schema.innodb_metrics", "info_schema.tables", "auto_increment.columns",
                 "engine_innodb_status", "perf_schema.eventsstatements", "perf_schema.eventswaits", "perf_schema.tableiowaits",
-                "perf_schema.indexiowaits")
+                "perf_schema.indexiowaits", "info_schema.replica_host")
         with self.cluster(engine_version=engine_version) as cluster:
             cluster.query("CREATE DATABASE seen")
             with contextlib.closing(cluster.connect(database="seen")) as connection, connection.cursor() as cursor:
@@ -122,6 +122,8 @@ class StockClients(IntegrationTest):
             self.assertIn('mysql_perf_schema_events_waits_total{event_name="wait/io/aurora_redo_log_flush"}', samples)
             self.assertEqual(samples['mysql_perf_schema_table_io_waits_total{name="t",operation="insert",schema="seen"}'], "2")
             self.assertIn("mysql_engine_innodb_queries_inside_innodb", samples)
+            for role, instance in (("writer", "db-1"), ("reader", "db-2"), ("reader", "db-3")):
+                self.assertIn(f'mysql_info_schema_replica_host_replay_latency_seconds{{role="{role}",server_id="{instance}"}}', samples)
 
     def test_the_process_list_shows_metadata_lock_waits(self):
         with self.cluster() as cluster, contextlib.closing(cluster.connect()) as writer, writer.cursor() as writes, \

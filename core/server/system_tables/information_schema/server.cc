@@ -175,7 +175,8 @@ constexpr Column kReplicaHostStatus[] = {{"SERVER_ID", Type::kText, 100, false},
                                          {"LOG_BUFFER_SEQUENCE_NUMBER", Type::kUint},
                                          {"IS_CURRENT", Type::kInt},
                                          {"OLDEST_READ_VIEW_TRX_ID", Type::kUint},
-                                         {"OLDEST_READ_VIEW_LSN", Type::kUint}};
+                                         {"OLDEST_READ_VIEW_LSN", Type::kUint},
+                                         {"CURRENT_REPLAY_LATENCY_IN_MICROSECONDS", Type::kUint}};
 
 // Returns the id of the writer: this instance if it is the writer and is not fenced, otherwise the
 // other instance that the topology file names. Returns an empty string if the writer is unknown.
@@ -205,12 +206,12 @@ void FillReplicaHostStatus(Session& session, const VirtualHints&, VirtualRow& ro
                                : 0;
     int64_t updated = types::DatetimeFromUnixMicros(server.clock().WallMicros() - age_us);
     if (zone != nullptr) updated = zone->TimestampToLocal(updated);
-    const double lag_ms = is_writer ? 0.0 : static_cast<double>(status->replica_lag_us) / 1000.0;
+    const uint64_t lag_us = is_writer ? 0 : status->replica_lag_us;
     row.Text(id).Text(is_writer ? kMaster : std::string_view("session-" + id));
     row.Uint(0).Uint(0).Uint(0).Double(0).Uint(status->durable_lsn).Uint(status->applied_lsn);
     row.Int(0).Null().Datetime(updated);
-    row.Uint(static_cast<uint64_t>(lag_ms * 1000)).Double(lag_ms).Double(0);
-    row.Uint(status->applied_lsn).Int(1).Uint(0).Uint(0);
+    row.Uint(lag_us).Double(static_cast<double>(lag_us) / 1000).Double(0);
+    row.Uint(status->applied_lsn).Int(1).Uint(0).Uint(0).Uint(lag_us);
     row.Send();
   }
 }
