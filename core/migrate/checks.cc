@@ -171,10 +171,6 @@ void CheckSettings(const SourceServer& server, Connection& target, Report& repor
         server.version < 80000 ? " --preset mysql-5.7` or `sixfoldctl parameter set" : "",
         fmt::join(differences, " ")));
   }
-  if (server.Variable("lower_case_table_names") != cluster.Variable("lower_case_table_names"))
-    report.Warning(
-        "the source ignores the case of table names, but Sixfold does not. The application must "
-        "use the stored spelling");
   if (server.Variable("time_zone") == "SYSTEM" &&
       server.Variable("system_time_zone") != cluster.Variable("system_time_zone")) {
     report.Warning(fmt::format(

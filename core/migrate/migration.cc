@@ -7,6 +7,7 @@
 #include "core/migrate/lossy_values.h"
 #include "core/migrate/row_copier.h"
 #include "core/migrate/snapshot.h"
+#include "core/migrate/table_name_case.h"
 #include "core/migrate/verify/verification.h"
 
 namespace sixfold::migrate {
@@ -129,6 +130,7 @@ std::set<ObjectName> Migration::Check(const Definitions& definitions) {
   if (request_.follow && !state_.Has("migration", "replication") && replication_.IsConfigured())
     report_.Error("the cluster already has a replication source. Remove it with RESET REPLICA ALL");
   CheckSettings(server_, target_, report_);
+  CheckTableNameCase(server_, target_, report_);
   CheckClocks(source_, target_, definitions, report_);
   CheckDefinitions(definitions, request_, report_);
   if (request_.accounts) accounts_.Read();
@@ -176,6 +178,7 @@ void Migration::CopyOnce() {
   const uint64_t fingerprint = definitions.Fingerprint();
   std::set<ObjectName> skipped = Check(definitions);
   definitions.Remove(skipped);
+  AdoptTableNameCase(server_, target_, report_);
   BeginCopy();
   CreateObjects(definitions, &skipped);
   const BinlogPosition position = CopyRows(definitions, fingerprint);

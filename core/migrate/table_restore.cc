@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "core/engine/sql/name_case.h"
 #include "core/migrate/row_copier.h"
 
 namespace sixfold::migrate {
@@ -13,7 +14,12 @@ TableRestore::TableRestore(const Request& request, Report& report)
     : request_(request),
       names_(*request.restore),
       report_(report),
-      target_(request.target, Side::kTarget) {}
+      target_(request.target, Side::kTarget) {
+  if (target_.QueryValue("SELECT @@lower_case_table_names") == "0") return;
+  for (std::string* name : {&names_.schema, &names_.table, &names_.new_schema, &names_.new_table,
+                            &names_.staging_schema})
+    *name = sql::LowerCaseName(*name);
+}
 
 bool TableRestore::keeps_name() const {
   return names_.new_schema == names_.schema && names_.new_table == names_.table;

@@ -44,7 +44,7 @@ class TableRestore {
   void RestorePrograms(DefinitionWriter& writer, const Definitions& originals);
 
   const Request& request_;
-  const messages::TableRestoreJob& names_;
+  messages::TableRestoreJob names_;  // As the cluster stores them.
   Report& report_;
   Connection target_;
 };

@@ -8,11 +8,11 @@
 
 namespace sixfold::server {
 
-Status BootstrapCatalog(Instance& instance, Accounts& accounts) {
+Status BootstrapCatalog(Instance& instance, Accounts& accounts, bool lower_case_names) {
   try {
-    if (txn::BootstrapCatalog(*instance.transactions(), accounts.Master(),
-                              instance.cluster().database_name,
-                              instance.cluster().engine_version.value_or(kDefaultEngineVersion))) {
+    if (txn::BootstrapCatalog(
+            *instance.transactions(), accounts.Master(), instance.cluster().database_name,
+            instance.cluster().engine_version.value_or(kDefaultEngineVersion), lower_case_names)) {
       log::Info("initialized the catalog of a new volume");
     }
   } catch (const SqlError& error) {

@@ -9,8 +9,9 @@ class Accounts;
 class Instance;
 
 /// Writes the initial catalog, including the master account, and blocks until it is durable. Does
-/// nothing if the catalog exists already. The instance must be the writer. Returns Unavailable if
-/// the catalog cannot be written.
-Status BootstrapCatalog(Instance& instance, Accounts& accounts);
+/// nothing if the catalog exists already. `lower_case_names` is the parameter
+/// lower_case_table_names. The instance must be the writer. Returns Unavailable if the catalog
+/// cannot be written.
+Status BootstrapCatalog(Instance& instance, Accounts& accounts, bool lower_case_names);
 
 }  // namespace sixfold::server

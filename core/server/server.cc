@@ -93,11 +93,12 @@ Server::Server(ClusterConfig cluster, InstanceConfig self)
       monitoring_(std::make_unique<Monitoring>(clock_, *instance_, globals(), *connections_)),
       shared_plans_(std::make_unique<SharedPlans>(memory_limits_.cache_bytes)),
       plan_advisor_(std::make_unique<plan::PlanAdvisor>()),
-      program_cache_(std::make_unique<ProgramCache>(memory_limits_.cache_bytes)),
+      program_cache_(std::make_unique<ProgramCache>(memory_limits_.cache_bytes,
+                                                    variables_->table_name_case())),
       sha2_cache_(std::make_unique<protocol::Sha2Cache>()),
       accounts_(std::make_unique<Accounts>(clock_, random_, *instance_, globals(),
                                            monitoring_->counters())),
-      virtual_tables_(MakeVirtualTables()),
+      virtual_tables_(MakeVirtualTables(variables_->table_name_case())),
       replica_(std::make_unique<Replica>(*this)),
       main_(std::make_unique<MainLoop>()) {}
 

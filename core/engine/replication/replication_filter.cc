@@ -6,17 +6,14 @@
 #include <span>
 
 #include "core/base/check.h"
+#include "core/engine/sql/name_case.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/text/collation.h"
 
 namespace sixfold::replication {
 
-std::string LowerCaseName(std::string_view name) {
-  std::string lower;
-  types::MapCase(types::kUtf8mb4Charset, name, types::CaseMapping::kLower, &lower);
-  return lower;
-}
+using sql::LowerCaseName;
 
 void ReplicationFilter::Set(std::string_view name, std::vector<std::string> items) {
   const auto rule = static_cast<size_t>(std::ranges::find(kRuleNames, name) - kRuleNames.begin());

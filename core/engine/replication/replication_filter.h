@@ -16,9 +16,6 @@ enum class FilterResult : uint8_t {
   kSystemSchema,  // It changes an object in `mysql` or `sys`, which Sixfold provides itself.
 };
 
-/// Returns a name as a server with lower_case_table_names stores it.
-std::string LowerCaseName(std::string_view name);
-
 class ReplicationFilter {
  public:
   enum Rule : uint8_t {
@@ -45,7 +42,7 @@ class ReplicationFilter {
   /// Returns the items of a rule as SHOW REPLICA STATUS displays them.
   std::string Text(Rule rule) const;
 
-  /// Makes the rules match names in any letter case, for a source with lower_case_table_names.
+  /// Makes the rules match names in any letter case, if either side has lower_case_table_names.
   void set_ignores_case(bool ignores) { ignores_case_ = ignores; }
 
   /// Returns the replica's name for a database of the source. The other functions take that name.

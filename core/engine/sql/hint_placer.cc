@@ -5,6 +5,7 @@
 
 #include "core/base/work_monitor.h"
 #include "core/engine/sql/hint_parser.h"
+#include "core/engine/sql/name_case.h"
 #include "core/engine/sql/printer.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/names.h"
@@ -113,6 +114,15 @@ void HintPlacer::Place(Statement* statement, Use use) {
   for (const Block* block : numbered_) DropUnresolved(*block);
 }
 
+List<OptimizerHint> HintPlacer::HintsAfter(uint32_t keyword) {
+  List<OptimizerHint> hints = ParseHints(text_, keyword, options_.sql_mode, arena_, warnings_);
+  if (!options_.lower_case_names) return hints;
+  for (OptimizerHint& hint : hints) {
+    for (HintedTable& table : hint.tables) table.alias = LowerCaseName(table.alias, arena_);
+  }
+  return hints;
+}
+
 /// Adds the top-level block of an INSERT, REPLACE, UPDATE or DELETE statement. INSERT ... SELECT
 /// forms a single block that has two hint comments.
 void HintPlacer::AddDmlBlock() {
@@ -127,7 +137,7 @@ void HintPlacer::AddDmlBlock() {
         std::ranges::find(blocks_, HintsOfFirstSelect(insert->query), &Block::hints);
     if (select != blocks_.end()) {
       select->target = own.target;
-      select->written_hints = ParseHints(text_, dml_keyword_, sql_mode_, arena_, warnings_);
+      select->written_hints = HintsAfter(dml_keyword_);
       return;
     }
   } else {
@@ -141,7 +151,7 @@ void HintPlacer::NumberBlocks() {
   for (Block& block : blocks_) numbered_.push_back(&block);
   std::ranges::sort(numbered_, {}, &Block::begin);
   for (Block* block : numbered_) {
-    for (const OptimizerHint& hint : ParseHints(text_, block->begin, sql_mode_, arena_, warnings_))
+    for (const OptimizerHint& hint : HintsAfter(block->begin))
       block->written_hints.Add(arena_, hint);
   }
   // Blocks in a WITH clause precede the top-level block in the text, so move it to the front.

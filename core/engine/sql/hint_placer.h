@@ -20,6 +20,7 @@
 
 #include "core/engine/sql/ast/hints.h"
 #include "core/engine/sql/ast/statement.h"
+#include "core/engine/sql/parser.h"
 
 namespace sixfold::sql {
 
@@ -31,8 +32,9 @@ class HintPlacer {
   /// a stored statement, unresolved table names in hints produce no warning at this stage.
   enum class Use : uint8_t { kImmediate, kStored };
 
-  HintPlacer(std::string_view text, uint64_t sql_mode, Arena* arena, List<ParseWarning>* warnings)
-      : text_(text), sql_mode_(sql_mode), arena_(arena), warnings_(warnings) {}
+  HintPlacer(std::string_view text, const ParseOptions& options, Arena* arena,
+             List<ParseWarning>* warnings)
+      : text_(text), options_(options), arena_(arena), warnings_(warnings) {}
 
   /// Registers a SELECT block. Call this after the whole block has been parsed.
   void AddSelect(QuerySpecification* select);
@@ -55,6 +57,8 @@ class HintPlacer {
     List<OptimizerHint> written_hints;
   };
 
+  /// Parses the hint comment that follows the keyword at the byte offset `keyword`.
+  List<OptimizerHint> HintsAfter(uint32_t keyword);
   /// Adds the top-level query block of an INSERT, REPLACE, UPDATE or DELETE statement.
   void AddDmlBlock();
   /// Fills `numbered_` and parses the hint comment of each block.
@@ -81,7 +85,7 @@ class HintPlacer {
   static bool HasTable(const Block& block, std::string_view alias);
 
   const std::string_view text_;
-  const uint64_t sql_mode_;
+  const ParseOptions options_;
   Arena* const arena_;
   List<ParseWarning>* const warnings_;
   Statement* statement_ = nullptr;

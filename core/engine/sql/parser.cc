@@ -145,7 +145,7 @@ Expression* Parser::ParseWholeExpression() {
 }
 
 QueryExpression* Parser::ParseWholeQuery() {
-  HintPlacer hints(lexer_.text(), options_.sql_mode, arena_, &warnings_);
+  HintPlacer hints(lexer_.text(), options_, arena_, &warnings_);
   if (may_have_hints_) hints_ = &hints;
   SelectStatement statement;
   statement.query = ParseQuery();

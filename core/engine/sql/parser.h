@@ -50,6 +50,9 @@ struct ParseOptions {
   /// version is accepted. Stored and replicated statements are parsed that way, so that they keep
   /// working after an upgrade.
   std::optional<EngineVersion> dialect = {};
+  /// If true, the tree has the names of databases, tables, views, common table expressions and
+  /// table aliases in lower case, as lower_case_table_names=1 requires.
+  bool lower_case_names = false;
 };
 
 struct ParseResult {

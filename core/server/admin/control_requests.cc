@@ -62,9 +62,10 @@ std::string ReplyOrFailure(const StatusOr<std::string>& reply) {
 /// Validates changed parameters, names the static ones, and warns of those that will have no
 /// effect. An entry without a value is a parameter that is being removed.
 std::string CheckParameters(const messages::CheckParametersCommand& command,
-                            const PersistedVariables& persisted) {
+                            ServerVariables& variables) {
   messages::ParameterFindings findings;
   for (const auto& [name, proposed] : command.parameters) {
+    bool is_on = false;
     if (proposed) {
       const auto parsed = ParseParameter(name, *proposed);
       if (!parsed.ok()) return EncodeRefusal(MessageOf(parsed.status()));
@@ -73,12 +74,18 @@ std::string CheckParameters(const messages::CheckParametersCommand& command,
         return EncodeRefusal(*refusal);
       if (const auto warning = NoEffectWarning(AllVariables()[parsed->index], parsed->value))
         findings.warnings.emplace_back(*warning);
+      is_on = parsed->value.integer != 0;
     }
     const VariableIndex index = FindVariable(name);
     if (index == kNoVariable) continue;
     const VariableDef& def = AllVariables()[index];
+    if (def.name == kLowerCaseTableNames) {
+      const Status same = variables.table_name_case().CheckParameter(is_on);
+      if (!same.ok()) return EncodeRefusal(MessageOf(same));
+      continue;
+    }
     if (NeedsRestart(def)) findings.static_names.push_back(name);
-    if (const auto value = persisted.PersistedValue(def.name)) {
+    if (const auto value = variables.persisted().PersistedValue(def.name)) {
       findings.warnings.emplace_back(
           fmt::format("{0} is overridden by SET PERSIST {0} = {1}; to use the parameter, run RESET "
                       "PERSIST {0} and reboot the instances",
@@ -132,7 +139,12 @@ Status TakeWriterRole(Server& server, const messages::PromoteCommand& command) {
                                              command.silence_ms, command.is_writer_gone};
   RETURN_IF_ERROR(instance.Promote(command.stall_ms != 0 ? &condition : nullptr));
   if (!instance.backtracking()) {
-    RETURN_IF_ERROR(BootstrapCatalog(instance, server.accounts()));
+    const std::optional<bool> lower_case = server.variables().parameters().LowerCaseNames();
+    RETURN_IF_ERROR(BootstrapCatalog(instance, server.accounts(), lower_case.value_or(false)));
+    if (lower_case) {
+      const Status same = server.variables().table_name_case().CheckParameter(*lower_case);
+      if (!same.ok()) log::Warning("ignoring a parameter: {}", MessageOf(same));
+    }
     RETURN_IF_ERROR(FollowEngineVersion(server));
     server.variables().persisted().Load();
     server.GlobalsChanged();
@@ -215,8 +227,7 @@ void ControlRequests::Execute(const ReceivedCommand& request, const Reply& reply
   if (const auto command = request.As<messages::LoadCommand>())
     return reply(server_.monitoring().load_samples().Json(command->after));
   if (const auto command = request.As<messages::CheckParametersCommand>())
-    return RunInBackground(
-        [=, this] { reply(CheckParameters(*command, server_.variables().persisted())); });
+    return RunInBackground([=, this] { reply(CheckParameters(*command, server_.variables())); });
   if (request.Is<messages::ScheduledEventsCommand>())
     return RunInBackground([=, this] { answer(DescribeScheduledEvents(server_)); });
   if (const auto command = request.As<messages::TablesCommand>())

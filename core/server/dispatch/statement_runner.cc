@@ -308,7 +308,8 @@ exec::StatementResult StatementRunner::EvaluateExpressions(const StatementReques
 exec::StatementResult StatementRunner::RunInternal(const std::string& sql, exec::ResultSink& sink,
                                                    sql::Expression* where) {
   Arena arena;
-  const sql::ParseResult parsed = sql::Parse(sql, {}, &arena);
+  const sql::ParseResult parsed =
+      sql::Parse(sql, {.lower_case_names = session_.HasLowerCaseNames()}, &arena);
   CHECK(parsed.statement != nullptr && parsed.is_last);
   std::span<const plan::Parameter> parameters;
   std::string_view text = sql;

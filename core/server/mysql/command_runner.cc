@@ -30,6 +30,7 @@
 #include "core/server/session/plan_cache.h"
 #include "core/server/session/prepared_statements.h"
 #include "core/server/session/session.h"
+#include "core/server/variables/server_variables.h"
 #include "core/server/variables/variable_ids.h"
 
 namespace sixfold::server {
@@ -127,7 +128,9 @@ CommandRunner::CommandRunner(Server& server, Session& session, Channel& channel,
 
 CommandRunner::~CommandRunner() = default;
 
-void CommandRunner::UseSchema(std::string_view name) { server::UseSchema(session_, name); }
+void CommandRunner::UseSchema(std::string_view name) {
+  server::UseSchema(session_, server_.variables().table_name_case().StoredName(name));
+}
 
 void CommandRunner::ReplyLoggedIn() {
   session_.activity().SetCommand("Sleep", "", false);
@@ -320,6 +323,7 @@ sql::ParseResult CommandRunner::Parse(std::string_view text, Arena* arena) {
   options.sql_mode = session_.sql_mode();
   options.dialect = session_.settings().dialect();
   options.may_have_hints = may_have_hints_;
+  options.lower_case_names = session_.HasLowerCaseNames();
   const WorkMonitorScope monitor(&session_.limits());
   return sql::Parse(text, options, arena);
 }

@@ -24,7 +24,9 @@ Status RunInitStatement(StatementRunner& runner, exec::ResultSink& rows, std::st
   Arena arena;
   sql::ParseResult parsed;
   try {
-    parsed = sql::Parse(*text, {.sql_mode = session.sql_mode()}, &arena);
+    parsed = sql::Parse(
+        *text, {.sql_mode = session.sql_mode(), .lower_case_names = session.HasLowerCaseNames()},
+        &arena);
   } catch (const SqlError& error) {
     // Any error is returned to the caller as a Status.
     return InvalidArgument("{} ({})", error.message(), error.number());

@@ -247,12 +247,14 @@ void CompileProgram(ProgramCode* code, const types::Collation* database) {
   Compiler(code).Run();
 }
 
-std::shared_ptr<const ProgramCode> CompileRoutine(const catalog::RoutinePtr& routine) {
+std::shared_ptr<const ProgramCode> CompileRoutine(const catalog::RoutinePtr& routine,
+                                                  bool lower_case_names) {
   auto code = std::make_shared<ProgramCode>();
   code->routine = routine;
   code->text = routine->CreateText();
   sql::ParseOptions options;
   options.sql_mode = routine->sql_mode;
+  options.lower_case_names = lower_case_names;
   const sql::ParseResult parsed = sql::Parse(code->text, options, &code->arena);
   code->program = sql::As<sql::CreateRoutineStatement>(*parsed.statement).program;
   CompileProgram(code.get(), types::FindCollation(routine->database_collation));

@@ -2,6 +2,7 @@
 
 #include "core/base/memory_account.h"
 #include "core/server/programs/program_code.h"
+#include "core/server/variables/table_name_case.h"
 
 namespace sixfold::server {
 namespace {
@@ -28,16 +29,17 @@ std::shared_ptr<const ProgramCode> ProgramCache::FindOrCompile(uint64_t version,
 }
 
 std::shared_ptr<const ProgramCode> ProgramCache::Find(const catalog::RoutinePtr& routine) {
-  return FindOrCompile(routine->version, [&] { return CompileRoutine(routine); });
+  return FindOrCompile(routine->version, [&] { return CompileRoutine(routine, names_.IsLower()); });
 }
 
 std::shared_ptr<const ProgramCode> ProgramCache::FindTrigger(const catalog::TableDef& table,
                                                              size_t index) {
-  return FindOrCompile(TriggerVersion(table, index), [&] { return CompileTrigger(table, index); });
+  return FindOrCompile(TriggerVersion(table, index),
+                       [&] { return CompileTrigger(table, index, names_.IsLower()); });
 }
 
 std::shared_ptr<const ProgramCode> ProgramCache::FindEvent(const catalog::EventDef& event) {
-  return FindOrCompile(event.version, [&] { return CompileEvent(event); });
+  return FindOrCompile(event.version, [&] { return CompileEvent(event, names_.IsLower()); });
 }
 
 }  // namespace sixfold::server

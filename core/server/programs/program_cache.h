@@ -13,11 +13,13 @@
 
 namespace sixfold::server {
 
+class TableNameCase;
 struct ProgramCode;
 
 class ProgramCache {
  public:
-  explicit ProgramCache(size_t max_bytes) : max_bytes_(max_bytes) {}
+  /// `names` must outlive the object.
+  ProgramCache(size_t max_bytes, TableNameCase& names) : max_bytes_(max_bytes), names_(names) {}
 
   /// Returns the compiled code of `routine`, compiling it on a cache miss.
   std::shared_ptr<const ProgramCode> Find(const catalog::RoutinePtr& routine);
@@ -31,6 +33,7 @@ class ProgramCache {
   std::shared_ptr<const ProgramCode> FindOrCompile(uint64_t version, Compile compile);
 
   const size_t max_bytes_;
+  TableNameCase& names_;
   Mutex mutex_;
   size_t bytes_ ABSL_GUARDED_BY(mutex_) = 0;
   std::unordered_map<uint64_t, std::shared_ptr<const ProgramCode>> by_version_

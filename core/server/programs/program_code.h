@@ -69,13 +69,17 @@ struct ProgramCode {
   uint32_t result_slot() const { return static_cast<uint32_t>(program->variables.size()); }
 };
 
-/// Parses and compiles a stored procedure or function.
-std::shared_ptr<const ProgramCode> CompileRoutine(const catalog::RoutinePtr& routine);
+/// Parses and compiles a stored procedure or function. For `lower_case_names`, see
+/// sql::ParseOptions.
+std::shared_ptr<const ProgramCode> CompileRoutine(const catalog::RoutinePtr& routine,
+                                                  bool lower_case_names);
 
 /// Compiles `table.triggers[index]` as a routine without parameters.
-std::shared_ptr<const ProgramCode> CompileTrigger(const catalog::TableDef& table, size_t index);
+std::shared_ptr<const ProgramCode> CompileTrigger(const catalog::TableDef& table, size_t index,
+                                                  bool lower_case_names);
 /// Compiles the body of `event` as a routine without parameters.
-std::shared_ptr<const ProgramCode> CompileEvent(const catalog::EventDef& event);
+std::shared_ptr<const ProgramCode> CompileEvent(const catalog::EventDef& event,
+                                                bool lower_case_names);
 /// Returns a version number that identifies `table.triggers[index]` and differs from the versions
 /// of all catalog definitions.
 uint64_t TriggerVersion(const catalog::TableDef& table, size_t index);

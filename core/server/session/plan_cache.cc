@@ -91,6 +91,7 @@ CachedPlan* PlanCache::Find(Session& session, std::string_view text,
   const std::optional<EngineVersion> dialect = session.settings().dialect();
   key_.push_back(dialect ? static_cast<char>(*dialect) : '*');
   PutLengthPrefixed(&key_, session.current_schema());
+  key_.push_back(static_cast<char>(session.HasLowerCaseNames()));
   key_ += parameterized_.key;
   CachedPlan* entry = nullptr;
   if (const auto found = by_key_.find(key_); found != by_key_.end()) {
@@ -122,6 +123,7 @@ std::unique_ptr<CachedPlan> PlanCache::Parse(Session& session, std::string_view 
   options.sql_mode = session.sql_mode();
   options.dialect = session.settings().dialect();
   options.parameterized = &parameterized_;
+  options.lower_case_names = session.HasLowerCaseNames();
   const sql::ParseResult parsed = sql::Parse(source->text, options, &source->arena);
   if (!parsed.is_last || parsed.parameter_count != parameterized_.literals.size()) return nullptr;
   // A warning about an invalid hint quotes the statement, including this session's literals, so

@@ -170,6 +170,7 @@ void ParseAndPlan(Session& session, Prepared* prepared) {
   options.sql_mode = session.sql_mode();
   options.dialect = session.settings().dialect();
   options.allow_parameters = true;
+  options.lower_case_names = session.HasLowerCaseNames();
   const sql::ParseResult parsed = sql::Parse(prepared->text, options, &prepared->arena);
   if (!parsed.is_last) {
     throw MakeError(ErrorCode::kParseError,

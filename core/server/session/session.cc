@@ -31,6 +31,7 @@
 #include "core/server/server_state.h"
 #include "core/server/services/session_services.h"
 #include "core/server/session/xa_branch.h"
+#include "core/server/variables/server_variables.h"
 #include "core/server/variables/variable_ids.h"
 
 namespace sixfold::server {
@@ -173,6 +174,8 @@ void Session::RecordFinishedStatement(std::string_view text, uint64_t prepared,
   PastStatements& past = server_.monitoring().past_statements();
   if (past.long_history_enabled()) past.AddToLongHistory({id_.value(), finished});
 }
+
+bool Session::HasLowerCaseNames() { return server_.variables().table_name_case().IsLower(); }
 
 uint16_t Session::StatusFlags() const {
   uint16_t flags = 0;

@@ -125,6 +125,8 @@ class Session final : public plan::SessionContext {
   /// prepared statement (Prepared::instance), or 0 if it was not prepared.
   void RecordFinishedStatement(std::string_view text, uint64_t prepared, const StatementRun& run);
 
+  /// Returns true if lower_case_table_names is 1. Throws SqlError if the catalog cannot be read.
+  bool HasLowerCaseNames();
   /// Returns the protocol::server_status flags that describe the session.
   uint16_t StatusFlags() const;
 

@@ -240,6 +240,8 @@ void SetGlobal(Session& session, sql::VariableScope scope, VariableIndex index,
     const BlockingScope blocking;
     return server.replica().SetGtidPurged(value.text);  // It is stored on the volume in any scope.
   }
+  if (AllVariables()[index].name == kLowerCaseTableNames)
+    return server.variables().table_name_case().Set(value.integer != 0);
   // Enabling read-only mode would wait for this session's own locks.
   if ((index == vars::ReadOnly() || index == vars::SuperReadOnly()) &&
       (session.resources().HasLockedTables() || session.transaction_state().in_transaction())) {

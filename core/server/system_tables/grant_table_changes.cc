@@ -68,8 +68,10 @@ bool DeleteGrants(StatementRunner& runner, const StatementRequest& request,
   if (request.slot.owner == PlanSlot::Owner::kPlanCache) {
     Arena arena;
     const std::string_view text = request.statement_text;
-    const sql::ParseResult parsed =
-        sql::Parse(text, {.sql_mode = runner.session().sql_mode()}, &arena);
+    Session& session = runner.session();
+    const sql::ParseResult parsed = sql::Parse(
+        text, {.sql_mode = session.sql_mode(), .lower_case_names = session.HasLowerCaseNames()},
+        &arena);
     return DeleteGrants(runner, {.tree = parsed.statement, .text = text, .statement_text = text},
                         result);
   }

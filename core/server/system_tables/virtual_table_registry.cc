@@ -4,12 +4,14 @@
 #include <map>
 
 #include "core/base/check.h"
+#include "core/engine/sql/name_case.h"
 #include "core/engine/types/names.h"
 #include "core/engine/types/temporal/time_zone.h"
 #include "core/engine/types/text/collation.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
+#include "core/server/variables/table_name_case.h"
 
 namespace sixfold::server {
 namespace {
@@ -96,9 +98,10 @@ bool IsView(const VirtualTableSpec& spec) {
   return std::ranges::find(kComputedTables, spec.name) == std::end(kComputedTables);
 }
 
-/// Returns true if `column` compares case-sensitively. In MySQL, that applies to database, table
-/// and view names in the data dictionary views, but not in the computed tables.
-bool IsCaseSensitive(const VirtualTableSpec& spec, std::string_view column) {
+/// Returns true if lower_case_table_names decides whether `column` compares case-sensitively. In
+/// MySQL, that applies to database, table and view names in the data dictionary views, but not in
+/// the computed tables.
+bool FollowsTableNameCase(const VirtualTableSpec& spec, std::string_view column) {
   constexpr std::string_view kEndings[] = {"_CATALOG",          "CATALOG_NAME", "_SCHEMA",
                                            "SCHEMA_NAME",       "TABLE_NAME",   "VIEW_NAME",
                                            "EVENT_OBJECT_TABLE"};
@@ -107,7 +110,7 @@ bool IsCaseSensitive(const VirtualTableSpec& spec, std::string_view column) {
          });
 }
 
-catalog::TablePtr MakeDefinition(const VirtualTableSpec& spec, uint64_t id) {
+catalog::TablePtr MakeDefinition(const VirtualTableSpec& spec, uint64_t id, bool lower_case_names) {
   auto table = std::make_shared<catalog::TableDef>();
   table->id = TableId{id};
   table->version = 1;
@@ -120,7 +123,7 @@ catalog::TablePtr MakeDefinition(const VirtualTableSpec& spec, uint64_t id) {
     catalog::ColumnDef& added = table->columns.emplace_back();
     added.name = column.name;
     added.type = TypeOf(column);
-    if (IsCaseSensitive(spec, column.name))
+    if (!lower_case_names && FollowsTableNameCase(spec, column.name))
       added.type.collation = types::FindCollation("utf8mb3_bin");
     added.storage_id = storage_id++;
   }
@@ -143,10 +146,17 @@ catalog::ViewPtr MakeSysView(const VirtualViewSpec& spec) {
 
 class SpecTable final : public plan::VirtualTable {
  public:
-  SpecTable(const VirtualTableSpec& spec, uint64_t id)
-      : spec_(spec), definition_(MakeDefinition(spec, id)), is_view_(IsView(spec)) {}
+  SpecTable(const VirtualTableSpec& spec, uint64_t id, const TableNameCase& names)
+      : spec_(spec),
+        names_(names),
+        is_view_(IsView(spec)),
+        definition_(MakeDefinition(spec, id, /*lower_case_names=*/false)),
+        lower_case_definition_(is_view_ ? MakeDefinition(spec, id, /*lower_case_names=*/true)
+                                        : definition_) {}
 
-  const catalog::TablePtr& definition() const override { return definition_; }
+  const catalog::TablePtr& definition() const override {
+    return names_.was_lower() ? lower_case_definition_ : definition_;
+  }
   bool is_view() const override { return is_view_; }
 
   bool FindsRowsBy(std::span<const uint32_t> columns) const override {
@@ -161,19 +171,34 @@ class SpecTable final : public plan::VirtualTable {
             std::span<const uint32_t> read, const plan::RowReceiver& receive) const override {
     if (spec_.fill == nullptr) return;
     VirtualRow row(spec_.columns.size(), receive);
-    spec_.fill(static_cast<Session&>(session), VirtualHints(spec_.columns, hints, read), row);
+    Arena arena;
+    const std::vector<plan::VirtualScanHint> stored = WithStoredNames(hints, &arena);
+    spec_.fill(static_cast<Session&>(session), VirtualHints(spec_.columns, stored, read), row);
   }
   VirtualTruncate on_truncate() const { return spec_.on_truncate; }
 
  private:
+  /// Returns the hints with the names that a fill function can look up in the catalog.
+  std::vector<plan::VirtualScanHint> WithStoredNames(std::span<const plan::VirtualScanHint> hints,
+                                                     Arena* arena) const {
+    std::vector<plan::VirtualScanHint> stored(hints.begin(), hints.end());
+    for (plan::VirtualScanHint& hint : stored) {
+      if (names_.was_lower() && FollowsTableNameCase(spec_, spec_.columns[hint.column].name))
+        hint.text = sql::LowerCaseName(hint.text, arena);
+    }
+    return stored;
+  }
+
   const VirtualTableSpec& spec_;
-  const catalog::TablePtr definition_;
+  const TableNameCase& names_;
   const bool is_view_;
+  const catalog::TablePtr definition_;
+  const catalog::TablePtr lower_case_definition_;
 };
 
 class SpecTables final : public plan::VirtualTables {
  public:
-  SpecTables() {
+  explicit SpecTables(const TableNameCase& names) {
     for (const auto& family : {SchemaInformation(),     ColumnInformation(),
                                KeyInformation(),        PartitionInformation(),
                                ServerInformation(),     GlobalDatabaseInformation(),
@@ -193,10 +218,10 @@ class SpecTables final : public plan::VirtualTables {
                                LoadHistoryTables(),     ReplicationInformation()}) {
       for (const VirtualTableSpec& spec : family) {
         const std::string key = UpperName(spec.schema) + "." + UpperName(spec.name);
-        const bool added =
-            tables_
-                .emplace(key, std::make_unique<SpecTable>(spec, kFirstVirtualId + tables_.size()))
-                .second;
+        const bool added = tables_
+                               .emplace(key, std::make_unique<SpecTable>(
+                                                 spec, kFirstVirtualId + tables_.size(), names))
+                               .second;
         CHECK(added, "{}", key);
       }
     }
@@ -290,7 +315,9 @@ bool IsVirtualSchema(std::string_view schema) {
          types::EqualsIgnoreAsciiCase(schema, "performance_schema");
 }
 
-std::unique_ptr<plan::VirtualTables> MakeVirtualTables() { return std::make_unique<SpecTables>(); }
+std::unique_ptr<plan::VirtualTables> MakeVirtualTables(const TableNameCase& names) {
+  return std::make_unique<SpecTables>(names);
+}
 
 bool CanTruncateVirtualTable(Session& session, std::string_view schema, std::string_view table) {
   // The cast is safe because all virtual tables of a server are created in this file.

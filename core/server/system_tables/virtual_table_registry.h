@@ -18,6 +18,7 @@ namespace sixfold::server {
 inline constexpr std::string_view kInformationSchema = "information_schema";
 
 class Session;
+class TableNameCase;
 
 /// One column of a virtual table.
 struct VirtualColumn {
@@ -137,8 +138,8 @@ bool CanSeeRoutineBody(Session& session, const catalog::RoutineDef& routine);
 /// Returns true if `schema` is information_schema or performance_schema, ignoring case.
 bool IsVirtualSchema(std::string_view schema);
 
-/// Creates the registry of all virtual tables and `sys` views.
-std::unique_ptr<plan::VirtualTables> MakeVirtualTables();
+/// Creates the registry of all virtual tables and `sys` views. `names` must outlive it.
+std::unique_ptr<plan::VirtualTables> MakeVirtualTables(const TableNameCase& names);
 /// Returns true if the table is a virtual table that TRUNCATE TABLE can reset.
 bool CanTruncateVirtualTable(Session& session, std::string_view schema, std::string_view table);
 /// Resets the statistics or log entries of a virtual table. Requires CanTruncateVirtualTable().

@@ -200,7 +200,7 @@ constexpr VariableDef kGeneralVariables[] = {
     {"long_query_time", D, A, kDynamic, "10.000000", 0, 31536000},
     {"low_priority_updates", B, A, kDynamic, "OFF"},
     {"lower_case_file_system", B, G, kStatic, "OFF"},
-    {"lower_case_table_names", U, G, kStatic, "0", 0, 2},
+    {"lower_case_table_names", U, G, kStatic, "0", 0, 1},
     {"mandatory_roles", S, G, kDynamic, ""},
     {"max_allowed_packet", U, A, kDynamic, "67108864", 1024, 1073741824, {}, 1024},
     {"max_connect_errors", U, G, kDynamic, "100", 1, kU64},

@@ -5,6 +5,7 @@
 #include "core/base/check.h"
 #include "core/base/log.h"
 #include "core/server/variables/parameter_value.h"
+#include "core/server/variables/table_name_case.h"
 #include "core/server/variables/variable_effects.h"
 #include "core/server/variables/variable_ids.h"
 #include "core/server/variables/versioned_variables.h"
@@ -40,6 +41,8 @@ StatusOr<Parameters::Settings> Parameters::Resolve(const Configuration& configur
             "parameter {} cannot be set for one instance: the binary log belongs to the cluster",
             name);
       }
+      if (instance_level && AllVariables()[parameter.index].name == kLowerCaseTableNames)
+        return InvalidArgument("parameter {} cannot be set for one instance", name);
       settings[parameter.index] = {std::move(parameter.value), instance_level};
     }
   }
@@ -115,10 +118,18 @@ bool Parameters::EnablesBinaryLog() const {
   return EnablesBinaryLog(settings_);
 }
 
+std::optional<bool> Parameters::LowerCaseNames() const {
+  MutexLock lock(mutex_);
+  const auto found = settings_.find(FindVariable(kLowerCaseTableNames));
+  if (found == settings_.end()) return std::nullopt;
+  return found->second.value.integer != 0;
+}
+
 bool Parameters::IsPending(VariableIndex index) const {
   if (index == vars::BinlogFormat())
     return EnablesBinaryLog(settings_) != EnablesBinaryLog(at_start_);
   const VariableDef& def = AllVariables()[index];
+  if (def.name == kLowerCaseTableNames) return false;  // A restart does not change it.
   // The snapshot leaves out computed values, which change without being configured.
   return def.read_only && ConfiguredValue(index) != (*globals_.Snapshot())[index] &&
          !persisted_(def.name);
@@ -145,6 +156,7 @@ std::string_view Parameters::SourceOf(VariableIndex index, const VariableValue& 
   const auto set = settings.find(index);
   if (set != settings.end() && set->second.value == value) return layer(set->second);
   if (value == (*defaults_)[index]) return "default";
+  if (def.name == kLowerCaseTableNames) return "cluster";  // The volume has it.
   const auto pair = settings.find(PairedVariable(def));
   return set == settings.end() && pair != settings.end() ? layer(pair->second) : "global";
 }

@@ -60,6 +60,8 @@ class Parameters {
   /// Returns true if the current configuration sets binlog_format to a value other than OFF. The
   /// writer applies this when it is promoted.
   bool EnablesBinaryLog() const;
+  /// Returns the configured value of lower_case_table_names, if any. It initializes a new volume.
+  std::optional<bool> LowerCaseNames() const;
 
   /// The state of one parameter.
   struct Row {

@@ -11,9 +11,13 @@
 namespace sixfold::server {
 
 ServerVariables::ServerVariables(const Clock& clock, Instance& instance)
-    : persisted_(clock, instance, globals_), parameters_(globals_, [this](std::string_view name) {
-        return persisted_.PersistedValue(name);
-      }) {}
+    : persisted_(clock, instance, globals_),
+      parameters_(globals_,
+                  [this](std::string_view name) { return persisted_.PersistedValue(name); }),
+      table_name_case_(instance) {
+  globals_.SetComputed(kLowerCaseTableNames,
+                       [this] { return VariableValue{.integer = table_name_case_.IsLower()}; });
+}
 
 void ServerVariables::SetStartupValues(const ClusterConfig& cluster,
                                        const std::string& instance_id) {

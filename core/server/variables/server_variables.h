@@ -14,6 +14,7 @@
 #include "core/server/variables/parameters.h"
 #include "core/server/variables/persisted_variables.h"
 #include "core/server/variables/session_variables.h"
+#include "core/server/variables/table_name_case.h"
 
 namespace sixfold::server {
 
@@ -35,6 +36,7 @@ class ServerVariables {
   GlobalVariables& globals() { return globals_; }
   PersistedVariables& persisted() { return persisted_; }
   Parameters& parameters() { return parameters_; }
+  TableNameCase& table_name_case() { return table_name_case_; }
 
   /// Returns the time that a client has to log in, in milliseconds.
   uint64_t connect_timeout_ms() const;
@@ -48,6 +50,7 @@ class ServerVariables {
   GlobalVariables globals_;
   PersistedVariables persisted_;
   Parameters parameters_;
+  TableNameCase table_name_case_;
   std::atomic<ReadOnlyScope> read_only_{ReadOnlyScope::kNoAccounts};
 };
 

@@ -73,6 +73,7 @@ constexpr std::string_view kEffectiveVariables[] = {
     "log_slow_admin_statements",
     "log_timestamps",
     "long_query_time",
+    "lower_case_table_names",
     "mandatory_roles",
     "max_allowed_packet",
     "max_binlog_size",

@@ -7,6 +7,7 @@
 #include "core/control/host/supervisor/endpoint_sockets.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/monitoring/events/event_history.h"
+#include "core/control/store/resources/table_name_case.h"
 
 namespace sixfold::control {
 namespace {
@@ -18,6 +19,23 @@ constexpr uint64_t kDirectoryChecksTimeoutMs = 4'000;  // Another host waits 5 s
 
 ChangeSummary SummaryOf(const ConfigChange& change) {
   return {change.applied, change.pending, change.warnings};
+}
+
+/// Returns the parameter changes that an instance has to validate. They include
+/// lower_case_table_names if another parameter group changes it.
+StatusOr<std::vector<ParameterChange>> ChangesToValidate(std::vector<ParameterChange> changes,
+                                                         const ResourceStore& resources,
+                                                         const InstanceList& instances,
+                                                         const ClusterConfig& running,
+                                                         const ClusterConfig& wanted) {
+  RETURN_IF_ERROR(CheckLowerCaseParameter(wanted));
+  std::erase_if(changes, [](const auto& change) { return change.name == kLowerCaseParameter; });
+  const std::optional<std::string> value = ConfiguredLowerCase(resources, wanted);
+  if (value == ConfiguredLowerCase(resources, running)) return changes;
+  if (std::ranges::none_of(instances.Pointers(), &Instance::ready))
+    RETURN_IF_ERROR(CheckLowerCaseIsKept(resources, running, wanted));
+  changes.push_back({"", kLowerCaseParameter, value});
+  return changes;
 }
 
 }  // namespace
@@ -55,9 +73,12 @@ void Reconfigurer::Check(const ClusterConfig& wanted, EditPermissions permission
 
 void Reconfigurer::CheckInInstances(const ClusterConfig& wanted, ConfigChange change,
                                     const ChangeCallback& done) {
+  const auto parameters =
+      ChangesToValidate(change.parameters, resources_, supervisor_.instances(), config_, wanted);
+  if (!parameters.ok()) return done(parameters.status());
   engine_upgrade_.Check(wanted, [=, this](const StatusOr<std::vector<std::string>>& warnings) {
     if (!warnings.ok()) return done(warnings.status());
-    parameters_.Check(change.parameters,
+    parameters_.Check(*parameters,
                       [done, warnings, described = change](const auto& findings) mutable {
                         if (!findings.ok()) return done(findings.status());
                         described.DescribeParameters(*findings);

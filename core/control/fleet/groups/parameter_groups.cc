@@ -7,6 +7,7 @@
 
 #include "core/control/fleet/groups/group_users.h"
 #include "core/control/fleet/lifecycle/runtime_clusters.h"
+#include "core/control/store/resources/table_name_case.h"
 
 namespace sixfold::control {
 namespace {
@@ -140,7 +141,10 @@ Status ParameterGroups::Apply(Request& request, Resources& records) const {
     group.description.clear();
     group.tags.clear();
   }
+  const TextMap before = group.parameters;
   request.changed = request.change.ApplyTo(group);
+  RETURN_IF_ERROR(
+      CheckLowerCaseInGroup(id, before, group.parameters, FindGroupUsers(clusters_).by_group[id]));
   records[id.name] = EncodeStruct(group);
   return OkStatus();
 }

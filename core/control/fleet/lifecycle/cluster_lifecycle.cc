@@ -21,6 +21,7 @@
 #include "core/control/fleet/lifecycle/switch_cluster_task.h"
 #include "core/control/host/peers/storage_daemons.h"
 #include "core/control/store/resources/parameter_group.h"
+#include "core/control/store/resources/table_name_case.h"
 #include "core/control/store/spec/cluster_patch.h"
 #include "core/control/store/state/master_password_file.h"
 
@@ -98,6 +99,11 @@ StatusOr<ClusterOverrides> OverridesOf(const NewClusterRequest& request, bool ha
           "{}: a restored or cloned cluster keeps the accounts and databases of its source; omit "
           "this key, and change the password afterwards if you need to",
           key);
+  if (has_data && !MemberOf(MemberOf(patch, "parameters"), kLowerCaseParameter).is_null())
+    return InvalidArgument(
+        "parameter {}: a restored or cloned cluster keeps the value of its source; omit this "
+        "parameter",
+        kLowerCaseParameter);
   patch.erase("master_password");
   return ClusterOverrides{request.inherit_all, has_data, patch};
 }
@@ -277,6 +283,7 @@ StatusOr<ClusterConfig> ClusterLifecycle::CheckNewCluster(const NewClusterReques
   RETURN_IF_ERROR(CheckIdIsFree(request.id));
   RETURN_IF_ERROR(
       CheckParameterGroupsExist(clusters_.resources(), generated.config, source.config));
+  RETURN_IF_ERROR(CheckLowerCaseParameter(generated.config));
   return generated.config;
 }
 

@@ -10,6 +10,7 @@
 #include "core/control/fleet/lifecycle/cluster_directories.h"
 #include "core/control/fleet/lifecycle/switch_cluster_task.h"
 #include "core/control/monitoring/events/event_history.h"
+#include "core/control/store/resources/table_name_case.h"
 #include "core/control/store/state/master_password_file.h"
 
 namespace sixfold::control {
@@ -42,6 +43,8 @@ StatusOr<ConfigChange> CompareStopped(const RuntimeClusters& clusters, const Spe
   RETURN_IF_ERROR(CheckRunsNowhere(clusters, *proposal.before));
   RETURN_IF_ERROR(proposal.needs_force);
   RETURN_IF_ERROR(CheckParameterGroupsExist(clusters.resources(), after, before));
+  RETURN_IF_ERROR(CheckLowerCaseParameter(after));
+  RETURN_IF_ERROR(CheckLowerCaseIsKept(clusters.resources(), before, after));
   if (!force) RETURN_IF_ERROR(CheckClusterEndpointRemains(before, after));
   const bool moves =
       std::ranges::equal(before.azs, after.azs, {}, &AzConfig::name, &AzConfig::name) &&

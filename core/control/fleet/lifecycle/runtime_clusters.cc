@@ -13,6 +13,7 @@
 #include "core/control/host/supervisor/endpoint_sockets.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/store/operations/backup_jobs.h"
+#include "core/control/store/resources/table_name_case.h"
 #include "core/control/store/spec/member_edits.h"
 #include "core/control/store/spec/port_assignment.h"
 #include "core/control/store/state/master_password_file.h"
@@ -108,7 +109,10 @@ void RuntimeClusters::CheckParameters(const std::vector<ParameterChange>& change
   const auto has_writer = [](const ManagedCluster* cluster) {
     return cluster != nullptr && !cluster->view().writer().empty();
   };
-  if (changes.empty()) return done(ParameterFindings());
+  // The other cluster would compare this parameter with its own volume.
+  std::vector<ParameterChange> portable = changes;
+  std::erase_if(portable, [](const auto& change) { return change.name == kLowerCaseParameter; });
+  if (portable.empty()) return done(ParameterFindings());
   ManagedCluster* cluster = FindRunning(owner().id);
   for (const auto& [id, record] : catalog().records())
     if (cluster == nullptr || (!has_writer(cluster) && has_writer(FindRunning(id))))
@@ -116,7 +120,7 @@ void RuntimeClusters::CheckParameters(const std::vector<ParameterChange>& change
   if (cluster == nullptr)
     return done(
         FailedPrecondition("only a running cluster can check parameters; start a cluster first"));
-  cluster->CheckParameters(changes, [done](StatusOr<ParameterFindings> findings) {
+  cluster->CheckParameters(portable, [done](StatusOr<ParameterFindings> findings) {
     if (findings.ok()) findings->warnings.clear();  // They concern the other cluster.
     done(std::move(findings));
   });

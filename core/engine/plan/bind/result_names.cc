@@ -98,7 +98,7 @@ ResultColumn ColumnInfo(const Expression& expression) {
 
 void SetColumnOrigin(const FromColumn& column, ResultColumn* info) {
   const FromTable& table = *column.table;
-  info->table = table.alias;
+  info->table = table.label.empty() ? std::string_view(table.alias) : table.label;
   if (table.merged == nullptr && table.ref->kind != TableKind::kDerived) return;
   info->name_in_from = table.column_names[column.ordinal];
   if (const catalog::ViewDef* merged = ViewOf(table)) {

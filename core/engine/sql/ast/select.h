@@ -64,6 +64,9 @@ struct TableReference {
 
   Kind kind;
   SourceSpan span;
+  /// The alias, or else the table's name, in the letter case of the statement, for the metadata of
+  /// result columns. It is set only with ParseOptions::lower_case_names.
+  std::string_view label;
 };
 
 enum class IndexHintKind : uint8_t { kUse, kForce, kIgnore };

@@ -12,7 +12,7 @@ Statement* Parser::ParseStatement() {
 }
 
 Statement* Parser::ParseHintedStatement() {
-  HintPlacer hints(lexer_.text(), options_.sql_mode, arena_, &warnings_);
+  HintPlacer hints(lexer_.text(), options_, arena_, &warnings_);
   HintPlacer* const outer = std::exchange(hints_, &hints);
   Statement* statement = ParseStatementByKeyword();
   hints_ = outer;
@@ -273,7 +273,7 @@ Statement* Parser::ParseExplainTail(ExplainStatement* explain) {
 Statement* Parser::ParseUse() {
   UseStatement* use = New<UseStatement>();
   Expect(K::kUse);
-  use->schema = Identifier();
+  use->schema = TableIdentifier();
   return Finish(use);
 }
 

@@ -112,7 +112,7 @@ Statement* Parser::ParseInsert(bool replace) {
 void Parser::ParseInsertSource(InsertStatement* insert) {
   const auto row_alias = [&] {
     if (insert->replace || !Accept(K::kAs)) return;
-    insert->row_alias = Identifier();
+    insert->row_alias = TableIdentifier();
     if (Accept(T::kLeftParen)) {
       insert->row_alias_columns = NameList();
       Expect(T::kRightParen);
@@ -317,7 +317,7 @@ Statement* Parser::ParseLoadData() {
 Statement* Parser::ParseCall() {
   CallStatement* call = New<CallStatement>();
   Expect(K::kCall);
-  call->procedure = QualifiedName();
+  call->procedure = ProgramName();
   if (Accept(T::kLeftParen)) {
     if (!Is(T::kRightParen)) call->arguments = ParseExpressionList();
     Expect(T::kRightParen);

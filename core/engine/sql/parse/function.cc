@@ -116,12 +116,12 @@ Expression* Parser::ParseNameOrCall() {
       return variable != nullptr ? variable : static_cast<Expression*>(Finish(column));
     }
     Advance();
-    column->table = column->column;
+    column->table = TableNameCase(column->column);
     column->column = Identifier();
     if (Is(T::kLeftParen)) return ParseGenericCall(column->table, column->column, begin);
     if (Accept(T::kDot)) {
       column->schema = column->table;
-      column->table = column->column;
+      column->table = TableNameCase(column->column);
       column->column = Identifier();
     }
     Finish(column);

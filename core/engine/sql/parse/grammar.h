@@ -135,7 +135,15 @@ class Parser {
   std::string_view Upper(std::string_view text);
   std::string_view CharsetName();
   std::string_view CollationName();
+  /// Returns the name of a database, table or table alias in the letter case that the options
+  /// select. All such names pass through this function.
+  std::string_view TableNameCase(std::string_view name);
+  /// Parses the name of a database, table or table alias.
+  std::string_view TableIdentifier() { return TableNameCase(Identifier()); }
+  /// Parses the name of a table or view.
   TableName QualifiedName();
+  /// Parses the name of a routine, trigger or event, which keeps its letter case.
+  TableName ProgramName();
   /// Parses a table name that may be followed by `.*`, as in a multiple-table DELETE.
   TableName QualifiedNameWithStar();
   List<std::string_view> NameList();
@@ -525,6 +533,8 @@ class Parser {
   size_t ahead_count_ = 0;
   /// The end offset of the last consumed token.
   uint32_t previous_end_ = 0;
+  /// The last name that TableNameCase() has converted, as it was written.
+  std::string_view written_name_;
   /// The number of parameters parsed so far.
   uint32_t parameters_ = 0;
   TreeDepth depth_;

@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "core/base/versions/version_differences.h"
+#include "core/engine/sql/name_case.h"
 #include "core/engine/sql/parse/grammar.h"
 
 namespace sixfold::sql {
@@ -49,8 +50,8 @@ std::string_view Parser::String() {
 }
 
 std::string_view Parser::OptionalAlias() {
-  if (Accept(K::kAs)) return Identifier();
-  return IsIdentifier() ? Identifier() : std::string_view();
+  if (Accept(K::kAs)) return TableIdentifier();
+  return IsIdentifier() ? TableIdentifier() : std::string_view();
 }
 
 uint64_t Parser::UnsignedInteger() {
@@ -107,11 +108,23 @@ std::string_view Parser::CollationName() {
   return Lower(IdentifierOrString());
 }
 
+std::string_view Parser::TableNameCase(std::string_view name) {
+  if (!options_.lower_case_names) return name;
+  written_name_ = name;
+  return LowerCaseName(name, arena_);
+}
+
 TableName Parser::QualifiedName() {
+  TableName name = ProgramName();
+  name.table = TableNameCase(name.table);
+  return name;
+}
+
+TableName Parser::ProgramName() {
   TableName name;
   name.table = Identifier();
   if (Accept(T::kDot)) {
-    name.schema = name.table;
+    name.schema = TableNameCase(name.table);
     name.table = Identifier();
   }
   return name;
@@ -120,11 +133,11 @@ TableName Parser::QualifiedName() {
 // Parses a target of a multiple-table DELETE, which may be written as t.* or db.t.*.
 TableName Parser::QualifiedNameWithStar() {
   TableName name;
-  name.table = Identifier();
+  name.table = TableIdentifier();
   if (!Accept(T::kDot)) return name;
   if (Accept(T::kStar)) return name;
   name.schema = name.table;
-  name.table = Identifier();
+  name.table = TableIdentifier();
   if (Accept(T::kDot)) Expect(T::kStar);
   return name;
 }
@@ -165,11 +178,11 @@ ColumnReference* Parser::Column() {
   ColumnReference* column = New<ColumnReference>();
   column->column = Identifier();
   if (Accept(T::kDot)) {
-    column->table = column->column;
+    column->table = TableNameCase(column->column);
     column->column = Identifier();
     if (Accept(T::kDot)) {
       column->schema = column->table;
-      column->table = column->column;
+      column->table = TableNameCase(column->column);
       column->column = Identifier();
     }
   }

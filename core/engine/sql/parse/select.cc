@@ -142,7 +142,7 @@ void Parser::ParseWith(bool* recursive, List<CommonTableExpression*>* with) {
   *recursive = Accept(K::kRecursive);
   do {
     CommonTableExpression* cte = arena_->New<CommonTableExpression>();
-    cte->name = Identifier();
+    cte->name = TableIdentifier();
     if (Accept(T::kLeftParen)) {
       cte->columns = NameList();
       Expect(T::kRightParen);
@@ -322,11 +322,11 @@ SelectItem Parser::ParseSelectItem() {
   if (Is(T::kStar) || qualified_star) {
     Wildcard* star = New<Wildcard>();
     if (qualified_star) {
-      star->table = Identifier();
+      star->table = TableIdentifier();
       Advance();
       if (!Is(T::kStar)) {
         star->schema = star->table;
-        star->table = Identifier();
+        star->table = TableIdentifier();
         Advance();
       }
     }

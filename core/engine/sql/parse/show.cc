@@ -15,14 +15,14 @@ void Parser::ParseShowFilter(ShowStatement* show) {
 
 // Parses [{FROM | IN} db].
 void Parser::ParseShowSchema(ShowStatement* show) {
-  if (Accept(K::kFrom) || Accept(K::kIn)) show->schema = Identifier();
+  if (Accept(K::kFrom) || Accept(K::kIn)) show->schema = TableIdentifier();
 }
 
 // Parses {FROM | IN} table [{FROM | IN} db].
 void Parser::ParseShowTable(ShowStatement* show) {
   if (!Accept(K::kFrom)) Expect(K::kIn);
   show->name = QualifiedName();
-  if (Accept(K::kFrom) || Accept(K::kIn)) show->name.schema = Identifier();
+  if (Accept(K::kFrom) || Accept(K::kIn)) show->name.schema = TableIdentifier();
   show->schema = show->name.schema;
 }
 
@@ -186,7 +186,7 @@ bool Parser::ParseShowNamed(ShowStatement* show) {
       Advance();
       if (Accept(K::kCode)) {
         show->show = procedure ? S::kProcedureCode : S::kFunctionCode;
-        show->name = QualifiedName();
+        show->name = ProgramName();
         return true;
       }
       Expect(K::kStatus);
@@ -294,7 +294,7 @@ void Parser::ParseShowCreate(ShowStatement* show) {
     case K::kSchema:
       show->show = S::kCreateDatabase;
       show->if_not_exists = AcceptIfNotExists();
-      show->name.table = Identifier();
+      show->name.table = TableIdentifier();
       return;
     case K::kTable:
       show->show = S::kCreateTable;
@@ -322,7 +322,8 @@ void Parser::ParseShowCreate(ShowStatement* show) {
     default:
       SyntaxError();
   }
-  show->name = QualifiedName();
+  const bool is_table = keyword == K::kTable || keyword == K::kView;
+  show->name = is_table ? QualifiedName() : ProgramName();
 }
 
 }  // namespace sixfold::sql

@@ -174,10 +174,11 @@ TableReference* Parser::ParseDerived(QueryExpression* query, bool lateral, uint3
   derived->query = query;
   derived->lateral = lateral;
   if (Accept(T::kEqual)) {
-    derived->alias = Identifier();
+    derived->alias = TableIdentifier();
   } else {
     derived->alias = OptionalAlias();
   }
+  derived->label = written_name_;
   if (derived->alias.empty()) {
     // Report the missing alias, unless the next token is itself a syntax error.
     if (!Is(T::kEnd) && !Is(T::kRightParen) && !Is(T::kComma) && !Is(T::kSemicolon) &&
@@ -196,6 +197,7 @@ TableReference* Parser::ParseDerived(QueryExpression* query, bool lateral, uint3
 BaseTable* Parser::ParseBaseTable() {
   BaseTable* table = New<BaseTable>();
   table->name = QualifiedName();
+  table->label = written_name_;
   if (Is(K::kPartition) && PeekIs(1, T::kLeftParen)) {
     Advance();
     Advance();
@@ -204,10 +206,11 @@ BaseTable* Parser::ParseBaseTable() {
   }
   table->as_of = ParseOptionalAsOf();
   if (Accept(T::kEqual)) {
-    table->alias = Identifier();
+    table->alias = TableIdentifier();
   } else {
     table->alias = OptionalAlias();
   }
+  if (!table->alias.empty()) table->label = written_name_;
   if (table->as_of == nullptr) table->as_of = ParseOptionalAsOf();
   ParseIndexHints(table);
   return Finish(table);
@@ -265,6 +268,7 @@ TableReference* Parser::ParseJsonTable() {
   table->columns = ParseJsonColumns();
   Expect(T::kRightParen);
   table->alias = OptionalAlias();
+  table->label = written_name_;
   if (table->alias.empty()) {
     throw MakeError(ErrorCode::kTfMustHaveAlias);
   }

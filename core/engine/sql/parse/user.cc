@@ -345,14 +345,13 @@ void Parser::ParseGrantLevel(GrantObject* object, GrantLevel* level, TableName* 
   }
   name->table = Identifier();
   *level = GrantLevel::kTable;
-  if (!Accept(T::kDot)) return;
-  name->schema = name->table;
-  if (Accept(T::kStar)) {
-    name->table = {};
-    *level = GrantLevel::kDatabase;
-  } else {
-    name->table = Identifier();
+  if (Accept(T::kDot)) {
+    name->schema = TableNameCase(name->table);
+    if (Accept(T::kStar)) *level = GrantLevel::kDatabase;
+    name->table = *level == GrantLevel::kTable ? Identifier() : std::string_view();
   }
+  if (*object != GrantObject::kFunction && *object != GrantObject::kProcedure)
+    name->table = TableNameCase(name->table);
 }
 
 Statement* Parser::ParseGrant() {

@@ -1,6 +1,8 @@
 #include "core/engine/txn/catalog/bootstrap.h"
 
+#include "core/engine/sql/name_case.h"
 #include "core/engine/txn/catalog/catalog_writer.h"
+#include "core/engine/txn/catalog/lower_case_names.h"
 #include "core/engine/txn/catalog/stored_engine_version.h"
 #include "core/engine/txn/commit_and_wait.h"
 #include "core/engine/txn/commit_refusal.h"
@@ -19,7 +21,8 @@ constexpr std::string_view kCatalogVersion = "1";
 }  // namespace
 
 bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& master,
-                      std::string_view database, EngineVersion engine_version) {
+                      std::string_view database, EngineVersion engine_version,
+                      bool lower_case_names) {
   VolumeTransaction transaction(manager, {});
   transaction.BeginStatement();
   CatalogReader reader(transaction.parts().views.NewestView(), nullptr);
@@ -34,10 +37,11 @@ bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& maste
   for (const std::string_view name : {std::string_view("mysql"), {"sys"}, database}) {
     if (name.empty()) continue;
     catalog::SchemaDef schema;
-    schema.name = name;
+    schema.name = lower_case_names ? sql::LowerCaseName(name) : std::string(name);
     schema.collation = &types::kUtf8mb4Collation;
     writer.CreateSchema(std::move(schema));
   }
+  if (lower_case_names) transaction.parts().changes.Put(PropertyKey(kLowerCaseNamesProperty), "1");
   writer.PutAccount(master);
   transaction.parts().changes.Put(PropertyKey(kVersionProperty), kCatalogVersion);
   transaction.parts().changes.Put(PropertyKey(kEngineVersionProperty), ToString(engine_version));

@@ -11,9 +11,11 @@ class TransactionManager;
 
 /// Writes the initial catalog and waits for the commit. Returns false, and does nothing, if the
 /// catalog already exists. Throws SqlError if its format is not supported or if the commit fails.
-/// A `database` that is not empty is created in the same transaction.
+/// A `database` that is not empty is created in the same transaction. With `lower_case_names`, the
+/// catalog gets lower_case_table_names=1.
 bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& master,
                       std::string_view database = {},
-                      EngineVersion engine_version = kOriginalEngineVersion);
+                      EngineVersion engine_version = kOriginalEngineVersion,
+                      bool lower_case_names = false);
 
 }  // namespace sixfold::txn

@@ -233,8 +233,9 @@ ForwardedSession::Outcome ForwardedSession::RunText() {
   try {
     const WorkMonitorScope monitor(&session_.limits());
     cached = plans_.Find(session_, text_, &literals);
-    if (cached == nullptr)
-      request.tree = sql::Parse(text_, {.sql_mode = session_.sql_mode()}, &arena).statement;
+    const sql::ParseOptions options{.sql_mode = session_.sql_mode(),
+                                    .lower_case_names = session_.HasLowerCaseNames()};
+    if (cached == nullptr) request.tree = sql::Parse(text_, options, &arena).statement;
   } catch (const SqlError& error) {
     // Any error is sent to the client.
     runner_.ReplyStatementError(error);

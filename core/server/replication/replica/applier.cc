@@ -117,7 +117,8 @@ bool Applier::Step(Transactions queued) {
 size_t Applier::ApplyGroup(ApplierSession& session, Transactions queued, size_t* current) {
   const MemoryAccountScope account(session.session().limits().account());
   const uint64_t end_ms = context_.server.clock().MonotonicMillis() + kMaxGroupMs;
-  configuration_.filter.set_ignores_case(queued.front()->dialect.lower_case_table_names != 0);
+  configuration_.filter.set_ignores_case(queued.front()->dialect.lower_case_table_names != 0 ||
+                                         session.session().HasLowerCaseNames());
   if (queued.front()->has_statements) filtered_parents_.Invalidate();
   GroupApplier group(context_, configuration_, filtered_parents_, session, progress_);
   const auto joins_group = [&](const SourceTransaction& next) {

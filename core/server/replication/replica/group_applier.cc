@@ -15,6 +15,7 @@
 #include "core/server/replication/replica/applier_session.h"
 #include "core/server/replication/replica/statement_applier.h"
 #include "core/server/server.h"
+#include "core/server/variables/server_variables.h"
 
 namespace sixfold::server {
 namespace {
@@ -136,7 +137,8 @@ void GroupApplier::ApplyChanges(const SourceTransaction& transaction) {
 
 FilterResult GroupApplier::ApplyRows(const binlog::RowsEvent& rows,
                                      const binlog::SourceDialect& dialect) {
-  const std::string_view schema = configuration_.filter.Rewrite(rows.table->schema);
+  const std::string schema = context_.server.variables().table_name_case().StoredName(
+      configuration_.filter.Rewrite(rows.table->schema));
   const FilterResult result = configuration_.filter.Check(schema, rows.table->name);
   if (result == FilterResult::kSystemSchema)
     ignored_system_tables_.insert(fmt::format("{}.{}", schema, rows.table->name));

@@ -7,8 +7,20 @@
 #include "core/engine/types/temporal/time_zone.h"
 #include "core/server/replication/replica/applier_session.h"
 #include "core/server/replication/replica/table_applier.h"
+#include "core/server/server.h"
+#include "core/server/variables/server_variables.h"
 
 namespace sixfold::server {
+namespace {
+
+/// Returns the replica's table for a table of the source, or null if there is none.
+catalog::TablePtr FindReplicatedTable(Session& session, std::string_view schema,
+                                      const binlog::SourceTable& source) {
+  const std::string name = session.server().variables().table_name_case().StoredName(source.name);
+  return session.transaction().catalog().FindPermanentTable(schema, name);
+}
+
+}  // namespace
 
 RowApplier::RowApplier(ApplierSession& session, FilteredParents& parents,
                        TypeConversions conversions)
@@ -35,8 +47,7 @@ bool RowApplier::NeedsForeignKeys(const binlog::RowsEvent& event, std::string_vi
   if (!event.foreign_key_checks || !parents_.can_exist()) return event.foreign_key_checks;
   // The source has found the parent row, which is not here.
   BeginStatement();
-  const catalog::TablePtr table =
-      session_.session().transaction().catalog().FindPermanentTable(schema, event.table->name);
+  const catalog::TablePtr table = FindReplicatedTable(session_.session(), schema, *event.table);
   return table == nullptr || !parents_.MustSkipChecks(*table, event.kind);
 }
 
@@ -75,8 +86,7 @@ void RowApplier::Finish() {
 TableApplier& RowApplier::ApplierFor(const binlog::SourceTable& source, std::string_view schema) {
   std::unique_ptr<TableApplier>& applier = tables_[{std::string(schema), source.name}];
   if (applier != nullptr && applier->Accepts(source)) return *applier;
-  const catalog::TablePtr table =
-      session_.session().transaction().catalog().FindPermanentTable(schema, source.name);
+  const catalog::TablePtr table = FindReplicatedTable(session_.session(), schema, source);
   if (table == nullptr) throw MakeError(ErrorCode::kNoSuchTable, schema, source.name);
   applier = std::make_unique<TableApplier>(session_.session(), source, table, conversions_);
   return *applier;

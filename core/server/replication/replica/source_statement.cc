@@ -4,6 +4,7 @@
 
 #include "core/engine/sql/ast/ast.h"
 #include "core/engine/sql/ast/statement_traits.h"
+#include "core/engine/sql/name_case.h"
 #include "core/engine/sql/printer.h"
 #include "core/engine/sql/version_comments.h"
 #include "core/engine/types/error/error_codes.h"
@@ -36,8 +37,12 @@ bool KeepListItems(sql::List<Item>& items, Arena* arena, const auto& keeps) {
 SourceStatement::SourceStatement(std::string text, const binlog::QueryEvent& query,
                                  const binlog::SourceDialect& dialect,
                                  const replication::ReplicationFilter& filter,
-                                 const replication::TableLookup& find_table)
-    : query_(query), dialect_(dialect), filter_(filter), schema_(LocalSchema(query.schema)) {
+                                 const replication::TableLookup& find_table, bool lower_case_names)
+    : query_(query),
+      dialect_(dialect),
+      filter_(filter),
+      lower_case_names_(lower_case_names),
+      schema_(LocalSchema(query.schema)) {
   // A source removes the exclamation mark from a comment that it did not execute.
   sql::EnableVersionComments(dialect.version, dialect.is_mariadb, query.sql_mode, &text);
   if (dialect.is_mariadb) {
@@ -52,20 +57,25 @@ SourceStatement::SourceStatement(std::string text, const binlog::QueryEvent& que
   }
   Parse(std::move(text));
   if (!sql::HasTrait(tree(), sql::Trait::kAccountManagement)) UseLocalNames();
+  if (!lower_case_names_) return;
+  // This comes last, because UseLocalNames() needs names that point into the text.
+  options_.lower_case_names = true;
+  Parse(text_);
 }
 
 void SourceStatement::Parse(std::string text) {
   text_ = std::move(text);
-  parsed_ = sql::Parse(text_, {.sql_mode = query_.sql_mode}, &arena_);
+  parsed_ = sql::Parse(text_, options_, &arena_);
 }
 
 std::string SourceStatement::LocalName(std::string_view name) const {
-  return dialect_.lower_case_table_names == 1 ? replication::LowerCaseName(name)
-                                              : std::string(name);
+  return lower_case_names_ || dialect_.lower_case_table_names == 1 ? sql::LowerCaseName(name)
+                                                                   : std::string(name);
 }
 
 std::string SourceStatement::LocalSchema(std::string_view name) const {
-  return std::string(filter_.Rewrite(LocalName(name)));
+  const std::string rewritten(filter_.Rewrite(LocalName(name)));
+  return lower_case_names_ ? sql::LowerCaseName(rewritten) : rewritten;
 }
 
 void SourceStatement::UseLocalNames() {

@@ -20,11 +20,12 @@ namespace sixfold::server {
 class SourceStatement {
  public:
   /// Translates and parses `text`, which is that of `query` in utf8mb4. `find_table` takes the
-  /// replica's names. The references must outlive the object.
+  /// replica's names. `lower_case_names` is the replica's lower_case_table_names. The references
+  /// must outlive the object.
   SourceStatement(std::string text, const binlog::QueryEvent& query,
                   const binlog::SourceDialect& dialect,
                   const replication::ReplicationFilter& filter,
-                  const replication::TableLookup& find_table);
+                  const replication::TableLookup& find_table, bool lower_case_names);
 
   /// Returns the treatment of the statement. Removes the filtered tables from DROP and other
   /// statements that treat each table separately.
@@ -61,7 +62,9 @@ class SourceStatement {
   const binlog::QueryEvent& query_;
   const binlog::SourceDialect& dialect_;
   const replication::ReplicationFilter& filter_;
+  const bool lower_case_names_;
   const std::string schema_;
+  sql::ParseOptions options_{.sql_mode = query_.sql_mode};
   std::string text_;
   uint64_t sql_mode_ = query_.sql_mode;
   bool has_effect_ = true;

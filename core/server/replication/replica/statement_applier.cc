@@ -230,8 +230,10 @@ void ExecuteSourceStatement(ApplierSession& applier, const sql::Statement& tree,
 FilterResult ApplySourceStatement(ApplierSession& session,
                                   const replication::ReplicationFilter& filter,
                                   const binlog::SourceDialect& dialect, const QueryEvent& query) {
-  SourceStatement statement(TextOfSourceStatement(query), query, dialect, filter,
-                            [&](const sql::TableName& name) { return session.FindTable(name); });
+  SourceStatement statement(
+      TextOfSourceStatement(query), query, dialect, filter,
+      [&](const sql::TableName& name) { return session.FindTable(name); },
+      session.session().HasLowerCaseNames());
   // The effects of a statement that is refused, such as ROLLBACK, are not confined to a database.
   const SourceStatementClass kind = ClassOfSourceStatement(statement.tree());
   const bool has_targets =

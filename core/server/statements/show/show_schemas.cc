@@ -30,6 +30,11 @@ std::string HeadingWithPattern(StatementContext& context, const sql::ShowStateme
                      EvaluateConstant(context.runner, *show.like, context.text).AsText());
 }
 
+/// Returns the ORDER BY item that sorts names by their bytes, whatever the column's collation is.
+std::string ByteOrderOf(std::string_view column) {
+  return fmt::format("CAST({} AS BINARY)", sql::PrintIdentifier(column));
+}
+
 /// Returns the only name that a LIKE pattern matches, or nullopt if the pattern has a wildcard.
 std::optional<std::string> ExactNameOfPattern(std::string_view pattern) {
   std::string name;
@@ -48,7 +53,7 @@ exec::StatementResult ShowDatabases(StatementContext& context, const sql::ShowSt
   return ShowQuery(context, show)
       .Run(fmt::format("SELECT SCHEMA_NAME AS {} FROM information_schema.SCHEMATA",
                        sql::PrintIdentifier(column)),
-           column, sql::PrintIdentifier(column));
+           column, ByteOrderOf(column));
 }
 
 exec::StatementResult ShowCreateDatabase(StatementContext& context,
@@ -79,7 +84,7 @@ exec::StatementResult ShowTables(StatementContext& context, const sql::ShowState
       .Run(fmt::format("SELECT TABLE_NAME AS {}{} FROM information_schema.TABLES WHERE "
                        "TABLE_SCHEMA = {}",
                        sql::PrintIdentifier(column), type, HexLiteral(schema)),
-           column, sql::PrintIdentifier(column));
+           column, ByteOrderOf(column));
 }
 
 exec::StatementResult ShowTableStatus(StatementContext& context, const sql::ShowStatement& show) {
@@ -101,7 +106,7 @@ exec::StatementResult ShowTableStatus(StatementContext& context, const sql::Show
                "CREATE_OPTIONS AS `Create_options`, TABLE_COMMENT AS `Comment` FROM "
                "information_schema.TABLES WHERE TABLE_SCHEMA = {}{}",
                HexLiteral(schema), only ? " AND TABLE_NAME = " + HexLiteral(*only) : ""),
-           "Name", "`Name`");
+           "Name", ByteOrderOf("Name"));
 }
 
 /// Sixfold never closes tables, so all of them are listed. In_use counts the transactions and LOCK

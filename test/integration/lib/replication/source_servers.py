@@ -101,6 +101,14 @@ class MySql80(SourceServer):
                 "--collation-server=utf8mb4_0900_ai_ci"]
 
 
+class LowerCaseMySql80(MySql80):
+    """MySQL 8.0 with GTIDs and lower_case_table_names=1."""
+
+    def initialize(self):
+        self.common.append("--lower-case-table-names=1")
+        return super().initialize()
+
+
 class MySql84(MySql80):
     """MySQL 8.4 with GTIDs."""
     position_statement = "SHOW BINARY LOG STATUS"

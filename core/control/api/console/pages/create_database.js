@@ -32,6 +32,7 @@ function creationRequest(values) {
     config: {
       master_user: values.master_user, master_password: newPassword(values), database_name: values.database_name,
       engine_version: values.engine_version,
+      parameters: values.lower_case === undefined ? undefined : { lower_case_table_names: "1" },
       serverless: serverless ? { min_acu, max_acu, pause_after_s } : undefined,
       allow: values.allow && splitList(values.allow),
       instances: Array.from({ length: values.readers + 1 }, (_, i) =>
@@ -56,6 +57,8 @@ export async function createDatabase() {
       { name: "class", label: "Instance class", choices: await classChoices(), value: kDefaultClass, when: (values) => !isServerless(values) },
       ...capacityFields({ min_acu: 0, max_acu: 8, pause_after_s: 300 }, isServerless),
       { name: "allow", label: "Allowed clients (optional)", placeholder: "10.0.0.0/8, 127.0.0.1/32", hint: "Without a list, any address may connect." },
+      { name: "lower_case", label: "Ignore the letter case of table names", checkbox: true,
+        hint: "Sets lower_case_table_names to 1, as on Windows. It cannot be changed later." },
       { name: "protect", label: "Turn on deletion protection", checkbox: true },
     ],
     act: (values) => callOwner("POST", "/v1/clusters", creationRequest(values)),

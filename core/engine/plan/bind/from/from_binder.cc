@@ -46,14 +46,18 @@ void FromBinder::BindFrom(const sql::TableReference& from, Scope* scope, JoinNes
   CountWork();
   switch (from.kind) {
     case sql::TableReference::Kind::kBase:
-      return BindBaseTable(sql::As<sql::BaseTable>(from), scope, nest);
+      BindBaseTable(sql::As<sql::BaseTable>(from), scope, nest);
+      break;
     case sql::TableReference::Kind::kDerived:
-      return derived_tables_.BindDerived(sql::As<sql::DerivedTable>(from), scope, nest);
+      derived_tables_.BindDerived(sql::As<sql::DerivedTable>(from), scope, nest);
+      break;
     case sql::TableReference::Kind::kJoin:
       return joins_.BindJoin(sql::As<sql::JoinTable>(from), scope, nest);
     case sql::TableReference::Kind::kJsonTable:
-      return json_tables_.BindJsonTable(sql::As<sql::JsonTable>(from), scope, nest);
+      json_tables_.BindJsonTable(sql::As<sql::JsonTable>(from), scope, nest);
+      break;
   }
+  scope->tables.back().label = from.label;
 }
 
 void FromBinder::BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* nest) {

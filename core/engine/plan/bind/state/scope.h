@@ -59,6 +59,7 @@ struct FromTable {
   // the query (see result_names.h).
   bool defines_result_names = false;
   mutable ColumnNameIndex name_index{};  // An index of `column_names`.
+  std::string_view label{};              // See sql::TableReference::label.
 };
 
 /// Returns the merged view that `table` stands for, or null if it is not a merged view.

@@ -179,7 +179,7 @@ Statement* Parser::ParseCreateRoutine(RoutineKind kind, CreateViewStatement* pre
   routine->definer = prefix->definer;
   Advance();
   routine->if_not_exists = AcceptIfNotExists();
-  routine->name = QualifiedName();
+  routine->name = ProgramName();
   if (kind == RoutineKind::kFunction && Is(K::kReturns)) {
     routine->routine = RoutineKind::kLoadableFunction;
   } else if (kind == RoutineKind::kProcedure || kind == RoutineKind::kFunction) {
@@ -260,7 +260,7 @@ Statement* Parser::ParseCreateDatabase() {
   CreateDatabaseStatement* create = New<CreateDatabaseStatement>();
   Advance();
   create->if_not_exists = AcceptIfNotExists();
-  create->name = Identifier();
+  create->name = TableIdentifier();
   create->options = ParseDatabaseOptions();
   return Finish(create);
 }
@@ -342,7 +342,7 @@ Statement* Parser::ParseDrop() {
       DropDatabaseStatement* drop = New<DropDatabaseStatement>();
       Advance();
       drop->if_exists = AcceptIfExists();
-      drop->name = Identifier();
+      drop->name = TableIdentifier();
       statement = Finish(drop);
       break;
     }
@@ -425,7 +425,7 @@ Statement* Parser::ParseDropRoutine(RoutineKind kind) {
   drop->routine = kind;
   Advance();
   drop->if_exists = AcceptIfExists();
-  drop->name = QualifiedName();
+  drop->name = ProgramName();
   return Finish(drop);
 }
 
@@ -531,7 +531,7 @@ Statement* Parser::ParseAlter() {
 Statement* Parser::ParseAlterDatabase() {
   AlterDatabaseStatement* alter = New<AlterDatabaseStatement>();
   Advance();
-  if (IsIdentifier()) alter->name = Identifier();
+  if (IsIdentifier()) alter->name = TableIdentifier();
   if (AtEnd()) SyntaxError();
   alter->options = ParseDatabaseOptions();
   return Finish(alter);
@@ -542,7 +542,7 @@ Statement* Parser::ParseAlterRoutine(RoutineKind kind) {
   AlterRoutineStatement* alter = New<AlterRoutineStatement>();
   alter->routine = kind;
   Advance();
-  alter->name = QualifiedName();
+  alter->name = ProgramName();
   if (kind == RoutineKind::kEvent) {
     SkipRoutineBody();
   } else {

@@ -51,7 +51,7 @@ Statement* Parser::ParseCreateTrigger(const CreateViewStatement& prefix) {
   trigger->definer = prefix.definer;
   Expect(K::kTrigger);
   trigger->if_not_exists = AcceptIfNotExists();
-  trigger->name = QualifiedName();
+  trigger->name = ProgramName();
   trigger->time = Accept(K::kAfter) ? TriggerTime::kAfter : TriggerTime::kBefore;
   if (trigger->time == TriggerTime::kBefore) Expect(K::kBefore);
   if (Accept(K::kUpdate)) {
@@ -109,7 +109,7 @@ Statement* Parser::ParseEvent(const CreateViewStatement& prefix, bool alter) {
   event->definer = prefix.definer;
   Expect(K::kEvent);
   if (!alter) event->if_not_exists = AcceptIfNotExists();
-  event->name = QualifiedName();
+  event->name = ProgramName();
   if (!alter && !(Is(K::kOn) && PeekIs(1, K::kSchedule))) SyntaxError();
   if (Is(K::kOn) && PeekIs(1, K::kSchedule)) {
     Advance();
@@ -123,7 +123,7 @@ Statement* Parser::ParseEvent(const CreateViewStatement& prefix, bool alter) {
   if (alter && Accept(K::kRename)) {
     Expect(K::kTo);
     event->rename = true;
-    event->new_name = QualifiedName();
+    event->new_name = ProgramName();
   }
   event->status = OptionalEventStatus();
   if (Accept(K::kComment)) {
