@@ -78,7 +78,37 @@ std::string EventPayload(const Event& event, const std::string& id,
                      {"detail", detail}});
 }
 
+class FunctionOrWebhook final : public EventSubscriber {
+ public:
+  explicit FunctionOrWebhook(EventSubscriptionConfig subscription)
+      : subscription_(std::move(subscription)) {}
+
+  bool follows_all_clusters() const override { return false; }
+  bool Selects(const Event& event) const override {
+    return subscription_.categories.empty() ||
+           std::ranges::count(subscription_.categories, event.category) != 0;
+  }
+  Status Deliver(const ChannelContext& context, const Event& event,
+                 const std::string& id) const override {
+    const std::string payload = EventPayload(event, id, subscription_.name);
+    const std::string& url = subscription_.url;
+    if (!url.empty())
+      return context.aws.PostJson(url, payload, {{"idempotency-key", id}}, context.limits).status();
+    ASSIGN_OR_RETURN(const auto function, cloud::LambdaFunction::Parse(subscription_.function));
+    return cloud::InvokeFunction(context.aws, function,
+                                 {cloud::InvocationType::kEvent, payload, id, context.limits})
+        .status();
+  }
+
+ private:
+  const EventSubscriptionConfig subscription_;
+};
+
 }  // namespace
+
+std::unique_ptr<EventSubscriber> ConfiguredSubscriber(EventSubscriptionConfig subscription) {
+  return std::make_unique<FunctionOrWebhook>(std::move(subscription));
+}
 
 void MarkEventHandled(const Event& event, Cursor& cursor) {
   cursor.Set(event.host_only ? kHostEventKey : kSharedEventKey, event.time_us);
@@ -134,11 +164,11 @@ std::vector<Event> SelectPendingEvents(const std::vector<Event>& events, Leader 
 
 StatusOr<EventChannel::History> EventChannel::ReadHistory(const Cursor& cursor) const {
   const int64_t from_us = std::min(HandledUntil(cursor, false), HandledUntil(cursor, true)) + 1;
+  std::map<std::string, std::string> query{{"from_us", std::to_string(from_us)},
+                                           {"target_host", context_.config.this_host}};
+  if (!subscriber_->follows_all_clusters()) query["cluster_id"] = context_.config.id;
   ASSIGN_OR_RETURN(const nlohmann::json response,
-                   QueryDaemon(context_.config, "/v1/event_history",
-                               {{"cluster_id", context_.config.id},
-                                {"from_us", std::to_string(from_us)},
-                                {"target_host", context_.config.this_host}}));
+                   QueryDaemon(context_.config, "/v1/event_history", std::move(query)));
   return History{EventsOf(response.at("events")),
                  EventsOf(response.value("discarded", nlohmann::json::array()))};
 }
@@ -162,11 +192,6 @@ void EventChannel::SkipLostEvents(const History& history, Leader leader, Cursor&
                                     FormatUtcTime(lost_us)));
 }
 
-bool EventChannel::Selects(const Event& event) const {
-  return subscription_.categories.empty() ||
-         std::ranges::count(subscription_.categories, event.category) != 0;
-}
-
 Status EventChannel::Publish(Cursor& cursor, Round* round) {
   ASSIGN_OR_RETURN(const History history, ReadHistory(cursor));
   const std::vector<Event>& events = history.events;
@@ -187,7 +212,7 @@ Status EventChannel::Publish(Cursor& cursor, Round* round) {
         if (context_.clock.MonotonicMillis() >= deadline_ms) break;
         RETURN_IF_ERROR(cursor.Save());  // A crash then repeats at most one event.
       }
-      RETURN_IF_ERROR(Deliver(event));
+      RETURN_IF_ERROR(subscriber_->Deliver(context_, event, EventId(context_.config, event)));
       cursor.Set(kUnsentEventKey, 0);
       ++round->published;
       --round->backlog;
@@ -197,18 +222,6 @@ Status EventChannel::Publish(Cursor& cursor, Round* round) {
   round->more = round->backlog != 0;
   if (!round->more) SkipHandledEvents(events, cursor);
   return OkStatus();
-}
-
-Status EventChannel::Deliver(const Event& event) const {
-  const std::string id = EventId(context_.config, event);
-  const std::string payload = EventPayload(event, id, subscription_.name);
-  const std::string& url = subscription_.url;
-  if (!url.empty())
-    return context_.aws.PostJson(url, payload, {{"idempotency-key", id}}, context_.limits).status();
-  ASSIGN_OR_RETURN(const auto function, cloud::LambdaFunction::Parse(subscription_.function));
-  return cloud::InvokeFunction(context_.aws, function,
-                               {cloud::InvocationType::kEvent, payload, id, context_.limits})
-      .status();
 }
 
 }  // namespace sixfold::publisher

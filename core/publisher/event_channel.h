@@ -13,6 +13,7 @@
 #pragma once
 
 #include <deque>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -55,11 +56,27 @@ void SkipPostdatedEvents(const std::vector<control::Event>& events, int64_t now_
 /// Advances `cursor` past an event.
 void MarkEventHandled(const control::Event& event, Cursor& cursor);
 
+/// Selects the events of a subscription, and sends them to its destination.
+class EventSubscriber {
+ public:
+  virtual ~EventSubscriber() = default;
+
+  /// Returns true if it follows all clusters of the deployment, not only that of the context.
+  virtual bool follows_all_clusters() const = 0;
+  virtual bool Selects(const control::Event& event) const = 0;
+  /// Blocks until the destination has accepted the event. `id` is the same for each attempt.
+  virtual Status Deliver(const ChannelContext& context, const control::Event& event,
+                         const std::string& id) const = 0;
+};
+
+/// Returns the subscriber for an entry of `event_subscriptions`.
+std::unique_ptr<EventSubscriber> ConfiguredSubscriber(EventSubscriptionConfig subscription);
+
 class EventChannel final : public Channel {
  public:
-  EventChannel(const ChannelContext& context, EventSubscriptionConfig subscription)
+  EventChannel(const ChannelContext& context, std::unique_ptr<EventSubscriber> subscriber)
       : context_(context),
-        subscription_(std::move(subscription)),
+        subscriber_(std::move(subscriber)),
         takeover_(TakeoverWindowMs(context.config)) {}
 
   Status Publish(Cursor& cursor, Round* round) override;
@@ -74,11 +91,10 @@ class EventChannel final : public Channel {
   /// Reports a gap if events that this host should have delivered are gone, and advances `cursor`
   /// past them.
   void SkipLostEvents(const History& history, Leader leader, Cursor& cursor, Round* round) const;
-  bool Selects(const control::Event& event) const;
-  Status Deliver(const control::Event& event) const;
+  bool Selects(const control::Event& event) const { return subscriber_->Selects(event); }
 
   const ChannelContext& context_;
-  const EventSubscriptionConfig subscription_;
+  const std::unique_ptr<EventSubscriber> subscriber_;
   TakeoverWindow takeover_;
 };
 

@@ -50,8 +50,9 @@ std::unique_ptr<Channel> Publisher::MakeChannel(const ChannelSpec& spec) const {
     return std::make_unique<OsMetricsChannel>(context_, spec.destination);
   if (spec.kind == ChannelKind::kMetrics) return std::make_unique<MetricsChannel>(context_);
   return std::make_unique<EventChannel>(
-      context_, *std::ranges::find(context_.config.event_subscriptions, spec.subject,
-                                   &EventSubscriptionConfig::name));
+      context_,
+      ConfiguredSubscriber(*std::ranges::find(context_.config.event_subscriptions, spec.subject,
+                                              &EventSubscriptionConfig::name)));
 }
 
 Status Publisher::Start(int64_t since_us) {

@@ -34,6 +34,7 @@ constexpr AwsServiceNames kAwsServiceNames[kAwsServiceCount] = {
     {"Comprehend", "comprehend", "comprehend", "comprehend"},
     {"CloudWatch Logs", "logs", "logs", "logs"},
     {"CloudWatch", "cloudwatch", "monitoring", "monitoring"},
+    {"SNS", "sns", "sns", "sns"},
 };
 
 const AwsServiceNames& NamesOf(AwsService service) {

@@ -21,8 +21,18 @@
 
 namespace sixfold::cloud {
 
-enum class AwsService { kS3, kKms, kLambda, kSageMaker, kBedrock, kComprehend, kLogs, kCloudWatch };
-inline constexpr size_t kAwsServiceCount = static_cast<size_t>(AwsService::kCloudWatch) + 1;
+enum class AwsService {
+  kS3,
+  kKms,
+  kLambda,
+  kSageMaker,
+  kBedrock,
+  kComprehend,
+  kLogs,
+  kCloudWatch,
+  kSns
+};
+inline constexpr size_t kAwsServiceCount = static_cast<size_t>(AwsService::kSns) + 1;
 /// Returns the name of a service for messages, such as "CloudWatch Logs".
 std::string_view ToString(AwsService service);
 using sixfold::ToString;  // The overload above would otherwise hide the one for Status.

@@ -16,8 +16,8 @@ constexpr uint64_t kMaxPublishIntervalMs = 300'000;
 constexpr size_t kMaxServiceNameBytes = 255;
 constexpr size_t kMaxEventSubscriptions = 20;  // This is the quota of Amazon RDS.
 
-constexpr std::string_view kServiceKeys[] = {"s3",      "kms",        "lambda", "sagemaker",
-                                             "bedrock", "comprehend", "logs",   "cloudwatch"};
+constexpr std::string_view kServiceKeys[] = {
+    "s3", "kms", "lambda", "sagemaker", "bedrock", "comprehend", "logs", "cloudwatch", "sns"};
 constexpr std::string_view kPublishedLogTypes[] = {"error", "slowquery", "general", "audit"};
 
 /// Describes a kind of name, which consists of letters, digits and `punctuation`.
