@@ -3048,6 +3048,10 @@ components:
         config: {$ref: "#/components/schemas/ClusterConfig"}
         state_reached: {type: boolean, description: False while this host is still starting or stopping the processes.}
         resource_id: {type: string, description: An identifier that no other cluster has or had.}
+        default_key_file:
+          type: string
+          description: A key file that is generated when a new cluster first names it. It is empty on several hosts.
+        can_publish_logs: {type: boolean, description: True if the section `aws` names an endpoint for CloudWatch Logs.}
         clone_group: {type: string, description: It is shared by a cluster and its clones. It is empty if there are none.}
         global_cluster:
           description: The global cluster that it is a member of.

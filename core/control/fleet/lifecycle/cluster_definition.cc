@@ -3,6 +3,7 @@
 #include "core/cluster/config/runtime_mounts.h"
 #include "core/control/fleet/lifecycle/cluster_members.h"
 #include "core/control/store/spec/host_edits.h"
+#include "core/control/store/spec/identifier_annotations.h"
 #include "core/control/store/spec/port_assignment.h"
 #include "core/control/store/spec/scaled_readers.h"
 
@@ -31,9 +32,9 @@ ClusterSpec InheritedKeys(const DefinedCluster& source, const ClusterOverrides& 
              "maintenance_window", "serverless", "iam_authentication", "data_api",
              "local_write_forwarding", "engine_mode", "upgrade", "cloudwatch",
              "event_subscriptions"});
-  // Deleting the new cluster must not delete the secret with its source's master password.
-  if (!spec["annotations"].is_null())
-    spec.Patch({{"annotations", {{"MasterUserSecretArn", nullptr}}}});
+  for (const auto& [name, value] : source.config.annotations)
+    if (overrides.inherit_all && !IsInheritedAnnotation(name))
+      spec.Patch({{"annotations", {{name, nullptr}}}});
   spec.Set("backup", InheritedBackup(source.config.backup));
   // The new cluster is not under the operator's configuration management.
   spec.Patch({{"settings", {{"api_writes_config", nullptr}}}});

@@ -9,6 +9,7 @@
 #include "core/base/random.h"
 #include "core/base/uuid.h"
 #include "core/cluster/messages/backup_contents.h"
+#include "core/control/cluster/encryption/default_key.h"
 #include "core/control/cluster/pause/pause_controller.h"
 #include "core/control/cluster/view/cluster_view.h"
 #include "core/control/fleet/lifecycle/cloned_volume.h"
@@ -207,9 +208,12 @@ void ClusterLifecycle::Create(const NewClusterRequest& request, const Started& d
 
 void ClusterLifecycle::CheckResources(const NewClusterRequest& request,
                                       const ClusterConfig& cluster, const StatusCallback& done) {
-  const auto check = [request, cluster, source = clusters_.FindSpec(SourceOf(request))] {
+  const std::string default_key = DefaultKeyFile(clusters_.specs().file().path(), cluster);
+  const bool has_default_key = !default_key.empty() && cluster.encryption.key_file == default_key;
+  const auto check = [=, source = clusters_.FindSpec(SourceOf(request))] {
     RETURN_IF_ERROR(source.status());
     RETURN_IF_ERROR(CheckNewDirectories((*source)->config, cluster));
+    if (has_default_key) RETURN_IF_ERROR(PrepareDefaultKey(cluster));
     return request.check_space ? request.check_space(cluster) : OkStatus();
   };
   mount_checks_.Run(

@@ -1,6 +1,7 @@
 #include "core/control/fleet/lifecycle/cluster_members.h"
 
 #include "core/base/json_text.h"
+#include "core/control/store/spec/identifier_annotations.h"
 #include "core/control/store/spec/member_edits.h"
 #include "core/control/store/spec/spec_change.h"
 
@@ -48,6 +49,15 @@ SpecValue InheritedEndpoints(const std::string& id, const DefinedCluster& source
     hosts.push_back(endpoint.listen.host);
   }
   return endpoints;
+}
+
+SpecValue InheritedInstances(const DefinedCluster& source) {
+  ClusterSpec spec = WithoutScaledReaders(source.stored.spec);
+  for (const InstanceConfig& instance : source.config.instances)
+    for (const auto& [name, value] : instance.annotations)
+      if (!IsInheritedAnnotation(name))
+        spec.PatchEntry("instances", instance.id, {{"annotations", {{name, nullptr}}}});
+  return spec["instances"];
 }
 
 StatusOr<SpecValue> RequestedEndpoints(SpecValue endpoints, const DefinedCluster& source) {
@@ -107,8 +117,8 @@ Status DefineMembers(ClusterSpec& spec, const std::string& id, const DefinedClus
         endpoints,
         RequestedEndpoints(patch.value("endpoints", ParseJsonText(kDefaultEndpoints)), source));
   }
-  SpecValue instances = same_instances ? WithoutScaledReaders(source.stored.spec)["instances"]
-                                       : patch.value("instances", SpecValue::array());
+  SpecValue instances =
+      same_instances ? InheritedInstances(source) : patch.value("instances", SpecValue::array());
   RETURN_IF_ERROR(CompleteInstances(instances, source.config, endpoints));
   if (instances.empty() && !overrides.has_data)
     instances.push_back({{"id", kBootstrapInstance}, {"az", source.config.azs.front().name}});

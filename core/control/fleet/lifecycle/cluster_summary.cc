@@ -10,6 +10,7 @@
 #include "core/cluster/topology/instance_status.h"
 #include "core/cluster/topology/recorded_engine_version.h"
 #include "core/control/cluster/backtrack/backtracks.h"
+#include "core/control/cluster/encryption/default_key.h"
 #include "core/control/cluster/view/cluster_view.h"
 #include "core/control/fleet/lifecycle/config_summary.h"
 #include "core/control/fleet/lifecycle/runtime_clusters.h"
@@ -137,6 +138,8 @@ void AddConfigSummary(const ClusterFacts& facts, int64_t now_us, SummaryJson& js
   for (const InstanceConfig& instance : config.instances)
     if (instance.id != kBootstrapInstance)
       json["instances"].push_back(InstanceSummary(facts, instance, now_us));
+  json["can_publish_logs"] = !config.aws.region.empty() || !config.aws.endpoint.empty() ||
+                             config.aws.endpoints.contains("logs");
   json["config"] = ClusterConfigJson(described);
 }
 
@@ -225,6 +228,7 @@ SummaryJson SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecor
        record.clone_group.empty() ? CloneGroupOfOriginal(clusters, volume) : record.clone_group},
       {"created_us", record.origin == kFileOrigin ? facts.times.cluster_us : record.created_us},
       {"global_cluster", clusters.DescribeMembership(volume)},
+      {"default_key_file", DefaultKeyFile(clusters.specs().file().path(), clusters.owner())},
       {"problem", ClusterProblem(clusters, record)},
       {"pending_hosts", SummaryJson::array()}};
   for (const std::string& host : clusters.owner().HostNames())
