@@ -271,10 +271,10 @@ include(core/control/api/console/embed.cmake)
 target_sources(core_control PRIVATE ${target})
 # The control plane mostly waits for users and other processes, so it needs little optimization.
 target_compile_options(core_control PRIVATE $<$<CONFIG:Release>:-O1>)
-sixfold_module(core/rds DEPS core_control PkgConfig::MARIADB)
-target_compile_options(core_rds PRIVATE $<$<CONFIG:Release>:-O1>)
 sixfold_module(core/publisher DEPS core_control core_cloud)
 target_compile_options(core_publisher PRIVATE $<$<CONFIG:Release>:-O1>)
+sixfold_module(core/rds DEPS core_control core_publisher PkgConfig::MARIADB)
+target_compile_options(core_rds PRIVATE $<$<CONFIG:Release>:-O1>)
 sixfold_module(core/migrate DEPS core_replication ${MYSQL_CONNECTOR_CPP} PkgConfig::MARIADB nlohmann_json::nlohmann_json)
 sixfold_module(proxy DEPS core_protocol core_topology nlohmann_json::nlohmann_json)
 

@@ -18,6 +18,7 @@
 #include "core/rds/all_actions.h"
 #include "core/rds/query_editor/editor_query.h"
 #include "core/rds/server/aws_server.h"
+#include "core/rds/server/background_tasks.h"
 
 namespace sixfold::rds {
 namespace {
@@ -41,8 +42,8 @@ KeySource KeysOf(const Config& config) {
   };
 }
 
-/// Returns only if the server cannot start. SIGTERM ends the process without any cleanup: it has no
-/// durable state, and the instances roll back the transactions of closed connections.
+/// Returns only if the server cannot start. SIGTERM ends the process without any cleanup: its state
+/// is always durable, and the instances roll back the transactions of closed connections.
 Status Serve(const std::string& config_path) {
   ASSIGN_OR_RETURN(const Config config, LoadConfig(config_path, MissingPassword::kIgnore));
   if (!config.rds_api) return InvalidArgument("{} has no section rds_api", config_path);
@@ -58,6 +59,7 @@ Status Serve(const std::string& config_path) {
   Dispatcher dispatcher(config, AllActions(), KeysOf(config), clock);
   ASSIGN_OR_RETURN(const auto server,
                    AwsServer::Open(loop, config, dispatcher, UniqueFd(kInheritedSocket)));
+  const BackgroundTasks tasks(config, dispatcher.locks(), clock);
   log::Info("serving the AWS-compatible APIs");
   loop.Run();
   return Internal("the event loop has stopped");

@@ -1,11 +1,13 @@
 #include "core/rds/all_actions.h"
 
+#include "core/rds/clusters/certificate_actions.h"
 #include "core/rds/clusters/cluster_actions.h"
 #include "core/rds/clusters/creation_actions.h"
 #include "core/rds/clusters/endpoint_actions.h"
 #include "core/rds/clusters/engine_actions.h"
 #include "core/rds/clusters/global_cluster_actions.h"
 #include "core/rds/clusters/instance_actions.h"
+#include "core/rds/clusters/role_actions.h"
 #include "core/rds/clusters/tag_actions.h"
 #include "core/rds/data_api/data_api_actions.h"
 #include "core/rds/events/event_actions.h"
@@ -29,6 +31,8 @@ ActionTable AllActions() {
   AddInstanceActions(table);
   AddEndpointActions(table);
   AddTagActions(table);
+  AddRoleActions(table);
+  AddCertificateActions(table);
   AddEngineActions(table);
   AddSnapshotActions(table);
   AddExportActions(table);
@@ -39,6 +43,7 @@ ActionTable AllActions() {
   AddParameterActions(table);
   AddSubnetGroupActions(table);
   AddEventActions(table);
+  AddSubscriptionActions(table);
   AddLogFileActions(table);
   AddPerformanceInsightsActions(table);
   AddDataApiActions(table);

@@ -30,7 +30,8 @@ MODULES["core/server"] = [*ENGINE, "core/engine/replication", *CLUSTER, *group("
 MODULES["core/migrate"] += ["core/cluster/messages"]
 MODULES["proxy"] = CLUSTER + ["core/protocol"]
 MODULES["core/control"] = CLUSTER + ["core/protocol", *group("core/aws", "signature cloud encryption")]
-MODULES["core/rds"] = MODULES["core/publisher"] = MODULES["core/control"] + ["core/control"]
+MODULES["core/publisher"] = MODULES["core/control"] + ["core/control"]
+MODULES["core/rds"] = MODULES["core/publisher"] + ["core/publisher"]
 MODULES["storage/node"] = MODULES["storage/client"] = STORAGE_LIBRARIES + group("core/cluster", "messages topology")
 MODULES["storage/backtrack"] = MODULES["storage/remote"] = STORAGE_LIBRARIES + ["storage/client"]
 MODULES["storage/global"] = MODULES["storage/node"] + group("storage", "node client backtrack")
@@ -55,7 +56,7 @@ LAYERS = {
                     "host/certificates host/nodes monitoring/publishing fleet/credentials cluster/encryption cluster/backtrack cluster/backup cluster/pause "
                     "host/upgrade cluster/view fleet/lifecycle fleet/takeover fleet/growth fleet/import fleet/table_restore fleet/gateway fleet/global "
                     "monitoring/metering fleet/groups cluster/service api/console api .",
-    "core/rds": "protocol backend action groups secrets snapshots global clusters maintenance events metrics data_api query_editor sts server .",
+    "core/rds": "protocol backend action groups secrets snapshots global events clusters maintenance metrics data_api query_editor sts server .",
     "storage/recent": "env trie .",
     "storage/copy": "format checkpoint runs group split manifest . history transfer clone",
     "storage/client": ". writer",

@@ -31,6 +31,11 @@ struct Call {
   /// An action that checks a resource and then changes it holds the lock of the resource.
   NamedLocks& locks;
   const Clock& clock;
+
+  /// Returns the same call with other parameters, which must outlive the result.
+  Call WithParameters(const Parameters& other) const {
+    return {other, key, account, config, control, locks, clock};
+  }
 };
 
 struct Action {

@@ -4,7 +4,10 @@
 #include <absl/strings/match.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "core/aws/signature/signature_v4.h"
+#include "core/control/store/spec/identifier_annotations.h"
 #include "core/control/store/spec/stored_spec.h"
 
 namespace sixfold::rds {
@@ -20,6 +23,27 @@ std::string DerivedResourceId(std::string_view prefix, const Json& cluster,
 
 }  // namespace
 
+std::string ClusterIdentifier(const Json& cluster) {
+  const Json& annotations = cluster.at("config").at("annotations");
+  return annotations.value(control::kClusterIdentifierAnnotation, cluster.value("id", ""));
+}
+
+std::string InstanceIdentifier(const Json& instance) {
+  const Json& annotations = instance.at("annotations");
+  return annotations.value(control::kInstanceIdentifierAnnotation, instance.value("id", ""));
+}
+
+std::string UnusedNativeId(const std::string& identifier, const Json& others) {
+  constexpr size_t kMaxStemBytes = 58;
+  std::string id = identifier;
+  const auto has_id = [&id](const Json& other) {
+    return absl::EqualsIgnoreCase(other.value("id", ""), id);
+  };
+  for (int number = 2; std::any_of(others.begin(), others.end(), has_id); ++number)
+    id = fmt::format("{}_{}", identifier.substr(0, kMaxStemBytes), number);
+  return id;
+}
+
 Json ReadCluster(const ControlClient& control, const std::string& id) {
   return control.Send(control.OwnerOf(id), {.path = "/v1/clusters/" + id}).at("cluster");
 }
@@ -28,12 +52,13 @@ Json FindCluster(const ControlClient& control, const Account& account,
                  const std::string& identifier) {
   const std::string name = account.NameOf("cluster", identifier);
   try {
-    return ReadCluster(control, name);
+    if (Json cluster = ReadCluster(control, name); ClusterIdentifier(cluster) == name)
+      return cluster;
   } catch (const AwsError& error) {
     if (error.code().name != kClusterNotFound.name) throw;
   }
   for (Json& cluster : control.ListClusters())
-    if (absl::EqualsIgnoreCase(cluster.at("id").get<std::string>(), name) ||
+    if (absl::EqualsIgnoreCase(ClusterIdentifier(cluster), name) ||
         ClusterResourceId(cluster) == name)
       return std::move(cluster);
   throw AwsError(kClusterNotFound, "DBCluster {} not found.", name);
@@ -45,7 +70,7 @@ std::vector<InstanceInCluster> FindInstances(const ControlClient& control, const
   std::vector<InstanceInCluster> found;
   for (const Json& cluster : control.ListClusters())
     for (const Json& instance : cluster.at("instances"))
-      if (absl::EqualsIgnoreCase(instance.at("id").get<std::string>(), name) ||
+      if (absl::EqualsIgnoreCase(InstanceIdentifier(instance), name) ||
           InstanceResourceId(cluster, instance) == name)
         found.push_back({cluster, instance});
   return found;
@@ -59,7 +84,7 @@ InstanceInCluster FindInstance(const ControlClient& control, const Account& acco
   std::vector<std::string> choices;
   for (const auto& [cluster, instance] : found)
     choices.push_back(fmt::format("{} in cluster {}", InstanceResourceId(cluster, instance),
-                                  cluster.at("id").get<std::string>()));
+                                  ClusterIdentifier(cluster)));
   throw AwsError(kInvalidParameterValue,
                  "Several clusters have an instance named {}. Use its resource ID instead: {}.",
                  identifier, fmt::join(choices, ", "));

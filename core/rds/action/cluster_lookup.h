@@ -3,6 +3,9 @@
 //
 // RDS requires the identifiers of instances to be unique across clusters, but the native API does
 // not. An identifier that several instances share is therefore refused as ambiguous.
+//
+// An identifier equals the native ID, unless an annotation replaces it. Results and ARNs contain
+// identifiers, and native requests contain IDs.
 #pragma once
 
 #include <string>
@@ -17,6 +20,15 @@ struct InstanceInCluster {
   Json cluster;
   Json instance;  // An element of the cluster's `instances`.
 };
+
+/// Returns the `DBClusterIdentifier` of a cluster.
+std::string ClusterIdentifier(const Json& cluster);
+/// Returns the `DBInstanceIdentifier` of an element of a cluster's `instances`.
+std::string InstanceIdentifier(const Json& instance);
+
+/// Returns a native ID for a new cluster or instance. It is `identifier`, with a suffix if one of
+/// `others`, which are clusters or instances, has that ID under another identifier.
+std::string UnusedNativeId(const std::string& identifier, const Json& others);
 
 /// Returns the cluster whose native ID is exactly `id`. Throws kClusterNotFound.
 Json ReadCluster(const ControlClient& control, const std::string& id);

@@ -2,14 +2,17 @@
 
 #include <absl/strings/match.h>
 
+#include "core/control/store/spec/identifier_annotations.h"
 #include "core/rds/action/cluster_lookup.h"
 #include "core/rds/action/engine.h"
 #include "core/rds/action/identifier.h"
 #include "core/rds/clusters/cluster_options.h"
+#include "core/rds/clusters/derived_settings.h"
 #include "core/rds/clusters/descriptions.h"
 #include "core/rds/clusters/fixed_parameters.h"
 #include "core/rds/clusters/locked_cluster.h"
 #include "core/rds/clusters/master_password.h"
+#include "core/rds/clusters/pending_modifications.h"
 #include "core/rds/global/global_cluster.h"
 #include "core/rds/protocol/pagination.h"
 #include "core/rds/secrets/managed_secret.h"
@@ -22,7 +25,8 @@ constexpr ErrorCode kHttpEndpointResourceNotFound{"ResourceNotFoundFault", 404};
 constexpr ErrorCode kInvalidHttpEndpointResourceState{"InvalidResourceStateFault"};
 
 bool ClusterMatches(const Filters& filters, const Account& account, const DbCluster& cluster) {
-  return filters.Match("db-cluster-id", {cluster.id(), account.ArnOf("cluster", cluster.id())}) &&
+  const std::string name = cluster.identifier();
+  return filters.Match("db-cluster-id", {name, account.ArnOf("cluster", name)}) &&
          filters.Match("db-cluster-resource-id", {ClusterResourceId(cluster.json())}) &&
          filters.Match("clone-group-id", {cluster.json().at("clone_group").get<std::string>()}) &&
          filters.Match("engine", {kEngine}) && filters.Match("domain", {});
@@ -35,47 +39,60 @@ Json DescribeDbClusters(const Call& call) {
   for (Json& description : RequestedOrAllClusters(call)) {
     const DbCluster cluster(std::move(description));
     if (!ClusterMatches(filters, call.account, cluster)) continue;
-    Json& shape = items[cluster.id()] = ClusterShape(call.account, cluster);
+    Json& shape = items[cluster.identifier()] = ClusterShape(call.account, cluster);
     if (cluster.is_global_member())
       shape.update(MembershipShape(GlobalCluster::List(call), cluster.id()));
   }
   return Paginate(call.parameters, items, "DBClusters", "DBCluster");
 }
 
-/// Returns the identifier that the cluster is to have. Throws if it is invalid or in use.
-std::string RequestedNewId(const Call& call, const DbCluster& cluster) {
-  if (!call.parameters.Has("NewDBClusterIdentifier")) return cluster.id();
-  std::string id = NewIdentifier(call.parameters, "NewDBClusterIdentifier");
-  for (const Json& other : call.control.ListClusters())
-    if (other.at("id") != cluster.id() &&
-        absl::EqualsIgnoreCase(other.at("id").get<std::string>(), id))
-      throw AwsError(kClusterAlreadyExists, "DBCluster {} already exists.", id);
-  if (id != cluster.id() && !call.parameters.Bool("ApplyImmediately").value_or(false))
-    throw AwsError(kInvalidParameterCombination,
-                   "NewDBClusterIdentifier restarts the cluster, and requires ApplyImmediately.");
-  return id;
-}
+/// Renaming gives a cluster its `NewDBClusterIdentifier`. It changes the native ID, unless the two
+/// already differ or another cluster has that ID. Then it changes only the annotation.
+class Renaming {
+ public:
+  /// Throws if the identifier is invalid or in use.
+  Renaming(const Call& call, const DbCluster& cluster) : call_(call), id_(cluster.id()) {
+    if (!call.parameters.Has("NewDBClusterIdentifier")) return;
+    identifier_ = NewIdentifier(call.parameters, "NewDBClusterIdentifier");
+    const Json clusters = call.control.ListClusters();
+    for (const Json& other : clusters)
+      if (other.at("id") != id_ && absl::EqualsIgnoreCase(ClusterIdentifier(other), identifier_))
+        throw AwsError(kClusterAlreadyExists, "DBCluster {} already exists.", identifier_);
+    changes_id_ =
+        cluster.identifier() == id_ && UnusedNativeId(identifier_, clusters) == identifier_;
+  }
 
-Json ModifyDbCluster(const Call& call) {
-  LockedCluster cluster(call, RequestedCluster(call).id());
-  cluster->CheckRunning();
-  CheckEngineVersionChange(call.parameters, EngineVersionIn(cluster->json()));
-  const std::string new_id = RequestedNewId(call, *cluster);
-  Json change = Json::object();
-  if (const auto enabled = call.parameters.Bool("DeletionProtection");
-      enabled && *enabled != cluster->json().at("deletion_protection"))
-    change["deletion_protection"] = *enabled;
-  const MasterPasswordChange password(call, cluster->id(), cluster->config().at("master_user"),
-                                      MasterUserSecretArn(*cluster));
-  password.Apply(ParseClusterOptions(call, *cluster), [&](const Json& config) {
-    if (!config.empty()) change["config"] = config;
-    if (!change.empty()) cluster.Modify(change);
-  });
-  if (new_id == cluster->id()) return ClusterResult(call.account, *cluster);
-  call.control.Send(cluster->id(), {.method = "POST",
-                                    .path = "/v1/clusters/" + cluster->id() + "/rename",
-                                    .body = {{"new_id", new_id}}});
-  return ClusterResult(call.account, DbCluster(ReadCluster(call.control, new_id)), "renaming");
+  bool changes_id() const { return changes_id_; }
+  void AddAnnotation(Json* config) const {
+    if (identifier_.empty() || changes_id_) return;
+    (*config)["annotations"][control::kClusterIdentifierAnnotation] =
+        identifier_ == id_ ? Json() : Json(identifier_);
+  }
+  /// Restarts the cluster under its new ID, and returns its description.
+  DbCluster ChangeId() const {
+    call_.control.Send(id_, {.method = "POST",
+                             .path = "/v1/clusters/" + id_ + "/rename",
+                             .body = {{"new_id", identifier_}}});
+    return DbCluster(ReadCluster(call_.control, identifier_));
+  }
+
+ private:
+  const Call& call_;
+  const std::string id_;
+  std::string identifier_;  // It is empty if the request keeps the present one.
+  bool changes_id_ = false;
+};
+
+/// Returns the member `config` of the native request for the parameters of ModifyDBCluster.
+Json ParseClusterChanges(const Call& call, const DbCluster& cluster) {
+  Json config = ParseClusterOptions(call, cluster);
+  if (const auto name = call.parameters.Text("DBInstanceParameterGroupName")) {
+    const Json group = ParameterGroupValue(call, GroupType::kInstanceParameters, *name);
+    for (const Json& instance : cluster.instances())
+      if (instance.at("scaled") == false)
+        config["instances"][instance.value("id", "")]["parameter_group"] = group;
+  }
+  return config;
 }
 
 Json SetHttpEndpoint(const Call& call, bool enabled) {
@@ -109,7 +126,7 @@ Json StartDbCluster(const Call& call) {
   LockedCluster cluster(call, RequestedCluster(call).id());
   if (cluster->state() != "stopped")
     throw AwsError(kInvalidClusterState, "DBCluster {} is not stopped. Its status is {}.",
-                   cluster->id(), cluster->Status());
+                   cluster->identifier(), cluster->Status());
   cluster.StartOperation({.method = "POST", .path = "/v1/clusters/" + cluster->id() + "/start"});
   return ClusterResult(call.account, *cluster, "starting");
 }
@@ -121,13 +138,13 @@ Json FailoverDbCluster(const Call& call) {
   if (const auto name = call.parameters.Text("TargetDBInstanceIdentifier")) {
     const Json* const target = cluster->FindInstance(call.account.NameOf("db", *name));
     if (target == nullptr)
-      throw AwsError(kInvalidParameterValue, "DBCluster {} has no instance {}.", cluster->id(),
-                     *name);
+      throw AwsError(kInvalidParameterValue, "DBCluster {} has no instance {}.",
+                     cluster->identifier(), *name);
     request.body["to"] = target->at("id");
     request.conflict = kInvalidInstanceState;
   } else if (cluster->instances().size() < 2) {
     throw AwsError(kInvalidClusterState, "DBCluster {} has no reader to fail over to.",
-                   cluster->id());
+                   cluster->identifier());
   }
   cluster.Send(request);
   return ClusterResult(call.account, *cluster);
@@ -138,20 +155,21 @@ void CheckClusterCanBeDeleted(const DbCluster& cluster) {
     throw AwsError(
         kInvalidParameterCombination,
         "Cannot delete protected DBCluster {}. Disable deletion protection and try again.",
-        cluster.id());
+        cluster.identifier());
   if (cluster.is_global_member())
     throw AwsError(kInvalidClusterState,
                    "DBCluster {} is a member of a global cluster. Call RemoveFromGlobalCluster or "
                    "PromoteReadReplicaDBCluster first.",
-                   cluster.id());
+                   cluster.identifier());
   if (cluster.Status() == "deleting")
-    throw AwsError(kInvalidClusterState, "DBCluster {} is already being deleted.", cluster.id());
+    throw AwsError(kInvalidClusterState, "DBCluster {} is already being deleted.",
+                   cluster.identifier());
   for (const Json& instance : cluster.instances())
     if (cluster.StatusOf(instance) != "deleting")
       throw AwsError(kInvalidClusterState,
                      "DBCluster {} cannot be deleted, because it still contains DB instances in "
                      "non-deleting state. Delete them first.",
-                     cluster.id());
+                     cluster.identifier());
 }
 
 /// Returns the body of the native request that deletes a cluster.
@@ -179,6 +197,34 @@ Json DeleteDbCluster(const Call& call) {
 
 }  // namespace
 
+Json ModifyDbCluster(const Call& request) {
+  LockedCluster cluster(request, RequestedCluster(request).id());
+  const DbCluster before = *cluster;
+  before.CheckRunning();
+  // The parameters that become pending are validated now.
+  CheckEngineVersionChange(request.parameters, EngineVersionIn(before.json()));
+  ParseClusterChanges(request, before);
+  const Renaming requested(request, before);
+  const Modification modification = Modification::OfCluster(request.parameters, before);
+  const Call call = request.WithParameters(modification.immediate());
+  const Renaming renaming(call, before);
+  Json change = Json::object(), keys = ParseClusterChanges(call, before);
+  modification.AddPendingValues(&keys);
+  renaming.AddAnnotation(&keys);
+  if (const auto enabled = call.parameters.Bool("DeletionProtection");
+      enabled && *enabled != before.json().at("deletion_protection"))
+    change["deletion_protection"] = *enabled;
+  const MasterPasswordChange password(call, before.id(), before.config().at("master_user"),
+                                      MasterUserSecretArn(before));
+  password.Apply(std::move(keys), [&](const Json& config) {
+    if (!config.empty()) change["config"] = config;
+    if (!change.empty()) cluster.Modify(change);
+  });
+  UpdateDerivedSettings(before, cluster);
+  if (!renaming.changes_id()) return ClusterResult(call.account, *cluster);
+  return ClusterResult(call.account, renaming.ChangeId(), "renaming");
+}
+
 void AddClusterActions(ActionTable& table) {
   table.Add(Service::kRds,
             {{"DescribeDBClusters",
@@ -187,7 +233,8 @@ void AddClusterActions(ActionTable& table) {
               DescribeDbClusters},
              {"ModifyDBCluster", ApiRole::kAdmin,
               ClusterOptionsAnd({"AllowMajorVersionUpgrade", "ApplyImmediately",
-                                 "CloudwatchLogsExportConfiguration", "ManageMasterUserPassword",
+                                 "CloudwatchLogsExportConfiguration",
+                                 "DBInstanceParameterGroupName", "ManageMasterUserPassword",
                                  "MasterUserAuthenticationType", "MasterUserPassword",
                                  "NewDBClusterIdentifier", "RotateMasterUserPassword"}),
               ModifyDbCluster},

@@ -7,4 +7,7 @@ namespace sixfold::rds {
 
 void AddClusterActions(ActionTable& table);
 
+/// Runs the action ModifyDBCluster.
+Json ModifyDbCluster(const Call& request);
+
 }  // namespace sixfold::rds

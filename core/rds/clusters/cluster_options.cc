@@ -5,6 +5,7 @@
 #include "core/cluster/config/maintenance_window.h"
 #include "core/control/store/resources/parameter_group.h"
 #include "core/rds/action/engine.h"
+#include "core/rds/clusters/encryption_options.h"
 #include "core/rds/clusters/fixed_parameters.h"
 #include "core/rds/clusters/log_exports.h"
 #include "core/rds/clusters/stored_parameters.h"
@@ -33,15 +34,6 @@ Json ParseCapacityRange(const Parameters& range) {
   return keys;
 }
 
-std::string CheckedMaintenanceWindow(const std::string& text) {
-  const auto window = ParseMaintenanceWindow(text);
-  if (!window)
-    throw AwsError(kInvalidParameterValue,
-                   "The parameter PreferredMaintenanceWindow must be a weekly range of at least 30 "
-                   "minutes, such as sun:03:00-sun:04:00.");
-  return window->ToString();
-}
-
 void ParseRecoveryOptions(const Parameters& parameters, const DbCluster& cluster, Json* config) {
   if (const auto days = parameters.Integer("BackupRetentionPeriod", 1, kMaxBackupRetentionDays)) {
     if (!cluster.has_backup())
@@ -66,10 +58,20 @@ std::string CheckedEngineMode(const std::string& mode) {
 
 }  // namespace
 
+std::string CheckedMaintenanceWindow(const std::string& text) {
+  const auto window = ParseMaintenanceWindow(text);
+  if (!window)
+    throw AwsError(kInvalidParameterValue,
+                   "The parameter PreferredMaintenanceWindow must be a weekly range of at least 30 "
+                   "minutes, such as sun:03:00-sun:04:00.");
+  return window->ToString();
+}
+
 std::vector<std::string_view> ClusterOptionsAnd(std::vector<std::string_view> others) {
   others.insert(others.end(), {"AutoMinorVersionUpgrade",
                                "BacktrackWindow",
                                "BackupRetentionPeriod",
+                               "CACertificateIdentifier",
                                "CopyTagsToSnapshot",
                                "DBClusterIdentifier",
                                "DBClusterParameterGroupName",
@@ -85,7 +87,9 @@ std::vector<std::string_view> ClusterOptionsAnd(std::vector<std::string_view> ot
                                "EngineMode",
                                "EngineVersion",
                                "MonitoringInterval",
+                               "MonitoringRoleArn",
                                "NetworkType",
+                               "PerformanceInsightsKMSKeyId",
                                "PerformanceInsightsRetentionPeriod",
                                "Port",
                                "PreferredBackupWindow",
@@ -99,12 +103,13 @@ std::vector<std::string_view> ClusterOptionsAnd(std::vector<std::string_view> ot
 Json ParseClusterOptions(const Call& call, const DbCluster& cluster) {
   const Parameters& parameters = call.parameters;
   CheckFixedParameters(parameters);
+  CheckInsightsKey(parameters, cluster);
   Json config = Json::object();
   if (Json stored = ParseStoredParameters(parameters); !stored.empty())
     config["annotations"] = std::move(stored);
   ParseEngineVersionOption(parameters, &config);
   ParseRecoveryOptions(parameters, cluster, &config);
-  ParseLogExports(parameters, cluster.config(), &config);
+  ParseLogExports(parameters, cluster, &config);
   if (const auto port = parameters.Integer("Port", kMinClusterPort, UINT16_MAX))
     config["port"] = *port;
   if (const auto enabled = parameters.Bool("EnableIAMDatabaseAuthentication"))

@@ -18,6 +18,9 @@ std::vector<std::string_view> ClusterOptionsAnd(std::vector<std::string_view> ot
 /// `cluster` is the cluster that is modified, or the one from which a new cluster inherits.
 Json ParseClusterOptions(const Call& call, const DbCluster& cluster);
 
+/// Returns a `PreferredMaintenanceWindow` in its canonical form. Throws InvalidParameterValue.
+std::string CheckedMaintenanceWindow(const std::string& text);
+
 /// Returns the value of the configuration key `parameter_group` for the group with this name, which
 /// is null for the default group. Throws if there is no such group.
 Json ParameterGroupValue(const Call& call, GroupType type, const std::string& name);

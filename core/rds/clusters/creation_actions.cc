@@ -6,10 +6,13 @@
 #include <algorithm>
 
 #include "core/base/utc_time.h"
+#include "core/control/store/spec/identifier_annotations.h"
 #include "core/rds/action/cluster_lookup.h"
 #include "core/rds/action/identifier.h"
 #include "core/rds/action/tags.h"
+#include "core/rds/clusters/availability_zones.h"
 #include "core/rds/clusters/cluster_options.h"
+#include "core/rds/clusters/derived_settings.h"
 #include "core/rds/clusters/descriptions.h"
 #include "core/rds/clusters/encryption_options.h"
 #include "core/rds/clusters/master_password.h"
@@ -21,36 +24,50 @@ namespace {
 
 constexpr ErrorCode kInvalidRestore{"InvalidRestoreFault"};
 
+/// Returns half an hour in the night of the previous weekday, so that clusters have different
+/// windows, and none has its first one soon after its creation.
+std::string DefaultMaintenanceWindow(const Clock& clock) {
+  constexpr int64_t kDayUs = int64_t{86'400} * 1'000'000;
+  // Monday is 0, and 1970-01-01 was a Thursday.
+  const auto weekday = static_cast<uint32_t>((clock.WallMicros() / kDayUs + 2) % 7);
+  return MaintenanceWindow{.begin = (weekday * 24 + 3) * 60, .minutes = 30}.ToString();
+}
+
 /// Reserves the identifier of a new cluster, and sends the request that creates it.
 class NewCluster {
  public:
   /// Throws if the identifier is invalid or in use.
   explicit NewCluster(const Call& call)
       : call_(call),
-        id_(NewIdentifier(call.parameters, "DBClusterIdentifier")),
+        identifier_(NewIdentifier(call.parameters, "DBClusterIdentifier")),
         subnet_group_(absl::AsciiStrToLower(
             call.parameters.Text("DBSubnetGroupName").value_or(std::string(kDefaultSubnetGroup)))),
         subnet_group_guard_(call.locks.Lock("subgrp", subnet_group_)),
-        guard_(call.locks.Lock("cluster", id_)) {
-    for (const Json& other : call.control.ListClusters())
-      if (absl::EqualsIgnoreCase(other.at("id").get<std::string>(), id_))
-        throw AwsError(kClusterAlreadyExists, "DBCluster {} already exists.", id_);
+        guard_(call.locks.Lock("cluster", identifier_)) {
+    const Json others = call.control.ListClusters();
+    for (const Json& other : others)
+      if (absl::EqualsIgnoreCase(ClusterIdentifier(other), identifier_))
+        throw AwsError(kClusterAlreadyExists, "DBCluster {} already exists.", identifier_);
+    id_ = UnusedNativeId(identifier_, others);
   }
 
   const std::string& id() const { return id_; }
 
   /// Returns the configuration for the request's options, with the defaults of RDS.
   Json Configuration(const DbCluster& source) const {
-    for (const std::string& az : call_.parameters.TextList("AvailabilityZones"))
-      source.CheckHasAz(az);
     Json config{{"iam_authentication", false},
                 {"data_api", false},
+                {"maintenance_window", DefaultMaintenanceWindow(call_.clock)},
                 {"settings", {{"backtrack_window_s", 0}}},
                 {"tags", ParseTags(call_.parameters)}};
     config.merge_patch(ParseClusterOptions(call_, source));
     ParseEncryptionOptions(call_.parameters, source, &config);
     config["annotations"][kSubnetGroupAnnotation] =
         RequireGroup(call_, GroupType::kSubnets, subnet_group_);
+    if (id_ != identifier_)
+      config["annotations"][control::kClusterIdentifierAnnotation] = identifier_;
+    AvailabilityZones(source).ParseForNewCluster(call_.parameters, &config);
+    AddDerivedSettings(source, &config);
     return config;
   }
 
@@ -75,7 +92,8 @@ class NewCluster {
 
  private:
   const Call& call_;
-  const std::string id_;
+  const std::string identifier_;
+  std::string id_;
   const std::string subnet_group_;
   const NamedLocks::Guard subnet_group_guard_;  // Prevents the deletion of the group.
   const NamedLocks::Guard guard_;
@@ -169,6 +187,8 @@ Json RestoreDbClusterFromSnapshot(const Call& call) {
   Json config = cluster.Configuration(owner);
   if (const std::string key = snapshot.kms_key(); !key.empty())
     config.emplace("encryption", Json{{"kms_key", key}});
+  if (snapshot.encrypted() && !owner.is_encrypted() && !config.contains("encryption"))
+    config["encryption"] = DefaultEncryption(owner);
   cluster.Create(snapshot.owner,
                  {.path = "/v1/restore",
                   .body = {{"snapshot", snapshot.name()}},

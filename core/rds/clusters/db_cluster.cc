@@ -1,15 +1,14 @@
 #include "core/rds/clusters/db_cluster.h"
 
 #include <absl/strings/match.h>
-#include <fmt/ranges.h>
-
-#include <algorithm>
-#include <vector>
 
 #include "core/cluster/config/serverless_config.h"
+#include "core/rds/action/cluster_lookup.h"
 #include "core/rds/protocol/aws_error.h"
 
 namespace sixfold::rds {
+
+std::string DbCluster::identifier() const { return ClusterIdentifier(json_); }
 
 std::string DbCluster::Status() const {
   if (is_being_created()) return "creating";
@@ -46,14 +45,20 @@ std::string DbCluster::ClassOf(const Json& instance) const {
   return std::string(has_capacity_range() ? kServerlessClass : kDefaultInstanceClass);
 }
 
-const Json* DbCluster::FindInstance(const std::string& instance_id) const {
+const Json* DbCluster::FindInstance(const std::string& name) const {
   const Json* similar = nullptr;
   for (const Json& instance : instances()) {
-    const std::string other_id = instance.at("id");
-    if (other_id == instance_id) return &instance;
-    if (absl::EqualsIgnoreCase(other_id, instance_id)) similar = &instance;
+    const std::string other = InstanceIdentifier(instance);
+    if (other == name) return &instance;
+    if (absl::EqualsIgnoreCase(other, name)) similar = &instance;
   }
   return similar;
+}
+
+const Json& DbCluster::InstanceWithId(const std::string& instance_id) const {
+  for (const Json& instance : instances())
+    if (instance.at("id") == instance_id) return instance;
+  throw AwsError(kInstanceNotFound, "DBInstance {} not found.", instance_id);
 }
 
 const Json* DbCluster::FindEndpoint(const std::string& name) const {
@@ -75,16 +80,8 @@ Json DbCluster::KmsKeyId() const {
 void DbCluster::CheckRunning() const {
   if (state() != "available")
     throw AwsError(kInvalidClusterState,
-                   "DBCluster {} is not currently in the available state. Its status is {}.", id(),
-                   Status());
-}
-
-void DbCluster::CheckHasAz(const std::string& name) const {
-  std::vector<std::string> names;
-  for (const Json& az : config().at("azs")) names.push_back(az.at("name"));
-  if (std::ranges::count(names, name) == 0)
-    throw AwsError(kInvalidParameterValue, "There is no Availability Zone {}. Choose from {}.",
-                   name, fmt::join(names, ", "));
+                   "DBCluster {} is not currently in the available state. Its status is {}.",
+                   identifier(), Status());
 }
 
 }  // namespace sixfold::rds

@@ -20,7 +20,9 @@ class DbCluster {
   explicit DbCluster(Json description) : json_(std::move(description)) {}
 
   const Json& json() const { return json_; }
+  /// Returns the ID in the native API. Clients see identifier() instead.
   std::string id() const { return json_.at("id"); }
+  std::string identifier() const;
   /// Returns the state of the native API. Clients see Status() instead.
   std::string state() const { return json_.at("state"); }
   const Json& config() const { return json_.at("config"); }
@@ -29,6 +31,7 @@ class DbCluster {
   bool is_being_created() const { return state() == "creating" || state() == "starting"; }
   bool has_backup() const { return config().at("backup").at("enabled"); }
   bool is_encrypted() const { return config().value("encryption", Json()).is_object(); }
+  bool can_publish_logs() const { return json_.at("can_publish_logs"); }
   bool has_capacity_range() const { return !config().at("serverless").is_null(); }
   bool is_global_member() const { return json_.value("global_cluster", Json()).is_object(); }
   /// Returns true for a secondary cluster of a global cluster, which has no writer.
@@ -47,8 +50,10 @@ class DbCluster {
   /// Returns the master key in KMS as it is configured, or null if the cluster has none.
   Json KmsKeyId() const;
 
-  /// Returns the element of instances() with this ID in any letter case, or null.
-  const Json* FindInstance(const std::string& instance_id) const;
+  /// Returns the element of instances() with this identifier in any letter case, or null.
+  const Json* FindInstance(const std::string& name) const;
+  /// Returns the element of instances() with this native ID. Throws DBInstanceNotFound.
+  const Json& InstanceWithId(const std::string& instance_id) const;
   /// Returns the element of endpoints() with exactly this name, or null.
   const Json* FindEndpoint(const std::string& name) const;
   /// Returns the name that a client connects to for an element of endpoints(). That is its host,
@@ -57,8 +62,6 @@ class DbCluster {
 
   /// Throws InvalidDBClusterStateFault if the cluster is stopped, or is being created or deleted.
   void CheckRunning() const;
-  /// Throws InvalidParameterValue unless the cluster has an AZ with this name.
-  void CheckHasAz(const std::string& name) const;
 
  private:
   std::string StatusWhileRunning() const;

@@ -1,6 +1,7 @@
 #include "core/rds/clusters/descriptions.h"
 
 #include <absl/strings/ascii.h>
+#include <absl/strings/str_split.h>
 
 #include <set>
 
@@ -8,13 +9,20 @@
 #include "core/rds/action/cluster_lookup.h"
 #include "core/rds/action/engine.h"
 #include "core/rds/action/tags.h"
+#include "core/rds/clusters/availability_zones.h"
 #include "core/rds/clusters/fixed_parameters.h"
+#include "core/rds/clusters/log_exports.h"
 #include "core/rds/clusters/master_password.h"
+#include "core/rds/clusters/pending_modifications.h"
+#include "core/rds/clusters/role_actions.h"
 #include "core/rds/clusters/stored_parameters.h"
 #include "core/rds/groups/group_resources.h"
 
 namespace sixfold::rds {
 namespace {
+
+// Backups are continuous, so the window has no effect.
+constexpr char kDefaultBackupWindow[] = "00:00-00:30";
 
 // The native API uses "" and 0 for values that are not set.
 Json NonEmptyOr(const Json& text, const Json& otherwise = nullptr) {
@@ -31,10 +39,11 @@ Json SharedShapeMembers(const DbCluster& cluster) {
   const Json& config = cluster.config();
   const StoredParameters stored(config);
   return {
-      {"DBClusterIdentifier", cluster.id()},
+      {"DBClusterIdentifier", cluster.identifier()},
       {"Engine", kEngine},
       {"EngineVersion", DescribedEngineVersion(cluster.json())},
-      {"EngineLifecycleSupport", stored.Text("EngineLifecycleSupport")},
+      {"EngineLifecycleSupport",
+       stored.Text("EngineLifecycleSupport", "open-source-rds-extended-support-disabled")},
       {"MasterUsername", config.at("master_user")},
       {"IAMDatabaseAuthenticationEnabled", config.at("iam_authentication")},
       {"AllocatedStorage", 1},  // Aurora always reports 1, because a volume has no fixed size.
@@ -44,10 +53,11 @@ Json SharedShapeMembers(const DbCluster& cluster) {
       {"VpcSecurityGroups", stored.SecurityGroups()},
       {"BackupRetentionPeriod",
        cluster.has_backup() ? config.at("backup").at("retention_days") : Json(0)},
-      {"PreferredBackupWindow", stored.Text("PreferredBackupWindow")},
+      {"PreferredBackupWindow", stored.Text("PreferredBackupWindow", kDefaultBackupWindow)},
       {"PreferredMaintenanceWindow", config.at("maintenance_window")},
-      {"MonitoringInterval", 0},
-      {"DatabaseInsightsMode", kDatabaseInsightsMode},
+      {"EnabledCloudwatchLogsExports", EnabledLogExports(cluster)},
+      {"DomainMemberships", Json::array()},
+      {"ActivityStreamStatus", "stopped"},
   };
 }
 
@@ -59,7 +69,13 @@ void AddStoredShapeMembers(const StoredParameters& stored, Json* shape) {
       {"CopyTagsToSnapshot", stored.Flag("CopyTagsToSnapshot")},
       {"PerformanceInsightsEnabled", insights},
       {"PerformanceInsightsRetentionPeriod",
-       insights ? Json(kPerformanceInsightsRetentionDays) : Json()},
+       insights ? Json(stored.Integer("PerformanceInsightsRetentionPeriod",
+                                      kPerformanceInsightsRetentionDays))
+                : Json()},
+      {"PerformanceInsightsKMSKeyId", stored.Text("PerformanceInsightsKMSKeyId")},
+      {"DatabaseInsightsMode", stored.Text("DatabaseInsightsMode", kDatabaseInsightsMode)},
+      {"MonitoringInterval", stored.Integer("MonitoringInterval", 0)},
+      {"MonitoringRoleArn", stored.Text("MonitoringRoleArn")},
   });
 }
 
@@ -76,18 +92,17 @@ void AddClusterEndpoints(const DbCluster& cluster, Json* shape) {
 }
 
 void AddClusterMembers(const DbCluster& cluster, Json* shape) {
-  Json members = Json::array(), all_azs = Json::array();
+  Json members = Json::array();
   std::set<std::string> used_azs;
   for (const Json& instance : cluster.instances()) {
-    members.push_back({{"DBInstanceIdentifier", instance.at("id")},
+    members.push_back({{"DBInstanceIdentifier", InstanceIdentifier(instance)},
                        {"IsClusterWriter", instance.at("role") == "writer"},
                        {"DBClusterParameterGroupStatus", ParameterApplyStatusOf(instance)},
                        {"PromotionTier", instance.at("tier")}});
     used_azs.insert(instance.at("az").get<std::string>());
   }
-  for (const Json& az : cluster.config().at("azs")) all_azs.push_back(az.at("name"));
   (*shape)["DBClusterMembers"] = List("DBClusterMember", std::move(members));
-  (*shape)["AvailabilityZones"] = List("AvailabilityZone", std::move(all_azs));
+  (*shape)["AvailabilityZones"] = List("AvailabilityZone", AvailabilityZones(cluster).names());
   (*shape)["MultiAZ"] = used_azs.size() > 1;
 }
 
@@ -127,8 +142,44 @@ Json InstanceEndpointShape(const DbCluster& cluster, const Json& instance) {
   for (const Json& endpoint : cluster.endpoints())
     if (endpoint.at("type") == "instance" && endpoint.at("instance") == instance.at("id") &&
         endpoint.at("port") != 0)
-      return {{"Address", endpoint.at("host")}, {"Port", endpoint.at("port")}};
-  return nullptr;
+      return {
+          {"Address", endpoint.at("host")}, {"HostedZoneId", ""}, {"Port", endpoint.at("port")}};
+  return {{"Port", cluster.json().at("port")}};
+}
+
+/// Returns the default option group of an engine version, such as default:aurora-mysql-8-0.
+Json DefaultOptionGroups(const std::string& version) {
+  const std::vector<std::string> parts = absl::StrSplit(version, '.');
+  const Json group{
+      {"OptionGroupName", fmt::format("default:{}-{}-{}", kEngine, parts.at(0), parts.at(1))},
+      {"Status", "in-sync"}};
+  return List("OptionGroupMembership", Json::array({group}));
+}
+
+/// Adds the members that AWS returns for every instance, but that have one value in Sixfold.
+void AddConstantInstanceMembers(Json* shape) {
+  shape->update({
+      {"OptionGroupMemberships", DefaultOptionGroups(shape->at("EngineVersion"))},
+      {"CACertificateIdentifier", kCaIdentifier},
+      {"CertificateDetails", {{"CAIdentifier", kCaIdentifier}}},
+      {"DBSecurityGroups", Json::array()},
+      {"ReadReplicaDBInstanceIdentifiers", Json::array()},
+      {"AssociatedRoles", Json::array()},
+      {"DbInstancePort", 0},
+      {"StorageThroughput", 0},
+      {"BackupTarget", "region"},
+      {"CustomerOwnedIpEnabled", false},
+      {"DedicatedLogVolume", false},
+      {"DeletionProtection", false},
+      {"MultiAZ", false},
+      {"LicenseModel", kLicenseModel},
+  });
+}
+
+Json MemberIdentifiers(const DbCluster& cluster, const Json& ids) {
+  Json identifiers = Json::array();
+  for (const Json& id : ids) identifiers.push_back(InstanceIdentifier(cluster.InstanceWithId(id)));
+  return identifiers;
 }
 
 std::string DefaultGroupOf(const DbCluster& cluster) {
@@ -152,9 +203,10 @@ const char* EndpointStatusIn(const DbCluster& cluster) {
 
 Json ClusterShape(const Account& account, const DbCluster& cluster) {
   const Json &json = cluster.json(), &config = cluster.config();
+  const Json pending = PendingModifiedValues(config);
   Json shape = SharedShapeMembers(cluster);
   shape.update({
-      {"DBClusterArn", account.ArnOf("cluster", cluster.id())},
+      {"DBClusterArn", account.ArnOf("cluster", cluster.identifier())},
       {"DbClusterResourceId", ClusterResourceId(json)},
       {"Status", cluster.Status()},
       {"ClusterCreateTime", TimestampIfSet(json.at("created_us"))},
@@ -166,7 +218,13 @@ Json ClusterShape(const Account& account, const DbCluster& cluster) {
       {"DBSubnetGroup", StoredParameters(config).SubnetGroup()},
       {"DeletionProtection", json.at("deletion_protection")},
       {"HttpEndpointEnabled", config.at("data_api")},
-      {"EnabledCloudwatchLogsExports", config.at("cloudwatch").at("logs")},
+      {"StorageType", StoredParameters(config).Text("StorageType")},
+      {"PendingModifiedValues", pending.empty() ? Json() : pending},
+      {"AssociatedRoles", AssociatedRoles(cluster)},
+      {"DBClusterOptionGroupMemberships", Json::array()},
+      {"ReadReplicaIdentifiers", Json::array()},
+      {"HostedZoneId", ""},  // Endpoints are IP addresses.
+      {"CrossAccountClone", false},
       {"ServerlessV2ScalingConfiguration", CapacityRangeShape(config.at("serverless"))},
       {"MasterUserSecret", MasterUserSecretShape(MasterUserSecretArn(cluster))},
       {"TagList", TagList(config.at("tags"))},
@@ -186,7 +244,7 @@ Json ClusterResult(const Account& account, const DbCluster& cluster, const char*
 }
 
 Json InstanceShape(const Call& call, const DbCluster& cluster, const Json& instance) {
-  const std::string id = instance.at("id");
+  const std::string id = InstanceIdentifier(instance);
   Json shape = SharedShapeMembers(cluster);
   shape.update({
       {"DBInstanceIdentifier", id},
@@ -196,27 +254,26 @@ Json InstanceShape(const Call& call, const DbCluster& cluster, const Json& insta
       {"DBInstanceClass", cluster.ClassOf(instance)},
       {"InstanceCreateTime", TimestampIfSet(instance.at("created_us"))},
       {"Endpoint", InstanceEndpointShape(cluster, instance)},
-      {"AvailabilityZone", instance.at("az")},
-      {"MultiAZ", false},
+      {"AvailabilityZone", AvailabilityZones(cluster).NameOf(instance)},
+      {"PreferredMaintenanceWindow", MaintenanceWindowOf(cluster, instance)},
       {"PromotionTier", instance.at("tier")},
       {"DBName", NonEmptyOr(cluster.config().at("database_name"))},
       {"DBParameterGroups", InstanceParameterGroups(cluster, instance)},
       {"DBSubnetGroup",
        DescribeSubnetGroup(call, StoredParameters(cluster.config()).SubnetGroup())},
       {"PubliclyAccessible", StoredParameters(instance).Flag("PubliclyAccessible")},
-      {"PendingModifiedValues", Json::object()},
-      {"LicenseModel", kLicenseModel},
-      {"StorageType", kStorageType},
-      {"DeletionProtection", false},
+      {"PendingModifiedValues", PendingModifiedValues(instance)},
+      {"StorageType", StoredParameters(cluster.config()).Text("StorageType", kStorageType)},
       {"TagList", TagList(instance.at("tags"))},
   });
   AddStoredShapeMembers(StoredParameters(instance), &shape);
+  AddConstantInstanceMembers(&shape);
   return shape;
 }
 
 Json EndpointShape(const Account& account, const DbCluster& cluster, const Json& endpoint) {
   const std::string type = endpoint.at("type"), name = endpoint.at("name");
-  Json shape{{"DBClusterIdentifier", cluster.id()},
+  Json shape{{"DBClusterIdentifier", cluster.identifier()},
              {"Endpoint", cluster.NameInDescriptions(endpoint)},
              {"Status", EndpointStatusIn(cluster)},
              {"EndpointType", type == "cluster" ? "WRITER" : absl::AsciiStrToUpper(type)}};
@@ -226,8 +283,8 @@ Json EndpointShape(const Account& account, const DbCluster& cluster, const Json&
       {"DBClusterEndpointArn", account.ArnOf("cluster-endpoint", name)},
       {"DBClusterEndpointResourceIdentifier", EndpointResourceId(cluster.json(), endpoint)},
       {"CustomEndpointType", absl::AsciiStrToUpper(endpoint.at("role").get<std::string>())},
-      {"StaticMembers", endpoint.at("members")},
-      {"ExcludedMembers", endpoint.at("exclude")},
+      {"StaticMembers", MemberIdentifiers(cluster, endpoint.at("members"))},
+      {"ExcludedMembers", MemberIdentifiers(cluster, endpoint.at("exclude"))},
   });
   return shape;
 }

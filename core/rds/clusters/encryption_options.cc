@@ -12,13 +12,31 @@ void ParseEncryptionOptions(const Parameters& parameters, const DbCluster& sourc
     throw AwsError(kInvalidParameterCombination,
                    "StorageEncrypted cannot be false, because new clusters inherit the encryption "
                    "of cluster {}.",
-                   source.id());
-  if (encrypted == true && kms_key.empty() && !source.is_encrypted())
+                   source.identifier());
+  if (!kms_key.empty()) {
+    (*config)["encryption"] = {{"kms_key", kms_key}};
+  } else if (encrypted == true && !source.is_encrypted()) {
+    (*config)["encryption"] = DefaultEncryption(source);
+  }
+}
+
+Json DefaultEncryption(const DbCluster& source) {
+  const std::string file = source.json().at("default_key_file");
+  if (file.empty())
     throw AwsError(kInvalidParameterCombination,
-                   "StorageEncrypted needs KmsKeyId, because cluster {} has no master key that "
-                   "could be the default.",
-                   source.id());
-  if (!kms_key.empty()) (*config)["encryption"] = {{"kms_key", kms_key}};
+                   "Encryption needs KmsKeyId, because cluster {} is not encrypted and no default "
+                   "key is generated on several hosts.",
+                   source.identifier());
+  return {{"key_file", file}};
+}
+
+void CheckInsightsKey(const Parameters& parameters, const DbCluster& cluster) {
+  const std::string wanted = parameters.Text("PerformanceInsightsKMSKeyId").value_or("");
+  const auto requested = parameters.Text("KmsKeyId");
+  if (wanted.empty() || (requested ? Json(*requested) : cluster.KmsKeyId()) == wanted) return;
+  throw AwsError(kInvalidParameterCombination,
+                 "The load history has the encryption of its cluster, so "
+                 "PerformanceInsightsKMSKeyId must be omitted or equal the cluster's KmsKeyId.");
 }
 
 void CheckInstanceEncryption(const Parameters& parameters, const DbCluster& cluster) {
@@ -27,7 +45,7 @@ void CheckInstanceEncryption(const Parameters& parameters, const DbCluster& clus
     throw AwsError(kInvalidParameterCombination,
                    "An instance has the encryption of its cluster, and cluster {} is not "
                    "encrypted. Restore a snapshot of it with KmsKeyId instead.",
-                   cluster.id());
+                   cluster.identifier());
 }
 
 }  // namespace sixfold::rds

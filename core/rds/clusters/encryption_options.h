@@ -1,7 +1,7 @@
 // Maps the parameters StorageEncrypted and KmsKeyId to the `encryption` section of a cluster.
 //
-// A new cluster inherits the master key of its source, which therefore plays the role of the
-// default key of AWS. That key may also be in a file or in Vault, and then has no KmsKeyId.
+// Without KmsKeyId, a new cluster inherits the master key of its source. If the source has none, it
+// gets the default key that sixfoldd generates. A key in a file or in Vault has no KmsKeyId.
 #pragma once
 
 #include "core/rds/clusters/db_cluster.h"
@@ -12,6 +12,14 @@ namespace sixfold::rds {
 /// Adds the key that the request names to the configuration of a cluster created from `source`.
 /// Throws InvalidParameterCombination if StorageEncrypted cannot be honored.
 void ParseEncryptionOptions(const Parameters& parameters, const DbCluster& source, Json* config);
+
+/// Returns the section `encryption` for the default key. Throws InvalidParameterCombination if the
+/// deployment of `source` has none.
+Json DefaultEncryption(const DbCluster& source);
+
+/// Throws InvalidParameterCombination unless PerformanceInsightsKMSKeyId is absent or names the key
+/// that encrypts the load history, which is that of the cluster.
+void CheckInsightsKey(const Parameters& parameters, const DbCluster& cluster);
 
 /// Throws InvalidParameterCombination if a request for an instance contradicts its cluster.
 void CheckInstanceEncryption(const Parameters& parameters, const DbCluster& cluster);

@@ -57,7 +57,7 @@ Json ParseMemberList(const Parameters& parameters, const char* list, const DbClu
     const Json* const instance = cluster.FindInstance(name);
     if (instance == nullptr)
       throw AwsError(kInstanceNotFound, "DBInstance {} not found in DBCluster {}.", name,
-                     cluster.id());
+                     cluster.identifier());
     if (std::count(ids.begin(), ids.end(), instance->at("id")) == 0)
       ids.push_back(instance->at("id"));
   }
@@ -90,7 +90,7 @@ void CheckEndpointQuota(const DbCluster& cluster) {
   if (std::cmp_greater_equal(std::count_if(endpoints.begin(), endpoints.end(), IsCustomEndpoint),
                              limit))
     throw AwsError(kEndpointQuotaExceeded, "DBCluster {} can have at most {} custom endpoints.",
-                   cluster.id(), limit);
+                   cluster.identifier(), limit);
 }
 
 Json CreateDbClusterEndpoint(const Call& call) {

@@ -58,6 +58,8 @@ Json EngineVersionShape(const std::string& name) {
       {"SupportsLogExportsToCloudwatchLogs", true},
       {"ExportableLogTypes", Json(kExportableLogTypes)},
       {"SupportsParallelQuery", false},
+      {"SupportsCertificateRotationWithoutRestart", true},
+      {"SupportedCACertificateIdentifiers", Json::array({kCaIdentifier})},
       {"SupportsReadReplica", true},
       {"ServerlessV2FeaturesSupport", {{"MinCapacity", 0}, {"MaxCapacity", kMaxAcu}}},
   };
@@ -94,7 +96,7 @@ Json OrderableOptionShape(const ClusterConfig& owner, const std::string& size_cl
       {"SupportedEngineModes", Json::array({kProvisionedMode, kMultimasterMode})},
       {"SupportedNetworkTypes", Json::array({kNetworkType})},
       {"SupportsClusters", true},
-      {"SupportsEnhancedMonitoring", false},
+      {"SupportsEnhancedMonitoring", true},
       {"SupportsGlobalDatabases", true},
       {"SupportsHttpEndpoint", true},
       {"SupportsIAMDatabaseAuthentication", true},

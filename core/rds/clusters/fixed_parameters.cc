@@ -15,19 +15,16 @@ struct FixedParameter {
 };
 
 constexpr FixedParameter kFixedParameters[] = {
+    {"CACertificateIdentifier", kCaIdentifier, "Sixfold has one CA, whose key is RSA 2048"},
     {"ClusterScalabilityType", "standard", "Sixfold has no limitless databases"},
-    {"DatabaseInsightsMode", kDatabaseInsightsMode, "Sixfold has no other mode"},
     {"DeleteAutomatedBackups", "true", "the continuous backup is deleted with its cluster"},
     {"EnableLimitlessDatabase", "false", "Sixfold has no limitless databases"},
     {"Engine", kEngine, "Sixfold has no other engine"},
     {"ForceFailover", "false", "a failover is requested with FailoverDBCluster"},
     {"LicenseModel", kLicenseModel, "Sixfold has no other license model"},
     {"MasterUserAuthenticationType", "password", "the master user always has a password"},
-    {"MonitoringInterval", "0", "the key cloudwatch.os_metrics enables enhanced monitoring"},
     {"MultiAZ", "false", "each instance of a cluster runs in one Availability Zone"},
     {"NetworkType", kNetworkType, "each endpoint has one address"},
-    {"PerformanceInsightsRetentionPeriod", "7", "the load history is kept for seven days"},
-    {"StorageType", kStorageType, "Sixfold has no other storage type"},
 };
 
 }  // namespace

@@ -11,6 +11,8 @@ namespace sixfold::rds {
 inline constexpr char kProvisionedMode[] = "provisioned";
 inline constexpr char kMultimasterMode[] = "multimaster";
 inline constexpr char kStorageType[] = "aurora";
+/// The identifier under which the CA of the deployment appears.
+inline constexpr char kCaIdentifier[] = "rds-ca-rsa2048-g1";
 inline constexpr char kNetworkType[] = "IPV4";
 inline constexpr char kLicenseModel[] = "general-public-license";
 inline constexpr char kDatabaseInsightsMode[] = "standard";

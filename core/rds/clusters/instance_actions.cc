@@ -1,17 +1,22 @@
 #include "core/rds/clusters/instance_actions.h"
 
+#include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
 
 #include "core/cluster/config/size_class.h"
+#include "core/control/store/spec/identifier_annotations.h"
 #include "core/rds/action/cluster_lookup.h"
 #include "core/rds/action/engine.h"
 #include "core/rds/action/identifier.h"
 #include "core/rds/action/tags.h"
+#include "core/rds/clusters/availability_zones.h"
 #include "core/rds/clusters/cluster_options.h"
+#include "core/rds/clusters/derived_settings.h"
 #include "core/rds/clusters/descriptions.h"
 #include "core/rds/clusters/encryption_options.h"
 #include "core/rds/clusters/fixed_parameters.h"
 #include "core/rds/clusters/locked_cluster.h"
+#include "core/rds/clusters/pending_modifications.h"
 #include "core/rds/clusters/stored_parameters.h"
 #include "core/rds/protocol/pagination.h"
 
@@ -22,24 +27,17 @@ constexpr ErrorCode kInstanceAlreadyExists{"DBInstanceAlreadyExists"};
 constexpr ErrorCode kInstanceQuotaExceeded{"InstanceQuotaExceeded"};
 constexpr int64_t kMaxPromotionTier = 15;
 
-/// Returns an instance that was found before its cluster was locked, and may be gone by now.
-const Json& InstanceIn(const DbCluster& cluster, const std::string& id) {
-  const Json* const instance = cluster.FindInstance(id);
-  if (instance == nullptr) throw AwsError(kInstanceNotFound, "DBInstance {} not found.", id);
-  return *instance;
-}
-
 InstanceInCluster RequestedInstance(const Call& call) {
   return FindInstance(call.control, call.account,
                       call.parameters.RequiredText("DBInstanceIdentifier"));
 }
 
 Json InstanceResult(const Call& call, const DbCluster& cluster, const std::string& id) {
-  return {{"DBInstance", InstanceShape(call, cluster, InstanceIn(cluster, id))}};
+  return {{"DBInstance", InstanceShape(call, cluster, cluster.InstanceWithId(id))}};
 }
 
 void CheckInstanceCanChange(const DbCluster& cluster, const std::string& id) {
-  const std::string status = cluster.StatusOf(InstanceIn(cluster, id));
+  const std::string status = cluster.StatusOf(cluster.InstanceWithId(id));
   if (cluster.state() != "available" || status == "deleting")
     throw AwsError(kInvalidInstanceState, "DBInstance {} is not available. Its status is {}.", id,
                    status);
@@ -76,8 +74,10 @@ Json ParseInstanceOptions(const Call& call, const DbCluster& cluster,
   CheckInstanceEncryption(parameters, cluster);
   CheckSameAsInCluster(parameters, "DBSubnetGroupName",
                        StoredParameters(cluster.config()).SubnetGroup());
-  CheckSameAsInCluster(parameters, "PreferredMaintenanceWindow",
-                       cluster.config().at("maintenance_window"));
+  CheckInsightsKey(parameters, cluster);
+  if (!parameters.Text("OptionGroupName").value_or("default:").starts_with("default:"))
+    throw AwsError(ErrorCode{"OptionGroupNotFoundFault", 404},
+                   "Sixfold has only the default option group. Omit OptionGroupName.");
   Json keys = Json::object();
   if (const auto name = parameters.Text("DBInstanceClass"); name && *name != present_class) {
     CheckInstanceClass(cluster, *name);
@@ -89,17 +89,31 @@ Json ParseInstanceOptions(const Call& call, const DbCluster& cluster,
     keys["parameter_group"] = ParameterGroupValue(call, GroupType::kInstanceParameters, *group);
   if (Json stored = ParseStoredParameters(parameters); !stored.empty())
     keys["annotations"] = std::move(stored);
+  if (const auto window = parameters.Text("PreferredMaintenanceWindow"))
+    keys["annotations"]["PreferredMaintenanceWindow"] = CheckedMaintenanceWindow(*window);
+  return keys;
+}
+
+/// Returns the configuration keys for the parameters of ModifyDBInstance.
+Json ParseInstanceChanges(const Call& call, const DbCluster& cluster, const Json& instance) {
+  Json keys = ParseInstanceOptions(call, cluster, cluster.ClassOf(instance));
+  if (!call.parameters.Has("NewDBInstanceIdentifier")) return keys;
+  const std::string name = NewIdentifier(call.parameters, "NewDBInstanceIdentifier");
+  if (name == InstanceIdentifier(instance)) return keys;
+  if (!FindInstances(call.control, call.account, name).empty())
+    throw AwsError(kInstanceAlreadyExists, "DBInstance {} already exists.", name);
+  keys["annotations"][control::kInstanceIdentifierAnnotation] =
+      instance.at("id") == name ? Json() : Json(name);
   return keys;
 }
 
 /// Returns the body of the native request that adds an instance and its endpoint.
-Json ParseNewInstance(const Call& call, const DbCluster& cluster, const std::string& id) {
+Json ParseNewInstance(const Call& call, const DbCluster& cluster, const std::string& name) {
+  const std::string id = UnusedNativeId(name, cluster.instances());
   Json body{{"id", id}, {"endpoint", true}, {"tags", ParseTags(call.parameters)}};
   body.merge_patch(ParseInstanceOptions(call, cluster, /*present_class=*/""));
-  if (const auto az = call.parameters.Text("AvailabilityZone")) {
-    cluster.CheckHasAz(*az);
-    body["az"] = *az;
-  }
+  if (id != name) body["annotations"][control::kInstanceIdentifierAnnotation] = name;
+  AvailabilityZones(cluster).ParseForNewInstance(call.parameters, &body);
   return body;
 }
 
@@ -118,17 +132,19 @@ Json CreateDbInstance(const Call& call) {
   if (cluster->instances().size() >= kMaxInstances)
     throw AwsError(kInstanceQuotaExceeded, "A cluster can have at most {} instances.",
                    kMaxInstances);
+  const DbCluster before = *cluster;
   cluster.Send({.method = "POST",
                 .path = "/v1/instances",
                 .body = body,
                 .not_found = kInvalidParameterValue});
-  return InstanceResult(call, *cluster, id);
+  UpdateDerivedSettings(before, cluster);
+  return InstanceResult(call, *cluster, body.at("id"));
 }
 
 bool InstanceMatches(const Filters& filters, const Account& account, const DbCluster& cluster,
                      const Json& instance) {
-  const std::string id = instance.at("id");
-  return filters.Match("db-cluster-id", {cluster.id(), account.ArnOf("cluster", cluster.id())}) &&
+  const std::string id = InstanceIdentifier(instance), owner = cluster.identifier();
+  return filters.Match("db-cluster-id", {owner, account.ArnOf("cluster", owner)}) &&
          filters.Match("db-instance-id", {id, account.ArnOf("db", id)}) &&
          filters.Match("dbi-resource-id", {InstanceResourceId(cluster.json(), instance)}) &&
          filters.Match("engine", {kEngine}) && filters.Match("domain", {});
@@ -140,7 +156,7 @@ Json DescribeDbInstances(const Call& call) {
   KeyedItems items;
   const auto add = [&](const DbCluster& cluster, const Json& instance) {
     if (InstanceMatches(filters, call.account, cluster, instance))
-      items[instance.at("id").get<std::string>() + " " + cluster.id()] =
+      items[InstanceIdentifier(instance) + " " + cluster.id()] =
           InstanceShape(call, cluster, instance);
   };
   if (const std::string id = call.parameters.Text("DBInstanceIdentifier").value_or("");
@@ -155,17 +171,6 @@ Json DescribeDbInstances(const Call& call) {
     for (const InstanceInCluster& each : found) add(DbCluster(each.cluster), each.instance);
   }
   return Paginate(call.parameters, items, "DBInstances", "DBInstance");
-}
-
-Json ModifyDbInstance(const Call& call) {
-  const InstanceInCluster found = RequestedInstance(call);
-  const std::string id = found.instance.at("id");
-  LockedCluster cluster(call, found.cluster.at("id"));
-  CheckInstanceCanChange(*cluster, id);
-  const Json keys =
-      ParseInstanceOptions(call, *cluster, cluster->ClassOf(InstanceIn(*cluster, id)));
-  if (!keys.empty()) cluster.Modify({{"config", {{"instances", {{id, keys}}}}}});
-  return InstanceResult(call, *cluster, id);
 }
 
 Json RebootDbInstance(const Call& call) {
@@ -187,28 +192,68 @@ Json DeleteDbInstance(const Call& call) {
   LockedCluster cluster(call, found.cluster.at("id"));
   cluster->CheckRunning();
   CheckInstanceCanChange(*cluster, id);
-  Json result = InstanceResult(call, *cluster, id);
+  const DbCluster before = *cluster;
+  Json result = InstanceResult(call, before, id);
   cluster.Send({.method = "DELETE",
                 .path = "/v1/instances/" + id,
                 .body = {{"cascade", true}},
                 .not_found = kInstanceNotFound,
                 .conflict = kInvalidInstanceState});
+  UpdateDerivedSettings(before, cluster);
   result["DBInstance"]["DBInstanceStatus"] = "deleting";
   return result;
 }
 
 std::vector<std::string_view> InstanceOptionsAnd(std::vector<std::string_view> others) {
-  others.insert(
-      others.end(),
-      {"AutoMinorVersionUpgrade", "CopyTagsToSnapshot", "DBInstanceClass", "DBInstanceIdentifier",
-       "DBParameterGroupName", "DBSubnetGroupName", "DatabaseInsightsMode",
-       "EnablePerformanceInsights", "Engine", "EngineVersion", "LicenseModel", "MonitoringInterval",
-       "MultiAZ", "NetworkType", "PerformanceInsightsRetentionPeriod", "PreferredMaintenanceWindow",
-       "PromotionTier", "PubliclyAccessible", "StorageType"});
+  others.insert(others.end(), {"AutoMinorVersionUpgrade",
+                               "CACertificateIdentifier",
+                               "CopyTagsToSnapshot",
+                               "DBInstanceClass",
+                               "DBInstanceIdentifier",
+                               "DBParameterGroupName",
+                               "DBSubnetGroupName",
+                               "DatabaseInsightsMode",
+                               "EnablePerformanceInsights",
+                               "Engine",
+                               "EngineVersion",
+                               "LicenseModel",
+                               "MonitoringInterval",
+                               "MonitoringRoleArn",
+                               "MultiAZ",
+                               "NetworkType",
+                               "OptionGroupName",
+                               "PerformanceInsightsKMSKeyId",
+                               "PerformanceInsightsRetentionPeriod",
+                               "PreferredMaintenanceWindow",
+                               "PromotionTier",
+                               "PubliclyAccessible",
+                               "StorageType"});
   return others;
 }
 
 }  // namespace
+
+Json ModifyDbInstance(const Call& request) {
+  const InstanceInCluster found = RequestedInstance(request);
+  const std::string id = found.instance.at("id");
+  // This is the lock that CreateDBInstance takes for the identifier that the instance is to have.
+  const Json pending = PendingModifiedValues(found.instance);
+  const auto identifier_guard = request.locks.Lock(
+      "db", absl::AsciiStrToLower(request.parameters.Text("NewDBInstanceIdentifier")
+                                      .value_or(pending.value("DBInstanceIdentifier", id))));
+  LockedCluster cluster(request, found.cluster.at("id"));
+  const DbCluster before = *cluster;
+  CheckInstanceCanChange(before, id);
+  const Json& instance = before.InstanceWithId(id);
+  ParseInstanceChanges(request, before, instance);  // It validates those that become pending too.
+  const Modification modification = Modification::OfInstance(request.parameters, before, instance);
+  Json keys =
+      ParseInstanceChanges(request.WithParameters(modification.immediate()), before, instance);
+  modification.AddPendingValues(&keys);
+  if (!keys.empty()) cluster.Modify({{"config", {{"instances", {{id, keys}}}}}});
+  UpdateDerivedSettings(before, cluster);
+  return InstanceResult(request, *cluster, id);
+}
 
 void AddInstanceActions(ActionTable& table) {
   table.Add(
@@ -221,7 +266,9 @@ void AddInstanceActions(ActionTable& table) {
         {"DBInstanceIdentifier", "Filters", "Marker", "MaxRecords"},
         DescribeDbInstances},
        {"ModifyDBInstance", ApiRole::kAdmin,
-        InstanceOptionsAnd({"AllowMajorVersionUpgrade", "ApplyImmediately"}), ModifyDbInstance},
+        InstanceOptionsAnd({"AllowMajorVersionUpgrade", "ApplyImmediately",
+                            "CertificateRotationRestart", "NewDBInstanceIdentifier"}),
+        ModifyDbInstance},
        {"RebootDBInstance",
         ApiRole::kOperator,
         {"DBInstanceIdentifier", "ForceFailover"},

@@ -7,4 +7,7 @@ namespace sixfold::rds {
 
 void AddInstanceActions(ActionTable& table);
 
+/// Runs the action ModifyDBInstance.
+Json ModifyDbInstance(const Call& request);
+
 }  // namespace sixfold::rds

@@ -1,14 +1,18 @@
 #include "core/rds/clusters/log_exports.h"
 
+#include <absl/strings/str_join.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
 
-#include "core/rds/protocol/aws_error.h"
+#include "core/base/log.h"
+#include "core/rds/clusters/stored_parameters.h"
 
 namespace sixfold::rds {
 namespace {
+
+constexpr char kLogExportsAnnotation[] = "EnableCloudwatchLogsExports";
 
 std::set<std::string> CheckedLogTypes(const Parameters& parameters, std::string_view name) {
   const std::vector<std::string> types = parameters.TextList(name);
@@ -20,16 +24,36 @@ std::set<std::string> CheckedLogTypes(const Parameters& parameters, std::string_
   return {types.begin(), types.end()};
 }
 
+void SetLogExports(const DbCluster& cluster, const std::set<std::string>& types, Json* patch) {
+  if (cluster.can_publish_logs() || types.empty()) {
+    (*patch)["cloudwatch"]["logs"] = types;
+    (*patch)["annotations"][kLogExportsAnnotation] = nullptr;
+    return;
+  }
+  (*patch)["annotations"][kLogExportsAnnotation] = absl::StrJoin(types, ",");
+  log::Warning(
+      "a request exports logs, but cluster {} has no endpoint for CloudWatch Logs, so they stay on "
+      "its hosts. Add the section aws, and enable the exports again",
+      cluster.id());
+}
+
 }  // namespace
 
-void ParseLogExports(const Parameters& parameters, const Json& config, Json* patch) {
+std::set<std::string> EnabledLogExports(const DbCluster& cluster) {
+  auto types = cluster.config().at("cloudwatch").at("logs").get<std::set<std::string>>();
+  for (std::string& type : StoredParameters(cluster.config()).TextList(kLogExportsAnnotation))
+    types.insert(std::move(type));
+  return types;
+}
+
+void ParseLogExports(const Parameters& parameters, const DbCluster& cluster, Json* patch) {
   if (const auto types = CheckedLogTypes(parameters, "EnableCloudwatchLogsExports"); !types.empty())
-    (*patch)["cloudwatch"]["logs"] = types;
+    SetLogExports(cluster, types, patch);
   const auto change = parameters.Structure("CloudwatchLogsExportConfiguration");
   if (!change) return;
   change->CheckSupported({"EnableLogTypes", "DisableLogTypes"});
   const std::set<std::string> enabled = CheckedLogTypes(*change, "EnableLogTypes");
-  auto types = config.at("cloudwatch").at("logs").get<std::set<std::string>>();
+  std::set<std::string> types = EnabledLogExports(cluster);
   types.insert(enabled.begin(), enabled.end());
   for (const std::string& type : CheckedLogTypes(*change, "DisableLogTypes")) {
     if (enabled.contains(type))
@@ -37,7 +61,7 @@ void ParseLogExports(const Parameters& parameters, const Json& config, Json* pat
                      "The log type {} cannot be both enabled and disabled.", type);
     types.erase(type);
   }
-  (*patch)["cloudwatch"]["logs"] = types;
+  SetLogExports(cluster, types, patch);
 }
 
 }  // namespace sixfold::rds

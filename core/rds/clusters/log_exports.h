@@ -1,7 +1,11 @@
-// Translates the options that export logs to CloudWatch Logs into the key `cloudwatch.logs`.
+// Translates the options that export logs to CloudWatch Logs into the key `cloudwatch.logs`. For a
+// cluster without an endpoint for that service, they are only stored and returned.
 #pragma once
 
-#include "core/rds/protocol/json.h"
+#include <set>
+#include <string>
+
+#include "core/rds/clusters/db_cluster.h"
 #include "core/rds/protocol/parameters.h"
 
 namespace sixfold::rds {
@@ -9,8 +13,11 @@ namespace sixfold::rds {
 inline constexpr const char* kExportableLogTypes[] = {"audit", "error", "general", "slowquery"};
 
 /// Adds the effect of EnableCloudwatchLogsExports or CloudwatchLogsExportConfiguration to the
-/// cluster patch `patch`. `config` is the cluster's current configuration. Throws AwsError for an
-/// unknown type of log, or one that is both enabled and disabled.
-void ParseLogExports(const Parameters& parameters, const Json& config, Json* patch);
+/// cluster patch `patch`. `cluster` is the cluster that is modified, or the source of a new one.
+/// Throws AwsError for an unknown type of log, or one that is both enabled and disabled.
+void ParseLogExports(const Parameters& parameters, const DbCluster& cluster, Json* patch);
+
+/// Returns the member `EnabledCloudwatchLogsExports`.
+std::set<std::string> EnabledLogExports(const DbCluster& cluster);
 
 }  // namespace sixfold::rds

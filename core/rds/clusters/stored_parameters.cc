@@ -1,6 +1,7 @@
 #include "core/rds/clusters/stored_parameters.h"
 
 #include <absl/strings/ascii.h>
+#include <absl/strings/numbers.h>
 #include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
 
@@ -27,12 +28,25 @@ const std::string& CheckedBackupWindow(const std::string& window) {
   return window;
 }
 
-const std::string& CheckedLifecycleSupport(const std::string& support) {
-  constexpr std::string_view kEnabled = "open-source-rds-extended-support";
-  if (support != kEnabled && support != fmt::format("{}-disabled", kEnabled))
-    throw AwsError(kInvalidParameterValue,
-                   "The parameter EngineLifecycleSupport must be {0} or {0}-disabled.", kEnabled);
-  return support;
+struct StoredChoice {
+  const char* name;
+  const char* values;  // Separated by a comma and a space.
+};
+constexpr StoredChoice kStoredChoices[] = {
+    {"DatabaseInsightsMode", "standard, advanced"},
+    {"EngineLifecycleSupport",
+     "open-source-rds-extended-support, open-source-rds-extended-support-disabled"},
+    {"MonitoringInterval", "0, 1, 5, 10, 15, 30, 60"},
+    {"StorageType", "aurora, aurora-iopt1"},
+};
+
+/// Returns null for an empty value, with which clients return to the default.
+Json CheckedChoice(const StoredChoice& choice, const std::string& value) {
+  if (value.empty()) return nullptr;
+  const std::vector<std::string> values = absl::StrSplit(choice.values, ", ");
+  if (std::ranges::count(values, value) != 0) return value;
+  throw AwsError(kInvalidParameterValue, "The parameter {} must be one of {}.", choice.name,
+                 choice.values);
 }
 
 std::string JoinedSecurityGroups(const std::vector<std::string>& ids) {
@@ -52,12 +66,38 @@ Json ParseStoredParameters(const Parameters& parameters) {
     if (const auto flag = parameters.Bool(name)) annotations[name] = *flag ? "true" : "false";
   if (const auto window = parameters.Text("PreferredBackupWindow"))
     annotations["PreferredBackupWindow"] = CheckedBackupWindow(*window);
-  if (const auto support = parameters.Text("EngineLifecycleSupport"))
-    annotations["EngineLifecycleSupport"] = CheckedLifecycleSupport(*support);
+  for (const StoredChoice& choice : kStoredChoices)
+    if (const auto value = parameters.Text(choice.name))
+      annotations[choice.name] = CheckedChoice(choice, *value);
+  if (const auto days = parameters.Integer("PerformanceInsightsRetentionPeriod", 7, 731))
+    annotations["PerformanceInsightsRetentionPeriod"] = std::to_string(*days);
+  if (const auto role = parameters.Text("MonitoringRoleArn"))
+    annotations["MonitoringRoleArn"] = role->empty() ? Json() : Json(CheckedRoleArn(*role));
+  // CheckInsightsKey() has verified that this key is honored.
+  if (const auto key = parameters.Text("PerformanceInsightsKMSKeyId"); key && !key->empty())
+    annotations["PerformanceInsightsKMSKeyId"] = *key;
   if (parameters.Has("VpcSecurityGroupIds"))
     annotations["VpcSecurityGroupIds"] =
         JoinedSecurityGroups(parameters.TextList("VpcSecurityGroupIds"));
   return annotations;
+}
+
+const std::string& CheckedRoleArn(const std::string& arn) {
+  if (arn.starts_with("arn:") && arn.find(":iam::") != arn.npos && arn.find(":role/") != arn.npos)
+    return arn;
+  throw AwsError(kInvalidParameterValue,
+                 "Invalid role \"{}\". Specify an ARN such as arn:aws:iam::123456789012:role/name.",
+                 arn);
+}
+
+int64_t StoredParameters::Integer(const char* name, int64_t default_value) const {
+  int64_t value = 0;
+  return absl::SimpleAtoi(annotations_.value(name, ""), &value) ? value : default_value;
+}
+
+std::vector<std::string> StoredParameters::TextList(const char* name) const {
+  const std::string joined = annotations_.value(name, "");
+  return absl::StrSplit(joined, ',', absl::SkipEmpty());
 }
 
 bool StoredParameters::Flag(const char* name, bool default_value) const {
@@ -73,10 +113,8 @@ std::string StoredParameters::SubnetGroup() const {
 }
 
 Json StoredParameters::SecurityGroups() const {
-  const std::string joined = Text("VpcSecurityGroupIds", "");
-  const std::vector<std::string> ids = absl::StrSplit(joined, ',', absl::SkipEmpty());
   Json groups = Json::array();
-  for (const std::string& id : ids)
+  for (const std::string& id : TextList("VpcSecurityGroupIds"))
     groups.push_back({{"VpcSecurityGroupId", id}, {"Status", "active"}});
   return List("VpcSecurityGroupMembership", std::move(groups));
 }

@@ -6,6 +6,7 @@
 #include "core/rds/action/tags.h"
 #include "core/rds/clusters/endpoint_actions.h"
 #include "core/rds/clusters/locked_cluster.h"
+#include "core/rds/events/subscriptions.h"
 #include "core/rds/global/global_cluster.h"
 #include "core/rds/groups/group_resources.h"
 #include "core/rds/snapshots/snapshot_lookup.h"
@@ -48,6 +49,12 @@ TaggedResource TagsOfGlobalCluster(const GlobalCluster& global) {
           }};
 }
 
+TaggedResource TagsOfSubscription(const Call& call, const std::string& name) {
+  return {ReadSubscription(call, name).at("tags"), [&call, name](const Json& changes) {
+            UpdateSubscription(call, name, [&](Json& each) { each["tags"].merge_patch(changes); });
+          }};
+}
+
 TaggedResource FindTaggedResource(const Call& call, const Arn& arn) {
   const Json::json_pointer root;
   if (arn.type == "cluster") {
@@ -65,6 +72,7 @@ TaggedResource FindTaggedResource(const Call& call, const Arn& arn) {
                                root / "endpoints" / endpoint.at("name").get<std::string>());
   }
   if (arn.type == "global-cluster") return TagsOfGlobalCluster(GlobalCluster::Find(call, arn.name));
+  if (arn.type == kSubscriptionArnType) return TagsOfSubscription(call, arn.name);
   if (arn.type == kSnapshotArnType)
     return {SnapshotTags(call, arn),
             [&call, arn](const Json& changes) { SetSnapshotTags(call, arn, changes); }};

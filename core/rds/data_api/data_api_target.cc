@@ -6,6 +6,7 @@
 #include "core/base/json_text.h"
 #include "core/cluster/topology/access_files.h"
 #include "core/cluster/topology/listeners.h"
+#include "core/rds/action/cluster_lookup.h"
 #include "core/rds/data_api/data_api_errors.h"
 #include "core/rds/secrets/secret_lookup.h"
 
@@ -25,7 +26,7 @@ std::string ClusterOfRequest(const Call& call) {
 
 std::string RunDirOfCluster(const Call& call, const std::string& cluster) {
   try {
-    return call.control.RunDir(cluster);
+    return call.control.RunDir(FindCluster(call.control, call.account, cluster).at("id"));
   } catch (const AwsError& error) {
     if (error.code().name != kClusterNotFound.name) throw;
     throw AwsError(kBadRequest, "{}", error.what());
@@ -90,7 +91,7 @@ DataApiTarget ResolveDataApiTarget(const Call& call) {
   if (!access.ok()) throw AwsError(kInvalidResourceState, "The DB cluster is not running.");
   // The user is part of the identity, because a new version of the secret may name another one.
   std::string identity =
-      fmt::format("{} {} {}", cluster, SecretArn(call.account, secret), login.user);
+      fmt::format("{} {} {}", run_dir, SecretArn(call.account, secret), login.user);
   return {std::move(identity), std::move(login), access->data_api};
 }
 

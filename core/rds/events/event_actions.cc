@@ -7,6 +7,7 @@
 
 #include "core/control/monitoring/events/event_history.h"
 #include "core/rds/action/action.h"
+#include "core/rds/events/event_sources.h"
 #include "core/rds/protocol/pagination.h"
 
 namespace sixfold::rds {
@@ -14,35 +15,6 @@ namespace {
 
 constexpr int64_t kDefaultEventMinutes = 60;
 constexpr int64_t kMaxEventMinutes = 14 * 1440;
-
-struct SourceType {
-  std::string_view native;
-  std::string_view aws;
-  std::string_view arn_type;
-};
-constexpr SourceType kSourceTypes[] = {
-    {"db-cluster", "db-cluster", "cluster"},
-    {"db-instance", "db-instance", "db"},
-    {"db-cluster-snapshot", "db-cluster-snapshot", "cluster-snapshot"},
-    {"db-parameter-group", "db-parameter-group", "pg"},
-    {"db-cluster-parameter-group", "db-parameter-group", "cluster-pg"},
-};
-/// The source types of RDS that never have events here.
-constexpr std::string_view kAbsentSourceTypes[] = {
-    "blue-green-deployment", "custom-engine-version", "db-proxy", "db-security-group",
-    "db-shard-group",        "db-snapshot",           "zero-etl"};
-
-/// Returns the parameter `SourceType`, or an empty string.
-std::string RequestedSourceType(const Parameters& parameters) {
-  std::string type = parameters.Text("SourceType").value_or("");
-  if (!type.empty() && std::ranges::count(kSourceTypes, type, &SourceType::aws) == 0 &&
-      std::ranges::count(kAbsentSourceTypes, type) == 0)
-    throw AwsError(kInvalidParameterValue,
-                   "Invalid SourceType {}. Use db-cluster, db-instance, db-cluster-snapshot or "
-                   "db-parameter-group.",
-                   type);
-  return type;
-}
 
 /// Holds the conditions of DescribeEvents.
 struct EventSelection {
@@ -93,15 +65,18 @@ Json EventShape(const Call& call, const Json& event, const SourceType& source) {
 Json DescribeEvents(const Call& call) {
   const Filters none(call.parameters, {});
   const EventSelection selection(call);
+  const SourceIdentifiers identifiers(call.control.ListClusters());
   KeyedItems items;
   for (const ClusterConfig& owner : call.config.clusters) {
-    const Json history = call.control.Send(
+    Json history = call.control.Send(
         owner.data_dir,
         {.path = "/v1/event_history", .query = {{"from_us", std::to_string(selection.from_us)}}});
-    for (const Json& event : history.at("events")) {
-      const auto* const source =
-          std::ranges::find(kSourceTypes, event.value("source_type", ""), &SourceType::native);
-      if (source == std::end(kSourceTypes) || !selection.Includes(event, *source)) continue;
+    for (Json& event : history.at("events")) {
+      const SourceType* const source = FindSourceType(event.value("source_type", ""));
+      if (source == nullptr) continue;
+      event["source_id"] =
+          identifiers.Of(event.at("cluster"), source->native, event.at("source_id"));
+      if (!selection.Includes(event, *source)) continue;
       items[fmt::format("{:020} {}", event.at("time_us").get<int64_t>(), owner.id)] =
           EventShape(call, event, *source);
     }

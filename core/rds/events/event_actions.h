@@ -6,6 +6,7 @@ namespace sixfold::rds {
 class ActionTable;
 
 void AddEventActions(ActionTable& table);
+void AddSubscriptionActions(ActionTable& table);
 void AddLogFileActions(ActionTable& table);
 
 }  // namespace sixfold::rds

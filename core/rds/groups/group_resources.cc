@@ -1,5 +1,6 @@
 #include "core/rds/groups/group_resources.h"
 
+#include "core/rds/groups/aurora_parameters.h"
 #include "core/rds/groups/parameter_group_type.h"
 #include "core/rds/groups/subnet_groups.h"
 
@@ -29,7 +30,10 @@ std::string RequireGroup(const Call& call, GroupType type, const std::string& na
 }
 
 TextMap GroupTags(const Call& call, GroupType type, const std::string& name) {
-  return ReadGroup(call, type, name).at("tags").get<TextMap>();
+  const Json group = ReadGroup(call, type, name), hidden = ParameterTags(group);
+  auto tags = group.at("tags").get<TextMap>();
+  std::erase_if(tags, [&hidden](const auto& tag) { return hidden.contains(tag.first); });
+  return tags;
 }
 
 void SetGroupTags(const Call& call, GroupType type, const std::string& name, const TextMap& tags) {

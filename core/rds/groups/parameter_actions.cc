@@ -2,6 +2,7 @@
 #include <absl/strings/ascii.h>
 
 #include "core/rds/action/engine.h"
+#include "core/rds/groups/aurora_parameters.h"
 #include "core/rds/groups/group_actions.h"
 #include "core/rds/groups/parameter_group_type.h"
 #include "core/rds/protocol/pagination.h"
@@ -63,7 +64,8 @@ std::string RequestedSource(const Parameters& parameters) {
 Json DescribeParameters(const ParameterGroupType& type, const Call& call) {
   const std::string source = RequestedSource(call.parameters);
   const Json group = type.Read(call, call.parameters.RequiredText(type.name));
-  KeyedItems items = EngineDefaults(call);
+  const KeyedItems engine = EngineDefaults(call);
+  KeyedItems items = engine;
   for (const auto& [name, value] : group.at("parameters").items()) {
     Json& item = items[name];
     const bool dynamic = item.is_object() && item.at("ApplyType") == "dynamic";
@@ -73,6 +75,7 @@ Json DescribeParameters(const ParameterGroupType& type, const Call& call) {
     item["ApplyMethod"] =
         group.at("apply_methods").value(name, dynamic ? kImmediate : kPendingReboot);
   }
+  AuroraParameters(engine).Describe(group, &items);
   std::erase_if(items, [&source](const auto& item) {
     return !source.empty() && item.second.at("Source") != source;
   });
@@ -96,31 +99,33 @@ Json ChangeGroup(const ParameterGroupType& type, const Call& call, const Json& c
 
 Json ModifyParameters(const ParameterGroupType& type, const Call& call) {
   const KeyedItems engine = EngineDefaults(call);
-  TextMap values, methods;
+  const Json group = type.Read(call, call.parameters.RequiredText(type.name));
+  Json change = Json::object();
   for (const Parameters& parameter : call.parameters.StructureList("Parameters")) {
     const std::string name = absl::AsciiStrToLower(parameter.RequiredText("ParameterName"));
     const auto value = parameter.Text("ParameterValue");
     if (!value) throw AwsError(kInvalidParameterValue, "The parameter {} needs a value.", name);
-    values[name] = *value;
-    methods[name] = ApplyMethodOf(parameter);
-    if (methods[name] == kImmediate && engine.contains(name) &&
-        engine.at(name).at("ApplyType") == "static")
-      throw AwsError(kInvalidParameterCombination,
-                     "Cannot use the immediate apply method for the static parameter {}.", name);
+    AuroraParameters(engine).Set(group, name, *value, ApplyMethodOf(parameter), &change);
   }
-  if (values.empty()) throw AwsError(kMissingParameter, "Parameters must not be empty.");
-  return ChangeGroup(type, call, {{"parameters", values}, {"apply_methods", methods}});
+  if (change.empty()) throw AwsError(kMissingParameter, "Parameters must not be empty.");
+  return ChangeGroup(type, call, change);
 }
 
 Json ResetParameters(const ParameterGroupType& type, const Call& call) {
-  Json removed = Json::object();
-  for (const Parameters& parameter : call.parameters.StructureList("Parameters"))
-    removed[parameter.RequiredText("ParameterName")] = nullptr;
-  const bool all = call.parameters.Bool("ResetAllParameters").value_or(removed.empty());
-  if (all != removed.empty())
+  const std::vector<Parameters> listed = call.parameters.StructureList("Parameters");
+  const bool all = call.parameters.Bool("ResetAllParameters").value_or(listed.empty());
+  if (all != listed.empty())
     throw AwsError(kInvalidParameterCombination,
                    "Specify either ResetAllParameters or a list of Parameters.");
-  return ChangeGroup(type, call, {{"parameters", removed}, {"reset_all", all}});
+  const KeyedItems engine = EngineDefaults(call);
+  const Json group = type.Read(call, call.parameters.RequiredText(type.name));
+  Json change{{"reset_all", all}};
+  for (const Parameters& parameter : listed)
+    AuroraParameters(engine).Reset(
+        group, absl::AsciiStrToLower(parameter.RequiredText("ParameterName")), &change);
+  const Json tags = all ? ParameterTags(group) : Json::object();
+  for (const auto& [key, value] : tags.items()) change["tags"][key] = nullptr;
+  return ChangeGroup(type, call, change);
 }
 
 /// `names` are those of the actions that describe, modify and reset parameters, and of the one that

@@ -4,6 +4,7 @@
 #include "core/control/store/resources/parameter_group.h"
 #include "core/rds/action/engine.h"
 #include "core/rds/action/tags.h"
+#include "core/rds/groups/aurora_parameters.h"
 #include "core/rds/groups/group_actions.h"
 #include "core/rds/groups/parameter_group_type.h"
 #include "core/rds/protocol/pagination.h"
@@ -22,11 +23,13 @@ Json ParameterGroupShape(const ParameterGroupType& type, const Call& call, const
 /// Creates a group with the parameters and the family of `source`.
 Json AddGroup(const ParameterGroupType& type, const Call& call, const char* name_key,
               const char* description_key, const std::string& source) {
+  Json tags = ParseTags(call.parameters);
+  if (!source.empty()) tags.update(ParameterTags(type.Read(call, source)));
   const Json group{{"name", absl::AsciiStrToLower(call.parameters.RequiredText(name_key))},
                    {"type", type.native},
                    {"description", call.parameters.RequiredText(description_key)},
                    {"source", absl::AsciiStrToLower(source)},
-                   {"tags", ParseTags(call.parameters)}};
+                   {"tags", tags}};
   call.control.Send(call.control.default_owner(), {.method = "POST",
                                                    .path = "/v1/parameter_groups",
                                                    .body = group,

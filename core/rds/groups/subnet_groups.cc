@@ -79,9 +79,13 @@ Json SubnetGroupShape(const Call& call, const Json& group) {
   const std::string name = group.at("name");
   Json subnets = Json::array();
   for (const Json& id : group.at("subnets"))
-    subnets.push_back({{"SubnetIdentifier", id}, {"SubnetStatus", "Active"}});
+    subnets.push_back({{"SubnetIdentifier", id},
+                       {"SubnetAvailabilityZone", Json::object()},
+                       {"SubnetOutpost", Json::object()},
+                       {"SubnetStatus", "Active"}});
   return {{"DBSubnetGroupName", name},
           {"DBSubnetGroupDescription", group.at("description")},
+          {"VpcId", ""},
           {"SubnetGroupStatus", "Complete"},
           {"Subnets", List("Subnet", std::move(subnets))},
           {"DBSubnetGroupArn", call.account.ArnOf(kSubnetGroupArnType, name)},

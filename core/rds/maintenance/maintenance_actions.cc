@@ -55,7 +55,7 @@ Json PendingActionsOf(const Call& call, const Json& cluster, const Json& upgrade
                         "Resume the scheduled events, durable Lambda calls and event "
                         "subscriptions, which are paused"}});
   }
-  return {{"ResourceIdentifier", call.account.ArnOf("cluster", upgrade.value("cluster", ""))},
+  return {{"ResourceIdentifier", call.account.ArnOf("cluster", ClusterIdentifier(cluster))},
           {"PendingMaintenanceActionDetails", List("PendingMaintenanceAction", actions)}};
 }
 
@@ -63,10 +63,10 @@ bool MatchesMaintenanceFilters(const Call& call, const Filters& filters, const J
   const auto matches = [&](std::string_view filter, std::string_view type, const std::string& id) {
     return filters.Match(filter, {id, call.account.ArnOf(type, id)});
   };
-  return matches("db-cluster-id", "cluster", cluster.at("id")) &&
+  return matches("db-cluster-id", "cluster", ClusterIdentifier(cluster)) &&
          (filters.Match("db-instance-id", {}) ||
           std::ranges::any_of(cluster.at("instances"), [&](const Json& instance) {
-            return matches("db-instance-id", "db", instance.at("id"));
+            return matches("db-instance-id", "db", InstanceIdentifier(instance));
           }));
 }
 

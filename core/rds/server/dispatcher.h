@@ -25,6 +25,7 @@ class Dispatcher {
   Signer Authenticate(const control::ApiRequest& request) const;
   /// Executes an authenticated request. It may block, and does not throw.
   control::HttpResponse Execute(const control::ApiRequest& request, const Signer& signer);
+  NamedLocks& locks() { return locks_; }
 
  private:
   const Action& FindAction(const ServiceInfo& service, const std::string& name) const;

@@ -91,16 +91,16 @@ Json BacktrackDbCluster(const Call& call) {
       id, {.method = "POST", .path = "/v1/backtracks", .body = {{"to", FormatUtcTime(target_us)}}});
   Backtrack backtrack = BacktrackOfOperation(response.at("operation"));
   backtrack.status = "pending";
-  return BacktrackShape(id, backtrack);
+  return BacktrackShape(ClusterIdentifier(cluster), backtrack);
 }
 
 Json DescribeDbClusterBacktracks(const Call& call) {
   const Filters filters(call.parameters,
                         {"db-cluster-backtrack-id", "db-cluster-backtrack-status"});
-  const std::string cluster =
-      FindCluster(call.control, call.account, call.parameters.RequiredText("DBClusterIdentifier"))
-          .at("id");
-  const auto backtracks = ListBacktracks(call, cluster);
+  const Json found =
+      FindCluster(call.control, call.account, call.parameters.RequiredText("DBClusterIdentifier"));
+  const std::string cluster = ClusterIdentifier(found);
+  const auto backtracks = ListBacktracks(call, found.at("id"));
   const auto wanted = call.parameters.Text("BacktrackIdentifier");
   if (wanted && !backtracks.contains(*wanted))
     throw AwsError(kBacktrackNotFound, "DBCluster {} has no such backtrack.", cluster);

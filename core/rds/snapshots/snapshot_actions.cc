@@ -35,7 +35,11 @@ Json SnapshotShape(const Call& call, const Snapshot& snapshot) {
   const std::string source = json.value("copied_from", "");
   return {{"DBClusterSnapshotIdentifier", snapshot.name()},
           {"DBClusterSnapshotArn", call.account.ArnOf(kSnapshotArnType, snapshot.name())},
-          {"DBClusterIdentifier", json.at("cluster")},
+          {"DBClusterIdentifier", snapshot.cluster_identifier},
+          {"ClusterCreateTime",
+           snapshot.cluster_created_us == 0 ? Json() : Timestamp(snapshot.cluster_created_us)},
+          {"Port", 0},  // A restore chooses the port.
+          {"VpcId", ""},
           {"DbClusterResourceId", TextOrNull(SourceResourceId(snapshot))},
           {"SnapshotCreateTime",
            Timestamp(json.value("created_us", json.value("time_us", int64_t{0})))},
@@ -143,7 +147,7 @@ Json DeleteDbClusterSnapshot(const Call& call) {
 
 /// Returns true if the parameters of DescribeDBClusterSnapshots select a snapshot.
 bool SelectsSnapshot(const Call& call, const Filters& filters, const Snapshot& snapshot) {
-  const std::string cluster = snapshot.json.at("cluster"), name = snapshot.name();
+  const std::string cluster = snapshot.cluster_identifier, name = snapshot.name();
   const std::string resource_id = SourceResourceId(snapshot);
   const auto is = [&call](std::string_view parameter, const std::string& value) {
     const std::string wanted = call.parameters.Text(parameter).value_or(value);
@@ -186,6 +190,22 @@ Json DescribeDbClusterSnapshotAttributes(const Call& call) {
              List("DBClusterSnapshotAttribute", Json::array({restore}))}}}};
 }
 
+/// As in Aurora, only clusters have snapshots.
+Json DescribeDbSnapshots(const Call& call) {
+  if (const auto name = call.parameters.Text("DBSnapshotIdentifier"))
+    throw AwsError(ErrorCode{"DBSnapshotNotFound", 404}, "DBSnapshot {} not found.", *name);
+  return Paginate(call.parameters, {}, "DBSnapshots", "DBSnapshot");
+}
+
+Json CreateDbSnapshot(const Call& call) {
+  const InstanceInCluster found = FindInstance(
+      call.control, call.account, call.parameters.RequiredText("DBInstanceIdentifier"));
+  throw AwsError(kInvalidParameterValue,
+                 "The instance is a member of DBCluster {}, and has no snapshots of its own. Call "
+                 "CreateDBClusterSnapshot instead.",
+                 ClusterIdentifier(found.cluster));
+}
+
 }  // namespace
 
 void AddSnapshotActions(ActionTable& table) {
@@ -211,7 +231,16 @@ void AddSnapshotActions(ActionTable& table) {
              {"DescribeDBClusterSnapshotAttributes",
               ApiRole::kViewer,
               {"DBClusterSnapshotIdentifier"},
-              DescribeDbClusterSnapshotAttributes}});
+              DescribeDbClusterSnapshotAttributes},
+             {"CreateDBSnapshot",
+              ApiRole::kOperator,
+              {"DBInstanceIdentifier", "DBSnapshotIdentifier", "Tags"},
+              CreateDbSnapshot},
+             {"DescribeDBSnapshots",
+              ApiRole::kViewer,
+              {"DBInstanceIdentifier", "DBSnapshotIdentifier", "DbiResourceId", "SnapshotType",
+               "IncludeShared", "IncludePublic", "Filters", "MaxRecords", "Marker"},
+              DescribeDbSnapshots}});
 }
 
 }  // namespace sixfold::rds

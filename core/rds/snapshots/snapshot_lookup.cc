@@ -20,6 +20,17 @@ std::optional<Snapshot> SnapshotNamed(const Call& call, const std::string& name)
   return found;
 }
 
+/// A snapshot records the native ID of its cluster. While the cluster exists, more is known.
+void AddClusterFacts(const std::vector<Json>& clusters, Snapshot* snapshot) {
+  snapshot->cluster_identifier = snapshot->json.at("cluster");
+  for (const Json& cluster : clusters) {
+    if (cluster.at("volume") != snapshot->json.value("volume", "")) continue;
+    snapshot->cluster_created_us = cluster.at("created_us");
+    if (cluster.at("id") == snapshot->cluster_identifier)
+      snapshot->cluster_identifier = ClusterIdentifier(cluster);
+  }
+}
+
 }  // namespace
 
 std::string Snapshot::kms_key() const {
@@ -43,7 +54,9 @@ std::vector<Snapshot> ListSnapshots(const Call& call) {
     }
   }
   std::vector<Snapshot> snapshots;
-  for (auto& [name, snapshot] : by_name) snapshots.push_back(std::move(snapshot));
+  const std::vector<Json> clusters = call.control.ListClusters();
+  for (auto& [name, snapshot] : by_name)
+    AddClusterFacts(clusters, &snapshots.emplace_back(std::move(snapshot)));
   return snapshots;
 }
 

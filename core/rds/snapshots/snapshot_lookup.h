@@ -18,6 +18,8 @@ struct Snapshot {
   std::string owner;  // The deployment whose API can restore and change it.
   /// The object `Snapshot` or `UnfinishedSnapshot` of docs/openapi.yaml, always with `state`.
   Json json;
+  std::string cluster_identifier = {};
+  int64_t cluster_created_us = 0;  // It is 0 if the cluster has been deleted.
 
   std::string name() const { return json.at("name"); }
   bool available() const { return json.at("state") == "available"; }

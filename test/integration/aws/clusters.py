@@ -50,7 +50,7 @@ class Clusters(DbClusterTest):
                 *[("InvalidParameterValue", {"DBClusterIdentifier": name}) for name in ("1a", "a--b", "a-", "a_b", "a" * 64)],
                 *[("InvalidParameterValue", {"MasterUserPassword": password}) for password in ("short", "has/a/slash", None)],
                 ("InvalidParameterValue", {"MasterUsername": "a'b"}), ("InvalidParameterValue", {"DatabaseName": "mysql"}),
-                ("InvalidParameterValue", {"Engine": "postgres"}), ("InvalidParameterCombination", {"StorageEncrypted": True}),
+                ("InvalidParameterValue", {"Engine": "postgres"}), ("InvalidParameterValue", {"StorageType": "gp3"}),
                 ("InvalidParameterValue", {"BackupRetentionPeriod": 36}), ("InvalidParameterValue", {"AvailabilityZones": ["nowhere"]}),
                 ("InvalidParameterValue", {"Tags": [{"Key": "aws:reserved", "Value": ""}]}),
                 ("InvalidParameterValue", {"ServerlessV2ScalingConfiguration": {"MinCapacity": 4, "MaxCapacity": 2}}),

@@ -69,6 +69,30 @@ class Groups(AwsTest):
         with self.assertAwsError("InvalidDBParameterGroupState", self.server.id):
             self.clusters.call("delete", "followed")
 
+    def test_the_parameters_of_aurora_are_mapped_and_read_back_as_written(self):
+        groups = self.clusters
+        values = [parameter("aws_default_s3_role", "arn:aws:iam::000000000000:role/s3"), parameter("gtid-mode", "ON", "pending-reboot"),
+                  parameter("log_slow_slave_statements", "1"), parameter("max_connections", "LEAST({DBInstanceClassMemory/9531392},5000)"),
+                  parameter("skip-character-set-client-handshake", "1", "pending-reboot")]
+        arn = groups.create("aurora", Tags=[{"Key": "team", "Value": "red"}])["DBClusterParameterGroupArn"]
+        groups.call("modify", "aurora", Parameters=[parameter("max_connections", "50")])
+        groups.call("modify", "aurora", Parameters=values)
+        self.rds.remove_tags_from_resource(ResourceName=arn, TagKeys=["team"])
+        groups.copy("aurora", "aurora-2")
+        self.assertEqual((groups.user_values("aurora"), groups.user_values("aurora-2")), (values, values))
+        self.assertEqual(self.rds.list_tags_for_resource(ResourceName=arn)["TagList"], [])
+        self.assertEqual(self.server.api("GET", "/v1/parameter_groups/aurora")[1]["group"]["parameters"],
+                         {"gtid_mode": "ON", "log_slow_replica_statements": "1"})
+        groups.call("reset", "aurora", Parameters=[{"ParameterName": value["ParameterName"], "ApplyMethod": "pending-reboot"} for value in values[:2]])
+        groups.call("modify", "aurora", Parameters=[parameter("max_connections", "60")])
+        self.assertEqual(groups.user_values("aurora"), [values[2], parameter("max_connections", "60"), values[4]])
+        groups.call("reset", "aurora-2", ResetAllParameters=True)
+        self.assertEqual(groups.user_values("aurora-2"), [])
+        for name, value in ("gtid-mode", "maybe"), ("aurora_no_such_parameter", "1"), ("tls_version", "TLSv1.3"), ("ssl_cipher", "AES256-SHA"):
+            with self.subTest(name), self.assertAwsError("InvalidParameterValue"):
+                groups.call("modify", "aurora-2", Parameters=[values[0], parameter(name, value, "pending-reboot")])
+        self.assertEqual(groups.user_values("aurora-2"), [])
+
     def test_bad_requests_are_refused(self):
         groups = self.clusters
         groups.create("strict")
@@ -119,7 +143,8 @@ class Groups(AwsTest):
         self.rds.modify_db_subnet_group(**name, SubnetIds=["subnet-c"])
         default, group = self.rds.describe_db_subnet_groups()["DBSubnetGroups"]
         self.assertEqual((default["DBSubnetGroupName"], group["DBSubnetGroupDescription"], group["Subnets"]),
-                         ("default", "first", [{"SubnetIdentifier": "subnet-c", "SubnetStatus": "Active"}]))
+                         ("default", "first",
+                          [{"SubnetIdentifier": "subnet-c", "SubnetStatus": "Active", "SubnetAvailabilityZone": {}, "SubnetOutpost": {}}]))
         self.assertIn("subnet-c", self.server.ctl("subnet-group", "list").stdout)
         self.assertEqual(ctl_json(self.server, "subnet-group", "show", "my net")["subnets"], ["subnet-c"])
 

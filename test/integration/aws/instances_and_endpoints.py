@@ -41,7 +41,7 @@ class InstancesAndEndpoints(DbClusterTest):
                 ("DBInstanceAlreadyExists", {"DBInstanceIdentifier": "DB-1"}), ("DBClusterNotFoundFault", {"DBClusterIdentifier": "none"}),
                 ("InvalidParameterValue", {"DBInstanceClass": "db.huge"}), ("InvalidDBClusterStateFault", {"DBInstanceClass": "db.serverless"}),
                 ("InvalidParameterValue", {"PromotionTier": 16}), ("InvalidParameterValue", {"AvailabilityZone": "nowhere"}),
-                ("InvalidParameterValue", {"MonitoringInterval": 60}), ("DBParameterGroupNotFound", {"DBParameterGroupName": "none"}),
+                ("InvalidParameterValue", {"MonitoringInterval": 7}), ("DBParameterGroupNotFound", {"DBParameterGroupName": "none"}),
                 ("InvalidParameterCombination", {"DBSubnetGroupName": "other"}), ("InvalidParameterCombination", {"AllocatedStorage": 20})):
             with self.subTest(options), self.assertRefused(code):
                 self.main.request_instance("never", **options)
@@ -53,7 +53,7 @@ class InstancesAndEndpoints(DbClusterTest):
         with self.assertRefused("InvalidParameterValue"):
             self.rds.modify_db_instance(**self.main.instance_key("a"), PromotionTier=0, DBInstanceClass="db.huge")
         self.rds.modify_db_instance(**self.main.instance_key("a"), PromotionTier=0, DBInstanceClass="db.t3.large",
-                                    DBParameterGroupName="patient", AutoMinorVersionUpgrade=False)
+                                    DBParameterGroupName="patient", AutoMinorVersionUpgrade=False, ApplyImmediately=True)
         instance = self.main.instance("a")
         self.assertHas(instance, PromotionTier=0, DBInstanceClass="db.t3.large", AutoMinorVersionUpgrade=False)
         self.assertEqual(instance["DBParameterGroups"][0]["DBParameterGroupName"], "patient")

@@ -1,12 +1,11 @@
 """Runs conf/terraform/main.tf with OpenTofu and the AWS provider of Terraform, and replays their requests."""
-import os
-import pathlib
 import shutil
 import subprocess
 
-from lib.aws import AwsTest, key_of
+from lib.aws import AwsTest
 from lib.backups import one_instance
 from lib.clients.client_apps import APPLICATIONS
+from lib.clients.opentofu_workspace import Workspace
 from lib.clients.recordings import Recorder, replay
 from lib.cluster import ROOT
 from lib.rds_clusters import DbCluster, tags_of
@@ -21,37 +20,16 @@ EDITS = {'value = "1"': 'value = "0"',
          'custom_endpoint_type        = "READER"': 'custom_endpoint_type = "ANY"'}
 
 
-class Workspace:
-    """A directory with the example. OpenTofu uses the installed provider in place, so it needs neither `init` nor a network."""
-
-    def __init__(self, program, directory, api_url):
-        self.program, self.directory, self.password = program, directory, FIRST_PASSWORD
-        directory.mkdir()
-        shutil.copy(ROOT / "conf/terraform/main.tf", directory)
-        (provider,) = pathlib.Path(program).parents[1].glob("plugins/**/terraform-provider-aws*")
-        settings = directory / "settings.tfrc"
-        settings.write_text(f'provider_installation {{\n  dev_overrides {{\n    "hashicorp/aws" = "{provider.parent}"\n  }}\n}}\n')
-        key = key_of("admin")
-        self.environment = {"PATH": os.defpath, "HOME": directory, "TF_CLI_CONFIG_FILE": settings, "TF_INPUT": "0", "TF_VAR_api_url": api_url,
-                            "AWS_ACCESS_KEY_ID": key["access_key"], "AWS_SECRET_ACCESS_KEY": key["secret_key"]}
-
-    def run(self, command, *options):
-        """Returns the output of a command, which must succeed."""
-        done = subprocess.run([self.program, command, "-no-color", *options], cwd=self.directory, capture_output=True, text=True, timeout=900,
-                              env={**self.environment, "TF_VAR_master_password": self.password})
-        assert done.returncode == 0, f"tofu {command} ended with exit status {done.returncode}:\n{done.stderr}{done.stdout[-6000:]}"
-        return done.stdout
-
-    def change(self):
-        """Changes every resource of the example but the writer, and adds further resources."""
-        example = self.directory / "main.tf"
-        text = example.read_text()
-        for old, new in EDITS.items():
-            assert text.count(old) == 1, f"the example must contain {old} once"
-            text = text.replace(old, new)
-        example.write_text(text)
-        shutil.copy(APPLICATIONS / "terraform_additions.tf", self.directory)
-        self.password = SECOND_PASSWORD
+def change_example(workspace):
+    """Changes every resource of the example but the writer, and adds further resources."""
+    example = workspace.directory / "main.tf"
+    text = example.read_text()
+    for old, new in EDITS.items():
+        assert text.count(old) == 1, f"the example must contain {old} once"
+        text = text.replace(old, new)
+    example.write_text(text)
+    shutil.copy(APPLICATIONS / "terraform_additions.tf", workspace.directory)
+    workspace.variables["master_password"] = SECOND_PASSWORD
 
 
 class OpenTofu(AwsTest):
@@ -69,13 +47,13 @@ class OpenTofu(AwsTest):
         program = OPENTOFU.require()
         self.start_server()
         recorder = self.enterContext(Recorder(self.server))
-        workspace = Workspace(program, self.server.directory / "terraform", recorder.url)
+        workspace = Workspace(program, self.server.directory / "terraform", ROOT / "conf/terraform/main.tf", recorder.url, master_password=FIRST_PASSWORD)
 
         self.assertIn("5 added, 0 changed, 0 destroyed", workspace.run("apply", "-auto-approve"))
         self.assertIn("No changes.", workspace.run("plan", "-detailed-exitcode"))
         self.check_created(workspace)
 
-        workspace.change()
+        change_example(workspace)
         self.assertIn("5 added, 4 changed, 0 destroyed", workspace.run("apply", "-auto-approve"))
         self.assertIn("No changes.", workspace.run("plan", "-detailed-exitcode"))
         self.check_changed()

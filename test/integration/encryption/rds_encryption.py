@@ -1,14 +1,8 @@
 """Tests StorageEncrypted and KmsKeyId with boto3, and with moto in the place of AWS KMS."""
-from lib.aws import AwsCluster
-from lib.encrypted_cluster import ClusterOnDisk
 from lib.encrypted_disk import EncryptedDisk
 from lib.services.moto import Moto
-from lib.rds_clusters import ENGINE, DbCluster, DbClusterTest
+from lib.rds_clusters import ENGINE, AwsClusterOnDisk, DbCluster, DbClusterTest
 from lib.test_case import slow
-
-
-class AwsClusterOnDisk(ClusterOnDisk, AwsCluster):
-    pass
 
 
 @slow
@@ -65,6 +59,25 @@ class RdsEncryption(DbClusterTest):
         restored = self.db_cluster("e")
         self.rds.restore_db_cluster_from_snapshot(**restored.key, SnapshotIdentifier="plain", Engine=ENGINE, KmsKeyId=self.key)
         self.check_restored(restored, self.key)
+
+    def test_a_default_key_is_generated_once_and_opens_snapshots(self):
+        key_file = self.server.directory / "keys/default.key"
+        source = self.db_cluster("default").create(StorageEncrypted=True).add_instance("a")
+        key = key_file.read_text()
+        source.query("CREATE TABLE app.t (id INT PRIMARY KEY) COMMENT='KMSMARKER'", "INSERT INTO app.t VALUES (7)")
+        self.assertHas(self.snapshot(source, "default"), StorageEncrypted=True, KmsKeyId=None)
+        source.delete()
+        restored = self.db_cluster("from-default")
+        self.rds.restore_db_cluster_from_snapshot(**restored.key, SnapshotIdentifier="default", Engine=ENGINE)
+        self.check_restored(restored, None)
+        self.assertEqual((key_file.read_text(), key_file.stat().st_mode & 0o777), (key, 0o600))
+
+    def test_encryption_is_refused_where_the_mounts_cannot_be_encrypted(self):
+        with EncryptedDisk(encrypt=False) as disk, AwsClusterOnDisk(self.build, disk, encryption=None) as owner:
+            with self.assertAwsError("InvalidParameterValue", "cannot be encrypted"):
+                DbCluster(owner.client(), "never").request_creation(StorageEncrypted=True)
+            self.assertEqual(len(owner.client().describe_db_clusters()["DBClusters"]), 1)
+            self.assertFalse((owner.directory / "keys").exists())
 
     def test_the_key_of_an_encrypted_owner_is_the_default(self):
         with EncryptedDisk() as disk, AwsClusterOnDisk(self.build, disk) as owner:

@@ -11,6 +11,7 @@ import botocore.credentials
 
 from lib.aws import REGION, AwsCluster, AwsTest, key_of
 from lib.cluster import eventually
+from lib.encrypted_cluster import ClusterOnDisk
 from lib.runtime_clusters import query_at
 
 ENGINE = "aurora-mysql"
@@ -20,6 +21,10 @@ TIMEOUT_S = 120
 
 def tags_of(description):
     return {tag["Key"]: tag["Value"] for tag in description["TagList"]}
+
+
+class AwsClusterOnDisk(ClusterOnDisk, AwsCluster):
+    """An AwsCluster whose directories are on an EncryptedDisk."""
 
 
 class DbCluster:

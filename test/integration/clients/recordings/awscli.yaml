@@ -9,28 +9,35 @@
       DescribeDBClustersResult:
         DBClusters:
           DBCluster:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
             BackupRetentionPeriod: '1'
             ClusterCreateTime: masked
             CopyTagsToSnapshot: 'false'
+            CrossAccountClone: 'false'
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:${cluster}
             DBClusterIdentifier: ${cluster}
             DBClusterMembers:
               DBClusterMember: {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: db-1, IsClusterWriter: 'true', PromotionTier: '0'}
+            DBClusterOptionGroupMemberships: ''
             DBClusterParameterGroup: default.aurora-mysql8.4
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DbClusterResourceId: masked
             DeletionProtection: 'true'
+            DomainMemberships: ''
             EnabledCloudwatchLogsExports: ''
             Endpoint: masked
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineMode: provisioned
             EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
+            HostedZoneId: ''
             HttpEndpointEnabled: 'false'
             IAMDatabaseAuthenticationEnabled: 'true'
             LocalWriteForwardingStatus: disabled
@@ -40,6 +47,8 @@
             NetworkType: IPV4
             PerformanceInsightsEnabled: 'false'
             Port: masked
+            PreferredBackupWindow: 00:00-00:30
+            ReadReplicaIdentifiers: ''
             Status: available
             StorageEncrypted: 'false'
             TagList: ''
@@ -65,6 +74,8 @@
     members:
       CreateDBInstanceResult:
         DBInstance:
+          CACertificateIdentifier: rds-ca-rsa2048-g1
+          CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
           DBClusterIdentifier: shop
           DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-1
           DBInstanceIdentifier: shop-1
@@ -72,6 +83,8 @@
           DBParameterGroups:
             DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4}
           DBSubnetGroup: {DBSubnetGroupArn: 'arn:aws:rds:us-east-1:000000000000:subgrp:default', DBSubnetGroupName: default}
+          OptionGroupMemberships:
+            OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4'}
     status: 200
 - request:
     headers: {Content-Type: application/x-www-form-urlencoded; charset=utf-8}
@@ -83,29 +96,36 @@
       DescribeDBClustersResult:
         DBClusters:
           DBCluster:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
             BackupRetentionPeriod: '1'
             ClusterCreateTime: masked
             CopyTagsToSnapshot: 'false'
+            CrossAccountClone: 'false'
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop
             DBClusterIdentifier: shop
             DBClusterMembers:
               DBClusterMember: {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: shop-1, IsClusterWriter: 'true', PromotionTier: '1'}
+            DBClusterOptionGroupMemberships: ''
             DBClusterParameterGroup: default.aurora-mysql8.4
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DatabaseName: shop
             DbClusterResourceId: masked
             DeletionProtection: 'false'
+            DomainMemberships: ''
             EnabledCloudwatchLogsExports: ''
             Endpoint: masked
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineMode: provisioned
             EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
+            HostedZoneId: ''
             HttpEndpointEnabled: 'false'
             IAMDatabaseAuthenticationEnabled: 'false'
             LocalWriteForwardingStatus: disabled
@@ -115,6 +135,9 @@
             NetworkType: IPV4
             PerformanceInsightsEnabled: 'false'
             Port: masked
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
+            ReadReplicaIdentifiers: ''
             ReaderEndpoint: masked
             Status: available
             StorageEncrypted: 'false'
@@ -131,11 +154,17 @@
       DescribeDBInstancesResult:
         DBInstances:
           DBInstance:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZone: az-a
             BackupRetentionPeriod: '1'
+            BackupTarget: region
+            CACertificateIdentifier: rds-ca-rsa2048-g1
+            CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
             CopyTagsToSnapshot: 'false'
+            CustomerOwnedIpEnabled: 'false'
             DBClusterIdentifier: shop
             DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-1
             DBInstanceClass: db.r6g.large
@@ -144,6 +173,7 @@
             DBName: shop
             DBParameterGroups:
               DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
+            DBSecurityGroups: ''
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -151,11 +181,17 @@
               SubnetGroupStatus: Complete
               Subnets: ''
               SupportedNetworkTypes: {member: IPV4}
+              VpcId: ''
             DatabaseInsightsMode: standard
+            DbInstancePort: masked
             DbiResourceId: masked
+            DedicatedLogVolume: 'false'
             DeletionProtection: 'false'
-            Endpoint: {Address: masked, Port: masked}
+            DomainMemberships: ''
+            EnabledCloudwatchLogsExports: ''
+            Endpoint: {Address: masked, HostedZoneId: '', Port: masked}
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
@@ -164,11 +200,17 @@
             MonitoringInterval: '0'
             MultiAZ: 'false'
             NetworkType: IPV4
+            OptionGroupMemberships:
+              OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4', Status: in-sync}
             PendingModifiedValues: ''
             PerformanceInsightsEnabled: 'false'
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
             PromotionTier: '1'
             PubliclyAccessible: 'false'
+            ReadReplicaDBInstanceIdentifiers: ''
             StorageEncrypted: 'false'
+            StorageThroughput: '0'
             StorageType: aurora
             TagList: ''
             VpcSecurityGroups: ''
@@ -221,6 +263,8 @@
     members:
       DeleteDBInstanceResult:
         DBInstance:
+          CACertificateIdentifier: rds-ca-rsa2048-g1
+          CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
           DBClusterIdentifier: shop
           DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-1
           DBInstanceIdentifier: shop-1
@@ -228,6 +272,8 @@
           DBParameterGroups:
             DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4}
           DBSubnetGroup: {DBSubnetGroupArn: 'arn:aws:rds:us-east-1:000000000000:subgrp:default', DBSubnetGroupName: default}
+          OptionGroupMemberships:
+            OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4'}
     status: 200
 - request:
     headers: {Content-Type: application/x-www-form-urlencoded; charset=utf-8}

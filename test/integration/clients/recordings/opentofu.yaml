@@ -94,7 +94,9 @@
       DescribeDBClustersResult:
         DBClusters:
           DBCluster:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
@@ -102,21 +104,26 @@
             BackupRetentionPeriod: '7'
             ClusterCreateTime: masked
             CopyTagsToSnapshot: 'false'
+            CrossAccountClone: 'false'
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop
             DBClusterIdentifier: shop
             DBClusterMembers: ''
+            DBClusterOptionGroupMemberships: ''
             DBClusterParameterGroup: shop
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DatabaseName: shop
             DbClusterResourceId: masked
             DeletionProtection: 'false'
+            DomainMemberships: ''
             EnabledCloudwatchLogsExports: ''
             Endpoint: masked
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineMode: provisioned
             EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
+            HostedZoneId: ''
             HttpEndpointEnabled: 'true'
             IAMDatabaseAuthenticationEnabled: 'false'
             LocalWriteForwardingStatus: disabled
@@ -126,7 +133,9 @@
             NetworkType: IPV4
             PerformanceInsightsEnabled: 'false'
             Port: masked
-            PreferredMaintenanceWindow: sun:03:00-sun:04:00
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
+            ReadReplicaIdentifiers: ''
             ReaderEndpoint: masked
             ServerlessV2ScalingConfiguration: {MaxCapacity: '4.0', MinCapacity: '0.5'}
             Status: available
@@ -154,6 +163,8 @@
     members:
       CreateDBInstanceResult:
         DBInstance:
+          CACertificateIdentifier: rds-ca-rsa2048-g1
+          CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
           DBClusterIdentifier: shop
           DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-1
           DBInstanceIdentifier: shop-1
@@ -161,6 +172,8 @@
           DBParameterGroups:
             DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4}
           DBSubnetGroup: {DBSubnetGroupArn: 'arn:aws:rds:us-east-1:000000000000:subgrp:default', DBSubnetGroupName: default}
+          OptionGroupMemberships:
+            OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4'}
     status: 200
 - request:
     headers: {Content-Type: application/x-www-form-urlencoded}
@@ -172,7 +185,9 @@
       DescribeDBClustersResult:
         DBClusters:
           DBCluster:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
@@ -180,22 +195,27 @@
             BackupRetentionPeriod: '7'
             ClusterCreateTime: masked
             CopyTagsToSnapshot: 'false'
+            CrossAccountClone: 'false'
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop
             DBClusterIdentifier: shop
             DBClusterMembers:
               DBClusterMember: {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: shop-1, IsClusterWriter: 'true', PromotionTier: '0'}
+            DBClusterOptionGroupMemberships: ''
             DBClusterParameterGroup: shop
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DatabaseName: shop
             DbClusterResourceId: masked
             DeletionProtection: 'false'
+            DomainMemberships: ''
             EnabledCloudwatchLogsExports: ''
             Endpoint: masked
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineMode: provisioned
             EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
+            HostedZoneId: ''
             HttpEndpointEnabled: 'true'
             IAMDatabaseAuthenticationEnabled: 'false'
             LocalWriteForwardingStatus: disabled
@@ -205,7 +225,9 @@
             NetworkType: IPV4
             PerformanceInsightsEnabled: 'false'
             Port: masked
-            PreferredMaintenanceWindow: sun:03:00-sun:04:00
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
+            ReadReplicaIdentifiers: ''
             ReaderEndpoint: masked
             ServerlessV2ScalingConfiguration: {MaxCapacity: '4.0', MinCapacity: '0.5'}
             Status: available
@@ -223,11 +245,17 @@
       DescribeDBInstancesResult:
         DBInstances:
           DBInstance:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZone: az-a
             BackupRetentionPeriod: '7'
+            BackupTarget: region
+            CACertificateIdentifier: rds-ca-rsa2048-g1
+            CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
             CopyTagsToSnapshot: 'false'
+            CustomerOwnedIpEnabled: 'false'
             DBClusterIdentifier: shop
             DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-1
             DBInstanceClass: db.t4g.medium
@@ -236,6 +264,7 @@
             DBName: shop
             DBParameterGroups:
               DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
+            DBSecurityGroups: ''
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -243,11 +272,17 @@
               SubnetGroupStatus: Complete
               Subnets: ''
               SupportedNetworkTypes: {member: IPV4}
+              VpcId: ''
             DatabaseInsightsMode: standard
+            DbInstancePort: masked
             DbiResourceId: masked
+            DedicatedLogVolume: 'false'
             DeletionProtection: 'false'
-            Endpoint: {Address: masked, Port: masked}
+            DomainMemberships: ''
+            EnabledCloudwatchLogsExports: ''
+            Endpoint: {Address: masked, HostedZoneId: '', Port: masked}
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
@@ -256,12 +291,17 @@
             MonitoringInterval: '0'
             MultiAZ: 'false'
             NetworkType: IPV4
+            OptionGroupMemberships:
+              OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4', Status: in-sync}
             PendingModifiedValues: ''
             PerformanceInsightsEnabled: 'false'
-            PreferredMaintenanceWindow: sun:03:00-sun:04:00
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
             PromotionTier: '0'
             PubliclyAccessible: 'false'
+            ReadReplicaDBInstanceIdentifiers: ''
             StorageEncrypted: 'false'
+            StorageThroughput: '0'
             StorageType: aurora
             TagList: ''
             VpcSecurityGroups: ''
@@ -276,6 +316,8 @@
     members:
       CreateDBInstanceResult:
         DBInstance:
+          CACertificateIdentifier: rds-ca-rsa2048-g1
+          CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
           DBClusterIdentifier: shop
           DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-2
           DBInstanceIdentifier: shop-2
@@ -283,6 +325,8 @@
           DBParameterGroups:
             DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4}
           DBSubnetGroup: {DBSubnetGroupArn: 'arn:aws:rds:us-east-1:000000000000:subgrp:default', DBSubnetGroupName: default}
+          OptionGroupMemberships:
+            OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4'}
     status: 200
 - request:
     headers: {Content-Type: application/x-www-form-urlencoded}
@@ -294,7 +338,9 @@
       DescribeDBClustersResult:
         DBClusters:
           DBCluster:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
@@ -302,24 +348,29 @@
             BackupRetentionPeriod: '7'
             ClusterCreateTime: masked
             CopyTagsToSnapshot: 'false'
+            CrossAccountClone: 'false'
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop
             DBClusterIdentifier: shop
             DBClusterMembers:
               DBClusterMember:
               - {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: shop-1, IsClusterWriter: 'true', PromotionTier: '0'}
               - {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: shop-2, IsClusterWriter: 'false', PromotionTier: '2'}
+            DBClusterOptionGroupMemberships: ''
             DBClusterParameterGroup: shop
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DatabaseName: shop
             DbClusterResourceId: masked
             DeletionProtection: 'false'
+            DomainMemberships: ''
             EnabledCloudwatchLogsExports: ''
             Endpoint: masked
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineMode: provisioned
             EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
+            HostedZoneId: ''
             HttpEndpointEnabled: 'true'
             IAMDatabaseAuthenticationEnabled: 'false'
             LocalWriteForwardingStatus: disabled
@@ -329,7 +380,9 @@
             NetworkType: IPV4
             PerformanceInsightsEnabled: 'false'
             Port: masked
-            PreferredMaintenanceWindow: sun:03:00-sun:04:00
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
+            ReadReplicaIdentifiers: ''
             ReaderEndpoint: masked
             ServerlessV2ScalingConfiguration: {MaxCapacity: '4.0', MinCapacity: '0.5'}
             Status: available
@@ -347,11 +400,17 @@
       DescribeDBInstancesResult:
         DBInstances:
           DBInstance:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZone: az-b
             BackupRetentionPeriod: '7'
+            BackupTarget: region
+            CACertificateIdentifier: rds-ca-rsa2048-g1
+            CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
             CopyTagsToSnapshot: 'false'
+            CustomerOwnedIpEnabled: 'false'
             DBClusterIdentifier: shop
             DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-2
             DBInstanceClass: db.serverless
@@ -360,6 +419,7 @@
             DBName: shop
             DBParameterGroups:
               DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
+            DBSecurityGroups: ''
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -367,11 +427,17 @@
               SubnetGroupStatus: Complete
               Subnets: ''
               SupportedNetworkTypes: {member: IPV4}
+              VpcId: ''
             DatabaseInsightsMode: standard
+            DbInstancePort: masked
             DbiResourceId: masked
+            DedicatedLogVolume: 'false'
             DeletionProtection: 'false'
-            Endpoint: {Address: masked, Port: masked}
+            DomainMemberships: ''
+            EnabledCloudwatchLogsExports: ''
+            Endpoint: {Address: masked, HostedZoneId: '', Port: masked}
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
@@ -380,12 +446,17 @@
             MonitoringInterval: '0'
             MultiAZ: 'false'
             NetworkType: IPV4
+            OptionGroupMemberships:
+              OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4', Status: in-sync}
             PendingModifiedValues: ''
             PerformanceInsightsEnabled: 'false'
-            PreferredMaintenanceWindow: sun:03:00-sun:04:00
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
             PromotionTier: '2'
             PubliclyAccessible: 'false'
+            ReadReplicaDBInstanceIdentifiers: ''
             StorageEncrypted: 'false'
+            StorageThroughput: '0'
             StorageType: aurora
             TagList: ''
             VpcSecurityGroups: ''
@@ -465,7 +536,9 @@
       DescribeDBClustersResult:
         DBClusters:
           DBCluster:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
@@ -473,6 +546,7 @@
             BackupRetentionPeriod: '7'
             ClusterCreateTime: masked
             CopyTagsToSnapshot: 'false'
+            CrossAccountClone: 'false'
             CustomEndpoints: {member: masked}
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop
             DBClusterIdentifier: shop
@@ -480,18 +554,22 @@
               DBClusterMember:
               - {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: shop-1, IsClusterWriter: 'true', PromotionTier: '0'}
               - {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: shop-2, IsClusterWriter: 'false', PromotionTier: '2'}
+            DBClusterOptionGroupMemberships: ''
             DBClusterParameterGroup: shop
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DatabaseName: shop
             DbClusterResourceId: masked
             DeletionProtection: 'false'
+            DomainMemberships: ''
             EnabledCloudwatchLogsExports: ''
             Endpoint: masked
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineMode: provisioned
             EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
+            HostedZoneId: ''
             HttpEndpointEnabled: 'true'
             IAMDatabaseAuthenticationEnabled: 'false'
             LocalWriteForwardingStatus: disabled
@@ -501,7 +579,9 @@
             NetworkType: IPV4
             PerformanceInsightsEnabled: 'false'
             Port: masked
-            PreferredMaintenanceWindow: sun:03:00-sun:04:00
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
+            ReadReplicaIdentifiers: ''
             ReaderEndpoint: masked
             ServerlessV2ScalingConfiguration: {MaxCapacity: '4.0', MinCapacity: '0.5'}
             Status: available
@@ -519,11 +599,17 @@
       DescribeDBInstancesResult:
         DBInstances:
           DBInstance:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZone: az-a
             BackupRetentionPeriod: '7'
+            BackupTarget: region
+            CACertificateIdentifier: rds-ca-rsa2048-g1
+            CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
             CopyTagsToSnapshot: 'false'
+            CustomerOwnedIpEnabled: 'false'
             DBClusterIdentifier: shop
             DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-1
             DBInstanceClass: db.t4g.medium
@@ -532,6 +618,7 @@
             DBName: shop
             DBParameterGroups:
               DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
+            DBSecurityGroups: ''
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -539,11 +626,17 @@
               SubnetGroupStatus: Complete
               Subnets: ''
               SupportedNetworkTypes: {member: IPV4}
+              VpcId: ''
             DatabaseInsightsMode: standard
+            DbInstancePort: masked
             DbiResourceId: masked
+            DedicatedLogVolume: 'false'
             DeletionProtection: 'false'
-            Endpoint: {Address: masked, Port: masked}
+            DomainMemberships: ''
+            EnabledCloudwatchLogsExports: ''
+            Endpoint: {Address: masked, HostedZoneId: '', Port: masked}
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
@@ -552,12 +645,17 @@
             MonitoringInterval: '0'
             MultiAZ: 'false'
             NetworkType: IPV4
+            OptionGroupMemberships:
+              OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4', Status: in-sync}
             PendingModifiedValues: ''
             PerformanceInsightsEnabled: 'false'
-            PreferredMaintenanceWindow: sun:03:00-sun:04:00
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
             PromotionTier: '0'
             PubliclyAccessible: 'false'
+            ReadReplicaDBInstanceIdentifiers: ''
             StorageEncrypted: 'false'
+            StorageThroughput: '0'
             StorageType: aurora
             TagList: ''
             VpcSecurityGroups: ''
@@ -572,11 +670,17 @@
       DescribeDBInstancesResult:
         DBInstances:
           DBInstance:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZone: az-b
             BackupRetentionPeriod: '7'
+            BackupTarget: region
+            CACertificateIdentifier: rds-ca-rsa2048-g1
+            CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
             CopyTagsToSnapshot: 'false'
+            CustomerOwnedIpEnabled: 'false'
             DBClusterIdentifier: shop
             DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-2
             DBInstanceClass: db.serverless
@@ -585,6 +689,7 @@
             DBName: shop
             DBParameterGroups:
               DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
+            DBSecurityGroups: ''
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -592,11 +697,17 @@
               SubnetGroupStatus: Complete
               Subnets: ''
               SupportedNetworkTypes: {member: IPV4}
+              VpcId: ''
             DatabaseInsightsMode: standard
+            DbInstancePort: masked
             DbiResourceId: masked
+            DedicatedLogVolume: 'false'
             DeletionProtection: 'false'
-            Endpoint: {Address: masked, Port: masked}
+            DomainMemberships: ''
+            EnabledCloudwatchLogsExports: ''
+            Endpoint: {Address: masked, HostedZoneId: '', Port: masked}
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
@@ -605,12 +716,17 @@
             MonitoringInterval: '0'
             MultiAZ: 'false'
             NetworkType: IPV4
+            OptionGroupMemberships:
+              OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4', Status: in-sync}
             PendingModifiedValues: ''
             PerformanceInsightsEnabled: 'false'
-            PreferredMaintenanceWindow: sun:03:00-sun:04:00
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
             PromotionTier: '2'
             PubliclyAccessible: 'false'
+            ReadReplicaDBInstanceIdentifiers: ''
             StorageEncrypted: 'false'
+            StorageThroughput: '0'
             StorageType: aurora
             TagList: ''
             VpcSecurityGroups: ''
@@ -733,7 +849,9 @@
       DescribeDBClustersResult:
         DBClusters:
           DBCluster:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
@@ -741,6 +859,7 @@
             BackupRetentionPeriod: '14'
             ClusterCreateTime: masked
             CopyTagsToSnapshot: 'false'
+            CrossAccountClone: 'false'
             CustomEndpoints: {member: masked}
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop
             DBClusterIdentifier: shop
@@ -748,18 +867,22 @@
               DBClusterMember:
               - {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: shop-1, IsClusterWriter: 'true', PromotionTier: '0'}
               - {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: shop-2, IsClusterWriter: 'false', PromotionTier: '2'}
+            DBClusterOptionGroupMemberships: ''
             DBClusterParameterGroup: shop
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DatabaseName: shop
             DbClusterResourceId: masked
             DeletionProtection: 'false'
+            DomainMemberships: ''
             EnabledCloudwatchLogsExports: ''
             Endpoint: masked
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineMode: provisioned
             EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
+            HostedZoneId: ''
             HttpEndpointEnabled: 'true'
             IAMDatabaseAuthenticationEnabled: 'false'
             LocalWriteForwardingStatus: disabled
@@ -769,7 +892,9 @@
             NetworkType: IPV4
             PerformanceInsightsEnabled: 'false'
             Port: masked
-            PreferredMaintenanceWindow: sun:03:00-sun:04:00
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
+            ReadReplicaIdentifiers: ''
             ReaderEndpoint: masked
             ServerlessV2ScalingConfiguration: {MaxCapacity: '8.0', MinCapacity: '0.5'}
             Status: available
@@ -797,6 +922,8 @@
     members:
       ModifyDBInstanceResult:
         DBInstance:
+          CACertificateIdentifier: rds-ca-rsa2048-g1
+          CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
           DBClusterIdentifier: shop
           DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-2
           DBInstanceIdentifier: shop-2
@@ -804,6 +931,8 @@
           DBParameterGroups:
             DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4}
           DBSubnetGroup: {DBSubnetGroupArn: 'arn:aws:rds:us-east-1:000000000000:subgrp:default', DBSubnetGroupName: default}
+          OptionGroupMemberships:
+            OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4'}
     status: 200
 - request:
     headers: {Content-Type: application/x-www-form-urlencoded}
@@ -815,7 +944,9 @@
       DescribeDBClustersResult:
         DBClusters:
           DBCluster:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
@@ -823,6 +954,7 @@
             BackupRetentionPeriod: '14'
             ClusterCreateTime: masked
             CopyTagsToSnapshot: 'false'
+            CrossAccountClone: 'false'
             CustomEndpoints: {member: masked}
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop
             DBClusterIdentifier: shop
@@ -830,18 +962,22 @@
               DBClusterMember:
               - {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: shop-1, IsClusterWriter: 'true', PromotionTier: '0'}
               - {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: shop-2, IsClusterWriter: 'false', PromotionTier: '5'}
+            DBClusterOptionGroupMemberships: ''
             DBClusterParameterGroup: shop
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DatabaseName: shop
             DbClusterResourceId: masked
             DeletionProtection: 'false'
+            DomainMemberships: ''
             EnabledCloudwatchLogsExports: ''
             Endpoint: masked
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineMode: provisioned
             EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
+            HostedZoneId: ''
             HttpEndpointEnabled: 'true'
             IAMDatabaseAuthenticationEnabled: 'false'
             LocalWriteForwardingStatus: disabled
@@ -851,7 +987,9 @@
             NetworkType: IPV4
             PerformanceInsightsEnabled: 'false'
             Port: masked
-            PreferredMaintenanceWindow: sun:03:00-sun:04:00
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
+            ReadReplicaIdentifiers: ''
             ReaderEndpoint: masked
             ServerlessV2ScalingConfiguration: {MaxCapacity: '8.0', MinCapacity: '0.5'}
             Status: available
@@ -870,11 +1008,17 @@
       DescribeDBInstancesResult:
         DBInstances:
           DBInstance:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZone: az-b
             BackupRetentionPeriod: '14'
+            BackupTarget: region
+            CACertificateIdentifier: rds-ca-rsa2048-g1
+            CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
             CopyTagsToSnapshot: 'false'
+            CustomerOwnedIpEnabled: 'false'
             DBClusterIdentifier: shop
             DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-2
             DBInstanceClass: db.serverless
@@ -883,6 +1027,7 @@
             DBName: shop
             DBParameterGroups:
               DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
+            DBSecurityGroups: ''
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -890,11 +1035,17 @@
               SubnetGroupStatus: Complete
               Subnets: ''
               SupportedNetworkTypes: {member: IPV4}
+              VpcId: ''
             DatabaseInsightsMode: standard
+            DbInstancePort: masked
             DbiResourceId: masked
+            DedicatedLogVolume: 'false'
             DeletionProtection: 'false'
-            Endpoint: {Address: masked, Port: masked}
+            DomainMemberships: ''
+            EnabledCloudwatchLogsExports: ''
+            Endpoint: {Address: masked, HostedZoneId: '', Port: masked}
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
@@ -903,12 +1054,17 @@
             MonitoringInterval: '0'
             MultiAZ: 'false'
             NetworkType: IPV4
+            OptionGroupMemberships:
+              OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4', Status: in-sync}
             PendingModifiedValues: ''
             PerformanceInsightsEnabled: 'false'
-            PreferredMaintenanceWindow: sun:03:00-sun:04:00
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
             PromotionTier: '5'
             PubliclyAccessible: 'false'
+            ReadReplicaDBInstanceIdentifiers: ''
             StorageEncrypted: 'false'
+            StorageThroughput: '0'
             StorageType: aurora
             TagList: ''
             VpcSecurityGroups: ''
@@ -981,9 +1137,10 @@
             SubnetGroupStatus: Complete
             Subnets:
               Subnet:
-              - {SubnetIdentifier: subnet-1, SubnetStatus: Active}
-              - {SubnetIdentifier: subnet-2, SubnetStatus: Active}
+              - {SubnetAvailabilityZone: '', SubnetIdentifier: subnet-1, SubnetOutpost: '', SubnetStatus: Active}
+              - {SubnetAvailabilityZone: '', SubnetIdentifier: subnet-2, SubnetOutpost: '', SubnetStatus: Active}
             SupportedNetworkTypes: {member: IPV4}
+            VpcId: ''
     status: 200
 - request:
     headers: {Content-Type: application/x-www-form-urlencoded}
@@ -1080,6 +1237,7 @@
             AllocatedStorage: '1'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
+            ClusterCreateTime: masked
             DBClusterIdentifier: shop
             DBClusterSnapshotArn: arn:aws:rds:us-east-1:000000000000:cluster-snapshot:shop-snapshot
             DBClusterSnapshotIdentifier: shop-snapshot
@@ -1091,11 +1249,13 @@
             LicenseModel: aurora-mysql
             MasterUsername: admin
             PercentProgress: '100'
+            Port: masked
             SnapshotCreateTime: masked
             SnapshotType: manual
             Status: available
             StorageEncrypted: 'false'
             TagList: ''
+            VpcId: ''
     status: 200
 - request:
     headers: {Content-Type: application/x-www-form-urlencoded}
@@ -1118,28 +1278,35 @@
       DescribeDBClustersResult:
         DBClusters:
           DBCluster:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
             BackupRetentionPeriod: '1'
             ClusterCreateTime: masked
             CopyTagsToSnapshot: 'false'
+            CrossAccountClone: 'false'
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop-restored
             DBClusterIdentifier: shop-restored
             DBClusterMembers: ''
+            DBClusterOptionGroupMemberships: ''
             DBClusterParameterGroup: default.aurora-mysql8.4
             DBSubnetGroup: shop
             DatabaseInsightsMode: standard
             DatabaseName: shop
             DbClusterResourceId: masked
             DeletionProtection: 'false'
+            DomainMemberships: ''
             EnabledCloudwatchLogsExports: ''
             Endpoint: masked
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineMode: provisioned
             EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
+            HostedZoneId: ''
             HttpEndpointEnabled: 'false'
             IAMDatabaseAuthenticationEnabled: 'false'
             LocalWriteForwardingStatus: disabled
@@ -1149,6 +1316,9 @@
             NetworkType: IPV4
             PerformanceInsightsEnabled: 'false'
             Port: masked
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
+            ReadReplicaIdentifiers: ''
             ReaderEndpoint: masked
             Status: available
             StorageEncrypted: 'false'
@@ -1186,7 +1356,9 @@
       DescribeDBClustersResult:
         DBClusters:
           DBCluster:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
@@ -1194,21 +1366,26 @@
             CloneGroupId: masked
             ClusterCreateTime: masked
             CopyTagsToSnapshot: 'false'
+            CrossAccountClone: 'false'
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop-clone
             DBClusterIdentifier: shop-clone
             DBClusterMembers: ''
+            DBClusterOptionGroupMemberships: ''
             DBClusterParameterGroup: default.aurora-mysql8.4
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DatabaseName: shop
             DbClusterResourceId: masked
             DeletionProtection: 'false'
+            DomainMemberships: ''
             EnabledCloudwatchLogsExports: ''
             Endpoint: masked
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineMode: provisioned
             EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
+            HostedZoneId: ''
             HttpEndpointEnabled: 'false'
             IAMDatabaseAuthenticationEnabled: 'false'
             LocalWriteForwardingStatus: disabled
@@ -1218,6 +1395,9 @@
             NetworkType: IPV4
             PerformanceInsightsEnabled: 'false'
             Port: masked
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
+            ReadReplicaIdentifiers: ''
             ReaderEndpoint: masked
             Status: available
             StorageEncrypted: 'false'
@@ -1315,6 +1495,7 @@
             AllocatedStorage: '1'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
+            ClusterCreateTime: masked
             DBClusterIdentifier: shop
             DBClusterSnapshotArn: arn:aws:rds:us-east-1:000000000000:cluster-snapshot:shop-snapshot
             DBClusterSnapshotIdentifier: shop-snapshot
@@ -1326,11 +1507,13 @@
             LicenseModel: aurora-mysql
             MasterUsername: admin
             PercentProgress: '100'
+            Port: masked
             SnapshotCreateTime: masked
             SnapshotType: manual
             Status: available
             StorageEncrypted: 'false'
             TagList: ''
+            VpcId: ''
     status: 200
 - request:
     headers: {Content-Type: application/x-www-form-urlencoded}
@@ -1342,7 +1525,9 @@
       DescribeDBClustersResult:
         DBClusters:
           DBCluster:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
@@ -1351,6 +1536,7 @@
             CloneGroupId: masked
             ClusterCreateTime: masked
             CopyTagsToSnapshot: 'false'
+            CrossAccountClone: 'false'
             CustomEndpoints: {member: masked}
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop
             DBClusterIdentifier: shop
@@ -1358,18 +1544,22 @@
               DBClusterMember:
               - {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: shop-1, IsClusterWriter: 'true', PromotionTier: '0'}
               - {DBClusterParameterGroupStatus: in-sync, DBInstanceIdentifier: shop-2, IsClusterWriter: 'false', PromotionTier: '5'}
+            DBClusterOptionGroupMemberships: ''
             DBClusterParameterGroup: shop
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DatabaseName: shop
             DbClusterResourceId: masked
             DeletionProtection: 'false'
+            DomainMemberships: ''
             EnabledCloudwatchLogsExports: ''
             Endpoint: masked
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineMode: provisioned
             EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
+            HostedZoneId: ''
             HttpEndpointEnabled: 'true'
             IAMDatabaseAuthenticationEnabled: 'false'
             LocalWriteForwardingStatus: disabled
@@ -1379,7 +1569,9 @@
             NetworkType: IPV4
             PerformanceInsightsEnabled: 'false'
             Port: masked
-            PreferredMaintenanceWindow: sun:03:00-sun:04:00
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
+            ReadReplicaIdentifiers: ''
             ReaderEndpoint: masked
             ServerlessV2ScalingConfiguration: {MaxCapacity: '8.0', MinCapacity: '0.5'}
             Status: available
@@ -1398,7 +1590,9 @@
       DescribeDBClustersResult:
         DBClusters:
           DBCluster:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
@@ -1406,21 +1600,26 @@
             CloneGroupId: masked
             ClusterCreateTime: masked
             CopyTagsToSnapshot: 'false'
+            CrossAccountClone: 'false'
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop-clone
             DBClusterIdentifier: shop-clone
             DBClusterMembers: ''
+            DBClusterOptionGroupMemberships: ''
             DBClusterParameterGroup: default.aurora-mysql8.4
             DBSubnetGroup: default
             DatabaseInsightsMode: standard
             DatabaseName: shop
             DbClusterResourceId: masked
             DeletionProtection: 'false'
+            DomainMemberships: ''
             EnabledCloudwatchLogsExports: ''
             Endpoint: masked
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineMode: provisioned
             EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
+            HostedZoneId: ''
             HttpEndpointEnabled: 'false'
             IAMDatabaseAuthenticationEnabled: 'false'
             LocalWriteForwardingStatus: disabled
@@ -1430,6 +1629,9 @@
             NetworkType: IPV4
             PerformanceInsightsEnabled: 'false'
             Port: masked
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
+            ReadReplicaIdentifiers: ''
             ReaderEndpoint: masked
             ServerlessV2ScalingConfiguration: {MaxCapacity: '8.0', MinCapacity: '0.5'}
             Status: available
@@ -1447,28 +1649,35 @@
       DescribeDBClustersResult:
         DBClusters:
           DBCluster:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZones:
               AvailabilityZone: [az-a, az-b, az-c]
             BackupRetentionPeriod: '1'
             ClusterCreateTime: masked
             CopyTagsToSnapshot: 'false'
+            CrossAccountClone: 'false'
             DBClusterArn: arn:aws:rds:us-east-1:000000000000:cluster:shop-restored
             DBClusterIdentifier: shop-restored
             DBClusterMembers: ''
+            DBClusterOptionGroupMemberships: ''
             DBClusterParameterGroup: default.aurora-mysql8.4
             DBSubnetGroup: shop
             DatabaseInsightsMode: standard
             DatabaseName: shop
             DbClusterResourceId: masked
             DeletionProtection: 'false'
+            DomainMemberships: ''
             EnabledCloudwatchLogsExports: ''
             Endpoint: masked
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineMode: provisioned
             EngineVersion: 8.4.mysql_aurora.8.4.7
             GlobalWriteForwardingRequested: 'false'
+            HostedZoneId: ''
             HttpEndpointEnabled: 'false'
             IAMDatabaseAuthenticationEnabled: 'false'
             LocalWriteForwardingStatus: disabled
@@ -1478,6 +1687,9 @@
             NetworkType: IPV4
             PerformanceInsightsEnabled: 'false'
             Port: masked
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
+            ReadReplicaIdentifiers: ''
             ReaderEndpoint: masked
             Status: available
             StorageEncrypted: 'false'
@@ -1494,11 +1706,17 @@
       DescribeDBInstancesResult:
         DBInstances:
           DBInstance:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZone: az-a
             BackupRetentionPeriod: '14'
+            BackupTarget: region
+            CACertificateIdentifier: rds-ca-rsa2048-g1
+            CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
             CopyTagsToSnapshot: 'false'
+            CustomerOwnedIpEnabled: 'false'
             DBClusterIdentifier: shop
             DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-1
             DBInstanceClass: db.t4g.medium
@@ -1507,6 +1725,7 @@
             DBName: shop
             DBParameterGroups:
               DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
+            DBSecurityGroups: ''
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -1514,11 +1733,17 @@
               SubnetGroupStatus: Complete
               Subnets: ''
               SupportedNetworkTypes: {member: IPV4}
+              VpcId: ''
             DatabaseInsightsMode: standard
+            DbInstancePort: masked
             DbiResourceId: masked
+            DedicatedLogVolume: 'false'
             DeletionProtection: 'false'
-            Endpoint: {Address: masked, Port: masked}
+            DomainMemberships: ''
+            EnabledCloudwatchLogsExports: ''
+            Endpoint: {Address: masked, HostedZoneId: '', Port: masked}
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
@@ -1527,12 +1752,17 @@
             MonitoringInterval: '0'
             MultiAZ: 'false'
             NetworkType: IPV4
+            OptionGroupMemberships:
+              OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4', Status: in-sync}
             PendingModifiedValues: ''
             PerformanceInsightsEnabled: 'false'
-            PreferredMaintenanceWindow: sun:03:00-sun:04:00
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
             PromotionTier: '0'
             PubliclyAccessible: 'false'
+            ReadReplicaDBInstanceIdentifiers: ''
             StorageEncrypted: 'false'
+            StorageThroughput: '0'
             StorageType: aurora
             TagList: ''
             VpcSecurityGroups: ''
@@ -1547,11 +1777,17 @@
       DescribeDBInstancesResult:
         DBInstances:
           DBInstance:
+            ActivityStreamStatus: stopped
             AllocatedStorage: '1'
+            AssociatedRoles: ''
             AutoMinorVersionUpgrade: 'true'
             AvailabilityZone: az-b
             BackupRetentionPeriod: '14'
+            BackupTarget: region
+            CACertificateIdentifier: rds-ca-rsa2048-g1
+            CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
             CopyTagsToSnapshot: 'false'
+            CustomerOwnedIpEnabled: 'false'
             DBClusterIdentifier: shop
             DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-2
             DBInstanceClass: db.serverless
@@ -1560,6 +1796,7 @@
             DBName: shop
             DBParameterGroups:
               DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4, ParameterApplyStatus: in-sync}
+            DBSecurityGroups: ''
             DBSubnetGroup:
               DBSubnetGroupArn: arn:aws:rds:us-east-1:000000000000:subgrp:default
               DBSubnetGroupDescription: default
@@ -1567,11 +1804,17 @@
               SubnetGroupStatus: Complete
               Subnets: ''
               SupportedNetworkTypes: {member: IPV4}
+              VpcId: ''
             DatabaseInsightsMode: standard
+            DbInstancePort: masked
             DbiResourceId: masked
+            DedicatedLogVolume: 'false'
             DeletionProtection: 'false'
-            Endpoint: {Address: masked, Port: masked}
+            DomainMemberships: ''
+            EnabledCloudwatchLogsExports: ''
+            Endpoint: {Address: masked, HostedZoneId: '', Port: masked}
             Engine: aurora-mysql
+            EngineLifecycleSupport: open-source-rds-extended-support-disabled
             EngineVersion: 8.4.mysql_aurora.8.4.7
             IAMDatabaseAuthenticationEnabled: 'false'
             InstanceCreateTime: masked
@@ -1580,12 +1823,17 @@
             MonitoringInterval: '0'
             MultiAZ: 'false'
             NetworkType: IPV4
+            OptionGroupMemberships:
+              OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4', Status: in-sync}
             PendingModifiedValues: ''
             PerformanceInsightsEnabled: 'false'
-            PreferredMaintenanceWindow: sun:03:00-sun:04:00
+            PreferredBackupWindow: 00:00-00:30
+            PreferredMaintenanceWindow: masked
             PromotionTier: '5'
             PubliclyAccessible: 'false'
+            ReadReplicaDBInstanceIdentifiers: ''
             StorageEncrypted: 'false'
+            StorageThroughput: '0'
             StorageType: aurora
             TagList: ''
             VpcSecurityGroups: ''
@@ -1627,9 +1875,10 @@
             SubnetGroupStatus: Complete
             Subnets:
               Subnet:
-              - {SubnetIdentifier: subnet-1, SubnetStatus: Active}
-              - {SubnetIdentifier: subnet-2, SubnetStatus: Active}
+              - {SubnetAvailabilityZone: '', SubnetIdentifier: subnet-1, SubnetOutpost: '', SubnetStatus: Active}
+              - {SubnetAvailabilityZone: '', SubnetIdentifier: subnet-2, SubnetOutpost: '', SubnetStatus: Active}
             SupportedNetworkTypes: {member: IPV4}
+            VpcId: ''
     status: 200
 - request:
     headers: {Content-Type: application/x-www-form-urlencoded}
@@ -1807,6 +2056,8 @@
     members:
       DeleteDBInstanceResult:
         DBInstance:
+          CACertificateIdentifier: rds-ca-rsa2048-g1
+          CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
           DBClusterIdentifier: shop
           DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-2
           DBInstanceIdentifier: shop-2
@@ -1814,6 +2065,8 @@
           DBParameterGroups:
             DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4}
           DBSubnetGroup: {DBSubnetGroupArn: 'arn:aws:rds:us-east-1:000000000000:subgrp:default', DBSubnetGroupName: default}
+          OptionGroupMemberships:
+            OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4'}
     status: 200
 - request:
     headers: {Content-Type: application/x-www-form-urlencoded}
@@ -1833,6 +2086,8 @@
     members:
       DeleteDBInstanceResult:
         DBInstance:
+          CACertificateIdentifier: rds-ca-rsa2048-g1
+          CertificateDetails: {CAIdentifier: rds-ca-rsa2048-g1}
           DBClusterIdentifier: shop
           DBInstanceArn: arn:aws:rds:us-east-1:000000000000:db:shop-1
           DBInstanceIdentifier: shop-1
@@ -1840,6 +2095,8 @@
           DBParameterGroups:
             DBParameterGroup: {DBParameterGroupName: default.aurora-mysql8.4}
           DBSubnetGroup: {DBSubnetGroupArn: 'arn:aws:rds:us-east-1:000000000000:subgrp:default', DBSubnetGroupName: default}
+          OptionGroupMemberships:
+            OptionGroupMembership: {OptionGroupName: 'default:aurora-mysql-8-4'}
     status: 200
 - request:
     headers: {Content-Type: application/x-www-form-urlencoded}

@@ -37,7 +37,7 @@ RECORDED_HEADERS = ("Content-Type", "X-Amz-Target")
 READ = re.compile("Describe|List|Get")
 NAME = re.compile(r".*(Identifier|Name|Arn|ARN)|Code|formattedRecords")
 OMITTED = re.compile(r"ResponseMetadata|RequestId|Message|(Earliest|Latest)\w+Time")
-MASKED = re.compile(r".*(Time|ResourceId|ResourceIdentifier|Port)|CloneGroupId|VersionId")
+MASKED = re.compile(r".*(Time|ResourceId|ResourceIdentifier|Port)|CloneGroupId|VersionId|PreferredMaintenanceWindow")
 LOOPBACK_ADDRESS = re.compile(r"\b127(\.\d+){3}\b")
 REQUEST_TOKEN = "00000000-0000-0000-0000-000000000000"
 
