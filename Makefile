@@ -36,9 +36,9 @@ deps-test: deps
 	@packaging/install_packages.sh test
 	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py minio
 
-# The same applies to moto, Vault, MySQL 5.7, MySQL 8.4 and OpenTofu, which only the slow tests need.
+# The same applies to moto, Vault, MySQL 5.7, MySQL 8.4, OpenTofu and Ansible, which only the slow tests need.
 deps-services: deps-test
-	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py moto vault mysql57 mysql84 opentofu
+	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py moto vault mysql57 mysql84 opentofu ansible
 
 deps-clang: deps-test
 	@packaging/install_packages.sh clang
