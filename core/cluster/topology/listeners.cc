@@ -1,5 +1,6 @@
 #include "core/cluster/topology/listeners.h"
 
+#include <arpa/inet.h>
 #include <fcntl.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -11,6 +12,7 @@
 
 #include <cerrno>
 #include <charconv>
+#include <cstdlib>
 #include <cstring>
 
 #include "core/base/check.h"
@@ -127,6 +129,27 @@ std::string ListenerAddress(const EndpointConfig& endpoint, int fd) {
   if (address.ss_family == AF_INET6)
     shown.port = ntohs(reinterpret_cast<sockaddr_in6*>(&address)->sin6_port);
   return shown.ToString();
+}
+
+std::optional<ListenAddress> DifferentAddress(const EndpointConfig& endpoint, int fd) {
+  const ListenAddress& wanted = endpoint.listen;
+  sockaddr_storage storage{};
+  auto* const address = reinterpret_cast<sockaddr*>(&storage);
+  socklen_t length = sizeof(storage);
+  char host[NI_MAXHOST], port[NI_MAXSERV];
+  if (!wanted.unix_path.empty() || ::getsockname(fd, address, &length) != 0 ||
+      address->sa_family == AF_UNIX ||
+      ::getnameinfo(address, length, host, sizeof(host), port, sizeof(port),
+                    NI_NUMERICHOST | NI_NUMERICSERV) != 0)
+    return std::nullopt;
+  ListenAddress actual = wanted;
+  if (wanted.port != 0) actual.port = static_cast<uint16_t>(std::strtoul(port, nullptr, 10));
+  in6_addr wanted_ip{}, actual_ip{};
+  if (::inet_pton(address->sa_family, wanted.host.c_str(), &wanted_ip) == 1 &&
+      ::inet_pton(address->sa_family, host, &actual_ip) == 1 &&
+      std::memcmp(&wanted_ip, &actual_ip, sizeof(in6_addr)) != 0)
+    actual.host = host;
+  return actual == wanted ? std::nullopt : std::optional(actual);
 }
 
 StatusOr<Listeners> ParseInheritedListeners(std::string_view text) {

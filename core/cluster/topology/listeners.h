@@ -10,6 +10,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -40,6 +41,9 @@ StatusOr<UniqueFd> OpenListener(const EndpointConfig& endpoint,
 /// Returns the address on which `fd` listens, such as "127.0.0.1:3306", with port 0 replaced by the
 /// assigned port.
 std::string ListenerAddress(const EndpointConfig& endpoint, int fd);
+/// Returns the IP address and port of `fd` if they differ from those of the endpoint. A host name
+/// matches every IP address, and port 0 matches every port.
+std::optional<ListenAddress> DifferentAddress(const EndpointConfig& endpoint, int fd);
 
 /// The environment variable that lists the proxy's inherited sockets as "name=fd,name=fd".
 inline constexpr char kListenFdsVariable[] = "SIXFOLD_LISTEN_FDS";

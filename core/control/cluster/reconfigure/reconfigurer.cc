@@ -183,6 +183,7 @@ void Reconfigurer::Commit(const DefinedCluster& wanted, const ParameterFindings&
   change->DescribeParameters(findings);
   Announce(*change);
   if (change->instance_settings) maintenance_.RecordOutdatedSettings();
+  if (has_unfinished_change()) change->proxy = true;
   sockets_.Commit(wanted.config, *listeners);
   const std::vector<HostConfig> former_hosts = config_.hosts;
   config_ = wanted.config;
@@ -200,6 +201,8 @@ void Reconfigurer::Commit(const DefinedCluster& wanted, const ParameterFindings&
     proxy ? supervisor_.ReloadProxy(finish) : finish();
   });
 }
+
+bool Reconfigurer::has_unfinished_change() const { return sockets_.has_unfinished_change(); }
 
 void Reconfigurer::NotifyFileObservers(ChangeSummary* summary) const {
   if (file_observers_.empty() || supervisor_.stopping()) return;

@@ -82,6 +82,8 @@ class Reconfigurer {
   void PrepareMasterKey(const ClusterConfig& wanted, const StatusCallback& done);
   /// Puts a stored spec into effect. The caller waits for `done` before it calls this again.
   void Apply(const SpecCatalog::Cluster& wanted, const ChangeCallback& done);
+  /// Returns true if a crash kept the proxy from following the latest change of the endpoints.
+  bool has_unfinished_change() const;
 
   /// Decides whether the mounts of an AZ may change from the first argument to the second.
   using MountCheck = std::function<Status(const AzConfig& running, const AzConfig& wanted)>;

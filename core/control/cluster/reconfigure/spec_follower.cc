@@ -30,7 +30,7 @@ void SpecFollower::Poll(uint64_t now_ms) {
     return parts_.restart_daemon();
   }
   // The processes have usually been started with this spec.
-  if (applied_ == nullptr && latest.ok() &&
+  if (applied_ == nullptr && latest.ok() && !parts_.reconfigurer.has_unfinished_change() &&
       ReadTextFile(parts_.config.AppliedConfigFile()).value_or("") == (*latest)->text &&
       PublishTrustedHosts(parts_.config, parts_.specs.store()).ok())
     SetApplied(*latest);

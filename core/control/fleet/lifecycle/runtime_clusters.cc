@@ -96,7 +96,8 @@ void RuntimeClusters::ShareMovingSockets() const {
     ManagedCluster* const running = FindRunning(id);
     const auto wanted = specs().Find(id);
     if (running != nullptr && wanted.ok() &&
-        (*wanted)->config.endpoints != running->config().endpoints)
+        ((*wanted)->config.endpoints != running->config().endpoints ||
+         running->sockets().has_unfinished_change()))
       changing.emplace_back(running, *wanted);
   }
   for (const auto& [cluster, wanted] : changing)

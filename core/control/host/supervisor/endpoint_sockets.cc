@@ -40,6 +40,16 @@ bool HasListener(const std::vector<EndpointConfig>& listeners, const EndpointCon
   return found != listeners.end() && found->listen == wanted.listen;
 }
 
+/// Returns true if `sockets` has a socket at the address of each endpoint, and no others.
+bool AreSocketsOf(const ClusterConfig& config, const topology::Listeners& sockets) {
+  const std::vector<EndpointConfig> served = topology::ServedEndpoints(config);
+  return served.size() == sockets.size() && std::ranges::all_of(served, [&](const auto& endpoint) {
+           const auto found = sockets.find(endpoint.name);
+           return found != sockets.end() &&
+                  !topology::DifferentAddress(endpoint, found->second.get());
+         });
+}
+
 /// Makes a process inherit the sockets, and lists them in its environment variable `variable`.
 void PassSockets(const char* variable, const std::map<std::string, UniqueFd>& sockets,
                  ProcessSpec* process) {
@@ -65,7 +75,10 @@ Status EndpointSockets::Open(bool proxy_runs, topology::Listeners* inherited) {
   if (inherited != nullptr) held = TakeExported(config_, inherited);
   if (proxy_runs) {
     auto fetched = topology::FetchListeners(topology::ListenersSocket(config_), kFetchTimeoutMs);
-    if (fetched.ok()) held = std::move(*fetched);
+    if (fetched.ok()) {
+      held = std::move(*fetched);
+      has_unfinished_change_ = !AreSocketsOf(config_, held);
+    }
   }
   for (const EndpointConfig& endpoint : topology::ServedEndpoints(config_)) {
     if (const auto found = held.find(endpoint.name); found != held.end()) {
@@ -99,9 +112,16 @@ StatusOr<UniqueFd> EndpointSockets::OpenWithPreviousPort(const EndpointConfig& e
   return listener;
 }
 
+std::vector<EndpointConfig> EndpointSockets::Listening() const {
+  std::vector<EndpointConfig> endpoints = EndpointListeners(config_);
+  for (EndpointConfig& endpoint : endpoints)
+    endpoint.listen = topology::DifferentAddress(endpoint, listeners_.at(endpoint.name).get())
+                          .value_or(endpoint.listen);
+  return endpoints;
+}
+
 StatusOr<topology::Listeners> EndpointSockets::OpenNew(const ClusterConfig& wanted) const {
-  const std::vector<EndpointConfig> now = EndpointListeners(config_),
-                                    next = EndpointListeners(wanted);
+  const std::vector<EndpointConfig> now = Listening(), next = EndpointListeners(wanted);
   std::vector<int> leaving;
   for (const EndpointConfig& endpoint : now)
     if (!HasListener(next, endpoint)) leaving.push_back(listeners_.at(endpoint.name).get());
@@ -125,7 +145,7 @@ StatusOr<topology::Listeners> EndpointSockets::OpenNew(const ClusterConfig& want
 }
 
 void EndpointSockets::Borrow(const EndpointSockets& other, const ClusterConfig& wanted) {
-  for (const EndpointConfig& held : EndpointListeners(other.config_)) {
+  for (const EndpointConfig& held : other.Listening()) {
     const std::string address = other.Address(held);
     for (const EndpointConfig& endpoint : EndpointListeners(wanted))
       if (endpoint.listen.ToString() == address)
@@ -135,6 +155,7 @@ void EndpointSockets::Borrow(const EndpointSockets& other, const ClusterConfig& 
 
 void EndpointSockets::Commit(const ClusterConfig& wanted, topology::Listeners& opened) {
   borrowed_.clear();
+  has_unfinished_change_ = false;
   watches_.clear();
   for (auto& [name, socket] : opened) listeners_[name] = std::move(socket);
   const std::vector<EndpointConfig> served = topology::ServedEndpoints(wanted);

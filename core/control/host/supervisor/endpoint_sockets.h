@@ -41,6 +41,9 @@ class EndpointSockets {
   /// Adopts the sockets that OpenNew() returned, and closes those of endpoints not in `wanted`.
   void Commit(const ClusterConfig& wanted, topology::Listeners& opened);
 
+  /// Returns true if the sockets that Open() took from the proxy are not those of the
+  /// configuration, because sixfoldd crashed during a change. The change must be applied again.
+  bool has_unfinished_change() const { return has_unfinished_change_; }
   /// Returns the address on which the endpoint listens, with port 0 replaced by the actual port.
   std::string Address(const EndpointConfig& endpoint) const;
   /// Adds the sockets to the descriptors that a new proxy process inherits.
@@ -58,6 +61,8 @@ class EndpointSockets {
   uint64_t denied() const;
 
  private:
+  /// Returns EndpointListeners() with the addresses that the sockets really have.
+  std::vector<EndpointConfig> Listening() const;
   void WatchListeners();
   void OnConnection(const std::string& name);
   bool AcceptIfAllowed(const std::string& listener, const EndpointConfig& endpoint);
@@ -71,6 +76,7 @@ class EndpointSockets {
   ControlState& state_;
   topology::Listeners listeners_;
   std::map<std::string, UniqueFd> borrowed_;  // By address.
+  bool has_unfinished_change_ = false;
   /// Passes the sockets to the proxy after a change.
   std::unique_ptr<topology::ListenerServer> server_;
 
