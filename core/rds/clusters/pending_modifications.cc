@@ -4,6 +4,7 @@
 
 #include "core/control/store/spec/identifier_annotations.h"
 #include "core/rds/action/cluster_lookup.h"
+#include "core/rds/action/engine.h"
 #include "core/rds/clusters/stored_parameters.h"
 
 namespace sixfold::rds {
@@ -17,6 +18,7 @@ struct PendingMember {
 constexpr PendingMember kPendingMembers[] = {
     {"DBInstanceClass", "DBInstanceClass"},
     {"EnableIAMDatabaseAuthentication", "IAMDatabaseAuthenticationEnabled", true},
+    {"EngineVersion", "EngineVersion"},
     {"NewDBClusterIdentifier", "DBClusterIdentifier"},
     {"NewDBInstanceIdentifier", "DBInstanceIdentifier"},
 };
@@ -30,9 +32,15 @@ std::string PendingAnnotation(const char* parameter) {
 Modification Modification::OfCluster(const Parameters& request, const DbCluster& cluster) {
   const Json& config = cluster.config();
   const bool uses_iam = config.at("iam_authentication");
-  return Modification(request, config, !config.at("maintenance_window").is_null(),
-                      {{"EnableIAMDatabaseAuthentication", uses_iam ? "true" : "false"},
-                       {"NewDBClusterIdentifier", cluster.identifier()}});
+  std::vector<Deferrable> deferrable{
+      {"EnableIAMDatabaseAuthentication", uses_iam ? "true" : "false"},
+      {"NewDBClusterIdentifier", cluster.identifier()}};
+  // Another minor version changes nothing but the description, so it need not wait.
+  const std::string version = DescribedEngineVersion(cluster.json());
+  if (RequestedEngineVersion(request) != EngineVersionIn(cluster.json()) ||
+      request.Text("EngineVersion") == version)
+    deferrable.push_back({"EngineVersion", version});
+  return Modification(request, config, !config.at("maintenance_window").is_null(), deferrable);
 }
 
 Modification Modification::OfInstance(const Parameters& request, const DbCluster& cluster,

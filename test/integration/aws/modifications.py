@@ -38,6 +38,19 @@ class Modifications(DbClusterTest):
         self.assertHas(self.modify_instance("a", DBInstanceClass="db.t4g.medium"), PendingModifiedValues={})
         renamed.delete()
 
+    def test_a_major_version_waits_for_the_maintenance_window(self):
+        old, new = "8.0.mysql_aurora.3.08.0", "8.4.mysql_aurora.8.4.8"
+        cluster = self.db_cluster("upgraded").create(EngineVersion=old, PreferredMaintenanceWindow=window(48)).add_instance("a")
+        with self.assertAwsError("InvalidParameterCombination", "AllowMajorVersionUpgrade"):
+            self.rds.modify_db_cluster(**cluster.key, EngineVersion=new)
+        self.rds.modify_db_cluster(**cluster.key, EngineVersion=new, AllowMajorVersionUpgrade=True)
+        self.assertHas(cluster.describe(), EngineVersion=old, PendingModifiedValues={"EngineVersion": new})
+
+        self.rds.modify_db_cluster(**cluster.key, PreferredMaintenanceWindow=window(-1))
+        eventually(lambda: cluster.query("SELECT @@sixfold_engine_version") == ["8.4"], TIMEOUT_S, "the upgrade")
+        self.assertHas(cluster.wait("db_cluster_available").describe(), EngineVersion=new, PendingModifiedValues=None)
+        cluster.delete()
+
     def test_apply_immediately_also_applies_the_pending_values(self):
         with self.assertRefused("InvalidParameterValue", "db.huge"):
             self.modify_instance("a", DBInstanceClass="db.huge")
