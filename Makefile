@@ -4,7 +4,7 @@
   run check test test-full test-status test-slow test-slow-control test-slow-hosts test-slow-replication test-slow-storage test-browser \
   test-sim test-asan test-asan-unit test-asan-cluster test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential fuzz-replication \
   fuzz-plans sanitize lint tidy format bench \
-  bench-control-plane bench-pause bench-insights bench-recovery bench-replication bench-report bench-scale-out bench-scaling bench-services bench-storage bench-upgrade \
+  bench-blue-green bench-control-plane bench-pause bench-insights bench-recovery bench-replication bench-report bench-scale-out bench-scaling bench-services bench-storage bench-upgrade \
   image test-image bench-image dist test-dist check-debian13 check-arm64 deb test-deb test-systemd rpm test-rpm packages reproducible clean
 
 JOBS ?= $(shell nproc)
@@ -193,6 +193,9 @@ bench-insights: deps-test build ## Measure the overhead of Performance Insights 
 
 bench-recovery: deps-test build ## Measure backups, restores, clones and backtracks (SECONDS=n per run)
 	@$(PYTHON) test/bench/bench_recovery.py --bin $(RELEASE)/bin $(if $(SECONDS),--seconds $(SECONDS))
+
+bench-blue-green: deps-test programs ## Measure the creation of a green cluster and the pause of a switchover
+	@$(PYTHON) test/bench/bench_blue_green.py --build $(RELEASE)
 
 bench-upgrade: deps-test programs ## Measure the longest pause of a client during an upgrade
 	@$(PYTHON) test/bench/bench_upgrade.py --build $(RELEASE)

@@ -1552,6 +1552,111 @@ paths:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/blue_green:
+    get:
+      tags: [operations]
+      operationId: listBlueGreenDeployments
+      summary: List the blue/green deployments
+      x-role: viewer
+      responses:
+        "200":
+          description: The deployments.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  deployments: {type: array, items: {$ref: "#/components/schemas/BlueGreenDeployment"}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [operations]
+      operationId: createBlueGreenDeployment
+      summary: Create a green cluster that follows a cluster
+      description: The result of the operation has the member `deployment`. A creation that fails leaves nothing behind.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties:
+                name: {type: string}
+                source: {type: string, description: "The blue cluster. Default: the cluster of the configuration file."}
+                green_id: {type: string, description: "Default: the ID of the blue cluster with a random suffix."}
+                config:
+                  type: object
+                  additionalProperties: true
+                  description: The differences of the green cluster, as for a clone. `instances` maps the IDs of the inherited instances to their changes.
+                tags: {type: object, additionalProperties: {type: string}}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/blue_green/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: The name or the ID of a blue/green deployment., schema: {type: string}}
+    get:
+      tags: [operations]
+      operationId: getBlueGreenDeployment
+      summary: Describe a blue/green deployment and compare the schemas of its clusters
+      x-role: viewer
+      responses:
+        "200":
+          description: The deployment.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  deployment: {$ref: "#/components/schemas/BlueGreenDeployment"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [operations]
+      operationId: deleteBlueGreenDeployment
+      summary: End the replication and make both clusters writable
+      x-role: admin
+      parameters:
+        - {name: delete_green, in: query, description: "Also delete the green cluster, which must not be production. It may be in the body instead.", schema: {type: boolean}}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/blue_green/{name}/switchover:
+    parameters:
+      - {name: name, in: path, required: true, description: The name or the ID of a blue/green deployment., schema: {type: string}}
+    post:
+      tags: [operations]
+      operationId: switchOverBlueGreenDeployment
+      summary: Make the green cluster production without losing a commit
+      description: The result of the operation has the member `deployment`.
+      x-role: admin
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/BlueGreenSwitchover"}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/blue_green/{name}/switch_back:
+    parameters:
+      - {name: name, in: path, required: true, description: The name or the ID of a blue/green deployment., schema: {type: string}}
+    post:
+      tags: [operations]
+      operationId: switchBackBlueGreenDeployment
+      summary: Make the blue cluster production again without losing a commit
+      description: The result of the operation has the member `deployment`.
+      x-role: admin
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/BlueGreenSwitchover"}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/global_clusters:
     get:
       tags: [monitoring]
@@ -3068,6 +3173,7 @@ components:
         backtracking: {type: boolean}
         paused: {type: boolean, description: "True if the cluster is pausing, paused or resuming. Its state remains available."}
         secondary: {type: boolean, description: "True if the cluster is a secondary of a global cluster, which is ok without being writable."}
+        standby: {type: boolean, description: "True if the cluster is the standby of a blue/green deployment. `writable` then refers only to replicated commits."}
         volume_bytes: {type: integer}
         earliest_restorable_us: {type: integer, description: This time and the next two are 0 if unknown or not running.}
         latest_restorable_us: {type: integer}
@@ -3077,6 +3183,42 @@ components:
         created_us: {type: integer, description: Unix time in microseconds.}
         problem: {type: string, description: "The reason why a host cannot reach the state or the cluster is not writable, or an empty string."}
         pending_hosts: {type: array, items: {type: string}, description: The hosts that have not yet reached the state.}
+    BlueGreenDeployment:
+      type: object
+      required: [id, name, state, blue, green, production, replication, problem]
+      properties:
+        id: {type: string}
+        name: {type: string}
+        state: {type: string, enum: [creating, available, switching, moving, deleting]}
+        blue: {type: string, description: The ID of the blue cluster.}
+        green: {type: string, description: The ID of the green cluster.}
+        production: {type: string, enum: [blue, green], description: The cluster that has the application's addresses.}
+        replication:
+          type: object
+          properties:
+            state: {type: string, enum: [unknown, stopped, connecting, running]}
+            lag_s: {type: integer, nullable: true}
+        problem: {type: string, description: "What prevents a switchover, or what an operation is waiting for. Empty if there is nothing."}
+        last_switchover:
+          type: object
+          nullable: true
+          properties:
+            succeeded: {type: boolean}
+            error: {type: string}
+            warnings: {type: array, items: {type: string}}
+        schema_differences:
+          type: object
+          description: Present only for a single deployment whose clusters have both answered.
+          properties:
+            blocking: {type: array, items: {type: string}, description: These prevent a switchover.}
+            irreversible: {type: array, items: {type: string}, description: These may make it impossible to undo a switchover.}
+        created_us: {type: integer, format: int64}
+        tags: {type: object, additionalProperties: {type: string}}
+    BlueGreenSwitchover:
+      type: object
+      properties:
+        timeout_s: {type: integer, minimum: 1, maximum: 3600, default: 300}
+        allow_irreversible: {type: boolean, default: false, description: Switch even if the schemas differ so that this may be impossible to undo.}
     GlobalCluster:
       type: object
       required: [id, uuid, state, generation, members]

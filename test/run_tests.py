@@ -233,7 +233,8 @@ def run_sim(first, count, options):
 def run_control_sim(first, count, options):
     outcome = Outcome()
     log = options.logs / f"sim-control-{first}.log"
-    command = [options.build / "bin/control_sim_test", "--gtest_filter=SimulatedFailover.Keeps*:SimulatedLifecycle.Keeps*:SimulatedPause.Keeps*"]
+    tests = ":".join(f"Simulated{name}.Keeps*" for name in ("Failover", "Lifecycle", "Pause", "BlueGreen"))
+    command = [options.build / "bin/control_sim_test", f"--gtest_filter={tests}"]
     status = run(command, log, UNIT_TIMEOUT_S, {"SEED": str(first), "SEEDS": str(count)}, options.background_until)
     if status == 0:
         outcome.passed += count

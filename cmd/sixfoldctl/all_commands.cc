@@ -9,6 +9,7 @@
 #include "cmd/sixfoldctl/access/sql_command.h"
 #include "cmd/sixfoldctl/capacity/serverless_commands.h"
 #include "cmd/sixfoldctl/capacity/usage_command.h"
+#include "cmd/sixfoldctl/cluster/blue_green_commands.h"
 #include "cmd/sixfoldctl/cluster/change_commands.h"
 #include "cmd/sixfoldctl/cluster/cluster_commands.h"
 #include "cmd/sixfoldctl/cluster/config_commands.h"
@@ -60,8 +61,8 @@ CommandList AddAllCommands(CLI::App& app) {
   CommandList commands;
   AddTask<StatusCommands, DoctorCommand, SqlCommand, ConsoleCommand>(app, "Check and connect",
                                                                      commands);
-  AddTask<ClusterCommands, ChangeCommands, FailoverCommand, GlobalCommands, OperationCommands>(
-      app, "Manage clusters", commands);
+  AddTask<ClusterCommands, ChangeCommands, FailoverCommand, BlueGreenCommands, GlobalCommands,
+          OperationCommands>(app, "Manage clusters", commands);
   AddTask<ConfigCommands, ParameterCommands, ParameterGroupCommands, SubnetGroupCommands>(
       app, "Configure", commands);
   AddTask<ScalingCommands, ServerlessCommands, MaintenanceCommands, UpgradeCommands>(

@@ -11,6 +11,7 @@
 #include "core/control/api/native_api.h"
 #include "core/control/cluster/backup/backup_service.h"
 #include "core/control/cluster/service/peer_request_handler.h"
+#include "core/control/fleet/blue_green/blue_green_service.h"
 #include "core/control/fleet/credentials/credentials.h"
 #include "core/control/fleet/global/global_clusters.h"
 #include "core/control/fleet/global/global_service.h"
@@ -70,6 +71,7 @@ struct Deployment::FleetServices {
         parameter_groups(clusters),
         global_clusters(clusters),
         global(global_clusters, lifecycle, operations),
+        blue_green(lifecycle, operations),
         jobs(clusters.loop(), clusters.owner(), clusters.program_dir()),
         snapshots({clusters.loop(), clusters.clock(), clusters.owner(), operations, jobs, nullptr}),
         queries(clusters.loop()),
@@ -82,6 +84,7 @@ struct Deployment::FleetServices {
   ParameterGroups parameter_groups;
   GlobalClusters global_clusters;
   GlobalService global;
+  BlueGreenService blue_green;
   BackupJobs jobs;
   BackupService snapshots;
   ShortJobs queries;
@@ -269,8 +272,8 @@ void Deployment::StartServices(std::unique_ptr<ClusterControl> first) {
       context_->clock,
       DeploymentServices{http_->tokens(), *events_, *resources_, *operations_, *clusters_,
                          fleet_->lifecycle, fleet_->adoptions, fleet_->table_restores,
-                         fleet_->global, fleet_->parameter_groups, *metering_, fleet_->snapshots,
-                         *client_ca_, fleet_->growth, fleet_->queries,
+                         fleet_->global, fleet_->blue_green, fleet_->parameter_groups, *metering_,
+                         fleet_->snapshots, *client_ca_, fleet_->growth, fleet_->queries,
                          hosts_ ? &hosts_->service() : nullptr,
                          credentials_ ? &credentials_->access_keys() : nullptr,
                          credentials_ ? &credentials_->secrets() : nullptr});

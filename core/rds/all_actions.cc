@@ -1,5 +1,6 @@
 #include "core/rds/all_actions.h"
 
+#include "core/rds/blue_green/blue_green_actions.h"
 #include "core/rds/clusters/certificate_actions.h"
 #include "core/rds/clusters/cluster_actions.h"
 #include "core/rds/clusters/creation_actions.h"
@@ -28,6 +29,7 @@ ActionTable AllActions() {
   AddClusterCreationActions(table);
   AddClusterActions(table);
   AddGlobalClusterActions(table);
+  AddBlueGreenActions(table);
   AddInstanceActions(table);
   AddEndpointActions(table);
   AddTagActions(table);

@@ -31,6 +31,7 @@
 #include "core/server/programs/event_scheduler.h"
 #include "core/server/programs/program_cache.h"
 #include "core/server/remote/remote_storage.h"
+#include "core/server/replication/blue_green/blue_green_side.h"
 #include "core/server/replication/forwarding/write_forwarding.h"
 #include "core/server/replication/multi_writer/writer_group.h"
 #include "core/server/replication/replica/replica.h"
@@ -100,6 +101,7 @@ Server::Server(ClusterConfig cluster, InstanceConfig self)
                                            monitoring_->counters())),
       virtual_tables_(MakeVirtualTables(variables_->table_name_case())),
       replica_(std::make_unique<Replica>(*this)),
+      blue_green_(std::make_unique<BlueGreenSide>(*this)),
       main_(std::make_unique<MainLoop>()) {}
 
 Server::~Server() {
@@ -279,7 +281,7 @@ void Server::GlobalsChanged() {
   monitoring_->ConfigureLogs(globals());
   variables_->UpdateReadOnlyScope();
   plan_advisor_->SetPinnedHints(globals().Get(vars::SixfoldPinnedHints()).text);
-  binlog_->Configure();
+  binlog_->Configure(/*needs_column_names=*/blue_green_->is_member());
 }
 
 void Server::Resize(const std::string& size_class,
@@ -296,6 +298,7 @@ void Server::Resize(const std::string& size_class,
 }
 
 bool Server::refuses_changes(Session& session) {
+  if (blue_green_->RefusesChanges(session)) return true;
   const ReadOnlyScope read_only = variables_->read_only_scope();
   if (read_only != ReadOnlyScope::kOrdinaryAccounts)
     return read_only == ReadOnlyScope::kAllAccounts;

@@ -11,6 +11,7 @@
 //   WriterGroup         the connections between the writers of a multi-master cluster
 //   BinlogSource        the binary log and the clients that read it
 //   Replica             replication from an external MySQL or MariaDB server
+//   BlueGreenSide       the role in a blue/green deployment
 //   WorkerPool          the event loops and threads that serve the connections
 //   InstanceCapacity    the limits on workers and memory, which follow the class or the load
 //
@@ -45,6 +46,7 @@ namespace sixfold::server {
 
 class Accounts;
 class BinlogSource;
+class BlueGreenSide;
 class ConnectionRegistry;
 class DurableCallSender;
 class GracefulShutdown;
@@ -88,7 +90,8 @@ class Server {
   /// Applies a new class and a new capacity range of the cluster. Call it after Start(), from one
   /// thread at a time.
   void Resize(const std::string& size_class, const std::optional<ServerlessConfig>& serverless);
-  /// Returns true if read_only or super_read_only keeps this session from changing data.
+  /// Returns true if read_only, super_read_only or the role in a blue/green deployment keeps this
+  /// session from changing data.
   bool refuses_changes(Session& session);
 
   Instance& instance() { return *instance_; }
@@ -102,6 +105,7 @@ class Server {
   ServiceClients& services() { return *services_; }
   WriteForwarding& forwarding() { return *forwarding_; }
   Replica& replica() { return *replica_; }
+  BlueGreenSide& blue_green() { return *blue_green_; }
   SharedPlans& shared_plans() { return *shared_plans_; }
   plan::PlanAdvisor& plan_advisor() { return *plan_advisor_; }
   ProgramCache& program_cache() { return *program_cache_; }
@@ -163,6 +167,7 @@ class Server {
   std::unique_ptr<Accounts> accounts_;
   std::unique_ptr<plan::VirtualTables> virtual_tables_;
   std::unique_ptr<Replica> replica_;
+  std::unique_ptr<BlueGreenSide> blue_green_;
   std::unique_ptr<WorkerPool> pool_;
   std::unique_ptr<InstanceCapacity> capacity_;
   std::unique_ptr<DurableCallSender> durable_calls_;

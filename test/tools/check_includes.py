@@ -50,13 +50,14 @@ LAYERS = {
     "core/engine/plan": ". services advice query expression physical optimize bind/state bind/call bind",
     "core/engine/exec": "functions operators parallel pushdown dml ddl maintenance",
     "core/server": "limits capacity variables monitor logs backtrack remote admin services session auth dispatch replication/source programs "
-                   "mysql handoff replication/forwarding replication/multi_writer system_tables replication/replica statements export upgrade",
+                   "mysql handoff replication/forwarding replication/multi_writer system_tables replication/replica replication/blue_green "
+                   "statements export upgrade",
     "core/control": "store/state monitoring/events host/supervisor store/operations host/access cluster/health host/peers host/etcd store store/resources "
                     "store/spec cluster/failover cluster/reconfigure host/disks cluster/scaling cluster/capacity monitoring/load host/enrollment "
                     "host/certificates host/nodes monitoring/publishing fleet/credentials cluster/encryption cluster/backtrack cluster/backup cluster/pause "
                     "host/upgrade cluster/view fleet/lifecycle fleet/takeover fleet/growth fleet/import fleet/table_restore fleet/gateway fleet/global "
-                    "monitoring/metering fleet/groups cluster/service api/console api .",
-    "core/rds": "protocol backend action groups secrets snapshots global events clusters maintenance metrics data_api query_editor sts server .",
+                    "fleet/blue_green monitoring/metering fleet/groups cluster/service api/console api .",
+    "core/rds": "protocol backend action groups secrets snapshots global events clusters blue_green maintenance metrics data_api query_editor sts server .",
     "storage/recent": "env trie .",
     "storage/copy": "format checkpoint runs group split manifest . history transfer clone",
     "storage/client": ". writer",

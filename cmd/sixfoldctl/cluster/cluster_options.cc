@@ -65,6 +65,15 @@ void ClusterOptions::AddAssignments(CLI::App& command, const char* name, const c
       ->allow_extra_args(false);
 }
 
+void ClusterOptions::AddEngineSettings(CLI::App& command) {
+  using Text = std::string;
+  AddKey<Text>(
+      command, "--engine-version", "/engine_version", "VERSION",
+      "8.0 or 8.4; existing data is checked and upgraded (default: 8.4, or that of the data)");
+  AddAssignments(command, "--parameter", "parameters", "Set a system variable");
+  AddKey<Text>(command, "--parameter-group", "/parameter_group", "NAME", "Use a parameter group");
+}
+
 void ClusterOptions::AddCommon(CLI::App& command) {
   using Text = std::string;
   AddKey<uint64_t>(command, "--port", "/port", "PORT", "Port of all endpoints");
@@ -72,8 +81,7 @@ void ClusterOptions::AddCommon(CLI::App& command) {
                        "Accept only clients from these ranges on all endpoints")
       ->delimiter(',')
       ->allow_extra_args(false);
-  AddAssignments(command, "--parameter", "parameters", "Set a system variable");
-  AddKey<Text>(command, "--parameter-group", "/parameter_group", "NAME", "Use a parameter group");
+  AddEngineSettings(command);
   AddAssignments(command, "--tag", "tags", "Set a tag");
   AddKey<double>(command, "--min-acu", "/serverless/min_acu", "ACU", "Lowest serverless capacity");
   AddKey<double>(command, "--max-acu", "/serverless/max_acu", "ACU", "Highest serverless capacity");
@@ -89,9 +97,6 @@ void ClusterOptions::AddCommon(CLI::App& command) {
             "scheduled events, durable Lambda calls and event subscriptions");
   AddKey<Text>(command, "--engine-mode", "/engine_mode", "MODE",
                "provisioned for one writer, or multimaster for up to four");
-  AddKey<Text>(
-      command, "--engine-version", "/engine_version", "VERSION",
-      "8.0 or 8.4; existing data is checked and upgraded (default: 8.4, or that of the data)");
   AddKey<Text>(command, "--upgrade", "/upgrade", "POLICY",
                "When to upgrade: immediate, maintenance_window or manual");
   AddKey<Text>(command, "--maintenance-window", "/maintenance_window", "WINDOW",

@@ -20,6 +20,8 @@ class ClusterOptions {
 
   /// Adds the options that all four commands have.
   void AddCommon(CLI::App& command);
+  /// Adds those of them that decide how the SQL engine behaves.
+  void AddEngineSettings(CLI::App& command);
   /// Adds the options of a command that creates a cluster.
   void AddForNewCluster(CLI::App& command);
   /// Adds the options that name the master key of a new cluster.

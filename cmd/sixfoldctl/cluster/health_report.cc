@@ -23,7 +23,9 @@ std::vector<std::string> StringsOf(const nlohmann::ordered_json& health, const c
 
 std::string_view WritabilityText(const nlohmann::ordered_json& health) {
   if (health.value("secondary", false)) return "read-only secondary of a global cluster";
-  return health.value("writable", false) ? "writable" : "NOT WRITABLE";
+  if (!health.value("writable", false)) return "NOT WRITABLE";
+  return health.value("standby", false) ? "read-only standby of a blue/green deployment"
+                                        : "writable";
 }
 
 }  // namespace

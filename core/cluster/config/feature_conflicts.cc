@@ -22,6 +22,18 @@ constexpr FeatureConflict kFeatureConflicts[] = {
      "follow",
      "Set the parameter `binlog_format` to OFF and restart the writer, or restore to a new "
      "cluster"},
+    {Feature::kBlueGreen, Feature::kExternalSource,
+     "a cluster that replicates from an external source cannot be in a blue/green deployment, "
+     "because a cluster has only one source",
+     "Run `STOP REPLICA` and `RESET REPLICA ALL`"},
+    {Feature::kBlueGreen, Feature::kGlobalMember,
+     "a member of a global database cannot be in a blue/green deployment, because the other "
+     "regions would not follow a switchover",
+     "Remove it from the global database first"},
+    {Feature::kBlueGreen, Feature::kMultipleWriters,
+     "a cluster with several writers cannot be in a blue/green deployment, because a switchover "
+     "pauses only one of them",
+     "Set `engine_mode` to `provisioned` first"},
 };
 
 }  // namespace
@@ -32,6 +44,7 @@ FeatureSet FeaturesOf(const ClusterConfig& cluster) {
   FeatureSet features;
   if (cluster.full_copies == 3) features.insert(Feature::kLogOnlyCopies);
   if (!cluster.backup.enabled()) features.insert(Feature::kNoBackup);
+  if (cluster.engine_mode == EngineMode::kMultimaster) features.insert(Feature::kMultipleWriters);
   return features;
 }
 

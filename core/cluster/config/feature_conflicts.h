@@ -13,9 +13,11 @@ namespace sixfold {
 enum class Feature {
   kBacktrack,
   kBinaryLog,
+  kBlueGreen,
   kExternalSource,
   kGlobalMember,
   kLogOnlyCopies,
+  kMultipleWriters,
   kNoBackup,
   kPause
 };

@@ -18,6 +18,7 @@ struct InstanceStatusResult {
   std::string role;
   std::string state;
   bool super_read_only = false;
+  bool standby = false;  // True for the writer of a blue/green deployment's standby.
   bool backtracking = false;
   bool seeding = false;
   uint64_t pid = 0;
@@ -28,8 +29,8 @@ struct InstanceStatusResult {
   uint64_t sessions = 0;
 };
 JSON_STRUCT(InstanceStatusResult) {
-  JSON_LENIENT(id, az, role, state, super_read_only, backtracking, seeding, pid, epoch, durable_lsn,
-               applied_lsn, replica_lag_us, sessions);
+  JSON_LENIENT(id, az, role, state, super_read_only, standby, backtracking, seeding, pid, epoch,
+               durable_lsn, applied_lsn, replica_lag_us, sessions);
 }
 
 /// Asks for the statement, connection and lock counters. The reply maps their names to values.

@@ -29,6 +29,8 @@ inline constexpr uint32_t kCompressedParts = 3;
 inline constexpr uint32_t kTaggedGtids = 3;
 /// Checkpoints write sorted runs into the protection groups.
 inline constexpr uint32_t kSortedRuns = 3;
+/// A writer obeys the role that the volume has in a blue/green deployment.
+inline constexpr uint32_t kBlueGreen = 3;
 
 /// The range of levels at which this source tree can run.
 inline constexpr uint32_t kLowestSupported = kSessionPreservation;

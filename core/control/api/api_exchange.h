@@ -91,6 +91,7 @@ std::vector<RouteHandler> ConfigurationRoutes();
 std::vector<RouteHandler> ResourceRoutes();
 std::vector<RouteHandler> BackupRoutes();
 std::vector<RouteHandler> ClusterRoutes();
+std::vector<RouteHandler> BlueGreenRoutes();
 std::vector<RouteHandler> HostRoutes();
 std::vector<RouteHandler> QueryRoutes();
 

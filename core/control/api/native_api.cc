@@ -29,7 +29,7 @@ OrderedJson ParseBody(const std::string& body) {
 std::vector<RouteHandler> AllRoutes() {
   std::vector<RouteHandler> routes;
   for (const auto table : {MonitoringRoutes, CredentialRoutes, ConfigurationRoutes, ResourceRoutes,
-                           BackupRoutes, ClusterRoutes, HostRoutes, QueryRoutes})
+                           BackupRoutes, ClusterRoutes, BlueGreenRoutes, HostRoutes, QueryRoutes})
     std::ranges::copy(table(), std::back_inserter(routes));
   return routes;
 }

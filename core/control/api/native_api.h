@@ -18,6 +18,7 @@ namespace sixfold::control {
 class AccessKeys;
 class Adoptions;
 class Backtracks;
+class BlueGreenService;
 class ClientCa;
 class ClusterLifecycle;
 class BackupService;
@@ -60,6 +61,7 @@ struct DeploymentServices {
   Adoptions& adoptions;
   TableRestores& table_restores;
   GlobalService& global;
+  BlueGreenService& blue_green;
   ParameterGroups& parameter_groups;
   Metering& metering;
   BackupService& snapshots;

@@ -60,7 +60,8 @@ bool ReplicationFilter::Includes(std::string_view schema, std::string_view table
 
 FilterResult ReplicationFilter::Check(std::string_view schema, std::string_view table) const {
   if (!Includes(schema, table)) return FilterResult::kFiltered;
-  return schema == "mysql" || schema == "sys" ? FilterResult::kSystemSchema : FilterResult::kApply;
+  const bool is_system = !includes_system_schemas_ && (schema == "mysql" || schema == "sys");
+  return is_system ? FilterResult::kSystemSchema : FilterResult::kApply;
 }
 
 bool ReplicationFilter::ExcludesAllOf(std::string_view schema) const {

@@ -44,6 +44,8 @@ class ReplicationFilter {
 
   /// Makes the rules match names in any letter case, if either side has lower_case_table_names.
   void set_ignores_case(bool ignores) { ignores_case_ = ignores; }
+  /// Makes Check() treat `mysql` and `sys` like other databases, for a source that is Sixfold too.
+  void set_includes_system_schemas(bool includes) { includes_system_schemas_ = includes; }
 
   /// Returns the replica's name for a database of the source. The other functions take that name.
   std::string_view Rewrite(std::string_view schema) const;
@@ -63,6 +65,7 @@ class ReplicationFilter {
 
   std::array<std::vector<std::string>, kRuleCount> rules_;
   bool ignores_case_ = false;
+  bool includes_system_schemas_ = false;
 };
 
 }  // namespace sixfold::replication

@@ -53,9 +53,11 @@ SourceDescription SourceConnection::Open(const SourceSettings& settings, uint32_
   if (client_ == nullptr) throw std::bad_alloc();
   server_id_ = server_id;
   SetOptions(settings, read_timeout_s);
-  if (mysql_real_connect(client_, settings.host.c_str(), settings.user.c_str(),
-                         settings.password.c_str(), nullptr, static_cast<unsigned>(settings.port),
-                         nullptr, 0) == nullptr) {
+  const bool is_local = settings.is_production();
+  if (mysql_real_connect(client_, is_local ? "localhost" : settings.host.c_str(),
+                         settings.user.c_str(), settings.password.c_str(), nullptr,
+                         static_cast<unsigned>(settings.port),
+                         is_local ? settings.production_socket.c_str() : nullptr, 0) == nullptr) {
     ThrowLastError();
   }
   if (settings.ssl != 0 && mysql_get_ssl_cipher(client_) == nullptr)
@@ -69,7 +71,8 @@ SourceDescription SourceConnection::Open(const SourceSettings& settings, uint32_
 }
 
 void SourceConnection::SetOptions(const SourceSettings& settings, unsigned read_timeout_s) {
-  const unsigned protocol = MYSQL_PROTOCOL_TCP, local_infile = 0;
+  const unsigned protocol = settings.is_production() ? MYSQL_PROTOCOL_SOCKET : MYSQL_PROTOCOL_TCP;
+  const unsigned local_infile = 0;
   const size_t max_packet_bytes = binlog::kMaxEventBytes + 1024;
   mysql_options(client_, MYSQL_OPT_PROTOCOL, &protocol);
   mysql_options(client_, MYSQL_OPT_LOCAL_INFILE, &local_infile);

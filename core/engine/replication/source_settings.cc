@@ -18,6 +18,7 @@ constexpr std::pair<std::string_view, std::string SourceSettings::*> kSourceText
     {"SOURCE_USER", &SourceSettings::user},
     {"SOURCE_PASSWORD", &SourceSettings::password},
     {"SOURCE_BIND", &SourceSettings::bind_address},
+    {"PRODUCTION_SOCKET", &SourceSettings::production_socket},
     {"SOURCE_COMPRESSION_ALGORITHMS", &SourceSettings::compression_algorithms},
     {"IGNORE_SERVER_IDS", &SourceSettings::ignored_server_ids},
     {"SOURCE_SSL_CA", &SourceSettings::ssl_ca},

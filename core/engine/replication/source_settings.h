@@ -15,6 +15,10 @@ using ReplicaOptions = std::vector<std::pair<std::string, std::string>>;
 struct SourceSettings {
   std::string host;  // Empty if no source is configured.
   std::string user, password, bind_address;
+  /// Set on the standby of a blue/green deployment: the Unix socket of production, which replaces
+  /// the host and the port. It is stored relative to the deployment's data directory, and no
+  /// statement can set it.
+  std::string production_socket;
   uint64_t port = 3306;
   uint64_t auto_position = 0;
   uint64_t connect_retry_s = 60;
@@ -33,6 +37,7 @@ struct SourceSettings {
   void Set(std::string_view name, std::string_view value);
   /// Returns all options in the form that Set() takes.
   ReplicaOptions Options() const;
+  bool is_production() const { return !production_socket.empty(); }
   bool IgnoresServer(uint32_t server_id) const;
 };
 

@@ -22,6 +22,7 @@
 #include "core/server/instance.h"
 #include "core/server/logs/logged_text.h"
 #include "core/server/mysql/connection.h"
+#include "core/server/replication/blue_green/blue_green_side.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/versioned_variables.h"
@@ -145,6 +146,10 @@ StatusOr<std::string> ResetMasterPassword(Server& server, std::string_view passw
                            protocol::kMaxSha2PasswordBytes);
   if (!server.instance().is_writer())
     return Unavailable("the password was not changed: this instance is not the writer. Try again");
+  if (server.blue_green().is_member())
+    return FailedPrecondition(
+        "the password was not changed: a reset would not reach the other cluster of the blue/green "
+        "deployment. Use ALTER USER on the production cluster, or delete the deployment first");
   try {
     ASSIGN_OR_RETURN(const MasterAccountReset reset, CommitMasterAccount(server, password));
     const std::string account = reset.account.Quoted();

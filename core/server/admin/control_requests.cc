@@ -14,6 +14,7 @@
 #include "core/cluster/topology/control_socket.h"
 #include "core/engine/txn/lock/lock_table.h"
 #include "core/engine/txn/transaction_manager.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/admin/admin_commands.h"
 #include "core/server/admin/largest_tables.h"
 #include "core/server/admin/lock_waits.h"
@@ -30,6 +31,8 @@
 #include "core/server/monitor/status_counters.h"
 #include "core/server/monitoring.h"
 #include "core/server/mysql/connection.h"
+#include "core/server/replication/blue_green/blue_green_side.h"
+#include "core/server/replication/blue_green/standby_schema.h"
 #include "core/server/replication/forwarding/write_forwarding.h"
 #include "core/server/replication/multi_writer/writer_group.h"
 #include "core/server/replication/replica/replica.h"
@@ -132,6 +135,27 @@ void ReplaceProcess(Server& server, uint64_t timeout_ms, const ControlRequests::
     reply(EncodeRefusal("the process is already stopping"));
 }
 
+Status LoadBlueGreenRole(Server& server) try {
+  server.blue_green().Load();
+  return OkStatus();
+} catch (const SqlError& error) {
+  // Any error is returned to the caller as a Status.
+  return Unavailable("cannot read the role in a blue/green deployment: {}", error.message());
+}
+
+std::string ExecuteBlueGreenCommand(Server& server, const messages::BlueGreenCommand& command) {
+  const auto status = server.blue_green().Execute(command);
+  return status.ok() ? EncodeSuccess(*status) : EncodeRefusal(status.status());
+}
+
+std::string DescribeTableLayouts(Server& server, const std::string& after) try {
+  if (!server.instance().is_writer()) return EncodeRefusal(Unavailable("this is not the writer"));
+  return EncodeSuccess(ListTableLayouts(*server.instance().transactions(), after));
+} catch (const SqlError& error) {
+  // Any error means that the catalog is unreadable, because none is specific to a client.
+  return EncodeRefusal(Unavailable("cannot read the tables: {}", error.message()));
+}
+
 /// Makes the instance the writer. During a backtrack, it only continues the rewinding.
 Status TakeWriterRole(Server& server, const messages::PromoteCommand& command) {
   Instance& instance = server.instance();
@@ -145,6 +169,7 @@ Status TakeWriterRole(Server& server, const messages::PromoteCommand& command) {
       const Status same = server.variables().table_name_case().CheckParameter(*lower_case);
       if (!same.ok()) log::Warning("ignoring a parameter: {}", MessageOf(same));
     }
+    RETURN_IF_ERROR(LoadBlueGreenRole(server));
     RETURN_IF_ERROR(FollowEngineVersion(server));
     server.variables().persisted().Load();
     server.GlobalsChanged();
@@ -249,6 +274,14 @@ void ControlRequests::Execute(const ReceivedCommand& request, const Reply& reply
     return answer(KillSession(server_.connections(), command->session, command->query_only));
   if (const auto command = request.As<messages::ResetPasswordCommand>())
     return RunInBackground([=, this] { answer(ResetMasterPassword(server_, command->password)); });
+  if (const auto command = request.As<messages::BlueGreenCommand>())
+    return RunInBackground([=, this] { reply(ExecuteBlueGreenCommand(server_, *command)); });
+  if (const auto command = request.As<messages::TableLayoutsCommand>())
+    return RunInBackground([=, this] { reply(DescribeTableLayouts(server_, command->after)); });
+  if (const auto command = request.As<messages::DisconnectClientsCommand>()) {
+    server_.blue_green().Disconnect(*command);
+    return reply(EncodeSuccess());
+  }
   if (const auto command = request.As<messages::BacktrackCommand>())
     return StartBacktrack(server_.instance(), command->id, command->target_us, answer);
   if (const auto command = request.As<messages::CancelBacktrackCommand>())
@@ -280,6 +313,7 @@ std::string ControlRequests::Status() const {
       .role = instance.is_writer() ? "writer" : "reader",
       .state = fenced ? "fenced" : "ready",
       .super_read_only = server_.globals().IsOn("super_read_only"),
+      .standby = server_.blue_green().is_standby(),
       .backtracking = instance.backtracking(),
       .seeding = instance.backtrack_guard().observation().seeding,
       .pid = static_cast<uint64_t>(::getpid()),

@@ -13,6 +13,8 @@
 #include "core/server/dispatch/statements.h"
 #include "core/server/instance.h"
 #include "core/server/monitor/status_counters.h"
+#include "core/server/replication/blue_green/blue_green_side.h"
+#include "core/server/server.h"
 #include "core/server/session/session.h"
 
 namespace sixfold::server {
@@ -22,7 +24,8 @@ using txn::CommitResult;
 /// Passes the outcome of a commit from the volume writer's thread to the session.
 class Committer::PendingCommit {
  public:
-  explicit PendingCommit(CommitListener* listener) : listener_(listener) {}
+  PendingCommit(CommitListener* listener, CommitGate::Pass pass)
+      : listener_(listener), pass_(std::move(pass)) {}
 
   bool done() const { return state_.load(std::memory_order_acquire) == State::kDone; }
 
@@ -43,6 +46,7 @@ class Committer::PendingCommit {
   }
 
   void Complete(CommitResult result) {
+    pass_.reset();
     result_ = result;
     const State before = state_.exchange(State::kDone, std::memory_order_acq_rel);
     if (before == State::kParked) listener_->CommitDone();
@@ -53,6 +57,7 @@ class Committer::PendingCommit {
   enum class State : int { kInFlight, kParked, kDone };
 
   CommitListener* const listener_;
+  CommitGate::Pass pass_;
   std::atomic<State> state_{State::kInFlight};
   CommitResult result_ = CommitResult::kUnknown;  // Published by the change to kDone.
 };
@@ -63,7 +68,7 @@ Committer::Committer(Instance& instance, Session& session)
 Committer::~Committer() = default;
 
 std::optional<CommitResult> Committer::Commit(bool chain, CommitListener* listener) {
-  RequireCommitAllowed();
+  CommitGate::Pass pass = RequireCommitAllowed();
   if (before_commit_) before_commit_();
   txn::Transaction& transaction = *session_.transaction_state().current();
   // With several writers, even a transaction without changes may have lost its locks.
@@ -74,7 +79,7 @@ std::optional<CommitResult> Committer::Commit(bool chain, CommitListener* listen
     EndTransaction(CommitResult::kOk, chain);
     return CommitResult::kOk;
   }
-  Submit(transaction, listener);
+  Submit(transaction, listener, std::move(pass));
   if (pending_->done()) return FinishPendingCommit(chain);
   if (listener == nullptr) {
     pending_->Wait();
@@ -88,8 +93,9 @@ std::optional<CommitResult> Committer::Commit(bool chain, CommitListener* listen
 
 /// Sends the commit to the volume. If a storage error prevents that, it rolls back: the client is
 /// told that the statement failed, so a later statement must not commit its changes.
-void Committer::Submit(txn::Transaction& transaction, CommitListener* listener) {
-  auto pending = std::make_shared<PendingCommit>(listener);
+void Committer::Submit(txn::Transaction& transaction, CommitListener* listener,
+                       CommitGate::Pass pass) {
+  auto pending = std::make_shared<PendingCommit>(listener, std::move(pass));
   try {
     transaction.Commit([pending](CommitResult result) { pending->Complete(result); });
   } catch (const SqlError&) {
@@ -116,14 +122,15 @@ void Committer::CommitAndWait(bool chain) {
 
 /// Rolls back changes that were made before SET GLOBAL read_only, whichever statement would commit
 /// them. Changes that were made before FLUSH TABLES WITH READ LOCK wait for that lock instead.
-void Committer::RequireCommitAllowed() {
+CommitGate::Pass Committer::RequireCommitAllowed() {
   txn::Transaction& transaction = *session_.transaction_state().current();
-  if (!transaction.has_permanent_changes()) return;
+  if (!transaction.has_permanent_changes()) return nullptr;
   try {
     if (session_.statement().changes_refused()) {
       throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
     }
     transaction.LockCommitIntention();
+    return session_.server().blue_green().AdmitCommit(session_);
   } catch (const SqlError&) {
     session_.transaction_state().Rollback();
     throw;

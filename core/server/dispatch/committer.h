@@ -15,6 +15,7 @@
 
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/server/dispatch/commit_gate.h"
 
 namespace sixfold::txn {
 class InstanceLock;
@@ -44,7 +45,7 @@ class Committer {
   /// Commits the open transaction, ends it, and returns the outcome. If `chain` is true, the next
   /// transaction begins at once. With a `listener`, parks the session instead of waiting and
   /// returns nullopt. Throws ER_OPTION_PREVENTS_STATEMENT (1290) and rolls back if read_only was
-  /// set after the transaction made its changes.
+  /// set, or a switchover has taken place, after the transaction made its changes.
   std::optional<txn::CommitResult> Commit(bool chain, CommitListener* listener);
 
   /// Makes Commit() call `callback` first, which commits the part of the transaction that was
@@ -75,8 +76,8 @@ class Committer {
  private:
   class PendingCommit;
 
-  void RequireCommitAllowed();
-  void Submit(txn::Transaction& transaction, CommitListener* listener);
+  CommitGate::Pass RequireCommitAllowed();
+  void Submit(txn::Transaction& transaction, CommitListener* listener, CommitGate::Pass pass);
   txn::CommitResult FinishPendingCommit(bool chain);
   void EndTransaction(txn::CommitResult result, bool chain);
 

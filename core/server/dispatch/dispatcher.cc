@@ -23,6 +23,8 @@
 #include "core/server/dispatch/writer_lease.h"
 #include "core/server/instance.h"
 #include "core/server/programs/session_programs.h"
+#include "core/server/replication/blue_green/blue_green_side.h"
+#include "core/server/replication/blue_green/standby_schema.h"
 #include "core/server/replication/multi_writer/coordinator_session.h"
 #include "core/server/replication/replica/replica_statements.h"
 #include "core/server/replication/source/binlog_statements.h"
@@ -299,6 +301,9 @@ void Dispatcher::RebuildTable(const sql::AlterTableStatement& alter) {
 ExecutedStatement Dispatcher::RunAsDdl(const Statement& tree, TransactionBracket::Body body) {
   committer_.CommitAndWait();
   const bool temporary_only = ChangesTemporaryTablesOnly(session_, tree);
+  // In a program, the exemption would also apply to the statements that follow.
+  if (!temporary_only && runner_.programs().running() == nullptr)
+    server_.blue_green().AdmitSchemaChange(session_, tree);
   if (!server_.instance().accepts_writes() || session_.statement().changes_refused()) {
     if (temporary_only) return bracket_.Run(body);
     throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
@@ -343,10 +348,12 @@ exec::StatementResult Dispatcher::ExecuteDdl(const StatementRequest& request,
                                              exec::ResultSink& sink) {
   RequireReadWriteTransaction();
   StatementLogger logger(session_, *request.tree, request.text);
+  const ColumnChangeCheck on_standby(session_, *request.tree);
   exec::StatementResult result =
       sql::HasTrait(*request.tree, sql::Trait::kDdl)
           ? exec::ExecuteDdl(session_, *request.tree, request.text, sink, request.parameters)
           : exec::ExecuteAccountStatement(session_, *request.tree, sink);
+  on_standby.Verify();
   logger.Log();
   return result;
 }

@@ -24,6 +24,7 @@
 #include "core/server/mysql/connection.h"
 #include "core/server/programs/program_cache.h"
 #include "core/server/programs/session_programs.h"
+#include "core/server/replication/blue_green/blue_green_side.h"
 #include "core/server/replication/source/statement_logger.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
@@ -77,6 +78,7 @@ void EventScheduler::Loop() {
     const bool runs = server_.instance().is_writer() && !server_.instance().fenced() &&
                       !server_.instance().backtracking() &&
                       server_.instance().AllowsSideEffects() &&
+                      !server_.blue_green().is_standby() &&
                       server_.globals().Get(vars::EventScheduler()).integer == kSchedulerOn;
     if (runs) {
       try {
@@ -174,6 +176,7 @@ bool EventScheduler::CommitExecutionTime(const catalog::EventDef& event, int64_t
   bool written = false;
   WithTransaction(server_, [&](txn::Transaction& transaction) {
     transaction.catalog_writer().RecordEventRun(event, std::max(due_us, event.starts_us));
+    const CommitGate::Pass pass = server_.blue_green().AdmitCommit(ChangeKind::kLogged);
     written = txn::CommitAndWaitFor(transaction) == txn::CommitResult::kOk;
   });
   return written;
@@ -244,6 +247,7 @@ void EventScheduler::Retire(const catalog::EventDef& event) {
                         sql::PrintIdentifier(event.name)),
             server_.clock().WallMicros());
       }
+      const CommitGate::Pass pass = server_.blue_green().AdmitCommit(ChangeKind::kLogged);
       txn::CommitAndWaitFor(transaction);
       return;
     }

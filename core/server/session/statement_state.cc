@@ -12,6 +12,7 @@ StatementState::StatementState(Clock& clock)
 StatementState::~StatementState() = default;
 
 void StatementState::Begin(bool keep_diagnostics) {
+  alters_standby_ = false;
   previous_warning_count_ = diagnostics_->total();
   previous_error_count_ = diagnostics_->errors();
   if (!keep_diagnostics) diagnostics_->Clear();

@@ -90,9 +90,12 @@ class StatementState {
   txn::StatementWork& work() { return work_; }
   /// Returns the tables that the statement has used so far.
   std::vector<txn::TableUse>& table_uses() { return table_uses_; }
-  /// Returns true if read_only or super_read_only forbids the statement to change shared data.
+  /// Returns true if Server::refuses_changes() forbids the statement to change shared data.
   const bool& changes_refused() const { return changes_refused_; }
   void set_changes_refused(bool refused) { changes_refused_ = refused; }
+  /// Returns true if the statement changes the schema of a blue/green deployment's standby.
+  bool alters_standby() const { return alters_standby_; }
+  void set_alters_standby() { alters_standby_ = true; }
 
   // Effects outside the database.
 
@@ -136,6 +139,7 @@ class StatementState {
   txn::StatementWork work_;
   std::vector<txn::TableUse> table_uses_;
   bool changes_refused_ = false;
+  bool alters_standby_ = false;
   bool has_external_effects_ = false;
 
   uint64_t last_insert_id_ = 0;

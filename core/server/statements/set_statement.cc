@@ -19,6 +19,7 @@
 #include "core/server/instance.h"
 #include "core/server/logs/query_log.h"
 #include "core/server/monitoring.h"
+#include "core/server/replication/blue_green/blue_green_side.h"
 #include "core/server/replication/replica/replica.h"
 #include "core/server/replication/source/binlog_source.h"
 #include "core/server/server.h"
@@ -166,6 +167,12 @@ VariableValue ConvertVariable(Session& session, VariableIndex index, const Const
     value.text = "sr_RS";
   }
   if (names_stopwords && !IsStopwordTable(session, value.text)) ThrowWrongValue(def, given);
+  if (index == vars::SqlLogBin() && value.integer == 0 &&
+      session.server().blue_green().role() == BlueGreenRole::kProduction) {
+    session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kOptionPreventsStatement,
+                              "The session is read-only while sql_log_bin is 0, because a "
+                              "blue/green switchover would lose its changes");
+  }
   CheckVariable(index, &value);
   WarnAboutDeprecatedValue(session, def, given, value);
   return value;

@@ -14,6 +14,7 @@
 #include "core/server/dispatch/statements.h"
 #include "core/server/instance.h"
 #include "core/server/monitor/status_counters.h"
+#include "core/server/replication/blue_green/blue_green_side.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/session/xa_branch.h"
@@ -85,17 +86,19 @@ void CheckOutcome(StatementContext& context, CommitResult result) {
 }
 
 /// Holds the instance's commit lock while a branch is prepared, committed or rolled back. These
-/// steps therefore wait for FLUSH TABLES WITH READ LOCK in another session.
+/// steps therefore wait for FLUSH TABLES WITH READ LOCK in another session, and for a switchover.
 class XaCommitLock {
  public:
   explicit XaCommitLock(Session& session) : lock_(*session.server().instance().transactions()) {
     const bool holds_global_read_lock =
         session.resources().table_locks() != nullptr && !session.resources().HasLockedTables();
     if (!holds_global_read_lock) lock_.LockForCommit(session.MetadataLockWaitOptions());
+    pass_ = session.server().blue_green().AdmitCommit(session);
   }
 
  private:
   txn::InstanceLock lock_;
+  CommitGate::Pass pass_;
 };
 
 /// Marks the session as waiting for a commit, for the process list and the wait statistics.

@@ -49,7 +49,7 @@ uint64_t ServerVariables::connect_timeout_ms() const {
 
 void ServerVariables::UpdateReadOnlyScope() {
   const bool all_accounts = globals_.Get(vars::SuperReadOnly()).integer != 0;
-  const bool ordinary = globals_.Get(vars::ReadOnly()).integer != 0;
+  const bool ordinary = (*globals_.Snapshot())[vars::ReadOnly()].integer != 0;
   read_only_.store(all_accounts ? ReadOnlyScope::kAllAccounts
                    : ordinary   ? ReadOnlyScope::kOrdinaryAccounts
                                 : ReadOnlyScope::kNoAccounts);

@@ -285,6 +285,13 @@ class ConsoleInBrowser(IntegrationTest):
             members = cluster.api("GET", "/v1/global_clusters/world")[1]["global_cluster"]["members"]
             self.assertEqual([(member["cluster"], member["role"]) for member in members], [(f"{cluster.id}-far", "primary")])
 
+    def test_the_page_of_blue_green_deployments(self):
+        with self.cluster(change=lambda c: (one_instance(c), c.update(console="127.0.0.1:0", parameters={"binlog_format": "ROW"}))) as cluster:
+            address = address_of(cluster, cluster.id)
+            self.run_script(cluster, "console_blue_green_app.js", cluster.ctl("console", "--role", "admin").stdout.strip(), cluster.id)
+            self.assertEqual(address_of(cluster, f"{cluster.id}-g"), address)
+            self.assertEqual(cluster.api("GET", "/v1/blue_green")[1]["deployments"], [])
+
     def test_the_backups_page(self):
         cluster = self.cluster(settings={"backtrack_window_s": 3600}, change=lambda c: (one_instance(c), c.update(console="127.0.0.1:0")))
         PausedRestores(cluster, only=f"{cluster.id}-x")

@@ -14,13 +14,16 @@ from lib.three_hosts_cluster import three_hosts_skip_reason
 ALL = set(features.FEATURES)
 # Each of these replaces a default path, so the other features must also run without them.
 VARIANTS = {features.multi_master, features.remote_instances, features.storage_nodes, features.log_only_copies, features.encryption}
-STANDALONE = ALL - {features.global_database, features.external_source, features.binary_log}
-REPLICATED = ALL - {features.pause, features.backtrack}
+STANDALONE = ALL - {features.global_database, features.external_source, features.binary_log, features.blue_green}
+REPLICATED = ALL - {features.pause, features.backtrack, features.blue_green}
+BLUE_GREEN = ALL - {features.global_database, features.external_source, features.multi_master, features.backtrack}
 CONFIGURATIONS = {"standalone_with_variants": STANDALONE, "standalone_with_defaults": STANDALONE - VARIANTS,
                   "replicated_with_variants": REPLICATED, "replicated_with_defaults": REPLICATED - VARIANTS,
+                  "blue_green_with_variants": BLUE_GREEN, "blue_green_with_defaults": BLUE_GREEN - VARIANTS,
                   "backtracked_replica": {features.backtrack, features.external_source}, "paused_source": {features.pause, features.binary_log}}
 NAMES_IN_CODE = {"kBacktrack": features.backtrack, "kExternalSource": features.external_source, "kGlobalMember": features.global_database,
-                 "kPause": features.pause, "kBinaryLog": features.binary_log}
+                 "kPause": features.pause, "kBinaryLog": features.binary_log, "kBlueGreen": features.blue_green,
+                 "kMultipleWriters": features.multi_master}
 
 
 def pairs_of(configuration):
@@ -32,6 +35,7 @@ class Coverage(IntegrationTest):
     def test_each_pair_is_tested_or_a_conflict(self):
         rows = re.findall(r"\{Feature::(\w+),\s*Feature::(\w+),", (ROOT / "core/cluster/config/feature_conflicts.cc").read_text())
         conflicts = {frozenset(NAMES_IN_CODE[name] for name in row) for row in rows if "kNoBackup" not in row}
+        conflicts.add(frozenset({features.blue_green, features.backtrack}))  # A deployment needs the binary log.
         self.assertEqual(pairs_of(ALL).difference(*map(pairs_of, CONFIGURATIONS.values())), conflicts)
 
 

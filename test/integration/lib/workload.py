@@ -10,6 +10,7 @@ the outcome that the client sees:
 check() compares these records with the table.
 """
 import itertools
+import random
 import threading
 import time
 import uuid
@@ -108,6 +109,7 @@ class WriteLoad:
                 cursor.execute("BEGIN")
                 cursor.execute("INSERT INTO pairs VALUES (%s, 0)", (row,))
                 cursor.execute("INSERT INTO pairs VALUES (%s, 1)", (row,))
+                self._add_statements(cursor, row)
                 sent_commit = True
                 cursor.execute("COMMIT")
             with self._lock:
@@ -119,6 +121,9 @@ class WriteLoad:
             with self._lock:
                 (self.unknown if sent_commit and lost else self.refused).add(row)
             return False
+
+    def _add_statements(self, cursor, row):
+        """Lets a subclass do more in the transaction with the ID `row`."""
 
     def check(self, connection):
         """Compares the table with the recorded outcomes and returns a message for each violation."""
@@ -136,6 +141,36 @@ class WriteLoad:
 
     def summary(self):
         return f"{len(self.acknowledged)} acknowledged, {len(self.refused)} refused, {len(self.unknown)} unknown"
+
+
+class BankLoad(WriteLoad):
+    """Each transaction also transfers money between two accounts, and records that in a ledger."""
+    ACCOUNTS = 50
+
+    def prepare(self):
+        super().prepare()
+        with self.connect() as connection, connection.cursor() as cursor:
+            cursor.execute("CREATE TABLE accounts (id INT PRIMARY KEY, balance BIGINT NOT NULL)")
+            cursor.execute("CREATE TABLE ledger (n BIGINT AUTO_INCREMENT PRIMARY KEY, id VARCHAR(40), account INT, amount INT)")
+            cursor.executemany("INSERT INTO accounts VALUES (%s, 0)", range(self.ACCOUNTS))
+            connection.commit()
+
+    def _add_statements(self, cursor, row):
+        amount = random.randint(-100, 100)
+        for account, change in zip(sorted(random.sample(range(self.ACCOUNTS), 2)), (amount, -amount)):
+            cursor.execute("UPDATE accounts SET balance = balance + %s WHERE id = %s", (change, account))
+            cursor.execute("INSERT INTO ledger (id, account, amount) VALUES (%s, %s, %s)", (row, account, change))
+
+    def check(self, connection):
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT id FROM accounts LEFT JOIN (SELECT account, SUM(amount) AS total FROM ledger GROUP BY account) AS sums "
+                           "ON account = id WHERE balance <> COALESCE(total, 0)")
+            violations = [f"the balance of account {account} differs from the ledger" for (account,) in cursor.fetchall()]
+            cursor.execute("SELECT SUM(balance), (SELECT COUNT(*) FROM ledger) - (SELECT COUNT(*) FROM pairs) FROM accounts")
+            total, surplus = cursor.fetchone()
+        if total != 0 or surplus != 0:
+            violations.append(f"the balances add up to {total}, and the ledger has {surplus} rows more than expected")
+        return violations + super().check(connection)
 
 
 def prepare_load(cluster, endpoint="main", threads=4):

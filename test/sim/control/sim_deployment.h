@@ -27,6 +27,8 @@ enum class ControlCanary {
   kOtherVolumeIgnored,    // A data_dir is taken to belong to any volume with its cluster ID.
   kHoldIgnoresClients,    // A proxy lets itself be held while it has a client.
   kPauseReportsIgnored,   // A paused host does not read the reports of the others.
+  kTermsIgnored,          // A writer takes blue/green roles whatever their term.
+  kGtidsNotCompared,      // A writer changes its blue/green role whatever the other one has.
 };
 
 enum class Port { kControl, kStorage, kRelay, kEtcdRequests, kEtcdReplies };

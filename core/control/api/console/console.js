@@ -10,6 +10,7 @@ import { showCertificates } from "./pages/certificates.js";
 import { showConnection } from "./pages/connection.js";
 import { showEndpoints } from "./pages/endpoints.js";
 import { refreshEvents } from "./pages/events.js";
+import { refreshBlueGreen } from "./pages/blue_green.js";
 import { refreshGlobalClusters } from "./pages/global_clusters.js";
 import { refreshHistory } from "./pages/history.js";
 import { refreshClusterHosts } from "./pages/cluster_hosts.js";
@@ -36,6 +37,7 @@ import { state } from "./shared/state.js";
 const kRefreshMs = 2000;
 const kGlobalPages = {
   databases: { title: "Databases", parts: [refreshClusters, () => refreshOperations($("cluster-operations"))] },
+  "blue-green": { title: "Blue/green", parts: [refreshBlueGreen, () => refreshOperations($("blue-green-operations"))] },
   "global-clusters": { title: "Global clusters", parts: [refreshGlobalClusters, () => refreshOperations($("global-operations"))] },
   "parameter-groups": { title: "Parameter groups", parts: [refreshParameterGroups] },
   usage: { title: "Usage", parts: [refreshUsage] },

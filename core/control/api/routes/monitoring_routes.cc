@@ -14,6 +14,7 @@
 #include "core/control/api/status_json.h"
 #include "core/control/cluster/view/feature_metrics.h"
 #include "core/control/cluster/view/metrics_exporter.h"
+#include "core/control/fleet/blue_green/blue_green_service.h"
 #include "core/control/fleet/global/global_description.h"
 #include "core/control/fleet/global/global_service.h"
 #include "core/control/fleet/lifecycle/cluster_summary.h"
@@ -76,7 +77,7 @@ std::string DeploymentMetrics(const Exchange& call) {
     AddMetrics(*services.access_keys, *services.secrets, &credentials);
   return credentials.text() + (services.hosts != nullptr ? services.hosts->Metrics() : "") +
          GlobalClusterMetrics(services.global.clusters()) +
-         RuntimeClusterMetrics(services.clusters);
+         RuntimeClusterMetrics(services.clusters) + services.blue_green.Metrics();
 }
 
 void ShowMetrics(Exchange& call) {

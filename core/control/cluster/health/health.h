@@ -53,6 +53,9 @@ struct Health {
   std::vector<std::string> warnings;
   bool paused = false;     // True if the cluster is pausing, paused or resuming.
   bool secondary = false;  // True if the cluster is a secondary of a global cluster.
+  /// True if the cluster is the standby of a blue/green deployment. `writable` then refers to the
+  /// commits of replication, because those of clients are refused.
+  bool standby = false;
 
   bool degraded() const { return !reasons.empty(); }
   /// Adds a reason, keeping the list ordered by kind.
@@ -68,7 +71,7 @@ struct Health {
 JSON_STRUCT(Health) {
   json.Computed("ok", !value.degraded());
   json.Computed("state", value.degraded() ? "degraded" : "ok");
-  JSON_REQUIRED(writable, reasons, missing, warnings, paused, secondary);
+  JSON_REQUIRED(writable, reasons, missing, warnings, paused, secondary, standby);
 }
 
 /// Returns the warning about a cluster whose ClusterConfig::side_effects is false.

@@ -57,7 +57,8 @@ HostReport PeerRequestHandler::MakeReport() const {
                                         parts_.maintenance.PendingChanges(*instance),
                                         scales_by_cpu ? instance->cpu_time() : std::nullopt,
                                         instance->super_read_only(),
-                                        instance->backtracking()};
+                                        instance->backtracking(),
+                                        instance->standby()};
   for (size_t i = 0; i < parts_.config.azs.size(); ++i)
     if (const Supervised* const daemon = parts_.supervisor.storage_daemon(i))
       report.storage[parts_.config.azs[i].name] = ReportOf(*daemon);

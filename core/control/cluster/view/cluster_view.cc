@@ -213,7 +213,9 @@ Health ClusterView::CheckProcesses() const {
   sources_.certificates.Report(&health);
   sources_.engine_upgrade->Report(&health);
   sources_.supervisor.AddWarnings(&health.warnings);
-  if (!sources_.config.side_effects)
+  const Instance* const writer = sources_.supervisor.instances().Find(this->writer());
+  health.standby = writer != nullptr && writer->standby();
+  if (!sources_.config.side_effects && !health.standby)
     health.warnings.push_back(PausedSideEffectsText(sources_.config.id));
   // The cluster serves its clients without a backup, so these are not reasons for degradation.
   for (auto& [kind, text] : DescribeBackup().Warnings()) health.warnings.push_back(std::move(text));

@@ -21,7 +21,7 @@ GlobalService::GlobalService(GlobalClusters& global, ClusterLifecycle& lifecycle
       return std::make_unique<GlobalTask>(global_, context);
     });
   global_.peers().set_handler(std::bind_front(&GlobalService::RecordPrimaryChange, this));
-  lifecycle_.set_check_deletion(std::bind_front(&GlobalService::CheckIsNoMember, this));
+  lifecycle_.AddDeletionCheck(std::bind_front(&GlobalService::CheckIsNoMember, this));
 }
 
 StatusOr<nlohmann::ordered_json> GlobalService::Describe(const std::string& id) const {

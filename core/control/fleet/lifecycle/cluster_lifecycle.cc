@@ -311,7 +311,8 @@ StatusOr<OperationRecord> ClusterLifecycle::StartCreation(const NewClusterReques
     return Unavailable("an empty cluster can be created only while all hosts are up, but {} is not",
                        *unreachable.begin());
   SystemRandom random;
-  const std::string volume = Uuid::Generate(random).ToString();
+  const std::string volume =
+      request.volume.empty() ? Uuid::Generate(random).ToString() : request.volume;
   const auto password_file = MasterPasswordFile::OfNewVolume(clusters_.owner(), volume);
   auto config = request.config;
   if (config.contains("master_password"))
@@ -378,7 +379,7 @@ Status ClusterLifecycle::AddRenaming(const ClusterRecord& read, const std::strin
   RETURN_IF_ERROR(CheckCanSwitch(*record));
   RETURN_IF_ERROR(CheckIdentifier("cluster ID", new_id));
   RETURN_IF_ERROR(CheckIdIsFree(new_id));
-  RETURN_IF_ERROR(check_deletion_(read.id));
+  RETURN_IF_ERROR(RunDeletionChecks(read.id));
   ManagedCluster* const running = clusters_.FindRunning(read.id);
   if (running != nullptr) RETURN_IF_ERROR(CheckCanRestart(*running));
   for (const auto& operations :
@@ -411,7 +412,7 @@ void ClusterLifecycle::Delete(const DeleteClusterRequest& request, const Started
           "cluster {0} cannot be deleted, because its data key encrypts all clusters on these "
           "hosts. Drop its databases and run `sixfoldctl cluster stop {0}` instead",
           request.id));
-    if (const Status allowed = check_deletion_(request.id); !allowed.ok()) return done(allowed);
+    if (const Status allowed = RunDeletionChecks(request.id); !allowed.ok()) return done(allowed);
     CheckSnapshots(request, [=, this](const Status& possible) {
       if (!possible.ok()) return done(possible);
       done(operations_.Start(kDeleteClusterKind, request.id,
@@ -501,6 +502,11 @@ void ClusterLifecycle::RunJob(const std::string& id, const BackupJobRequest& req
                                clusters_.ConfigFileOf(cluster->config), request, "");
   spec.timeout_ms = kValidationJobTimeoutMs;
   short_jobs_.Run(std::move(spec), std::move(done));
+}
+
+Status ClusterLifecycle::RunDeletionChecks(const std::string& id) const {
+  for (const auto& check : deletion_checks_) RETURN_IF_ERROR(check(id));
+  return OkStatus();
 }
 
 std::string ClusterLifecycle::SourceOf(const NewClusterRequest& request) const {

@@ -27,6 +27,7 @@ struct NewClusterRequest {
   ClusterPatch config = ClusterPatch::object();  // The overrides.
   /// If true, a restored cluster does not inherit the additional storage nodes of its source.
   bool first_nodes_only = false;
+  std::string volume = {};  // The UUID of the new volume. Default: a random one.
 
   // Restore() and StartClone() set the remaining members.
   std::string origin = kEmptyOrigin;
@@ -75,9 +76,9 @@ class ClusterLifecycle {
 
   /// Makes an origin available to Create(). Call it before the event loop runs.
   void AddOrigin(VolumeOrigin origin);
-  /// Sets a function that can refuse the deletion or renaming of the cluster with the given ID.
-  void set_check_deletion(std::function<Status(const std::string& id)> check) {
-    check_deletion_ = std::move(check);
+  /// Adds a function that can refuse the deletion or renaming of the cluster with the given ID.
+  void AddDeletionCheck(std::function<Status(const std::string& id)> check) {
+    deletion_checks_.push_back(std::move(check));
   }
   /// Returns AlreadyExists if another deployment or an operation uses a cluster ID.
   Status CheckIdIsFree(const std::string& id) const;
@@ -125,15 +126,14 @@ class ClusterLifecycle {
   /// Runs a short job with the configuration of a cluster, which need not be running.
   void RunJob(const std::string& id, const BackupJobRequest& request,
               ResultCallback<JsonObject> done);
+  Status RunDeletionChecks(const std::string& id) const;
   std::string SourceOf(const NewClusterRequest& request) const;
 
   RuntimeClusters& clusters_;
   Operations& operations_;
   ShortJobs short_jobs_;
   BlockingCalls mount_checks_{clusters_.loop()};
-  std::function<Status(const std::string& id)> check_deletion_ = [](const auto&) {
-    return OkStatus();
-  };
+  std::vector<std::function<Status(const std::string& id)>> deletion_checks_;
 };
 
 }  // namespace sixfold::control

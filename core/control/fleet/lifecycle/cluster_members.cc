@@ -106,7 +106,10 @@ bool IsMemberKey(const std::string& key) {
 Status DefineMembers(ClusterSpec& spec, const std::string& id, const DefinedCluster& source,
                      const ClusterOverrides& overrides, const AssignEndpoints& assign) {
   const ClusterPatch& patch = overrides.patch;
-  const bool same_instances = overrides.inherit_all && !patch.contains("instances");
+  // A list replaces the inherited instances, and a mapping changes them.
+  const SpecValue& requested = MemberOf(patch, "instances");
+  const bool same_instances =
+      overrides.inherit_all && (!patch.contains("instances") || requested.is_object());
   AddressRequest request{.multi_host = source.config.is_multi_host(),
                          .port = patch.value("port", uint16_t{0})};
   SpecValue endpoints;
@@ -131,6 +134,8 @@ Status DefineMembers(ClusterSpec& spec, const std::string& id, const DefinedClus
     if (patch.contains("allow")) endpoints[i]["allow"] = patch["allow"];
   }
   spec.Patch({{"instances", instances}, {"endpoints", endpoints}});
+  if (same_instances && requested.is_object())
+    RETURN_IF_ERROR(ApplyClusterPatch(spec, source.config, {{"instances", requested}}, nullptr));
   if (addresses.first_port != 0) spec.Set("first_port", addresses.first_port);
   return OkStatus();
 }

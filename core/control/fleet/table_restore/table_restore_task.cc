@@ -59,7 +59,8 @@ void TableRestoreTask::Perform(const std::string& step) {
   if (step == "copy") return Copy();
   if (step == "clean_up") return CleanUp();
   if (step == "discard" || step == "delete") return DeleteTemporaryCluster();
-  const bool was_started = step_->started;  // The first call may come from within Operations.
+  const bool was_started =
+      step_->operation.started();  // The first call may come from within Operations.
   const std::string origin = uses_window() ? "backtrack window" : "backup";
   Follow(operations_, step, "creating a temporary cluster from the " + origin,
          [this](const auto& started) {
@@ -68,7 +69,7 @@ void TableRestoreTask::Perform(const std::string& step) {
            lifecycle_.Restore(TemporaryClusterRequest(), plan_.point, started);
          });
   // If it is too late for this, the finished cluster is deleted.
-  if (!Failure().ok() && was_started) operations_.Cancel(step_->operation_id).IgnoreError();
+  if (!Failure().ok() && was_started) operations_.Cancel(step_->operation.id()).IgnoreError();
 }
 
 TableRestoreTask::Values TableRestoreTask::Conclude(const std::string& step,
@@ -144,7 +145,7 @@ void TableRestoreTask::CleanUp() {
 }
 
 void TableRestoreTask::DeleteTemporaryCluster() {
-  if (!step_->started && !clusters_.catalog().records().contains(temporary_id()))
+  if (!step_->operation.started() && !clusters_.catalog().records().contains(temporary_id()))
     return step_->End(JsonObject());
   Follow(operations_, kDeleteClusterKind, "deleting the temporary cluster",
          [this](const auto& started) {
@@ -153,26 +154,11 @@ void TableRestoreTask::DeleteTemporaryCluster() {
 }
 
 void TableRestoreTask::Follow(const Operations& operations, const std::string& kind,
-                              const std::string& phase,
-                              const std::function<void(const ClusterLifecycle::Started&)>& start) {
-  if (!std::exchange(step_->started, true)) {
-    ShowPhase(phase);
-    for (const OperationRecord& earlier : operations.List())
-      if (earlier.kind == kind && earlier.cluster == temporary_id())
-        step_->operation_id = earlier.id;
-    if (!step_->operation_id.empty()) return;
-    start([step = step_](const StatusOr<OperationRecord>& operation) {
-      if (!operation.ok()) return step->End(operation.status());
-      step->operation_id = operation->id;
-    });
-  }
-  if (step_->operation_id.empty()) return;
-  const StatusOr<OperationRecord> operation = operations.Find(step_->operation_id);
-  if (!operation.ok()) return step_->End(operation.status());
-  if (!operation->error.ok()) return step_->End(operation->error);
-  if (operation->finished()) return step_->End(operation->result);
-  const auto& [detail, done, total] = operation->progress;
-  context_.ReportProgress({detail.empty() ? phase : phase + ": " + detail, done, total});
+                              const std::string& phase, const ChildOperation::Start& start) {
+  const auto is_child = [&](const OperationRecord& operation) {
+    return operation.kind == kind && operation.cluster == temporary_id();
+  };
+  step_->outcome = step_->operation.Follow(context_, operations, is_child, phase, start);
 }
 
 ManagedCluster* TableRestoreTask::AwaitCluster(const std::string& cluster_id) {
@@ -194,7 +180,7 @@ ManagedCluster* TableRestoreTask::AwaitCluster(const std::string& cluster_id) {
 bool TableRestoreTask::ReplacePassword(ManagedCluster& temporary) {
   if (!step_->temporary_password.empty())
     return !MasterPasswordFile::PendingIn(temporary.config()).Read();
-  if (std::exchange(step_->started, true)) return false;
+  if (std::exchange(step_->sets_password, true)) return false;
   SystemRandom random;
   const std::string password =
       fmt::format("Aa-{:016x}{:08x}", random.Next64(), random.Next64() >> 32);

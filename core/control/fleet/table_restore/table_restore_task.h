@@ -28,6 +28,7 @@
 #include <optional>
 #include <string>
 
+#include "core/control/fleet/lifecycle/child_operation.h"
 #include "core/control/fleet/lifecycle/cluster_task.h"
 #include "core/control/fleet/table_restore/table_restore_plan.h"
 
@@ -44,8 +45,8 @@ class TableRestoreTask final : public ClusterTask {
   /// Holds the state of the current step that is not durable. Callbacks may keep it after that
   /// step.
   struct Step {
-    bool started = false;
-    std::string operation_id;
+    ChildOperation operation;
+    bool sets_password = false;
     std::string temporary_password;
     std::optional<StatusOr<JsonObject>> outcome;
 
@@ -66,7 +67,7 @@ class TableRestoreTask final : public ClusterTask {
 
   /// Follows the temporary cluster's operation of this kind. Calls `start` if there is none.
   void Follow(const Operations& operations, const std::string& kind, const std::string& phase,
-              const std::function<void(const ClusterLifecycle::Started&)>& start);
+              const ChildOperation::Start& start);
   /// Returns a cluster if it can be used, or null. Ends the step if it was stopped or deleted.
   ManagedCluster* AwaitCluster(const std::string& cluster_id);
   /// Returns true once the temporary cluster has `step_->temporary_password`.

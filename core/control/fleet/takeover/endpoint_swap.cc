@@ -16,6 +16,11 @@ struct SwappedEndpoint {
 /// Maps a label that an endpoint shares with its counterpart to the endpoint.
 using SwappedEndpoints = std::map<std::string, SwappedEndpoint>;
 
+/// A clone's endpoints have its own ID where those of its source have the source's.
+std::string NameWithoutId(const std::string& name, const std::string& id) {
+  return name == id || name.starts_with(id + "-") ? "/" + name.substr(id.size()) : name;
+}
+
 StatusOr<SwappedEndpoints> EndpointsToSwap(RuntimeClusters& clusters, const std::string& id) {
   ASSIGN_OR_RETURN(const SpecCatalog::Cluster cluster, clusters.specs().Find(id));
   if (const ClusterRecord* const record = clusters.catalog().Find(id, cluster->stored.volume))
@@ -32,9 +37,9 @@ StatusOr<SwappedEndpoints> EndpointsToSwap(RuntimeClusters& clusters, const std:
         endpoint.listen.port == 0 && open != nullptr && open->listen == endpoint.listen;
     const bool by_position =
         endpoint.type == EndpointType::kCluster || endpoint.type == EndpointType::kReader;
-    const std::string label =
-        fmt::format("{} {}", ToString(endpoint.type),
-                    by_position ? std::to_string(positions[endpoint.type]++) : endpoint.name);
+    const std::string label = fmt::format("{} {}", ToString(endpoint.type),
+                                          by_position ? std::to_string(positions[endpoint.type]++)
+                                                      : NameWithoutId(endpoint.name, id));
     endpoints[label] = {
         endpoint.name,
         is_picked ? running->sockets().Address(endpoint) : endpoint.listen.ToString(),
@@ -46,11 +51,13 @@ StatusOr<SwappedEndpoints> EndpointsToSwap(RuntimeClusters& clusters, const std:
   return endpoints;
 }
 
-Status TakeAddresses(RuntimeClusters& clusters, const std::string& id, const std::string& from,
-                     StoreTransaction& transaction, ChangeSummary& summary) {
+Status TakeAddresses(RuntimeClusters& clusters, const SwappedCluster& taker,
+                     const std::string& from, StoreTransaction& transaction,
+                     ChangeSummary& summary) {
+  const std::string& id = taker.id;
   ASSIGN_OR_RETURN(const SwappedEndpoints own, EndpointsToSwap(clusters, id));
   ASSIGN_OR_RETURN(const SwappedEndpoints others, EndpointsToSwap(clusters, from));
-  const auto edit = [&](ClusterSpec& spec, const ClusterConfig&) {
+  const auto edit = [&](ClusterSpec& spec, const ClusterConfig& cluster) {
     for (const auto& [label, endpoint] : own) {
       if (const auto other = others.find(label); other != others.end()) {
         SpecValue moved{{"listen", other->second.address}};
@@ -65,7 +72,7 @@ Status TakeAddresses(RuntimeClusters& clusters, const std::string& id, const std
                         endpoint.address, id, from, endpoint.name));
       }
     }
-    return OkStatus();
+    return taker.edit ? taker.edit(spec, cluster) : OkStatus();
   };
   ASSIGN_OR_RETURN(const SpecProposal proposal,
                    ProposeChange(clusters.specs(), id, {.edit = edit, .swaps_addresses = true}));
@@ -73,31 +80,45 @@ Status TakeAddresses(RuntimeClusters& clusters, const std::string& id, const std
 }
 
 /// An edit that changes nothing completes when the hosts have applied the stored spec.
-void AwaitSwap(RuntimeClusters& clusters, const std::string& id, ChangeSummary& summary,
+void AwaitSwap(RuntimeClusters& clusters, const std::string& id, std::vector<std::string>& pending,
                const std::function<void()>& done) {
   const auto nothing = [](ClusterSpec&, const ClusterConfig&) { return OkStatus(); };
   ChangeCluster(
-      clusters, id, {nothing}, [id, &summary, done](const StatusOr<ChangeSummary>& applied) {
+      clusters, id, {nothing}, [id, &pending, done](const StatusOr<ChangeSummary>& applied) {
         if (!applied.ok())
-          summary.pending.push_back(fmt::format("cluster {}: {}", id, MessageOf(applied.status())));
+          pending.push_back(fmt::format("cluster {}: {}", id, MessageOf(applied.status())));
         for (const HostOutcome& host : applied.value_or(ChangeSummary()).hosts)
           if (host.state != HostOutcome::State::kApplied)
-            summary.pending.push_back(
-                fmt::format("cluster {} on host {}: {}", id, host.host, host.detail));
+            pending.push_back(fmt::format("cluster {} on host {}: {}", id, host.host, host.detail));
         done();
       });
 }
 
 }  // namespace
 
+StatusOr<ChangeSummary> AddEndpointSwap(RuntimeClusters& clusters, const SwappedCluster& one,
+                                        const SwappedCluster& other,
+                                        StoreTransaction& transaction) {
+  ChangeSummary summary;
+  RETURN_IF_ERROR(TakeAddresses(clusters, one, other.id, transaction, summary));
+  RETURN_IF_ERROR(TakeAddresses(clusters, other, one.id, transaction, summary));
+  return summary;
+}
+
+void AwaitEndpointSwap(RuntimeClusters& clusters, const std::string& one, const std::string& other,
+                       const std::function<void(const std::vector<std::string>& pending)>& done) {
+  const auto pending = std::make_shared<std::vector<std::string>>();
+  const auto arrive = Countdown(2, [pending, done] { done(*pending); });
+  for (const std::string& id : {one, other}) AwaitSwap(clusters, id, *pending, arrive);
+}
+
 void SwapEndpoints(RuntimeClusters& clusters, const std::string& one, const std::string& other,
                    const ChangeCallback& done) {
   if (other.empty() || one == other) return done(InvalidArgument("specify two different clusters"));
   const auto summary = std::make_shared<ChangeSummary>();
   const auto swap = [=, &clusters](StoreTransaction& transaction) {
-    *summary = {};
-    RETURN_IF_ERROR(TakeAddresses(clusters, one, other, transaction, *summary));
-    return TakeAddresses(clusters, other, one, transaction, *summary);
+    ASSIGN_OR_RETURN(*summary, AddEndpointSwap(clusters, {one}, {other}, transaction));
+    return OkStatus();
   };
   clusters.store().Update(swap, [=, &clusters](const Status& stored) {
     if (absl::IsUnavailable(stored))
@@ -105,8 +126,10 @@ void SwapEndpoints(RuntimeClusters& clusters, const std::string& one, const std:
           Unavailable("{}. Check the addresses with `sixfoldctl cluster list` before you try again",
                       MessageOf(stored)));
     if (!stored.ok()) return done(stored);
-    const auto arrive = Countdown(2, [summary, done] { done(*summary); });
-    for (const std::string& id : {one, other}) AwaitSwap(clusters, id, *summary, arrive);
+    AwaitEndpointSwap(clusters, one, other, [summary, done](const auto& pending) {
+      summary->pending = pending;
+      done(*summary);
+    });
   });
 }
 

@@ -18,7 +18,7 @@ JSON_STRUCT(CpuTime) {
 
 JSON_STRUCT(InstanceReport) {
   JSON_REQUIRED(process, hung);
-  JSON_OPTIONAL(page, pending_reboot, super_read_only, backtracking);
+  JSON_OPTIONAL(page, pending_reboot, super_read_only, backtracking, standby);
   json.Optional("processor_time", value.cpu_time);
 }
 

@@ -47,6 +47,7 @@ struct InstanceReport {
   std::optional<CpuTime> cpu_time;  // Set only if auto scaling uses the CPU metric.
   bool super_read_only = false;
   bool backtracking = false;
+  bool standby = false;
 };
 
 /// Describes a host's part in upgrades (host/upgrade/cluster_upgrade.h).

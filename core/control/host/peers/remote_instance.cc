@@ -21,6 +21,7 @@ void RemoteInstance::Poll(uint64_t) {
   page_ = found->second.page;
   hung_ = found->second.hung;
   super_read_only_ = found->second.super_read_only;
+  standby_ = found->second.standby;
   cpu_time_ = found->second.cpu_time;
   pending_reboot_ = found->second.pending_reboot;
   Mirror();

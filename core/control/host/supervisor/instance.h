@@ -81,6 +81,8 @@ class Instance {
   bool hung() const { return hung_; }
   /// Returns true if the global variable `super_read_only` is on, so that no account can write.
   bool super_read_only() const { return super_read_only_; }
+  /// Returns true for the writer of a cluster that is the standby of a blue/green deployment.
+  bool standby() const { return standby_; }
   /// Returns true if a backtrack keeps the instance from serving clients, or has ended its process.
   bool backtracking() const { return backtracking_; }
   /// Returns true if the instance is ready and no backtrack or seeding keeps clients away from it.
@@ -100,6 +102,7 @@ class Instance {
   std::optional<topology::ProbeResult> probe_result_;  // It is empty for a local instance.
   bool hung_ = false;
   bool super_read_only_ = false;
+  bool standby_ = false;
   bool backtracking_ = false;
   std::vector<std::string> pending_reboot_;
 };

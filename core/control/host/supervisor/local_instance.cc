@@ -37,7 +37,7 @@ LocalInstance::LocalInstance(EventLoop& loop, ProcessTable& table, const Cluster
 
 void LocalInstance::ForgetProcess(const ProcessEnd& end) {
   page_.reset();
-  hung_ = probe_failed_ = super_read_only_ = false;
+  hung_ = probe_failed_ = super_read_only_ = standby_ = false;
   backtracking_ = end.exit_status == topology::kRestartExitStatus;
   configuration_.clear();
   pending_reboot_.clear();
@@ -159,6 +159,7 @@ void LocalInstance::Probe(uint64_t now_ms) {
         if (!reply.ok()) return;
         const auto status = TryParseJsonText(*reply).get<messages::InstanceStatusResult>();
         super_read_only_ = status.super_read_only;
+        standby_ = status.standby;
         backtracking_ = status.backtracking;
       });
 }

@@ -4,7 +4,8 @@
 // `allow`.
 //
 // For an existing cluster, `instances` and `endpoints` map the names of entries to their patches.
-// For a new cluster they are lists, as in the file (fleet/lifecycle/cluster_definition.h).
+// For a new cluster they are lists, as in the file (fleet/lifecycle/cluster_definition.h). A
+// mapping of `instances` patches the instances that a new cluster inherits.
 //
 // These functions check only the shape of a patch. The configuration parser validates its values.
 #pragma once

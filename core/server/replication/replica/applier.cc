@@ -44,6 +44,7 @@ Applier::Applier(const ReplicaContext& context, ReplicaConfiguration configurati
       configuration_(std::move(configuration)),
       until_(UntilCondition::Parse(configuration_.until)),
       progress_(std::move(progress)) {
+  configuration_.filter.set_includes_system_schemas(configuration_.source.is_production());
   context_.status.Update([](ReplicaStatus& status) {
     status.applier = {.running = true, .state = std::string(kApplierIdle)};
   });

@@ -63,9 +63,9 @@ GroupApplier::GroupApplier(const ReplicaContext& context, const ReplicaConfigura
       session_(session),
       progress_(std::move(progress)) {
   const uint64_t conversions = context.Variable("replica_type_conversions");
-  rows_.emplace(
-      session, parents,
-      TypeConversions{.lossy = (conversions & 1) != 0, .non_lossy = (conversions & 2) != 0});
+  const bool non_lossy = (conversions & 2) != 0 || configuration.source.is_production();
+  rows_.emplace(session, parents,
+                TypeConversions{.lossy = (conversions & 1) != 0, .non_lossy = non_lossy});
   if (context.server.instance().transactions()->binlog().enabled())
     own_server_id_ = static_cast<uint32_t>(context.Variable("server_id"));
   session_.session().BeginClientStatement();

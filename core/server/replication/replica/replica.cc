@@ -1,6 +1,7 @@
 #include "core/server/replication/replica/replica.h"
 
 #include "core/base/log.h"
+#include "core/cluster/topology/data_dir_identity.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/txn/binlog/binary_log.h"
 #include "core/engine/txn/merged_cursor.h"
@@ -8,6 +9,7 @@
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/server/instance.h"
+#include "core/server/replication/blue_green/blue_green_side.h"
 #include "core/server/replication/replica/applier.h"
 #include "core/server/replication/replica/gtid_state.h"
 #include "core/server/replication/replica/receiver.h"
@@ -29,6 +31,7 @@ void ApplySourceOptions(const replication::ReplicaOptions& options,
   std::optional<uint64_t> offset;
   for (const auto& [name, value] : options) {
     if (name == "SOURCE_HOST" || name == "SOURCE_PORT") *position = {};
+    if (name == "SOURCE_HOST" || name == "SOURCE_PORT") source->production_socket.clear();
     if (name == "SOURCE_LOG_FILE") {
       file = value;
     } else if (name == "SOURCE_LOG_POS") {
@@ -99,6 +102,24 @@ void Replica::Supervise() {
   }
 }
 
+void Replica::Reassign(const replication::SourceSettings* source,
+                       const ReplicaStore::Body& change) {
+  MutexLock lock(mutex_);
+  StopThreads({});
+  resumed_ = false;
+  has_started_ = true;
+  Update([&](ReplicaStore& store, ReplicaConfiguration& configuration) {
+    configuration = {.source = source != nullptr ? *source : replication::SourceSettings(),
+                     .receiver_started = source != nullptr,
+                     .applier_started = source != nullptr,
+                     .timeline = configuration.timeline};
+    store.SetPosition({});
+    store.SetUnfinishedAttempts(0);
+    change(store);
+  });
+  status_.Update([](ReplicaStatus& status) { status = {}; });
+}
+
 void Replica::Resume() {
   if (applier_ != nullptr && applier_->lost_position()) StopThreads({});
   if (resumed_) return;
@@ -127,8 +148,12 @@ void Replica::StartThreads(ReplicaThreads threads) {
     progress.applied = store.AppliedGtids();
   });
   progress.executed = GtidState::Read(transactions()).executed;
-  progress.events_to_skip = context_.Variable("sql_replica_skip_counter");
+  if (!configuration.source.is_production())
+    progress.events_to_skip = context_.Variable("sql_replica_skip_counter");
   if (!std::exchange(queue_is_valid_, true)) queue_.Reset(progress.position);
+  if (configuration.source.is_production())
+    configuration.source.production_socket.insert(
+        0, topology::DeploymentDataDir(server_.instance().cluster()));
   if (threads.receiver && receiver_ == nullptr)
     receiver_ = std::make_unique<Receiver>(context_, configuration.source);
   if (threads.applier && applier_ == nullptr)
@@ -163,6 +188,14 @@ void Replica::BeginStatement() {
   Resume();
 }
 
+void Replica::RequireNoBlueGreenDeployment(std::string_view action) const {
+  if (!server_.blue_green().is_member()) return;
+  throw SqlError(ErrorCode::kOptionPreventsStatement, "HY000",
+                 fmt::format("This cluster is in a blue/green deployment, so it cannot {}. A "
+                             "switchover could then lose transactions",
+                             action));
+}
+
 void Replica::RequireStopped(ReplicaThreads threads) const {
   if (threads.receiver && (receiver_ != nullptr || applier_ != nullptr))
     throw MakeError(ErrorCode::kReplicaChannelMustStop, "");
@@ -183,6 +216,7 @@ void Replica::Update(const Change& change) {
 void Replica::ChangeSource(const replication::ReplicaOptions& options) {
   MutexLock lock(mutex_);
   BeginStatement();
+  RequireNoBlueGreenDeployment("change its source");
   RequireStopped({});
   DiscardQueue();
   Update([&](ReplicaStore& store, ReplicaConfiguration& configuration) {
@@ -197,6 +231,7 @@ void Replica::ChangeSource(const replication::ReplicaOptions& options) {
 void Replica::ChangeFilter(const FilterRules& rules) {
   MutexLock lock(mutex_);
   BeginStatement();
+  RequireNoBlueGreenDeployment("filter its replication");
   RequireStopped({.receiver = false});
   Update([&](ReplicaStore&, ReplicaConfiguration& configuration) {
     for (const auto& [name, items] : rules) configuration.filter.Set(name, items);
@@ -207,6 +242,8 @@ bool Replica::Start(ReplicaThreads threads, const replication::ReplicaOptions& u
   UntilCondition::Parse(until);
   MutexLock lock(mutex_);
   BeginStatement();
+  if (context_.Variable("sql_replica_skip_counter") != 0)
+    RequireNoBlueGreenDeployment("start replication until sql_replica_skip_counter is set to 0");
   if (!until.empty()) RequireStopped({.receiver = false});
   threads = {threads.receiver && receiver_ == nullptr, threads.applier && applier_ == nullptr};
   if (!threads.receiver && !threads.applier) return false;
@@ -238,6 +275,7 @@ bool Replica::Stop(ReplicaThreads threads) {
 void Replica::Reset(bool all) {
   MutexLock lock(mutex_);
   BeginStatement();
+  RequireNoBlueGreenDeployment("reset its replication");
   RequireStopped({});
   DiscardQueue();
   Update([&](ReplicaStore& store, ReplicaConfiguration& configuration) {
@@ -254,6 +292,7 @@ void Replica::Reset(bool all) {
 void Replica::SetGtidPurged(std::string_view text) {
   MutexLock lock(mutex_);
   BeginStatement();
+  RequireNoBlueGreenDeployment("change gtid_purged");
   RequireStopped({.receiver = false});
   ReplicaStore::Update(transactions(), [&](ReplicaStore& store) {
     binlog::GtidSet gtids = GtidsAddedToPurged(text, GtidState::Read(transactions()));

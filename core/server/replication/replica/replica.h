@@ -6,7 +6,8 @@
 //
 // Thread-safe. The functions that change something return when that is durable. They throw
 // ER_OPTION_PREVENTS_STATEMENT (1290) unless this instance is the writer, and the errors of a
-// commit.
+// commit. In a blue/green deployment, those that could make the standby miss a transaction throw
+// that error too.
 #pragma once
 
 #include <memory>
@@ -52,6 +53,11 @@ class Replica final : public plan::ReplicationProgress {
   void StartSupervisor();
   /// Stops all threads for good, without changing the configuration.
   void Shutdown();
+  /// Does at once what the supervisor thread does periodically.
+  void Supervise();
+  /// Stops the threads, and commits `change` together with a new source, or none if `source` is
+  /// null. The next Supervise() starts the threads for that source.
+  void Reassign(const replication::SourceSettings* source, const ReplicaStore::Body& change);
 
   /// Throws ER_REPLICA_CHANNEL_MUST_STOP (3081) if a thread is running, and the errors of
   /// SourceSettings::Set().
@@ -90,11 +96,11 @@ class Replica final : public plan::ReplicationProgress {
 
   bool IsWriter() const;
   txn::TransactionManager& transactions() const;
-  void Supervise();
   /// Starts the threads that the configuration asks for, if this writer has not done so yet.
   void Resume() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// Requires the writer, calls Resume(), and disposes of the threads that have ended.
   void BeginStatement() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void RequireNoBlueGreenDeployment(std::string_view action) const;
   void RequireStopped(ReplicaThreads threads) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// Commits a change of the configuration and of other records.
   void Update(const Change& change) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);

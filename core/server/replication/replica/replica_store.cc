@@ -13,7 +13,7 @@ namespace {
 
 constexpr char kReplicaRecordVersion = 1;
 constexpr std::string_view kConfigurationRecord = "configuration", kPositionRecord = "position";
-constexpr std::string_view kAttemptsRecord = "attempts";
+constexpr std::string_view kAttemptsRecord = "attempts", kBlueGreenRecord = "blue_green";
 constexpr std::string_view kGtidsRecord = "gtids", kPreparedRecords = "xa/";
 
 void RequireIntactRecord(bool intact, std::string_view name) {
@@ -191,6 +191,14 @@ void ReplicaStore::RemovePrepared(std::string_view gtrid, std::string_view bqual
 
 void ReplicaStore::RemoveAllPrepared() {
   txn::DeleteReplicaRecords(transaction_, kPreparedRecords);
+}
+
+std::optional<std::string> ReplicaStore::BlueGreenRoles() {
+  return ReadVersioned(transaction_, kBlueGreenRecord);
+}
+
+void ReplicaStore::SetBlueGreenRoles(std::string_view record) {
+  WriteVersioned(transaction_, kBlueGreenRecord, record);
 }
 
 }  // namespace sixfold::server

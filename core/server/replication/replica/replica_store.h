@@ -72,6 +72,12 @@ class ReplicaStore {
   void RemovePrepared(std::string_view gtrid, std::string_view bqual);
   void RemoveAllPrepared();
 
+  /// Returns the record of BlueGreenSide, or nullopt if the cluster was never in a deployment.
+  std::optional<std::string> BlueGreenRoles();
+  void SetBlueGreenRoles(std::string_view record);
+
+  txn::Transaction& transaction() { return transaction_; }
+
  private:
   txn::Transaction& transaction_;
 };

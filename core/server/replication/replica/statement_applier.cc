@@ -15,6 +15,7 @@
 #include "core/server/instance.h"
 #include "core/server/limits/statement_crash_context.h"
 #include "core/server/mysql/client_text.h"
+#include "core/server/replication/blue_green/blue_green_side.h"
 #include "core/server/replication/replica/applier_session.h"
 #include "core/server/replication/replica/divergent_statements.h"
 #include "core/server/replication/replica/source_statement.h"
@@ -248,7 +249,8 @@ FilterResult ApplySourceStatement(ApplierSession& session,
   }
   sql::Statement& tree = statement.tree();
   if (query.has_mariadb_sql_mode) RequireIndependenceFromSqlMode(tree);
-  DisableReplicatedEvent(&tree);
+  // The standby of a blue/green deployment runs no events until it becomes production.
+  if (!session.session().server().blue_green().is_member()) DisableReplicatedEvent(&tree);
   RemoveExecutionHints<sql::AlterTableStatement>(&tree);
   RemoveExecutionHints<sql::CreateIndexStatement>(&tree);
   RemoveExecutionHints<sql::DropIndexStatement>(&tree);

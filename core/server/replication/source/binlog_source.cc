@@ -57,9 +57,11 @@ void BinlogSource::DefineComputedVariables() {
   });
 }
 
-void BinlogSource::Configure() {
+void BinlogSource::Configure(bool needs_column_names) {
+  const auto metadata =
+      static_cast<binlog::RowMetadata>(BinlogSetting(globals_, "binlog_row_metadata"));
   log_.Configure(BinlogSetting(globals_, "max_binlog_size"),
-                 static_cast<binlog::RowMetadata>(BinlogSetting(globals_, "binlog_row_metadata")));
+                 needs_column_names ? binlog::RowMetadata::kFull : metadata);
 }
 
 void BinlogSource::PurgeExpired() {

@@ -47,8 +47,9 @@ class BinlogSource {
   BinlogSource(const Clock& clock, Instance& instance, ServerVariables& variables);
 
   txn::BinaryLog& log() { return log_; }
-  /// Applies the current values of the global variables.
-  void Configure();
+  /// Applies the current values of the global variables. `needs_column_names` overrules
+  /// binlog_row_metadata.
+  void Configure(bool needs_column_names);
   /// Removes the oldest file if it has expired. Call it once a second, from one thread.
   void PurgeExpired();
 

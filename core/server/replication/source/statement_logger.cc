@@ -211,7 +211,7 @@ std::string NumberingClauses(Session& session, const sql::AlterTableStatement& a
 
 bool IsExcludedFromBinlog(Session& session, const sql::Statement& tree) {
   const auto* maintain = TryAs<sql::MaintainTableStatement>(&tree);
-  return sql::HasTrait(tree, sql::Trait::kTemporaryDdl) ||
+  return session.statement().alters_standby() || sql::HasTrait(tree, sql::Trait::kTemporaryDdl) ||
          ChangesTemporaryTablesOnly(session, tree) || (maintain != nullptr && maintain->no_binlog);
 }
 

@@ -243,6 +243,19 @@ def global_database(s):
     west.manage("switchover", "--to", s.cluster.id, timeout_s=WAIT_S)
 
 
+def blue_green(s):
+    s.config["parameters"] = {"binlog_format": "ROW"}
+    yield
+    yield
+    green = f"{s.cluster.id}-g"
+    s.ctl("blue-green", "create", "change", "--green-id", green)
+    for verb in ("switchover", "switch-back"):
+        s.ctl("blue-green", verb, "change")
+        s.change()
+    s.ctl("cluster", "modify", green, "--no-deletion-protection")
+    s.ctl("blue-green", "delete", "change", "--delete-green")
+
+
 def clone(s):
     yield
     yield
@@ -295,5 +308,5 @@ def aws_services(s):
 
 # The checks run in this order, and the preparations in the reverse order. The features that restart the processes come first.
 FEATURES = (backtrack, upgrade, serverless, pause, time_travel, global_database, multi_master, write_forwarding, remote_instances, storage_nodes,
-            log_only_copies, encryption, auto_scaling, binary_log, external_source, clone, restore, compare, iam_authentication, data_api,
-            aws_services)
+            log_only_copies, encryption, auto_scaling, binary_log, external_source, blue_green, clone, restore, compare, iam_authentication,
+            data_api, aws_services)

@@ -58,6 +58,7 @@ function healthBadge() {
   const { health, pause } = state.status;
   if (isPaused()) return badge({ pausing: "Pausing", paused: "Paused", resuming: "Resuming" }[pause.state]);
   if (health.secondary) return health.ok ? badge("Healthy secondary", "good") : badge("Degraded secondary", "bad");
+  if (health.standby && health.ok) return badge("Healthy standby", "good");
   return health.ok ? badge("Healthy", "good") : badge(health.writable ? "Degraded" : "Degraded: not writable", "bad");
 }
 
