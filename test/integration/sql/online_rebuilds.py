@@ -172,6 +172,7 @@ class OnlineRebuilds(IntegrationTest):
     def test_a_copying_alter_allows_concurrent_reads(self):
         lower, upper = "PARTITION p VALUES LESS THAN (100)", "PARTITION q VALUES LESS THAN MAXVALUE"
         with self.cluster() as cluster:
+            cluster.query("SET GLOBAL restrict_fk_on_non_standard_key = OFF")  # The key by_id is not unique.
             for options, change in (("", "MODIFY k BIGINT"),
                                     ("", "ADD FOREIGN KEY (k) REFERENCES t (id), LOCK = SHARED"),
                                     (f"PARTITION BY RANGE (id) ({upper})", f"REORGANIZE PARTITION q INTO ({lower}, {upper})")):
