@@ -36,7 +36,7 @@ class KeyRotation(IntegrationTest):
 
     def test_guide(self):
         key_file = self.disk.directory / "guide.key"
-        generate, section, status, rotate, read_logs = guide_blocks(key_file)
+        generate, section, status, rotate, _, read_logs = guide_blocks(key_file)
         subprocess.run([self.build / "bin/sixfoldctl", *shlex.split(generate)[1:]], check=True, capture_output=True)
         with ClusterOnDisk(self.build, self.disk, **yaml.safe_load(section)) as cluster:
             first, first_key = cluster.encryption(), key_file.read_text()

@@ -172,10 +172,11 @@ class FirstDelivery(AwsTest):
         self.assertEqual(set(self.fake.groups[f"/aws/rds/cluster/{cluster.id}/error"]), instances)
         self.assertLessEqual(set(self.fake.groups[f"/aws/rds/cluster/{cluster.id}/general"]), instances)
 
-    def test_publishing_without_an_endpoint_is_refused(self):
+    def test_without_an_endpoint_the_rds_option_is_only_stored_and_the_key_is_refused(self):
         with self.cluster(change=one_instance) as cluster:
-            with self.assertAwsError("InvalidParameterValue", "set aws.region"):
-                DbCluster(cluster.client(), "shop").create(EnableCloudwatchLogsExports=["error"])
+            created = DbCluster(cluster.client(), f"{cluster.id}-shop").create(EnableCloudwatchLogsExports=["error"])
+            self.assertEqual(created.describe()["EnabledCloudwatchLogsExports"], ["error"])
+            self.assertIn("has no endpoint for CloudWatch Logs", next(cluster.directory.rglob("rds-api.log")).read_text())
             cluster.rewrite(lambda config: config.update(cloudwatch={"logs": ["error"]}))
             self.assertIn("set aws.region", cluster.ctl("apply", check=False).stderr)
             cluster.rewrite(lambda config: config.pop("cloudwatch"))
