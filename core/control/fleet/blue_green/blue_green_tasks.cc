@@ -172,8 +172,13 @@ class SwitchoverTask final : public BlueGreenTask {
 
  private:
   void Step(const BlueGreenRecord* record) override {
-    if (record == nullptr || record->state == BlueGreenState::kDeleting ||
-        record->switchover.term != parameters().value("term", uint64_t{0}))
+    const bool is_requested =
+        record != nullptr && record->switchover.term == parameters().value("term", uint64_t{0});
+    if (is_requested && record->switchover.is_complete)
+      result_ = JsonObject::Of({{"deployment", service_.Summarize(*record)}});
+    const bool is_superseded = !is_requested || record->state == BlueGreenState::kDeleting;
+    if (is_superseded && result_) return context_.Finish(*result_);
+    if (is_superseded)
       return context_.Finish(Aborted(
           "deployment {} has changed since the request; `sixfoldctl cluster list` shows which "
           "cluster has the addresses",
@@ -202,10 +207,12 @@ class SwitchoverTask final : public BlueGreenTask {
     if (!completed_ms_) completed_ms_ = now_ms;
     if (!IsFollowing(record) && now_ms < *completed_ms_ + kReverseReplicationWaitMs)
       return ShowPhase("starting the replication to the former production cluster");
-    context_.Finish(JsonObject::Of({{"deployment", service_.Summarize(record)}}));
+    context_.Finish(*result_);
   }
 
   std::optional<uint64_t> completed_ms_;
+  /// Set once the switchover is complete. A later deletion or switchover does not make it fail.
+  std::optional<JsonObject> result_;
 };
 
 class DeleteBlueGreenTask final : public BlueGreenTask {
