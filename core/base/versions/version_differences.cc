@@ -40,6 +40,8 @@ constexpr VersionDifference kRows[] = {
     {kSyntax, "STOP SLAVE",                     kRemoved, "STOP REPLICA"},
     {kSyntax, "LOW_PRIORITY WRITE",             kRemoved, "WRITE"},
     {kSyntax, "floating-point AUTO_INCREMENT",  kRemoved, "an integer type"},
+    {kSyntax, "EXPLAIN FOR SCHEMA",             kAdded},
+    {kSyntax, "EXPLAIN INTO",                   kAdded},
     {kSyntax, "histogram update mode",          kAdded},
 
     {kReservedWord, "MASTER_BIND",                   kRemoved},

@@ -1,6 +1,6 @@
 // The table of all differences between the engine versions. Other code asks this table by the name
-// of a statement, variable or privilege, and never compares versions itself. Whatever has no row is
-// the same in all versions.
+// of a statement, variable or privilege, and never compares versions itself. An item that is not
+// in the table behaves alike in all versions.
 //
 // Sources: MySQL 8.4 Reference Manual, "What Is New in MySQL 8.4 since MySQL 8.0"; Amazon Aurora
 // User Guide, "Aurora MySQL version 8.4 compatible with MySQL 8.4".

@@ -50,9 +50,15 @@ class ExplainPlan final : public Plan {
  public:
   StatementResult Run(Execution& execution, ResultSink& sink) const override {
     StatementResult result;
-    result.has_rows = true;
     if (!pinned_note_.empty())
       execution.session().diagnostics().Add(types::Severity::kNote, ErrorCode::kYes, pinned_note_);
+    if (variable_) {
+      const std::string json = ExplainJson(Blocks());
+      execution.session().SetUserVariable(*variable_, types::Value::String(json),
+                                          ExplainText(UINT16_MAX));
+      return result;
+    }
+    result.has_rows = true;
     sink.BeginRows(columns);
     if (format_ == sql::ExplainFormat::kTraditional) {
       SendTable(sink, ScanNoteOf(execution));
@@ -71,6 +77,7 @@ class ExplainPlan final : public Plan {
   std::unique_ptr<Plan> inner_;
   sql::ExplainFormat format_ = sql::ExplainFormat::kTraditional;
   bool analyze_ = false;
+  std::optional<std::string> variable_;  // The target of EXPLAIN INTO.
   std::string pinned_note_;
   std::string change_;  // The DML keyword, such as "INSERT". Empty for a query.
 
@@ -308,7 +315,9 @@ std::unique_ptr<Plan> PlanExplain(SessionContext& session, const sql::Statement&
     default:
       break;
   }
-  if (plan->format_ == sql::ExplainFormat::kTraditional) {
+  if (explain.into) {
+    plan->variable_ = *explain.into;
+  } else if (plan->format_ == sql::ExplainFormat::kTraditional) {
     SetTraditionalColumns(plan.get());
   } else {
     plan->columns.push_back(ExplainColumn("EXPLAIN", ExplainText(UINT16_MAX)));

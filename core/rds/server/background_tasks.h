@@ -1,6 +1,6 @@
-// BackgroundTasks does the work of the RDS API that no request starts. Every five seconds, a thread
-// of its own applies the modifications that are due, and updates the delivery of events. All state
-// is in sixfoldd or on disk, so the work continues after a restart of the process.
+// BackgroundTasks does the work of the RDS API that no request starts. Every five seconds, its
+// thread applies the pending modifications that are due, and updates the delivery of events. All
+// state is in sixfoldd or on disk, so the work continues after a restart of the process.
 #pragma once
 
 #include <memory>

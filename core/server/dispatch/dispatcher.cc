@@ -31,6 +31,7 @@
 #include "core/server/replication/source/statement_logger.h"
 #include "core/server/server.h"
 #include "core/server/session/prepared_statements.h"
+#include "core/server/session/schema_scope.h"
 #include "core/server/session/session.h"
 #include "core/server/session/xa_branch.h"
 #include "core/server/variables/persisted_variables.h"
@@ -202,7 +203,7 @@ ExecutedStatement Dispatcher::Dispatch(const StatementRequest& request, exec::Re
       return RunQueryOrChange(request, sink);
     case Kind::kExplain:
       if (sql::As<sql::ExplainStatement>(tree).statement == nullptr) break;
-      return RunQueryOrChange(request, sink);
+      return RunExplain(request, sink);
     case Kind::kExecute:
       return RunExecute(request, sink);
     case Kind::kHandler:
@@ -242,6 +243,13 @@ ExecutedStatement Dispatcher::RunQueryOrChange(const StatementRequest& request,
     session_.settings().ApplyVariable(vars::InsertId(), {});
   }
   return executed;
+}
+
+ExecutedStatement Dispatcher::RunExplain(const StatementRequest& request, exec::ResultSink& sink) {
+  std::optional<SchemaScope> scope;
+  if (const auto schema = sql::As<sql::ExplainStatement>(*request.tree).schema)
+    scope.emplace(session_.settings(), RequireAccessibleSchema(session_, *schema).name);
+  return RunQueryOrChange(request, sink);
 }
 
 /// Runs EXECUTE in a stored program. The CommandRunner resolves a client's EXECUTE itself, so that

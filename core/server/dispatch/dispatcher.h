@@ -38,6 +38,7 @@ class Dispatcher {
 
  private:
   ExecutedStatement RunQueryOrChange(const StatementRequest& request, exec::ResultSink& sink);
+  ExecutedStatement RunExplain(const StatementRequest& request, exec::ResultSink& sink);
   ExecutedStatement RunExecute(const StatementRequest& request, exec::ResultSink& sink);
   ExecutedStatement RunHandler(const StatementRequest& request, exec::ResultSink& sink);
   ExecutedStatement RunCommit(const StatementRequest& request);

@@ -96,9 +96,15 @@ exec::StatementResult MaintainPartitions(StatementContext& context,
                                          const sql::AlterTableStatement& statement);
 
 // admin_statements.cc
-/// Changes the current database. Throws ER_NO_DB_ERROR (1046) for an empty name,
-/// ER_DBACCESS_DENIED_ERROR (1044) if access is denied, and ER_BAD_DB_ERROR (1049) if the database
-/// does not exist.
+struct AccessibleSchema {
+  std::string name;
+  const types::Collation* collation;
+};
+/// Returns a database that may become the current one. Throws ER_NO_DB_ERROR (1046) for an empty
+/// name, ER_DBACCESS_DENIED_ERROR (1044) if access is denied, and ER_BAD_DB_ERROR (1049) if the
+/// database does not exist.
+AccessibleSchema RequireAccessibleSchema(Session& session, std::string_view schema);
+/// Changes the current database. Throws like RequireAccessibleSchema().
 void UseSchema(Session& session, std::string_view schema);
 /// Executes SAVEPOINT, ROLLBACK TO SAVEPOINT or RELEASE SAVEPOINT.
 exec::StatementResult Savepoints(StatementContext& context, const sql::Statement& tree);

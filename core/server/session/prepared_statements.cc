@@ -247,21 +247,14 @@ void CompletePrepared(Session& session, Prepared* prepared) {
   if (prepared->parameter_count != parameters) prepared->ClearLongData();
 }
 
-RunningStatement::RunningStatement(Session& session, Prepared& prepared)
-    : session_(session),
-      prepared_(prepared),
-      switches_schema_(prepared.schema != session.current_schema() &&
-                       prepared.tree->kind != sql::Statement::Kind::kDropDatabase) {
+RunningStatement::RunningStatement(Session& session, Prepared& prepared) : prepared_(prepared) {
   prepared_.running = true;
-  if (!switches_schema_) return;
-  schema_ = prepared.schema;
-  session_.settings().SwapSchema(&schema_);
+  if (prepared.schema != session.current_schema() &&
+      prepared.tree->kind != sql::Statement::Kind::kDropDatabase)
+    schema_.emplace(session.settings(), prepared.schema);
 }
 
-RunningStatement::~RunningStatement() {
-  prepared_.running = false;
-  if (switches_schema_) session_.settings().SwapSchema(&schema_);
-}
+RunningStatement::~RunningStatement() { prepared_.running = false; }
 
 void BindParameters(Session& session, const Prepared& prepared,
                     const protocol::ExecuteRequest& request, Arena* arena,

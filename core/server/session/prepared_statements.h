@@ -21,6 +21,7 @@
 #include "core/engine/types/error/sql_error.h"
 #include "core/protocol/execute_request.h"
 #include "core/server/session/plan_slot.h"
+#include "core/server/session/schema_scope.h"
 
 namespace sixfold::sql {
 struct ExecuteStatement;
@@ -97,10 +98,8 @@ class RunningStatement {
   RunningStatement& operator=(const RunningStatement&) = delete;
 
  private:
-  Session& session_;
   Prepared& prepared_;
-  const bool switches_schema_;
-  std::string schema_;  // The session's own database, if it had to be switched.
+  std::optional<SchemaScope> schema_;
 };
 
 /// Owns the prepared statements of one session.

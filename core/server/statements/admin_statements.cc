@@ -56,11 +56,11 @@ exec::StatementResult Savepoints(StatementContext& context, const Statement& tre
   return {};
 }
 
-void UseSchema(Session& session, std::string_view schema) {
+AccessibleSchema RequireAccessibleSchema(Session& session, std::string_view schema) {
   if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
   for (std::string_view virtual_schema : {"information_schema", "performance_schema"}) {
     if (EqualsIgnoringCase(schema, virtual_schema)) {
-      return session.SetSchema(std::string(virtual_schema), &types::kUtf8mb3Collation);
+      return {std::string(virtual_schema), &types::kUtf8mb3Collation};
     }
   }
   const catalog::SchemaPtr found =
@@ -70,7 +70,12 @@ void UseSchema(Session& session, std::string_view schema) {
     throw MakeError(ErrorCode::kDbaccessDeniedError, account.user, account.host, schema);
   }
   if (found == nullptr) throw MakeError(ErrorCode::kBadDbError, schema);
-  session.SetSchema(std::string(schema), found->collation);
+  return {std::string(schema), found->collation};
+}
+
+void UseSchema(Session& session, std::string_view schema) {
+  AccessibleSchema found = RequireAccessibleSchema(session, schema);
+  session.SetSchema(std::move(found.name), found.collation);
 }
 
 bool TruncateSummaryTable(StatementRunner& runner, const sql::TruncateTableStatement& statement) {

@@ -13,6 +13,7 @@
 #include "core/server/dispatch/statements.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
+#include "core/server/session/schema_scope.h"
 #include "core/server/session/session.h"
 
 namespace sixfold::server {
@@ -36,22 +37,6 @@ std::string_view FormatClause(sql::ExplainFormat format) {
   }
 }
 
-/// Changes the session's current database for the lifetime of this object.
-class CurrentSchemaScope {
- public:
-  CurrentSchemaScope(Session& session, const std::string& schema)
-      : session_(session), saved_schema_(session.current_schema()) {
-    session.SetSchema(schema, nullptr);
-  }
-  ~CurrentSchemaScope() { session_.SetSchema(saved_schema_, nullptr); }
-  CurrentSchemaScope(const CurrentSchemaScope&) = delete;
-  CurrentSchemaScope& operator=(const CurrentSchemaScope&) = delete;
-
- private:
-  Session& session_;
-  std::string saved_schema_;
-};
-
 }  // namespace
 
 exec::StatementResult ExplainConnection(StatementContext& context,
@@ -67,7 +52,7 @@ exec::StatementResult ExplainConnection(StatementContext& context,
     context.session.RequirePrivilege("PROCESS", "", "", "");
   if (!found->has_info || !IsExplainable(found->info))
     throw MakeError(ErrorCode::kExplainNotSupported);
-  const CurrentSchemaScope schema(context.session, found->schema);
+  const SchemaScope schema(context.session.settings(), found->schema);
   return context.runner.RunInternal(
       fmt::format("EXPLAIN {}{}", FormatClause(statement.format), found->info), context.sink);
 }

@@ -1,6 +1,8 @@
 // Syntax tree nodes for SET, SHOW, EXPLAIN, account management and other administrative statements.
 #pragma once
 
+#include <optional>
+
 #include "core/engine/sql/ast/statement.h"
 
 namespace sixfold::sql {
@@ -167,7 +169,9 @@ struct ExplainStatement : Statement {
 
   bool analyze = false;
   ExplainFormat format = ExplainFormat::kDefault;
-  Statement* statement = nullptr;  // Null for EXPLAIN FOR CONNECTION.
+  std::optional<std::string_view> into;    // The user variable that receives the result.
+  std::optional<std::string_view> schema;  // The current database for `statement`.
+  Statement* statement = nullptr;          // Null for EXPLAIN FOR CONNECTION.
   Expression* connection = nullptr;
 };
 

@@ -149,6 +149,10 @@ Trait TraitsOfMaintenance(const MaintainTableStatement& statement) {
          If(statement.update_histogram || statement.drop_histogram, kDdl);
 }
 
+Trait TraitsOfExplain(const ExplainStatement& explain) {
+  return If(explain.statement != nullptr && !explain.schema, kPlannedWhenPrepared);
+}
+
 /// Returns the traits that depend on more than the kind of the statement.
 Trait TraitsOfClauses(const Statement& statement) {
   switch (statement.kind) {
@@ -166,7 +170,7 @@ Trait TraitsOfClauses(const Statement& statement) {
     case Kind::kShow:
       return TraitsOfShow(As<ShowStatement>(statement).show);
     case Kind::kExplain:
-      return If(As<ExplainStatement>(statement).statement != nullptr, kPlannedWhenPrepared);
+      return TraitsOfExplain(As<ExplainStatement>(statement));
     case Kind::kMaintainTable:
       return TraitsOfMaintenance(As<MaintainTableStatement>(statement));
     default:

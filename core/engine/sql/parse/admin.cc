@@ -233,6 +233,7 @@ Statement* Parser::ParseDescribe() {
     case K::kTable:
     case K::kValues:
     case K::kFor:
+    case K::kInto:
       return ParseExplainTail(explain);
     default:
       break;
@@ -245,11 +246,29 @@ Statement* Parser::ParseDescribe() {
   return Finish(describe);
 }
 
+void Parser::ParseExplainInto(ExplainStatement* explain) {
+  RequireSyntax("EXPLAIN INTO");
+  Expect(K::kInto);
+  if (!Is(T::kUserVariable)) SyntaxError();
+  explain->into = UserVariableName();
+  if (explain->format == ExplainFormat::kDefault)
+    throw MakeError(ErrorCode::kExplainIntoImplicitFormatNotSupported);
+  if (explain->format != ExplainFormat::kJson)
+    throw MakeError(ErrorCode::kExplainIntoFormatNotSupported,
+                    explain->format == ExplainFormat::kTree ? "TREE" : "TRADITIONAL");
+}
+
 Statement* Parser::ParseExplainTail(ExplainStatement* explain) {
+  if (Is(K::kInto) && !explain->analyze) ParseExplainInto(explain);
   if (Accept(K::kFor)) {
-    Expect(K::kConnection);
-    explain->connection = ParseUnary();
-    return Finish(explain);
+    if (Accept(K::kConnection)) {
+      if (explain->into) throw MakeError(ErrorCode::kExplainIntoForConnectionNotSupported);
+      explain->connection = ParseUnary();
+      return Finish(explain);
+    }
+    RequireSyntax("EXPLAIN FOR SCHEMA");
+    if (!Accept(K::kSchema)) Expect(K::kDatabase);
+    explain->schema = TableIdentifier();
   }
   switch (token_.keyword) {
     case K::kSelect:

@@ -493,6 +493,7 @@ class Parser {
   void ParseShowTable(ShowStatement* show);
   void ParseShowSchema(ShowStatement* show);
   Statement* ParseDescribe();
+  void ParseExplainInto(ExplainStatement* explain);
   Statement* ParseExplainTail(ExplainStatement* explain);
   Statement* ParseUse();
   Statement* ParseKill();

@@ -281,6 +281,16 @@ bool Printer::PrintAdministration(const Statement& statement) {
       Text("explain ");
       if (explain.analyze) Text("analyze ");
       Text(kFormats[static_cast<size_t>(explain.format)]);
+      if (explain.into) {
+        Text("into @");
+        Name(*explain.into);
+        Text(" ");
+      }
+      if (explain.schema) {
+        Text("for schema ");
+        Name(*explain.schema);
+        Text(" ");
+      }
       if (explain.statement != nullptr) {
         Print(*explain.statement);
       } else {

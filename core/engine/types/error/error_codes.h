@@ -1,5 +1,5 @@
 // Defines the codes of all SQL errors and warnings that the server raises. The value of an
-// enumerator is MySQL 8.0's error number, and its name follows MySQL's symbol: ER_DUP_ENTRY is
+// enumerator is MySQL's error number, and its name follows MySQL's symbol: ER_DUP_ENTRY is
 // kDupEntry. Spelling errors in MySQL's symbols are corrected.
 //
 // The error table in sql_error.cc holds the SQLSTATE and the message text of each code. For the few
@@ -906,6 +906,11 @@ enum class ErrorCode : uint16_t {
   kSrsUnusedProjParameterPresent = 4107,
   kGipkColumnExists = 4108,
   kGipkFailedAutoincColumnExists = 4109,
+  kExplainIntoImplicitFormatNotSupported = 6006,
+  kExplainIntoFormatNotSupported = 6007,
+  kExplainIntoForConnectionNotSupported = 6009,
+  kWarnDeprecatedNonStandardKey = 6124,
+  kFkNoUniqueIndexParent = 6125,
   kServerSourceFatalErrorReadingBinlog = 13114,
   kReplicaFatalError = 13117,
   kServerReplicaConversionFailed = 13146,

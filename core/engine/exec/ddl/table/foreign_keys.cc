@@ -78,20 +78,12 @@ const catalog::IndexDef* FindIndexStartingWith(const TableDef& parent,
 void CheckParentKeyIsUnique(SessionContext& session, const ForeignKeyDef& key,
                             const TableDef& parent) {
   constexpr std::string_view kVariable = "restrict_fk_on_non_standard_key";
-  constexpr ErrorCode kDeprecatedNonStandardKey{6124}, kFkNoUniqueIndexParent{6125};
   if (!ExistsIn(EngineVersionOf(session), DifferenceKind::kVariable, kVariable) ||
       IsUniqueKey(parent, key.parent_columns))
     return;
   if (session.UnsignedVariable(kVariable) != 0 && !AcceptsAllVersions(session))
-    throw SqlError(kFkNoUniqueIndexParent, "HY000",
-                   fmt::format("Failed to add the foreign key constraint. Missing unique key for "
-                               "constraint '{}' in the referenced table '{}'",
-                               key.name, key.parent_table));
-  session.diagnostics().Add(
-      types::Severity::kWarning, kDeprecatedNonStandardKey,
-      fmt::format("Foreign key '{}' refers to non-unique key or partial key. This is deprecated "
-                  "and will be removed in a future release.",
-                  key.name));
+    throw MakeError(ErrorCode::kFkNoUniqueIndexParent, key.name, key.parent_table);
+  session.diagnostics().Warn(ErrorCode::kWarnDeprecatedNonStandardKey, key.name);
 }
 
 /// `is_new` is false if the foreign key was already linked to this parent.
