@@ -202,6 +202,24 @@ class Requests(BlueGreenTest):
         session.execute("DELETE FROM t")
         pair.create().await_rows("SELECT id FROM load_test.t", (), on=self.green)
 
+    def test_the_binary_log_stays_on_until_the_deployment_is_deleted(self):
+        def restart_writer(cluster_id):
+            self.first.ctl("--cluster", cluster_id, "instance", "reboot", "db-1")
+            self.first.ctl("--cluster", cluster_id, "wait")
+
+        pair = self.start().create()
+        for cluster_id in (self.blue, self.green):
+            self.first.ctl("--cluster", cluster_id, "parameter", "set", "binlog_format=OFF")
+            restart_writer(cluster_id)
+            self.assertEqual(pair.query("SELECT @@log_bin", on=cluster_id), ((1,),))
+        for verb, row in (("switchover", 2), ("switch-back", 3)):
+            pair.query(f"INSERT INTO load_test.t (id) VALUES ({row})")
+            pair.ctl(verb)
+        self.assertEqual(pair.query("SELECT id FROM load_test.t ORDER BY id"), ((1,), (2,), (3,)))
+        pair.ctl("delete")
+        restart_writer(self.blue)
+        self.assertEqual(pair.query("SELECT @@log_bin"), ((0,),))
+
     def test_a_creation_that_fails_leaves_nothing(self):
         pair = self.start()
         self.first.allow_error("blue-green-create")

@@ -72,7 +72,7 @@ std::unique_ptr<storage::ReadView> OpenAtPromotion(TransactionManager& manager) 
 
 }  // namespace
 
-void BinaryLog::set_activation(std::function<Activation()> activation) {
+void BinaryLog::set_activation(std::function<Activation(storage::ReadView&)> activation) {
   MutexLock lock(mutex_);
   activation_ = std::move(activation);
 }
@@ -90,14 +90,15 @@ std::shared_ptr<storage::BatchTrailer> BinaryLog::sequencer() {
 }
 
 void BinaryLog::Open(storage::VolumeWriter& writer) {
-  Activation wanted;
+  decltype(activation_) activation;
   {
     MutexLock lock(mutex_);
-    if (activation_) wanted = activation_();
+    activation = activation_;
     sequencer_.reset();
     captures_.store(false);
   }
   manager_.RecordCommit(writer.durable());
+  const Activation wanted = activation ? activation(*OpenAtPromotion(manager_)) : Activation();
   std::optional<BinlogHead> head = BinlogStore(*OpenAtPromotion(manager_)).Head();
   const uint64_t removed = BinlogStore(*OpenAtPromotion(manager_)).LastRemovedNumber();
   // Continuing files that a backtrack has brought back would issue their later GTIDs again.

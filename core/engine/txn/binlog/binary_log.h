@@ -27,8 +27,9 @@ class BinaryLog {
 
   explicit BinaryLog(TransactionManager& manager) : manager_(manager) {}
 
-  /// Sets the function that Open() asks whether the log is wanted. Without one, the log is off.
-  void set_activation(std::function<Activation()> activation);
+  /// Sets the function that Open() asks whether the log is wanted. It receives a view of all
+  /// commits. Without such a function, the log is off.
+  void set_activation(std::function<Activation(storage::ReadView&)> activation);
   /// Applies max_binlog_size and binlog_row_metadata.
   void Configure(uint64_t max_file_bytes, binlog::RowMetadata metadata);
   /// Continues, starts or removes the log. Call it before `writer` accepts transactions. Throws
@@ -81,7 +82,7 @@ class BinaryLog {
   std::atomic<bool> captures_{false};
   std::atomic<binlog::RowMetadata> row_metadata_{binlog::RowMetadata::kMinimal};
   Mutex mutex_;
-  std::function<Activation()> activation_ ABSL_GUARDED_BY(mutex_);
+  std::function<Activation(storage::ReadView&)> activation_ ABSL_GUARDED_BY(mutex_);
   std::optional<uint64_t> max_file_bytes_ ABSL_GUARDED_BY(mutex_);
   std::shared_ptr<BinlogSequencer> sequencer_ ABSL_GUARDED_BY(mutex_);
 };

@@ -31,7 +31,7 @@ class BinaryLogTest : public testing::Test {
   }
 
   void Promote(BinaryLog::Activation activation) {
-    log().set_activation([activation] { return activation; });
+    log().set_activation([activation](storage::ReadView&) { return activation; });
     manager_.SetWriter(volume_.get());
   }
   BinaryLog& log() { return manager_.binlog(); }

@@ -40,9 +40,12 @@ void LockReplicaRecords(Transaction& transaction) {
   parts.row_locks.RequireGranted(outcome, LockWait::kWait);
 }
 
-// A record ends with its first piece that is not full.
 std::optional<std::string> ReadReplicaRecord(Transaction& transaction, std::string_view name) {
-  storage::ReadView& view = PartsOfReplica(transaction).views.Snapshot().Use();
+  return ReadReplicaRecord(PartsOfReplica(transaction).views.Snapshot().Use(), name);
+}
+
+// A record ends with its first piece that is not full.
+std::optional<std::string> ReadReplicaRecord(storage::ReadView& view, std::string_view name) {
   std::string record;
   for (uint64_t number = 0;; ++number) {
     std::string_view piece;

@@ -2,12 +2,16 @@
 // (docs/internals/formats/replica.md). A record is part of the write set of its transaction, so a
 // position commits together with the rows that were applied up to it.
 //
-// All functions need a running statement, and throw storage errors as SqlError.
+// A transaction must have a running statement. All functions throw storage errors as SqlError.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <string_view>
+
+namespace sixfold::storage {
+class ReadView;
+}
 
 namespace sixfold::txn {
 
@@ -20,6 +24,7 @@ void LockReplicaRecords(Transaction& transaction);
 
 /// Returns a record as of the transaction's snapshot, without its uncommitted changes.
 std::optional<std::string> ReadReplicaRecord(Transaction& transaction, std::string_view name);
+std::optional<std::string> ReadReplicaRecord(storage::ReadView& view, std::string_view name);
 
 /// Creates or replaces a record. The caller holds the lock. `name` contains no zero byte.
 void WriteReplicaRecord(Transaction& transaction, std::string_view name, std::string_view value);

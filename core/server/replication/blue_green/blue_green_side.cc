@@ -36,13 +36,25 @@ struct StoredRoles {
 };
 JSON_STRUCT(StoredRoles) { JSON_REQUIRED(roles, written_by); }
 
-StoredRoles ReadStoredRoles(ReplicaStore& store) {
-  const std::optional<std::string> record = store.BlueGreenRoles();
+StoredRoles ParseStoredRoles(const std::optional<std::string>& record) {
   const auto stored = record
                           ? ParseStruct<StoredRoles>(*record, "the record of the blue/green roles")
                           : StoredRoles();
   if (!stored.ok()) throw MakeError(ErrorCode::kReplicaFatalError, MessageOf(stored.status()));
   return *stored;
+}
+
+StoredRoles ReadStoredRoles(ReplicaStore& store) {
+  return ParseStoredRoles(store.BlueGreenRoles());
+}
+
+/// A clone or a restored copy of either cluster has another volume, and so is independent.
+BlueGreenRole RoleOfVolume(const messages::BlueGreenRoles& roles, const Uuid& uuid) {
+  const std::string volume = uuid.ToString();
+  if (roles.deployment.empty()) return BlueGreenRole::kIndependent;
+  if (volume == roles.production.volume) return BlueGreenRole::kProduction;
+  if (volume != roles.standby.volume) return BlueGreenRole::kIndependent;
+  return roles.is_moving ? BlueGreenRole::kRetiring : BlueGreenRole::kStandby;
 }
 
 ChangeKind KindOfChange(Session& session) {
@@ -73,13 +85,13 @@ BlueGreenSide::BlueGreenSide(Server& server) : server_(server), gate_(server.clo
   });
 }
 
-/// A clone or a restored copy of either cluster has another volume, and so is independent.
+bool BlueGreenSide::IsMember(storage::ReadView& view, const Uuid& volume) {
+  const Roles roles = ParseStoredRoles(ReplicaStore::BlueGreenRolesIn(view)).roles;
+  return RoleOfVolume(roles, volume) != BlueGreenRole::kIndependent;
+}
+
 BlueGreenRole BlueGreenSide::RoleIn(const Roles& roles) const {
-  const std::string volume = server_.instance().volume().ToString();
-  if (roles.deployment.empty()) return BlueGreenRole::kIndependent;
-  if (volume == roles.production.volume) return BlueGreenRole::kProduction;
-  if (volume != roles.standby.volume) return BlueGreenRole::kIndependent;
-  return roles.is_moving ? BlueGreenRole::kRetiring : BlueGreenRole::kStandby;
+  return RoleOfVolume(roles, server_.instance().volume());
 }
 
 void BlueGreenSide::Load() {

@@ -9,6 +9,7 @@
 // 3. The standby becomes production only if it has all GTIDs of the former production.
 // 4. A pause is not durable and ends by itself, so a switchover that is abandoned before step 2
 //    needs no undoing.
+// 5. The binary log of a member stays on, whatever the parameter binlog_format says.
 //
 // Thread-safe. Functions that throw, throw SqlError.
 #pragma once
@@ -17,11 +18,15 @@
 #include <string>
 
 #include "core/base/mutex.h"
+#include "core/base/uuid.h"
 #include "core/cluster/messages/blue_green.h"
 #include "core/server/dispatch/commit_gate.h"
 
 namespace sixfold::sql {
 struct Statement;
+}
+namespace sixfold::storage {
+class ReadView;
 }
 
 namespace sixfold::server {
@@ -33,6 +38,9 @@ class BlueGreenSide {
  public:
   /// `server` must outlive the object.
   explicit BlueGreenSide(Server& server);
+
+  /// Returns true if `view`, which shows the volume `volume`, assigns it a role in a deployment.
+  static bool IsMember(storage::ReadView& view, const Uuid& volume);
 
   /// Reads the role from the volume unless that has been done. Call it on a writer.
   void Load();

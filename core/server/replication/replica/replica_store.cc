@@ -24,8 +24,9 @@ void RequireIntactRecord(bool intact, std::string_view name) {
                               name));
 }
 
-std::optional<std::string> ReadVersioned(txn::Transaction& transaction, std::string_view name) {
-  std::optional<std::string> record = txn::ReadReplicaRecord(transaction, name);
+/// `source` is a transaction or a view.
+std::optional<std::string> ReadVersioned(auto& source, std::string_view name) {
+  std::optional<std::string> record = txn::ReadReplicaRecord(source, name);
   if (!record) return std::nullopt;
   RequireIntactRecord(record->starts_with(kReplicaRecordVersion), name);
   return record->substr(1);
@@ -195,6 +196,10 @@ void ReplicaStore::RemoveAllPrepared() {
 
 std::optional<std::string> ReplicaStore::BlueGreenRoles() {
   return ReadVersioned(transaction_, kBlueGreenRecord);
+}
+
+std::optional<std::string> ReplicaStore::BlueGreenRolesIn(storage::ReadView& view) {
+  return ReadVersioned(view, kBlueGreenRecord);
 }
 
 void ReplicaStore::SetBlueGreenRoles(std::string_view record) {

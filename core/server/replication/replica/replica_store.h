@@ -12,6 +12,9 @@
 #include "core/engine/replication/replication_filter.h"
 #include "core/engine/replication/source_settings.h"
 
+namespace sixfold::storage {
+class ReadView;
+}
 namespace sixfold::txn {
 class Transaction;
 class TransactionManager;
@@ -74,6 +77,7 @@ class ReplicaStore {
 
   /// Returns the record of BlueGreenSide, or nullopt if the cluster was never in a deployment.
   std::optional<std::string> BlueGreenRoles();
+  static std::optional<std::string> BlueGreenRolesIn(storage::ReadView& view);
   void SetBlueGreenRoles(std::string_view record);
 
   txn::Transaction& transaction() { return transaction_; }

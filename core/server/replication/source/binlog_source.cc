@@ -5,6 +5,7 @@
 #include "core/engine/txn/transaction_manager.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/server/instance.h"
+#include "core/server/replication/blue_green/blue_green_side.h"
 #include "core/server/variables/server_variables.h"
 #include "core/server/variables/variable_ids.h"
 
@@ -33,9 +34,15 @@ std::vector<BinlogSource::File> ListBinlogFiles(storage::ReadView& view) {
 
 BinlogSource::BinlogSource(const Clock& clock, Instance& instance, ServerVariables& variables)
     : clock_(clock), globals_(variables.globals()), log_(instance.transactions()->binlog()) {
-  log_.set_activation([&instance, &variables] {
-    return txn::BinaryLog::Activation{variables.parameters().EnablesBinaryLog(),
-                                      instance.WriterVolume()};
+  log_.set_activation([&instance, &variables](storage::ReadView& view) {
+    const Uuid volume = instance.WriterVolume();
+    const bool is_configured = variables.parameters().EnablesBinaryLog();
+    const bool is_kept = !is_configured && BlueGreenSide::IsMember(view, volume);
+    if (is_kept)
+      log::Warning(
+          "the binary log stays on although binlog_format is OFF, because the cluster is in a "
+          "blue/green deployment");
+    return txn::BinaryLog::Activation{is_configured || is_kept, volume};
   });
   DefineComputedVariables();
 }
