@@ -195,6 +195,8 @@ class Requests(BlueGreenTest):
             session.execute("DELETE FROM t")
         self.assertIn("blue/green deployment", self.first.api("PUT", "/v1/master_password", {"password": "another secret"})[1]["error"])
         for arguments in (("cluster", "delete", self.green, "--skip-final-snapshot"), ("cluster", "rename", self.blue, "other"),
+                          ("cluster", "swap-endpoints", self.blue, self.green), ("--cluster", self.green, "global", "create", "world"),
+                          ("cluster", "modify", self.green, "--engine-mode", "multimaster"),
                           ("blue-green", "create", "second"), ("--cluster", self.green, "blue-green", "create", "second")):
             self.assertIn("blue/green deployment", self.first.ctl(*arguments, check=False).stderr, arguments)
         pair.ctl("delete", "--delete-green")

@@ -21,8 +21,8 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/task_loop.h"
-#include "core/control/fleet/blue_green/blue_green_record.h"
 #include "core/control/host/supervisor/lifetime.h"
+#include "core/control/store/resources/blue_green_record.h"
 
 namespace sixfold::control {
 

@@ -65,13 +65,8 @@ BlueGreenService::BlueGreenService(ClusterLifecycle& lifecycle, Operations& oper
 }
 
 Status BlueGreenService::CheckIsNoMember(const std::string& cluster) const {
-  const BlueGreenRecord* const record =
-      catalog_.FindByMember(clusters_.catalog().records().at(cluster).storage_id);
-  if (record == nullptr || record->state == BlueGreenState::kDeleting) return OkStatus();
-  return FailedPrecondition(
-      "cluster {0} is in blue/green deployment {1}; end that first with `sixfoldctl blue-green "
-      "delete {1}`",
-      cluster, record->name);
+  return CheckNotInBlueGreen(clusters_.store(), cluster,
+                             clusters_.catalog().records().at(cluster).storage_id);
 }
 
 void BlueGreenService::WithRecord(const std::string& name, ResultCallback<BlueGreenRecord> next) {
@@ -106,6 +101,7 @@ StatusOr<BlueGreenRecord> BlueGreenService::Plan(CreateBlueGreenRequest& request
   if (!records.contains(request.source))
     return NotFound("cluster {} does not exist; see `sixfoldctl cluster list`", request.source);
   const ClusterRecord& blue = records.at(request.source);
+  RETURN_IF_ERROR(CheckIsNoMember(blue.id));
   RETURN_IF_ERROR(members_.CheckCanTakePart(blue));
   ASSIGN_OR_RETURN(const SpecCatalog::Cluster spec, clusters_.FindSpec(blue.id));
   if (spec->config.annotations.contains("MasterUserSecretArn"))
@@ -146,8 +142,9 @@ void BlueGreenService::Create(const CreateBlueGreenRequest& given, const Started
                                        request.source, blue->conflict));
       if (blue->roles.standby.volume == planned->blue.volume)
         return done(FailedPrecondition(
-            "cluster {} is the standby of a blue/green deployment. If `sixfoldctl blue-green list` "
-            "does not show that, its record has been lost; use a clone of the cluster instead",
+            "cluster {} is still the standby of a blue/green deployment. If `sixfoldctl blue-green "
+            "list` "
+            "shows no deployment, its record has been lost; use a clone of the cluster instead",
             request.source));
       BlueGreenRecord record = *planned;
       record.term = blue->roles.term + 1;

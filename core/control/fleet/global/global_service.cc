@@ -9,6 +9,7 @@
 #include "core/control/fleet/global/global_description.h"
 #include "core/control/fleet/global/global_task.h"
 #include "core/control/fleet/global/primary_change.h"
+#include "core/control/store/resources/blue_green_record.h"
 
 namespace sixfold::control {
 
@@ -51,6 +52,8 @@ Status GlobalService::CheckCanJoin(const std::string& cluster, bool loses_data) 
   const ClusterRecords& records = global_.clusters().catalog().records();
   const auto found = records.find(cluster);
   if (found == records.end()) return OkStatus();
+  RETURN_IF_ERROR(
+      CheckNotInBlueGreen(global_.clusters().store(), cluster, found->second.storage_id));
   if (found->second.state != ClusterState::kAvailable)
     return FailedPrecondition(
         "cluster {} is {}; only an available cluster can join a global cluster", cluster,

@@ -405,6 +405,7 @@ void ClusterLifecycle::Delete(const DeleteClusterRequest& request, const Started
     if (!record.ok()) return done(record.status());
     if (request.final_snapshot.empty() != request.skip_final_snapshot)
       return done(InvalidArgument("specify either --final-snapshot NAME or --skip-final-snapshot"));
+    if (const Status allowed = RunDeletionChecks(request.id); !allowed.ok()) return done(allowed);
     if (const Status allowed = CheckCanDelete(*record, !request.skip_final_snapshot); !allowed.ok())
       return done(allowed);
     if (record->origin == kFileOrigin && clusters_.owner().encryption.enabled())
@@ -412,7 +413,6 @@ void ClusterLifecycle::Delete(const DeleteClusterRequest& request, const Started
           "cluster {0} cannot be deleted, because its data key encrypts all clusters on these "
           "hosts. Drop its databases and run `sixfoldctl cluster stop {0}` instead",
           request.id));
-    if (const Status allowed = RunDeletionChecks(request.id); !allowed.ok()) return done(allowed);
     CheckSnapshots(request, [=, this](const Status& possible) {
       if (!possible.ok()) return done(possible);
       done(operations_.Start(kDeleteClusterKind, request.id,

@@ -3,6 +3,7 @@
 #include "core/control/fleet/lifecycle/cluster_modification.h"
 #include "core/control/fleet/lifecycle/switch_cluster_task.h"
 #include "core/control/host/supervisor/endpoint_sockets.h"
+#include "core/control/store/resources/blue_green_record.h"
 
 namespace sixfold::control {
 namespace {
@@ -117,6 +118,10 @@ void SwapEndpoints(RuntimeClusters& clusters, const std::string& one, const std:
   if (other.empty() || one == other) return done(InvalidArgument("specify two different clusters"));
   const auto summary = std::make_shared<ChangeSummary>();
   const auto swap = [=, &clusters](StoreTransaction& transaction) {
+    for (const std::string& id : {one, other}) {
+      ASSIGN_OR_RETURN(const SpecCatalog::Cluster cluster, clusters.specs().Find(id));
+      RETURN_IF_ERROR(CheckNotInBlueGreen(clusters.store(), id, cluster->config.storage_id()));
+    }
     ASSIGN_OR_RETURN(*summary, AddEndpointSwap(clusters, {one}, {other}, transaction));
     return OkStatus();
   };

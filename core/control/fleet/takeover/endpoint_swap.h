@@ -29,7 +29,7 @@ StatusOr<ChangeSummary> AddEndpointSwap(RuntimeClusters& clusters, const Swapped
 void AwaitEndpointSwap(RuntimeClusters& clusters, const std::string& one, const std::string& other,
                        const std::function<void(const std::vector<std::string>& pending)>& done);
 
-/// Stores the swap and waits for it.
+/// Stores the swap and waits for it. It is refused for a member of a blue/green deployment.
 void SwapEndpoints(RuntimeClusters& clusters, const std::string& one, const std::string& other,
                    const ChangeCallback& done);
 

@@ -5,6 +5,7 @@
 #include "core/base/versions/version_differences.h"
 #include "core/cluster/config/endpoints/endpoint_addresses.h"
 #include "core/cluster/topology/recorded_engine_version.h"
+#include "core/control/store/resources/blue_green_record.h"
 #include "core/control/store/spec/host_edits.h"
 #include "core/control/store/spec/host_record.h"
 #include "core/control/store/spec/port_assignment.h"
@@ -216,6 +217,9 @@ StatusOr<SpecProposal> ProposeChange(const SpecCatalog& specs, const std::string
   ASSIGN_OR_RETURN(proposal.after,
                    (change.own_file ? *change.own_file : specs.file()).Define(id, std::move(next)));
   RETURN_IF_ERROR(CheckEngineVersion(before, proposal.after.config));
+  if (proposal.after.config.engine_mode != before.engine_mode &&
+      proposal.after.config.engine_mode == EngineMode::kMultimaster)
+    RETURN_IF_ERROR(CheckNotInBlueGreen(specs.store(), id, before.storage_id()));
   if (!change.swaps_addresses)
     RETURN_IF_ERROR(CheckAddressesAreFree(specs, before, proposal.after.config));
   if (change.file && !change.permissions.force)

@@ -1,4 +1,4 @@
-#include "core/control/fleet/blue_green/blue_green_record.h"
+#include "core/control/store/resources/blue_green_record.h"
 
 #include "core/base/log.h"
 
@@ -30,6 +30,19 @@ Status BlueGreenDeploymentNotFound(const std::string& name) {
                   name);
 }
 
+Status CheckNotInBlueGreen(const StoreReplica& store, const std::string& id,
+                           const std::string& storage_id) {
+  for (const auto& [key, text] : store.List(kBlueGreenPrefix)) {
+    const auto record = ParseStruct<BlueGreenRecord>(text, "its record");
+    if (record.ok() && record->HasMember(storage_id) && record->state != BlueGreenState::kDeleting)
+      return FailedPrecondition(
+          "cluster {0} is in blue/green deployment {1}; end that first with `sixfoldctl blue-green "
+          "delete {1}`",
+          id, record->name);
+  }
+  return OkStatus();
+}
+
 BlueGreenCatalog::BlueGreenCatalog(StoreReplica& store, std::function<void()> on_change)
     : store_(store) {
   store_.Watch(kBlueGreenPrefix, [this, on_change = std::move(on_change)] {
@@ -59,8 +72,7 @@ const BlueGreenRecord* BlueGreenCatalog::Find(const std::string& id_or_name) con
 
 const BlueGreenRecord* BlueGreenCatalog::FindByMember(const std::string& storage_id) const {
   for (const auto& [id, record] : records_)
-    if (record.blue.storage_id == storage_id || record.green.storage_id == storage_id)
-      return &record;
+    if (record.HasMember(storage_id)) return &record;
   return nullptr;
 }
 

@@ -55,6 +55,9 @@ struct BlueGreenRecord {
 
   const BlueGreenMember& production() const { return green_is_production ? green : blue; }
   const BlueGreenMember& standby() const { return green_is_production ? blue : green; }
+  bool HasMember(const std::string& storage_id) const {
+    return blue.storage_id == storage_id || green.storage_id == storage_id;
+  }
   /// Returns the roles that the clusters have in the record's term.
   messages::BlueGreenRoles Roles() const;
 };
@@ -90,5 +93,10 @@ class BlueGreenCatalog {
 };
 
 Status BlueGreenDeploymentNotFound(const std::string& name);
+
+/// Returns FailedPrecondition if a cluster is in a deployment that is not being deleted. `id` and
+/// `storage_id` identify the same cluster.
+Status CheckNotInBlueGreen(const StoreReplica& store, const std::string& id,
+                           const std::string& storage_id);
 
 }  // namespace sixfold::control
