@@ -180,10 +180,11 @@ class EngineVersions(IntegrationTest):
         privileges = "SELECT priv FROM mysql.global_grants WHERE user = '{}' ORDER BY priv"
         with self.cluster(engine_version="8.0", change=configure) as old, self.cluster(engine_version="8.4", change=configure) as new:
             follow(new, old)
-            execute(old, *BROKEN_BY_8_4[:-1], "CREATE USER a", "GRANT SET_USER_ID ON *.* TO a",
+            execute(old, *BROKEN_BY_8_4[:-1], "CREATE USER a", "GRANT SET_USER_ID ON *.* TO a", "CREATE USER root2", "GRANT ALL ON *.* TO root2",
                     "ALTER TABLE app.books ADD n INT /*!80400 DEFAULT 4 */", "INSERT INTO app.books (manual) VALUES (1)")
             assert_replicated(new, "SELECT * FROM app.books", ((1, None),))
             self.assertEqual(new.query(privileges.format("a")), (("ALLOW_NONEXISTENT_DEFINER",), ("SET_ANY_DEFINER",)))
+            self.assertIn(("FLUSH_PRIVILEGES",), new.query(privileges.format("root2")))
 
             follow(old, new)
             execute(new, "CREATE USER b", "GRANT SET_ANY_DEFINER, FLUSH_PRIVILEGES ON *.* TO b", "GRANT OPTIMIZE_LOCAL_TABLE ON *.* TO b",

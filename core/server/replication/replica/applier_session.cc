@@ -1,5 +1,6 @@
 #include "core/server/replication/replica/applier_session.h"
 
+#include "core/engine/catalog/versioned_privileges.h"
 #include "core/engine/txn/transaction_manager.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
@@ -19,6 +20,9 @@ ApplierSession::ApplierSession(Server& server)
       runner_(server, session_, reply_) {
   auto account = std::make_unique<BoundAccount>();
   account->account = catalog::MasterAccount(kApplierUser, /*plugin=*/"", "");
+  for (const EngineVersion version : kEngineVersions)
+    account->account.dynamic.merge(catalog::DynamicPrivilegesIn(version));
+  account->account.dynamic_with_grant = account->account.dynamic;
   account->exists = account->internal = true;
   session_.security().set_user(std::string(kApplierUser));
   session_.security().set_bound_account(std::move(account));
