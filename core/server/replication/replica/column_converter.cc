@@ -72,30 +72,40 @@ bool AcceptsSourceColumn(const binlog::SourceColumn& source, const types::DataTy
   return !type.IsTemporal() || type.id == TypeId::kDate || source.scale == type.scale;
 }
 
+/// Returns the collation of the source's column if `type` would read its bytes as other characters.
+const types::Collation* ForeignCollation(const binlog::ColumnDetails& source,
+                                         const types::DataType& type) {
+  const types::Collation* collation =
+      source.collation == 0 || source.collation > UINT16_MAX
+          ? nullptr
+          : types::FindCollation(static_cast<uint16_t>(source.collation));
+  if (collation == nullptr || !type.IsString() || type.collation == nullptr) return nullptr;
+  const types::Charset &from = *collation->charset, &to = *type.collation->charset;
+  return &from == &to || (from.IsUtf8() && &to == &types::kUtf8mb4Charset) ? nullptr : collation;
+}
+
 /// Returns the attribute of the source's column that gives its values another meaning in `type`, or
 /// an empty string.
-std::string DifferentAttribute(const binlog::ColumnDetails& source, const types::DataType& type) {
+std::string DifferentAttribute(const binlog::ColumnDetails& source, const types::DataType& type,
+                               TypeConversions conversions) {
   if (type.IsInteger() && source.is_unsigned == !type.is_unsigned)
     return type.is_unsigned ? " signed" : " unsigned";
   if (!source.members.empty() && type.members != nullptr &&
       std::ranges::mismatch(source.members, *type.members).in1 != source.members.end())
     return " with other members";
-  const types::Collation* collation =
-      source.collation == 0 || source.collation > UINT16_MAX
-          ? nullptr
-          : types::FindCollation(static_cast<uint16_t>(source.collation));
-  if (collation == nullptr || !type.IsString() || type.collation == nullptr) return "";
-  const types::Charset &from = *collation->charset, &to = *type.collation->charset;
-  const bool contained = &from == &to || (from.IsUtf8() && &to == &types::kUtf8mb4Charset);
-  return contained ? "" : fmt::format(" character set {}", from.name);
+  const types::Collation* const foreign = ForeignCollation(source, type);
+  if (foreign == nullptr) return "";
+  const bool converts = conversions.non_lossy && !foreign->IsBinary() &&
+                        type.collation->charset == &types::kUtf8mb4Charset;
+  return converts ? "" : fmt::format(" character set {}", foreign->charset->name);
 }
 
-/// Validates a geometry, or parses JSON text, as an INSERT would.
-Value StoreSourceString(const Value& value, const catalog::ColumnDef& column, Arena* arena) {
+/// Converts text, validates a geometry, or parses JSON text, as an INSERT would.
+Value StoreSourceString(const Value& value, const types::Collation& collation,
+                        const catalog::ColumnDef& column, Arena* arena) {
   types::DataType from;
-  const bool is_json = column.type.id == TypeId::kJson;
-  from.id = is_json ? TypeId::kLongText : TypeId::kLongBlob;
-  from.collation = is_json ? &types::kUtf8mb4Bin : &types::kBinaryCollation;
+  from.id = collation.IsBinary() ? TypeId::kLongBlob : TypeId::kLongText;
+  from.collation = &collation;
   types::Diagnostics diagnostics;
   types::StoreContext context;
   context.conversion = {
@@ -109,14 +119,17 @@ ColumnConverter::ColumnConverter(const binlog::SourceColumn& source,
                                  const binlog::ColumnDetails& details,
                                  const catalog::TableDef& table, uint32_t ordinal,
                                  TypeConversions conversions)
-    : source_(source), column_(table.columns[ordinal]), ordinal_(ordinal) {
+    : source_(source),
+      column_(table.columns[ordinal]),
+      ordinal_(ordinal),
+      foreign_collation_(ForeignCollation(details, column_.type)) {
   if (!details.name.empty() && !catalog::SameName(details.name, column_.name)) {
     throw MakeError(ErrorCode::kReplicaFatalError,
                     fmt::format("column {} is '{}' on the source and '{}' on the replica; give "
                                 "both tables the same columns in the same order",
                                 ordinal + 1, details.name, column_.name));
   }
-  const std::string attribute = DifferentAttribute(details, column_.type);
+  const std::string attribute = DifferentAttribute(details, column_.type, conversions);
   if (attribute.empty() && AcceptsSourceColumn(source, column_.type, conversions)) return;
   throw MakeError(ErrorCode::kServerReplicaConversionFailed, ordinal, table.schema, table.name,
                   binlog::SourceTypeText(source) + attribute, types::ColumnTypeText(column_.type));
@@ -157,7 +170,10 @@ Value ColumnConverter::ConvertUpdate(const Value& value, const Value& old_value,
 
 Value ColumnConverter::ConvertString(const Value& value, Arena* arena) const {
   const types::DataType& type = column_.type;
-  if (!type.IsString()) return StoreSourceString(value, column_, arena);
+  if (type.id == TypeId::kJson) return StoreSourceString(value, types::kUtf8mb4Bin, column_, arena);
+  if (!type.IsString()) return StoreSourceString(value, types::kBinaryCollation, column_, arena);
+  if (foreign_collation_ != nullptr)
+    return StoreSourceString(value, *foreign_collation_, column_, arena);
   if (source_.type != SourceType::kChar) return value;
   if (type.id == TypeId::kChar && !type.collation->IsBinary())
     return Value::String(types::TrimTrailingSpaces(*type.collation->charset, value.bytes()));

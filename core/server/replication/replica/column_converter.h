@@ -13,8 +13,9 @@ namespace sixfold::server {
 
 /// The flags of replica_type_conversions.
 struct TypeConversions {
-  bool lossy = false;      // The text of MariaDB's JSON type may be stored in a JSON column.
-  bool non_lossy = false;  // The replica may have larger integers and strings, and more columns.
+  bool lossy = false;  // The text of MariaDB's JSON type may be stored in a JSON column.
+  /// The replica may have larger integers and strings, more columns, and utf8mb4 for any text.
+  bool non_lossy = false;
 };
 
 class ColumnConverter {
@@ -41,6 +42,7 @@ class ColumnConverter {
   binlog::SourceColumn source_;
   const catalog::ColumnDef& column_;
   uint32_t ordinal_;
+  const types::Collation* foreign_collation_;  // The source's, if its text must be converted.
 };
 
 }  // namespace sixfold::server
