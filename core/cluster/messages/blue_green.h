@@ -86,8 +86,11 @@ struct TableLayout {
   std::vector<std::string> types = {};        // One for each column, including NOT NULL.
   std::vector<std::string> constraints = {};  // The unique keys and the check constraints.
   std::vector<std::string> foreign_keys = {};
+  std::string partitioning = {};  // A hash of the PARTITION BY clause, if there is one.
 };
-JSON_STRUCT(TableLayout) { JSON_REQUIRED(name, columns, types, constraints, foreign_keys); }
+JSON_STRUCT(TableLayout) {
+  JSON_REQUIRED(name, columns, types, constraints, foreign_keys, partitioning);
+}
 
 /// Asks for one page of the tables whose names follow `after`. The result is TableLayoutsResult.
 struct TableLayoutsCommand {

@@ -356,7 +356,7 @@ exec::StatementResult Dispatcher::ExecuteDdl(const StatementRequest& request,
                                              exec::ResultSink& sink) {
   RequireReadWriteTransaction();
   StatementLogger logger(session_, *request.tree, request.text);
-  const ColumnChangeCheck on_standby(session_, *request.tree);
+  const StandbyAlterCheck on_standby(session_, *request.tree);
   exec::StatementResult result =
       sql::HasTrait(*request.tree, sql::Trait::kDdl)
           ? exec::ExecuteDdl(session_, *request.tree, request.text, sink, request.parameters)

@@ -166,6 +166,22 @@ class Standby(BlueGreenTest):
         pair.ctl("switch-back")
         self.assertEqual(pair.query("SELECT id, note FROM load_test.t"), ((1, None), (2, None), (3, "new")))
 
+    def test_it_refuses_changes_after_which_replicated_statements_would_affect_other_rows(self):
+        pair = self.start()
+        pair.query("USE load_test", "CREATE TABLE child (id INT PRIMARY KEY, CONSTRAINT k FOREIGN KEY (id) REFERENCES t (id) ON DELETE CASCADE)",
+                   "CREATE TABLE log (id INT PRIMARY KEY) PARTITION BY RANGE (id) (PARTITION p0 VALUES LESS THAN (10), PARTITION p1 VALUES LESS THAN (99))")
+        pair.create()
+        green = self.session(self.green)
+        for sql in ("child DROP FOREIGN KEY k", "probe ADD FOREIGN KEY (id) REFERENCES t (id) ON UPDATE SET NULL", "log REMOVE PARTITIONING",
+                    "log REORGANIZE PARTITION p0, p1 INTO (PARTITION p0 VALUES LESS THAN (20), PARTITION p1 VALUES LESS THAN (99))"):
+            with self.subTest(sql), self.assertSqlError(READ_ONLY, "standby"):
+                green.execute("ALTER TABLE " + sql)
+        for sql in ("ALTER TABLE log ADD INDEX i (id)", "ALTER TABLE probe PARTITION BY HASH (id) PARTITIONS 2", "CREATE TABLE scratch (id INT)"):
+            green.execute(sql)
+        pair.query("DROP TABLE IF EXISTS load_test.scratch")
+        expected = {"blocking": [], "irreversible": ["the partitions of table `load_test`.`probe` differ"]}
+        eventually(lambda: pair.show()["schema_differences"] == expected, what="the replicated DROP TABLE")
+
     def test_text_is_converted_to_utf8mb4(self):
         pair = self.start()
         pair.query("CREATE TABLE load_test.names (k VARCHAR(3) PRIMARY KEY, c CHAR(3), t TEXT) CHARACTER SET latin1")

@@ -16,7 +16,12 @@ void CompareTables(const TableLayout& own, const TableLayout& other, SchemaCompa
     return result.blocking.push_back(
         fmt::format("column {} of table {} is missing or has another position on the standby",
                     *missing, own.name));
-  // A replica performs the actions of foreign keys itself, so the rows may already differ.
+  if (own.partitioning != other.partitioning) {
+    // If only one side has partitions, a statement that names one stops the replication.
+    const bool both = !own.partitioning.empty() && !other.partitioning.empty();
+    (both ? result.blocking : result.irreversible)
+        .push_back(fmt::format("the partitions of table {} differ", own.name));
+  }
   if (own.foreign_keys != other.foreign_keys)
     result.irreversible.push_back(fmt::format("the foreign keys of table {} differ", own.name));
   if (added != other.columns.end())

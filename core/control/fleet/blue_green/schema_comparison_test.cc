@@ -45,6 +45,15 @@ TEST(SchemaComparisonTest, AMissingTableOrAMovedColumnBlocksTheSwitchover) {
               ElementsAre(HasSubstr("column total")));
 }
 
+TEST(SchemaComparisonTest, DifferentPartitionsBlockTheSwitchoverIfBothTablesHaveSome) {
+  messages::TableLayout one = kOrdersLayout, other = kOrdersLayout;
+  other.partitioning = "2";
+  EXPECT_THAT(CompareSchemas({one}, {other}).blocking, IsEmpty());
+  EXPECT_THAT(CompareSchemas({one}, {other}).irreversible, ElementsAre(HasSubstr("partitions")));
+  one.partitioning = "1";
+  EXPECT_THAT(CompareSchemas({one}, {other}).blocking, ElementsAre(HasSubstr("partitions")));
+}
+
 TEST(SchemaComparisonTest, CountsTheDifferencesBeyondTheFirstTen) {
   std::vector<messages::TableLayout> tables;
   for (int i = 0; i < 13; ++i) tables.push_back({std::to_string(i)});

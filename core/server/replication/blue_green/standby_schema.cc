@@ -4,8 +4,11 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
+#include "core/base/checksum.h"
 #include "core/cluster/topology/control_socket.h"
+#include "core/engine/exec/ddl/show_create/show_partitions.h"
 #include "core/engine/sql/ast/ddl.h"
 #include "core/engine/sql/printer.h"
 #include "core/engine/txn/catalog/catalog_view.h"
@@ -89,7 +92,7 @@ std::string_view AlteredColumnName(const sql::AlterTableStatement& alter, std::s
   throw SqlError(ErrorCode::kOptionPreventsStatement, "HY000",
                  fmt::format("This cluster is the standby of a blue/green deployment, so it cannot "
                              "execute a statement that {}. Run the statement on the production "
-                             "cluster, or after the switchover",
+                             "cluster, which replicates it, or after the switchover",
                              statement));
 }
 
@@ -123,6 +126,21 @@ std::string ForeignKeyLayout(const catalog::TableDef& table, const catalog::Fore
                      static_cast<int>(key.on_update));
 }
 
+/// Returns the foreign keys that change rows. The binary log does not contain those changes, so a
+/// replica makes them according to its own keys.
+std::multiset<std::string> CascadingKeysOf(const catalog::TableDef& table) {
+  using enum catalog::ReferentialAction;
+  const auto acts = [](auto action) { return action == kCascade || action == kSetNull; };
+  std::multiset<std::string> keys;
+  for (const catalog::ForeignKeyDef& key : table.foreign_keys)
+    if (acts(key.on_delete) || acts(key.on_update)) keys.insert(ForeignKeyLayout(table, key));
+  return keys;
+}
+
+std::string PartitioningLayout(const catalog::TableDef& table) {
+  return table.partitioning.active() ? exec::PartitioningText(table) : "";
+}
+
 messages::TableLayout LayoutOfTable(const catalog::TableDef& table) {
   messages::TableLayout layout{LayoutNameOf(table.schema, table.name)};
   for (const catalog::ColumnDef& column : table.columns) {
@@ -138,6 +156,9 @@ messages::TableLayout LayoutOfTable(const catalog::TableDef& table) {
   for (const catalog::ForeignKeyDef& key : table.foreign_keys)
     layout.foreign_keys.push_back(ForeignKeyLayout(table, key));
   std::ranges::sort(layout.foreign_keys);
+  // A hash keeps the description of a table with thousands of partitions short.
+  if (table.partitioning.active())
+    layout.partitioning = std::to_string(Checksum64(PartitioningLayout(table)));
   return layout;
 }
 
@@ -147,7 +168,7 @@ void RequireRowsUnchanged(const sql::Statement& tree) {
   if (DdlChangesRows(tree)) RefuseOnStandby("adds, removes or moves data");
 }
 
-ColumnChangeCheck::ColumnChangeCheck(Session& session, const sql::Statement& tree)
+StandbyAlterCheck::StandbyAlterCheck(Session& session, const sql::Statement& tree)
     : session_(session), tree_(tree) {
   const auto* alter = sql::TryAs<sql::AlterTableStatement>(&tree);
   if (alter == nullptr || !session.statement().alters_standby()) return;
@@ -156,7 +177,7 @@ ColumnChangeCheck::ColumnChangeCheck(Session& session, const sql::Statement& tre
   before_ = transactions.catalog().Table(name.first, name.second).definition;
 }
 
-void ColumnChangeCheck::Verify() const {
+void StandbyAlterCheck::Verify() const {
   if (before_ == nullptr) return;
   const auto& alter = sql::As<sql::AlterTableStatement>(tree_);
   const catalog::TablePtr after =
@@ -171,6 +192,11 @@ void ColumnChangeCheck::Verify() const {
         (from.type.nullable && !to->type.nullable && !is_strict))
       RefuseOnStandby(fmt::format("can change the values of the column '{}'", from.name));
   }
+  if (CascadingKeysOf(*before_) != CascadingKeysOf(*after))
+    RefuseOnStandby("adds or drops a foreign key with CASCADE or SET NULL");
+  // A replicated DROP PARTITION would remove other rows than on production.
+  if (before_->partitioning.active() && PartitioningLayout(*before_) != PartitioningLayout(*after))
+    RefuseOnStandby("changes the partitions of a table");
 }
 
 messages::TableLayoutsResult ListTableLayouts(txn::TransactionManager& transactions,

@@ -22,12 +22,12 @@ class Session;
 /// their values. Replication would not notice that, and a switchover would then lose data.
 void RequireRowsUnchanged(const sql::Statement& tree);
 
-/// Checks that an ALTER TABLE on the standby has kept every value. A conversion that has rounded or
-/// truncated values could otherwise be hidden by changing the type back.
-class ColumnChangeCheck {
+/// Checks that an ALTER TABLE on the standby has kept every value, and that replicated statements
+/// still affect the same rows. A comparison at the switchover would miss a change that was undone.
+class StandbyAlterCheck {
  public:
   /// Create it before a DDL statement runs. It does nothing unless that alters a standby.
-  ColumnChangeCheck(Session& session, const sql::Statement& tree);
+  StandbyAlterCheck(Session& session, const sql::Statement& tree);
   /// Call it after the statement and before its commit. Throws like RequireRowsUnchanged().
   void Verify() const;
 
