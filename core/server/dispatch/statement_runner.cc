@@ -22,6 +22,7 @@
 #include "core/server/monitor/status_counters.h"
 #include "core/server/monitoring.h"
 #include "core/server/programs/session_programs.h"
+#include "core/server/replication/blue_green/blue_green_side.h"
 #include "core/server/replication/forwarding/write_forwarder.h"
 #include "core/server/replication/multi_writer/coordinator_session.h"
 #include "core/server/server.h"
@@ -229,7 +230,7 @@ StatementRunner::Outcome StatementRunner::ReplySuccess() {
 }
 
 StatementRunner::Outcome StatementRunner::Fail(const SqlError& error) {
-  ReplyError(error);
+  ReplyError(server_.blue_green().ExplainRefusal(session_, error));
   committer_.ReleaseDdlLock();
   session_.statement().End(-1);
   monitor_.Finish({.error = error.number()});

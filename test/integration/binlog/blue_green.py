@@ -92,6 +92,15 @@ class Switchover(BlueGreenTest):
         pair.ctl("switchover")
         self.assertEqual(pair.query("SELECT n FROM load_test.t"), ((2,),))
 
+    def test_it_is_refused_if_the_standby_would_stay_read_only(self):
+        pair = self.start().create()
+        for variable in ("super_read_only", "read_only"):
+            pair.query(f"SET GLOBAL {variable} = ON", on=self.green)
+            self.assertIn("Turn off read_only and super_read_only", pair.refusal("switchover"))
+            pair.query("SET GLOBAL read_only = OFF", on=self.green)
+        pair.ctl("switchover")
+        self.assertEqual(pair.writable(), [self.green])
+
     def test_a_prepared_transaction_is_decided_on_production_first(self):
         pair = self.start()
         self.first.allow_error("switchover was abandoned")
@@ -133,7 +142,7 @@ class Standby(BlueGreenTest):
             with self.subTest(sql), self.assertSqlError(READ_ONLY):
                 green.execute(sql)
         green.execute("CREATE INDEX by_n ON t (n)")
-        with self.assertSqlError(READ_ONLY):
+        with self.assertSqlError(READ_ONLY, "--read-only option so it cannot execute this statement. This cluster is the standby"):
             green.execute("DELETE FROM t")
         self.assertEqual(pair.show()["schema_differences"], {"blocking": [], "irreversible": []})
         pair.query("CREATE TABLE mysql.heartbeat (id INT PRIMARY KEY) SELECT 7 AS id")
@@ -215,7 +224,7 @@ class Requests(BlueGreenTest):
         session = self.session()
         session.execute("SET sql_log_bin = 0")
         self.assertIn("blue/green", session.connection.show_warnings()[0][2])
-        with self.assertSqlError(READ_ONLY):
+        with self.assertSqlError(READ_ONLY, "sql_log_bin = 0"):
             session.execute("DELETE FROM t")
         self.assertIn("blue/green deployment", self.first.api("PUT", "/v1/master_password", {"password": "another secret"})[1]["error"])
         for arguments in (("cluster", "delete", self.green, "--skip-final-snapshot"), ("cluster", "rename", self.blue, "other"),

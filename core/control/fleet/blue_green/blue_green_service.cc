@@ -197,9 +197,10 @@ void BlueGreenService::SwitchOver(const SwitchoverRequest& request, const Starte
     if (!possible.ok()) return done(possible);
     members_.Send(record->standby(), {record->Roles()}, [=, this](const auto& standby) {
       if (!standby.ok()) return done(standby.status());
-      if (standby->is_replicating) return compare(*record);
-      done(FailedPrecondition("cannot switch to cluster {}: {}", members_.IdOf(record->standby()),
-                              DescribeStoppedReplication(*standby)));
+      if (standby->is_replicating && standby->conflict.empty()) return compare(*record);
+      done(FailedPrecondition(
+          "cannot switch to cluster {}: {}", members_.IdOf(record->standby()),
+          standby->is_replicating ? standby->conflict : DescribeStoppedReplication(*standby)));
     });
   });
 }

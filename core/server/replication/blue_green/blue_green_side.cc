@@ -17,6 +17,7 @@
 #include "core/server/replication/replica/replica.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
+#include "core/server/variables/server_variables.h"
 #include "core/server/variables/session_variables.h"
 #include "core/server/variables/variable_ids.h"
 
@@ -109,6 +110,19 @@ void BlueGreenSide::Load() {
 
 bool BlueGreenSide::RefusesChanges(Session& session) const {
   return is_member() && !RoleAllows(role(), KindOfChange(session));
+}
+
+/// Drivers recognize a server that does not accept writes by MySQL's text, so that text remains.
+SqlError BlueGreenSide::ExplainRefusal(Session& session, const SqlError& error) const {
+  if (error.code() != ErrorCode::kOptionPreventsStatement ||
+      error.message().find("--read-only") == std::string::npos || !RefusesChanges(session))
+    return error;
+  return SqlError(
+      error.code(), error.sqlstate(),
+      fmt::format("{}. {}", error.message(),
+                  is_standby() ? "This cluster is the standby of a blue/green deployment"
+                               : "A session with sql_log_bin = 0 cannot change data while the "
+                                 "cluster is in a blue/green deployment"));
 }
 
 void BlueGreenSide::AdmitSchemaChange(Session& session, const sql::Statement& tree) const {
@@ -268,8 +282,14 @@ std::string BlueGreenSide::FindConflict() const {
   if (const Status compatible = CheckCompatible(features, Feature::kBlueGreen); !compatible.ok())
     return std::string(MessageOf(compatible));
   if (!instance.transactions()->binlog().captures())
-    return "its binary log is off. Run `sixfoldctl parameter set binlog_format=ROW`, and then "
-           "restart the writer or fail over";
+    return fmt::format(
+        "its binary log is off. Set binlog_format to ROW in its parameter group, or run "
+        "`sixfoldctl --cluster {} parameter set binlog_format=ROW`. Then restart its writer",
+        instance.cluster().id);
+  if (role() == BlueGreenRole::kStandby &&
+      server_.variables().read_only_scope() != ReadOnlyScope::kNoAccounts)
+    return "it would refuse writes after a switchover. Turn off read_only and super_read_only on "
+           "it; the standby is read-only without them";
   // Such a transaction may have been prepared while the log was off. Its commit is then not logged.
   if (!is_member() && !instance.transactions()->prepared().List().empty()) return kPreparedXaText;
   // A new clone begins at the lower level, but runs the programs of its source.

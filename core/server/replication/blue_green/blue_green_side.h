@@ -20,6 +20,7 @@
 #include "core/base/mutex.h"
 #include "core/base/uuid.h"
 #include "core/cluster/messages/blue_green.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/server/dispatch/commit_gate.h"
 
 namespace sixfold::sql {
@@ -52,6 +53,8 @@ class BlueGreenSide {
 
   /// Returns true if the role forbids the session's statement to change data.
   bool RefusesChanges(Session& session) const;
+  /// Returns `error`, and adds the reason if it is a refusal that the role has caused.
+  SqlError ExplainRefusal(Session& session, const SqlError& error) const;
   /// Lets a DDL or account statement run on a standby, and does nothing in another role. Throws
   /// like RequireRowsUnchanged().
   void AdmitSchemaChange(Session& session, const sql::Statement& tree) const;
