@@ -122,7 +122,7 @@ struct UpgradeEngineCommand {
   static constexpr char kCommand[] = "upgrade_engine";
   std::string version;
   std::vector<std::string> parameters = {};  // The names of those that the cluster sets.
-  bool check_only = false;
+  bool check_only = false;  // If true, it also checks a volume that already has the version.
 };
 JSON_STRUCT(UpgradeEngineCommand) { JSON_REQUIRED(version, parameters, check_only); }
 

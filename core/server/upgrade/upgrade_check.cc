@@ -31,6 +31,19 @@ std::set<std::string> SystemVariablesIn(std::string_view text, uint64_t sql_mode
   return names;
 }
 
+/// Returns the words that follow GRANT or REVOKE, up to ON, TO or FROM.
+std::set<std::string> PrivilegesIn(std::string_view text, uint64_t sql_mode) {
+  const sql::TokenEditor tokens(text, sql_mode);
+  std::set<std::string> names;
+  bool is_listed = false;
+  for (size_t i = 0; i < tokens.size(); ++i) {
+    if (tokens.IsAnyOf(i, {"GRANT", "REVOKE"})) is_listed = true;
+    if (tokens.IsAnyOf(i, {"ON", "TO", "FROM", "OPTION"})) is_listed = false;
+    if (is_listed) names.insert(tokens.Word(i));
+  }
+  return names;
+}
+
 void ShortenFindings(std::vector<std::string>& findings) {
   constexpr size_t kMaxFindings = 50;
   if (findings.size() <= kMaxFindings) return;
@@ -44,7 +57,9 @@ class UpgradeCheck {
   UpgradeCheck(txn::CatalogReader& catalog, EngineVersion target)
       : catalog_(catalog), target_(target) {}
 
-  messages::UpgradeFindings Run(const std::vector<std::string>& parameters) {
+  messages::UpgradeFindings Run(const std::vector<std::string>& parameters,
+                                std::string_view init_connect) {
+    CheckStatements("variable init_connect", init_connect, /*sql_mode=*/0, "change its value");
     for (const std::string& name : parameters)
       CheckVariable("parameter " + name, name, "unset the parameter");
     for (const txn::PersistedVariable& variable : catalog_.PersistedVariables())
@@ -104,20 +119,33 @@ class UpgradeCheck {
                     const std::string& text, uint64_t sql_mode) {
     const std::string object = fmt::format("{} {}.{}", kind, schema, name);
     CheckName(object, name);
-    for (const std::string& variable : SystemVariablesIn(text, sql_mode))
-      CheckVariable(object, variable, fmt::format("change the {}", kind));
+    CheckStatements(object, text, sql_mode, fmt::format("change the {}", kind));
+  }
+
+  void CheckStatements(const std::string& object, std::string_view text, uint64_t sql_mode,
+                       const std::string& remedy) {
     try {
-      Arena arena;
-      sql::Parse(text, {.sql_mode = sql_mode, .dialect = target_}, &arena);
+      for (const std::string& variable : SystemVariablesIn(text, sql_mode))
+        CheckVariable(object, variable, remedy);
+      for (const std::string& privilege : PrivilegesIn(text, sql_mode))
+        if (!ExistsIn(target_, DifferenceKind::kPrivilege, privilege))
+          findings_.errors.push_back(fmt::format("{}: engine version {} has no privilege {}; {}",
+                                                 object, ToString(target_), privilege, remedy));
+      for (std::string_view rest = text; !rest.empty();) {
+        Arena arena;
+        const sql::ParseResult parsed =
+            sql::Parse(rest, {.sql_mode = sql_mode, .dialect = target_}, &arena);
+        rest.remove_prefix(parsed.is_last ? rest.size() : parsed.consumed);
+      }
     } catch (const SqlError& error) {
       // Any error of the parser is a finding.
       const std::string message(error.message());
       const size_t place = message.find(" near '");
-      findings_.errors.push_back(fmt::format(
-          "{} has a removed statement or a reserved word without quotes{}; change the {}", object,
-          place == message.npos ? fmt::format(" ({})", message)
-                                : std::string(message.substr(place)),
-          kind));
+      findings_.errors.push_back(
+          fmt::format("{} has a removed statement or a reserved word without quotes{}; {}", object,
+                      place == message.npos ? fmt::format(" ({})", message)
+                                            : std::string(message.substr(place)),
+                      remedy));
     }
   }
 
@@ -148,8 +176,9 @@ class UpgradeCheck {
 }  // namespace
 
 messages::UpgradeFindings CheckUpgrade(txn::CatalogReader& catalog, EngineVersion target,
-                                       const std::vector<std::string>& parameters) {
-  return UpgradeCheck(catalog, target).Run(parameters);
+                                       const std::vector<std::string>& parameters,
+                                       std::string_view init_connect) {
+  return UpgradeCheck(catalog, target).Run(parameters, init_connect);
 }
 
 }  // namespace sixfold::server

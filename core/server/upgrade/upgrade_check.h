@@ -5,6 +5,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/versions/engine_version.h"
@@ -17,9 +18,10 @@ class CatalogReader;
 namespace sixfold::server {
 
 /// Returns the findings, each of which names an object and a remedy. Long lists are shortened.
-/// `parameters` holds the names of the cluster's parameters. Throws SqlError if the catalog cannot
-/// be read.
+/// `parameters` holds the names of the cluster's parameters, and `init_connect` the value of that
+/// variable. Throws SqlError if the catalog cannot be read.
 messages::UpgradeFindings CheckUpgrade(txn::CatalogReader& catalog, EngineVersion target,
-                                       const std::vector<std::string>& parameters);
+                                       const std::vector<std::string>& parameters,
+                                       std::string_view init_connect);
 
 }  // namespace sixfold::server

@@ -12,17 +12,20 @@
 #include "core/server/server_state.h"
 #include "core/server/upgrade/upgrade_check.h"
 #include "core/server/variables/server_variables.h"
+#include "core/server/variables/variable_ids.h"
 #include "core/server/variables/versioned_variables.h"
 
 namespace sixfold::server {
 namespace {
 
-messages::UpgradeFindings CheckVolume(txn::TransactionManager& manager, EngineVersion target,
-                                      const std::vector<std::string>& parameters) {
-  if (txn::ReadEngineVersion(manager) >= target) return {};
+messages::UpgradeFindings CheckVolume(Server& server, EngineVersion target,
+                                      const messages::UpgradeEngineCommand& command) {
+  txn::TransactionManager& manager = *server.instance().transactions();
+  if (!command.check_only && txn::ReadEngineVersion(manager) >= target) return {};
   const auto view = manager.catalog().OpenFreshView();
   txn::CatalogReader reader(*view, nullptr);
-  return CheckUpgrade(reader, target, parameters);
+  return CheckUpgrade(reader, target, command.parameters,
+                      server.globals().Get(vars::InitConnect()).text);
 }
 
 }  // namespace
@@ -46,10 +49,9 @@ StatusOr<std::string> UpgradeEngine(Server& server,
                                     const messages::UpgradeEngineCommand& command) try {
   const std::optional<EngineVersion> target = ParseEngineVersion(command.version);
   if (!target) return InvalidArgument("there is no engine version {}", command.version);
-  txn::TransactionManager& manager = *server.instance().transactions();
-  const messages::UpgradeFindings findings = CheckVolume(manager, *target, command.parameters);
+  const messages::UpgradeFindings findings = CheckVolume(server, *target, command);
   if (!command.check_only && findings.errors.empty()) {
-    txn::UpgradeEngineVersion(manager, *target);
+    txn::UpgradeEngineVersion(*server.instance().transactions(), *target);
     RETURN_IF_ERROR(FollowEngineVersion(server));
   }
   return EncodeSuccess(findings);

@@ -199,6 +199,14 @@ class Standby(BlueGreenTest):
         pair.ctl("switchover", "--allow-irreversible")
         self.assertEqual(pair.query("SELECT k, c, t, HEX(t) FROM load_test.names"), (("ééé", "ßßß", "€", "E282AC"),))
 
+    def test_a_later_program_that_its_version_cannot_run_prevents_the_switchover(self):
+        pair = self.start(lambda config: (one_instance(config), config.update(engine_version="8.0"))).create("--engine-version", "8.4")
+        pair.query("CREATE PROCEDURE load_test.days() SELECT @@expire_logs_days")
+        eventually(lambda: pair.show()["schema_differences"]["blocking"], what="the replicated procedure")
+        self.assertIn("procedure load_test.days", pair.refusal("switchover", "--allow-irreversible"))
+        pair.query("DROP PROCEDURE load_test.days", on=self.green)
+        pair.ctl("switchover")
+
     def test_a_moved_column_prevents_the_switchover(self):
         pair = self.start().create()
         self.first.allow_error("replication applier")

@@ -76,12 +76,14 @@ class EngineVersions(IntegrationTest):
 
         with self.cluster(engine_version="8.0", change=configure) as cluster:
             upgrade = ("cluster", "modify", cluster.id, "--engine-version", "8.4")
-            execute(cluster, *BROKEN_BY_8_4, "CREATE USER deployer", "GRANT SET_USER_ID ON *.* TO deployer WITH GRANT OPTION")
+            execute(cluster, *BROKEN_BY_8_4, "CREATE USER deployer", "GRANT SET_USER_ID ON *.* TO deployer WITH GRANT OPTION",
+                    "CREATE PROCEDURE app.promote() GRANT SET_USER_ID ON *.* TO deployer", "SET GLOBAL init_connect = 'DO 1; FLUSH HOSTS'")
             refusal = cluster.ctl(*upgrade, check=False).stderr
             for name in ("column app.measures.id", "procedure app.lag_of", "function app.days", "trigger app.count_books",
-                         "persisted variable avoid_temporal_upgrade", "parameter default_authentication_plugin"):
+                         "persisted variable avoid_temporal_upgrade", "parameter default_authentication_plugin", "procedure app.promote",
+                         "variable init_connect"):
                 self.assertIn(name, refusal)
-            execute(cluster, *REPAIRS)
+            execute(cluster, *REPAIRS, "DROP PROCEDURE app.promote", "SET GLOBAL init_connect = 'DO 1; DO 2;'")
             cluster.ctl("parameter", "unset", "default_authentication_plugin")
             warnings = "\n".join(ctl_json(cluster, *upgrade, "--dry-run")["warnings"])
             for name in ("column app.books.manual", "foreign key of_book", "account 'admin'@'%'"):

@@ -1,6 +1,8 @@
 #include "core/control/fleet/blue_green/member_clusters.h"
 
 #include "core/cluster/config/feature_conflicts.h"
+#include "core/cluster/messages/instance_commands.h"
+#include "core/cluster/topology/recorded_engine_version.h"
 #include "core/control/cluster/pause/pause_controller.h"
 #include "core/control/cluster/view/cluster_view.h"
 #include "core/control/fleet/blue_green/rds_identifiers.h"
@@ -63,7 +65,10 @@ void MemberClusters::SendToWriter(const BlueGreenMember& member, const std::stri
                                   Call::Done done) {
   const std::string id = IdOf(member);
   ManagedCluster* const cluster = Exists(member) ? clusters_.FindRunning(id) : nullptr;
-  if (cluster == nullptr) return done(Unavailable("cluster {} is not running", id));
+  if (cluster == nullptr)
+    return done(Unavailable(
+        "cluster {} is not running; see `sixfoldctl cluster list`, and start it if it is stopped",
+        id));
   const auto answered = [id, done](const StatusOr<std::string>& reply) {
     reply.ok() ? done(reply) : done(WithContext(reply.status(), "cluster " + id));
   };
@@ -97,11 +102,32 @@ void MemberClusters::CompareSchemas(const BlueGreenRecord& record,
                                     const ResultCallback<SchemaComparison>& done) {
   ReadTables(record.production(), {}, [=, this](const StatusOr<Tables>& production) {
     if (!production.ok()) return done(production.status());
-    ReadTables(record.standby(), {}, [=](const StatusOr<Tables>& standby) {
+    ReadTables(record.standby(), {}, [=, this](const StatusOr<Tables>& standby) {
       if (!standby.ok()) return done(standby.status());
-      done(control::CompareSchemas(*production, *standby));
+      AddVersionErrors(record, control::CompareSchemas(*production, *standby), done);
     });
   });
+}
+
+/// Replication accepts the definitions of any version, so the check of an upgrade is repeated.
+void MemberClusters::AddVersionErrors(const BlueGreenRecord& record, SchemaComparison comparison,
+                                      const ResultCallback<SchemaComparison>& done) {
+  const auto production = clusters_.FindSpec(IdOf(record.production()));
+  const auto standby = clusters_.FindSpec(IdOf(record.standby()));
+  if (!production.ok() || !standby.ok())
+    return done((production.ok() ? standby : production).status());
+  const EngineVersion version = topology::EngineVersionOf((*standby)->config);
+  if (version == topology::EngineVersionOf((*production)->config))
+    return done(std::move(comparison));
+  const messages::UpgradeEngineCommand command{.version = std::string(ToString(version)),
+                                               .check_only = true};
+  SendToWriter(record.standby(), EncodeCommand(command),
+               [=](const StatusOr<std::string>& reply) mutable {
+                 const auto findings = ResultOfReply<messages::UpgradeFindings>(reply);
+                 if (!findings.ok()) return done(findings.status());
+                 std::ranges::copy(findings->errors, std::back_inserter(comparison.blocking));
+                 done(std::move(comparison));
+               });
 }
 
 /// The new production cluster also takes over the side effects, the deletion protection, and the

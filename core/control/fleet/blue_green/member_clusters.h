@@ -23,7 +23,8 @@ class MemberClusters final : public BlueGreenClusters {
   Status CheckCanTakePart(const ClusterRecord& cluster) const;
   /// Adds the change that pauses the side effects of a cluster, if it exists.
   Status PauseSideEffects(const BlueGreenMember& member, StoreTransaction& transaction) const;
-  /// Reads the tables of both clusters and compares them.
+  /// Reads the tables of both clusters and compares them. A definition that the standby's engine
+  /// version cannot run is a blocking difference.
   void CompareSchemas(const BlueGreenRecord& record, const ResultCallback<SchemaComparison>& done);
 
   // BlueGreenClusters
@@ -45,6 +46,8 @@ class MemberClusters final : public BlueGreenClusters {
   void SendToWriter(const BlueGreenMember& member, const std::string& request, Call::Done done);
   /// Adds the pages of tables that follow `tables`.
   void ReadTables(const BlueGreenMember& member, Tables tables, const ResultCallback<Tables>& done);
+  void AddVersionErrors(const BlueGreenRecord& record, SchemaComparison comparison,
+                        const ResultCallback<SchemaComparison>& done);
 
   RuntimeClusters& clusters_;
 };
