@@ -3211,14 +3211,14 @@ components:
           description: Present only for a single deployment whose clusters have both answered.
           properties:
             blocking: {type: array, items: {type: string}, description: These prevent a switchover.}
-            irreversible: {type: array, items: {type: string}, description: These may make it impossible to undo a switchover.}
+            irreversible: {type: array, items: {type: string}, description: These might prevent switching back.}
         created_us: {type: integer, format: int64}
         tags: {type: object, additionalProperties: {type: string}}
     BlueGreenSwitchover:
       type: object
       properties:
         timeout_s: {type: integer, minimum: 1, maximum: 3600, default: 300}
-        allow_irreversible: {type: boolean, default: false, description: Switch even if the schemas differ so that this may be impossible to undo.}
+        allow_irreversible: {type: boolean, default: false, description: Switch even if schema differences might prevent switching back.}
     GlobalCluster:
       type: object
       required: [id, uuid, state, generation, members]

@@ -35,9 +35,8 @@ void PrintSchemaDifferences(const Json& deployment) {
   if (differences.at("blocking").empty() && differences.at("irreversible").empty())
     return fmt::print("schemas: compatible in both directions\n");
   for (const auto& [key, heading] :
-       {std::pair("blocking", "these differences prevent a switchover"),
-        std::pair("irreversible",
-                  "these differences may make it impossible to undo a switchover")}) {
+       {std::pair("blocking", "these differences prevent switching to the standby"),
+        std::pair("irreversible", "these differences might prevent switching back afterwards")}) {
     if (!differences.at(key).empty()) fmt::print("{}:\n", heading);
     for (const Json& text : differences.at(key))
       fmt::print("  {}\n", PrintableText(text, SIZE_MAX));
@@ -113,7 +112,7 @@ BlueGreenCommands::BlueGreenCommands(CLI::App& app)
                                     "Abandon the switchover after this time (default: 5m)"),
                 units::kSeconds);
     command->add_flag("--allow-irreversible", allow_irreversible_,
-                      "Switch even if the schemas differ so that this may be impossible to undo");
+                      "Switch even if schema differences might prevent switching back");
   }
   delete_->add_flag("--delete-green", delete_green_,
                     "Also delete the green cluster, which must not be production");

@@ -67,9 +67,9 @@ void ClusterOptions::AddAssignments(CLI::App& command, const char* name, const c
 
 void ClusterOptions::AddEngineSettings(CLI::App& command) {
   using Text = std::string;
-  AddKey<Text>(
-      command, "--engine-version", "/engine_version", "VERSION",
-      "8.0 or 8.4; existing data is checked and upgraded (default: 8.4, or that of the data)");
+  AddKey<Text>(command, "--engine-version", "/engine_version", "VERSION",
+               "MySQL version, 8.0 or 8.4. If omitted, an empty cluster gets 8.4, and existing "
+               "data is not upgraded");
   AddAssignments(command, "--parameter", "parameters", "Set a system variable");
   AddKey<Text>(command, "--parameter-group", "/parameter_group", "NAME", "Use a parameter group");
 }

@@ -11,7 +11,8 @@ std::string FormatChanges(const Json& response, bool check_only) {
   };
   for (const Json& line : response.at("changes")) add(check_only ? "would apply: " : "", line);
   for (const Json& line : response.at("pending")) add("pending: ", line);
-  if (text.empty()) text = "no changes";
+  const bool has_changes = !text.empty();
+  if (!has_changes) text = "no changes";
   for (const Json& line : response.value("warnings", Json::array())) add("warning: ", line);
   for (const Json& host : response.value("hosts", Json::array())) {
     const std::string detail = host.at("detail");
@@ -19,7 +20,7 @@ std::string FormatChanges(const Json& response, bool check_only) {
         fmt::format("\n{}: revision {} {}{}", host.value("name", ""), response.value("revision", 0),
                     host.value("state", ""), detail.empty() ? "" : ": " + detail);
   }
-  return text;
+  return check_only && has_changes ? text + "\nthis was only a check; nothing was changed" : text;
 }
 
 int ReportChanges(const Json& response, bool as_json, bool check_only) {

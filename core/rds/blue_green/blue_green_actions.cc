@@ -59,7 +59,7 @@ std::string BlueGreenStatusDetails(const Json& deployment) {
   const Json differences = deployment.value("schema_differences", Json::object());
   for (const auto& [key, heading] :
        {std::pair("blocking", "a switchover is impossible"),
-        std::pair("irreversible", "it may be impossible to undo a switchover")}) {
+        std::pair("irreversible", "switching back might not be possible")}) {
     if (const auto texts = differences.value(key, std::vector<std::string>()); !texts.empty())
       details.push_back(fmt::format("{}: {}", heading, fmt::join(texts, ", ")));
   }
@@ -200,7 +200,14 @@ Json DeleteBlueGreenDeployment(const Call& call) {
   BlueGreenDeployment deployment = RequestedBlueGreenDeployment(call);
   deployment.json["state"] = "deleting";
   Json shape = BlueGreenShape(call, deployment.json);
-  const Json body{{"delete_green", call.parameters.Bool("DeleteTarget").value_or(false)}};
+  const bool deletes_target = call.parameters.Bool("DeleteTarget").value_or(false);
+  // The native refusal names the clusters by their IDs, which the switchover has not exchanged.
+  if (deletes_target && deployment.json.at("production") == "green")
+    throw AwsError(kInvalidBlueGreenState,
+                   "DeleteTarget cannot be used after a switchover, because the target {} is the "
+                   "production cluster. The former production cluster is {}.",
+                   shape.value("Target", ""), shape.value("Source", ""));
+  const Json body{{"delete_green", deletes_target}};
   call.control.Send(deployment.owner, {.method = "DELETE",
                                        .path = deployment.path(),
                                        .body = body,

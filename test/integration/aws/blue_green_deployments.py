@@ -36,7 +36,7 @@ class BlueGreenDeployments(DbClusterTest):
         available = self.await_status(*key.values(), "AVAILABLE")
         self.assertEqual([detail["SourceMember"] for detail in available["SwitchoverDetails"]], [before["DBClusterArn"], instance["DBInstanceArn"]])
         DbCluster(self.rds, available["Target"].rsplit(":", 1)[1]).query("ALTER TABLE app.t ADD note TEXT")
-        self.assertIn("impossible to undo", self.describe(*key.values())["StatusDetails"])
+        self.assertIn("switching back might not be possible", self.describe(*key.values())["StatusDetails"])
         self.assertEqual(self.rds.describe_blue_green_deployments(Filters=[{"Name": "source", "Values": ["other"]}])["BlueGreenDeployments"], [])
 
         self.rds.switchover_blue_green_deployment(**key, SwitchoverTimeout=60)
@@ -44,9 +44,10 @@ class BlueGreenDeployments(DbClusterTest):
         self.assertHas(shop.describe(), Endpoint=before["Endpoint"], ReaderEndpoint=before["ReaderEndpoint"], EngineVersion=request["TargetEngineVersion"])
         self.assertEqual(shop.instance("1")["Endpoint"], instance["Endpoint"])
         self.assertEqual(shop.query("INSERT INTO app.t VALUES (2, 'new')", "SELECT CONCAT(COUNT(*), ' ', LEFT(VERSION(), 3)) FROM app.t"), ["2 8.4"])
-        for refused in (lambda: self.rds.switchover_blue_green_deployment(**key), lambda: self.rds.delete_blue_green_deployment(**key, DeleteTarget=True)):
-            with self.assertAwsError("InvalidBlueGreenDeploymentStateFault"):
-                refused()
+        with self.assertAwsError("InvalidBlueGreenDeploymentStateFault"):
+            self.rds.switchover_blue_green_deployment(**key)
+        with self.assertAwsError("InvalidBlueGreenDeploymentStateFault", f"former production cluster is {before['DBClusterArn']}-old1"):
+            self.rds.delete_blue_green_deployment(**key, DeleteTarget=True)
         self.assertEqual(self.rds.delete_blue_green_deployment(**key)["BlueGreenDeployment"]["Status"], "DELETING")
         eventually(lambda: not self.rds.describe_blue_green_deployments()["BlueGreenDeployments"], TIMEOUT_S, "the deletion")
         with self.assertAwsError("BlueGreenDeploymentNotFoundFault"):

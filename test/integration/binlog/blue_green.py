@@ -82,7 +82,7 @@ class Switchover(BlueGreenTest):
         locker = self.session(self.green)
         locker.execute("LOCK TABLES t READ")
         pair.query("UPDATE load_test.t SET n = 2")
-        self.assertIn("timed out after 1 s: the standby has not caught up", pair.refusal("switchover", "--timeout", "1"))
+        self.assertIn("timed out after 1 s (waiting for the standby to catch up)", pair.refusal("switchover", "--timeout", "1"))
         operation = ctl_json(self.first, "blue-green", "switchover", "change", "--no-wait")["id"]
         self.assertIn("switching over", pair.refusal("delete"))
         self.first.ctl("operation", "cancel", operation)
@@ -161,7 +161,7 @@ class Standby(BlueGreenTest):
         pair.query("ALTER TABLE load_test.t ADD note TEXT, MODIFY s VARCHAR(20)", on=self.green)
         pair.query("INSERT INTO load_test.t VALUES (2, 2, 'b')")
         self.assertIn("the column note only on the standby", pair.ctl("show").stdout)
-        self.assertRegex(pair.refusal("switchover"), "impossible to undo.*note.*varchar.*--allow-irreversible")
+        self.assertRegex(pair.refusal("switchover"), "switching back might not be possible.*note.*varchar.*--allow-irreversible")
         pair.ctl("switchover", "--allow-irreversible")
         pair.query("INSERT INTO load_test.t VALUES (3, 3, 'c', 'new')")
         self.assertIn("columns", pair.await_replication("stopped")["problem"])

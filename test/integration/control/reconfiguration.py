@@ -86,6 +86,7 @@ class Reconfiguration(IntegrationTest):
             output = cluster.ctl("apply", "--check").stdout
             self.assertIn("would apply: endpoint more added", output)
             self.assertIn("pending: settings.max_connections", output)
+            self.assertIn("nothing was changed", output)
             names = [entry["name"] for entry in cluster.status()["endpoints"]]
             self.assertNotIn("more", names)
             cluster.daemon.send_signal(signal.SIGHUP)

@@ -113,7 +113,7 @@ void BlueGreenReconciler::Switch() {
   const uint64_t timeout_s = record_.switchover.timeout_s;
   const bool is_abandoned = !record_.switchover.failure.empty();
   if (!is_abandoned && parts_.clock.MonotonicMillis() > attempt_.began_ms + timeout_s * 1000)
-    return Abandon(fmt::format("it timed out after {} s: {}", timeout_s, obstacle_));
+    return Abandon(fmt::format("it timed out after {} s ({})", timeout_s, obstacle_));
   messages::BlueGreenCommand command{record_.Roles(), "", attempt_.prepares && !is_abandoned};
   command.roles.term += is_abandoned;  // The same roles in the next term prevent a late handover.
   Send(record_.production(), command, [this](const Reply& production) {
@@ -147,7 +147,8 @@ void BlueGreenReconciler::CatchUp(const BlueGreenSideStatus& production) {
       return Abandon("the standby cannot take part: " + standby->conflict);
     if (!standby->is_replicating) return Abandon(StoppedReplicationText(*standby));
     if (standby->has_peer_gtids && standby->is_prepared) return HandOver(*standby);
-    if (!standby->has_peer_gtids || obstacle_.empty()) obstacle_ = "the standby has not caught up";
+    if (!standby->has_peer_gtids || obstacle_.empty())
+      obstacle_ = "waiting for the standby to catch up";
     if (!standby->has_peer_gtids) return EndRound(kBlueGreenCatchUpMs);
     attempt_.prepares =
         parts_.clock.MonotonicMillis() <= attempt_.sampled_ms + kMaxLagBeforePauseMs;
@@ -209,7 +210,7 @@ void BlueGreenReconciler::Conclude(const BlueGreenSideStatus& decided) {
 }
 
 void BlueGreenReconciler::Move() {
-  obstacle_ = "the hosts are moving the endpoints";
+  obstacle_ = "moving the endpoints";
   // A host that does not answer must not keep the clients of the others on the wrong cluster.
   disconnection_ = parts_.loop.Every(kRepeatDisconnectionMs * 1000, [this] {
     parts_.clusters.Disconnect(record_.standby(), {record_.term, /*repeat=*/true}, [] {});

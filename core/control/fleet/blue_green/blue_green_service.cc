@@ -49,8 +49,8 @@ Status CheckSchemasAllowSwitch(const SchemaComparison& schemas, const Switchover
         fmt::join(schemas.blocking, "; "));
   if (schemas.irreversible.empty() || request.allow_irreversible) return OkStatus();
   return FailedPrecondition(
-      "it may be impossible to undo this switchover, because the present production cluster may be "
-      "unable to follow the other one: {}. To switch over nevertheless, add --allow-irreversible",
+      "switching back might not be possible, because the present production cluster cannot "
+      "replicate all changes from the standby: {}. To switch over anyway, add --allow-irreversible",
       fmt::join(schemas.irreversible, "; "));
 }
 

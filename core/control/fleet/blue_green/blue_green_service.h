@@ -27,7 +27,7 @@ struct SwitchoverRequest {
   std::string name;
   bool to_green = true;
   uint64_t timeout_s = kDefaultTimeoutS;
-  /// If false, the request is refused if the schemas differ so that it may be impossible to undo.
+  /// If false, the request is refused if schema differences might prevent switching back.
   bool allow_irreversible = false;
 };
 

@@ -215,9 +215,9 @@ void ApplyFileToCluster(RuntimeClusters& clusters, const ApplyRequest& request,
                        change->file != specs.Read(id).value_or(StoredSpec()).applied_file);
   if (edits_spec && id != request.cluster && specs.Read(request.cluster).ok())
     return done(FailedPrecondition(
-        "the entry {0} in {1} describes the original cluster, which {3}. To apply it nevertheless, "
-        "run `sixfoldctl --cluster {2} apply`. To change the present cluster {0}, edit the output "
-        "of `sixfoldctl config export` and apply that file; nothing was changed",
+        "the entry {0} in {1} describes the original cluster, which {3}. To change the present "
+        "cluster {0}, edit the output of `sixfoldctl config export` and apply that file. To apply "
+        "the entry itself, run `sixfoldctl --cluster {2} apply`; nothing was changed",
         file_id, specs.file().path(), id,
         id == kDefaultsId ? "has been deleted" : "is now named " + id));
   ChangeCluster(clusters, id, *change, done);

@@ -116,8 +116,8 @@ Status CheckEngineVersion(const ClusterConfig& before, const ClusterConfig& afte
   if (after.engine_version && after.engine_version != before.engine_version &&
       after.engine_version < current)
     return FailedPrecondition(
-        "cluster {} has engine version {} and cannot be downgraded to {}. Restore a snapshot or a "
-        "time from before the upgrade instead; nothing was changed",
+        "cluster {} has engine version {} and cannot be downgraded to {}. Create a new cluster, "
+        "or restore data from before an upgrade; nothing was changed",
         after.id, ToString(*current), ToString(*after.engine_version));
   const std::optional<EngineVersion> version = std::max(current, after.engine_version);
   const auto check = [&](const TextMap& old, const TextMap& parameters) -> Status {

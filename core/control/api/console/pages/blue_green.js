@@ -27,7 +27,7 @@ async function switchOver({ name, production, blue, green }) {
   const { deployment } = await callOwner("GET", url`/v1/blue_green/${name}`).catch(() => ({ deployment: {} }));
   const irreversible = deployment.schema_differences?.irreversible ?? [];
   const [verb, target, action] = production === "blue" ? ["Switch over", green, "switchover"] : ["Switch back", blue, "switch_back"];
-  const warning = irreversible.length > 0 ? ` It may be impossible to undo this: ${irreversible.join("; ")}.` : "";
+  const warning = irreversible.length > 0 ? ` Switching back might not be possible: ${irreversible.join("; ")}.` : "";
   showDialog({
     title: `${verb} to ${target}?`, ok: verb, danger: irreversible.length > 0,
     text: `Writes pause briefly, the connections are closed, and the clusters exchange their addresses. No commit is lost.${warning}`,
