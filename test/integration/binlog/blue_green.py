@@ -101,6 +101,13 @@ class Switchover(BlueGreenTest):
         pair.ctl("switchover")
         self.assertEqual(pair.writable(), [self.green])
 
+    def test_a_change_to_the_replication_account_does_not_prevent_switching_back(self):
+        pair = self.start().create()
+        pair.query("ALTER USER sixfold_blue_green@localhost IDENTIFIED BY 'other' ACCOUNT LOCK")
+        pair.ctl("switchover")
+        pair.query("INSERT INTO load_test.t (id) VALUES (2)")
+        pair.await_rows("SELECT COUNT(*) FROM load_test.t", ((2,),), on=self.blue)
+
     def test_a_prepared_transaction_is_decided_on_production_first(self):
         pair = self.start()
         self.first.allow_error("switchover was abandoned")

@@ -156,8 +156,7 @@ StatusOr<messages::BlueGreenSideStatus> BlueGreenSide::Execute(
   if (is_in_doubt_) Reload();
   if (command.roles.term > roles_.term) Offer(command);
   if (is_inherited_ && role() == BlueGreenRole::kStandby) Store(Roles(roles_));
-  if (HasReplicationAccount(server_) != is_member())
-    SetReplicationAccount(server_, is_member() ? roles_.password : "");
+  RepairAccount();
 
   messages::BlueGreenSideStatus status{.roles = roles_, .conflict = FindConflict()};
   if (command.prepare && command.roles == roles_ && is_member() && status.conflict.empty()) {
@@ -184,6 +183,15 @@ void BlueGreenSide::Disconnect(const messages::DisconnectClientsCommand& command
     return;
   disconnection_term_ = command.term;
   server_.connections().KillAllClients();
+}
+
+/// A change to the account is replicated, and would show only when the former production cluster
+/// logs in. The account is therefore written again in each term, except while writes are waiting.
+void BlueGreenSide::RepairAccount() {
+  const bool is_due = is_member() && !roles_.is_moving && account_term_ != roles_.term;
+  if (!is_due && HasReplicationAccount(server_) == is_member()) return;
+  SetReplicationAccount(server_, is_member() ? roles_.password : "");
+  account_term_ = roles_.term;
 }
 
 void BlueGreenSide::Reload() {
@@ -295,7 +303,8 @@ std::string BlueGreenSide::FindConflict() const {
   // A new clone begins at the lower level, but runs the programs of its source.
   const uint32_t level = ReadFeatureLevel(instance.cluster().data_dir).value_or(0);
   if (!is_member() && level < feature_level::kBlueGreen)
-    return "not all its hosts have been upgraded. Finish the upgrade first";
+    return "not all its hosts have confirmed that they support this. If the cluster is new, try "
+           "again in a few seconds. Otherwise finish the upgrade of Sixfold";
   return "";
 }
 

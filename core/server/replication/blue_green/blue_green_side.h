@@ -75,6 +75,8 @@ class BlueGreenSide {
   BlueGreenRole RoleIn(const Roles& roles) const;
   /// Waits for commits whose outcome is unknown, and then reads the roles.
   void Reload() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  /// Creates, restores or drops the account with which the standby replicates.
+  void RepairAccount() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// Takes the roles of the command, unless invariant 2 or 3 forbids that.
   void Offer(const messages::BlueGreenCommand& command) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void Retire(const messages::BlueGreenCommand& command) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
@@ -100,6 +102,7 @@ class BlueGreenSide {
   bool is_in_doubt_ ABSL_GUARDED_BY(mutex_) = false;
   /// True if nothing has been committed since the barrier of the current pause.
   bool is_drained_ ABSL_GUARDED_BY(mutex_) = false;
+  uint64_t account_term_ ABSL_GUARDED_BY(mutex_) = 0;  // The term of the last RepairAccount().
   uint64_t next_pause_ms_ ABSL_GUARDED_BY(mutex_) = 0;
   std::string obstacle_ ABSL_GUARDED_BY(mutex_);  // The reason why the last pause was in vain.
 };
