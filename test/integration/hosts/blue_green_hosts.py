@@ -2,9 +2,11 @@
 import contextlib
 import random
 
+import pymysql
+
 from lib.cluster import eventually
 from lib.many_hosts_cluster import ManyHosts
-from lib.replication.blue_green import Deployment
+from lib.replication.blue_green import READ_ONLY, Deployment
 from lib.runtime_clusters import address_of, ctl_json
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import three_hosts_skip_reason
@@ -59,3 +61,20 @@ class BlueGreenOnHosts(IntegrationTest):
             eventually(lambda: self.pair.await_replication("running", manager=a)["production"] == "green", 120)
             self.load.wait_for_progress(50)
         self.check_nothing_is_lost(self.pair.green)
+
+    def test_the_deletion_waits_for_a_host_that_has_missed_the_switchover(self):
+        a, b, c = self.hosts
+        outdated = address_of(c, self.pair.blue)
+        self.pair.create()
+        c.kill_daemon()
+        eventually(lambda: self.pair.ctl("switchover", check=False).returncode == 0, 120, "a switchover", interval_s=0.5)
+        ctl_json(a, "blue-green", "delete", "change", "--no-wait")
+        eventually(lambda: "host-c" in self.pair.show()["problem"], 120, "the reason for the wait")
+        session = self.enterContext(contextlib.closing(self.pair.connect(outdated))).cursor()
+        with self.assertSqlError(READ_ONLY):
+            session.execute("INSERT INTO load_test.probe VALUES (1)")
+        c.start_daemon()
+        eventually(lambda: not ctl_json(b, "blue-green", "list")["deployments"], 120, "the deletion")
+        with self.assertRaisesRegex(pymysql.OperationalError, "2013|2006"):
+            session.execute("INSERT INTO load_test.probe VALUES (1)")
+        self.assertEqual(self.pair.writable(), [self.pair.blue, self.pair.green])

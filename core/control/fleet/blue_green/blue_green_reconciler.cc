@@ -54,9 +54,12 @@ void BlueGreenReconciler::BeginRound() {
   record_ = latest;
   round_.emplace();
   const bool moves = record_.state == BlueGreenState::kMoving;
-  timer_ = parts_.loop.After((moves ? kEndpointMoveTimeoutMs : kBlueGreenRoundTimeoutMs) * 1000,
-                             [this] { EndRound(0); });
+  const bool awaits_hosts = DeletionAwaitsHosts();
+  timer_ = parts_.loop.After(
+      (moves || awaits_hosts ? kEndpointMoveTimeoutMs : kBlueGreenRoundTimeoutMs) * 1000,
+      [this] { EndRound(0); });
   if (moves) return Move();
+  if (awaits_hosts) return AwaitOutdatedHosts();
   if (record_.state == BlueGreenState::kSwitching) return Switch();
   record_.state == BlueGreenState::kDeleting ? Delete() : Follow();
 }
@@ -219,6 +222,7 @@ void BlueGreenReconciler::Move() {
     Advance([warnings](BlueGreenRecord& record, StoreTransaction&) {
       std::ranges::copy(warnings, std::back_inserter(record.switchover.warnings));
       record.switchover.is_complete = true;
+      record.has_outdated_hosts = !warnings.empty();
       record.state = BlueGreenState::kAvailable;
       ++record.term;
       return OkStatus();
@@ -234,6 +238,31 @@ void BlueGreenReconciler::Move() {
 }
 
 // ---- the deletion ----
+
+bool BlueGreenReconciler::DeletionAwaitsHosts() const {
+  return record_.state == BlueGreenState::kDeleting && record_.has_outdated_hosts &&
+         !record_.deletes_green && parts_.clusters.Exists(record_.blue) &&
+         parts_.clusters.Exists(record_.green);
+}
+
+void BlueGreenReconciler::AwaitOutdatedHosts() {
+  const auto confirm = [this] {
+    Advance([](BlueGreenRecord& record, StoreTransaction&) {
+      record.has_outdated_hosts = false;
+      return OkStatus();
+    });
+  };
+  parts_.clusters.AwaitEndpoints(record_, round_->Guard([=, this](const auto& pending) {
+    if (pending.empty())
+      return parts_.clusters.Disconnect(record_.standby(), {record_.term, /*repeat=*/true},
+                                        round_->Guard(confirm));
+    obstacle_ = fmt::format(
+        "a host may still send the application to the standby, which stays read-only until you "
+        "repair or remove that host: {}",
+        pending.front());
+    EndRound(kBlueGreenIdleMs);
+  }));
+}
 
 void BlueGreenReconciler::Delete() {
   Release(record_.production(), [this](bool is_production_free) {

@@ -103,6 +103,9 @@ class BlueGreenReconciler {
   /// Follows the decision that production has stored.
   void Conclude(const BlueGreenSideStatus& decided);
   void Move();
+  bool DeletionAwaitsHosts() const;
+  /// Waits until all hosts have moved the endpoints, and then disconnects the standby's clients.
+  void AwaitOutdatedHosts();
   void Delete();
   /// Makes a cluster independent. `done` receives true if it is.
   void Release(const BlueGreenMember& member, const std::function<void(bool)>& done);

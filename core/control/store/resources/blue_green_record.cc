@@ -13,6 +13,7 @@ JSON_STRUCT(Switchover) { JSON_REQUIRED(term, timeout_s, failure, is_complete, w
 JSON_STRUCT(BlueGreenRecord) {
   JSON_REQUIRED(id, name, created_us, tags, blue, green, password, state, term, green_is_production,
                 switchover, deletes_green);
+  JSON_OPTIONAL(has_outdated_hosts);
 }
 
 std::string_view ToString(BlueGreenState state) {

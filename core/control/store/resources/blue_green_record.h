@@ -51,6 +51,9 @@ struct BlueGreenRecord {
   uint64_t term = 0;
   bool green_is_production = false;
   Switchover switchover = {};
+  /// True if a host did not confirm the last move of the endpoints. It may still send the
+  /// application to the standby, which must therefore not become writable.
+  bool has_outdated_hosts = false;
   bool deletes_green = false;  // In the state `deleting`: an operation deletes the green cluster.
 
   const BlueGreenMember& production() const { return green_is_production ? green : blue; }
