@@ -242,6 +242,7 @@ class Requests(BlueGreenTest):
         with self.assertSqlError(READ_ONLY, "sql_log_bin = 0"):
             session.execute("DELETE FROM t")
         self.assertIn("blue/green deployment", self.first.api("PUT", "/v1/master_password", {"password": "another secret"})[1]["error"])
+        self.assertIn("ALTER USER", self.first.api("PUT", f"/v1/clusters/{self.blue}", {"config": {"master_password": "another secret"}})[1]["error"])
         for arguments in (("cluster", "delete", self.green, "--skip-final-snapshot"), ("cluster", "rename", self.blue, "other"),
                           ("cluster", "swap-endpoints", self.blue, self.green), ("--cluster", self.green, "global", "create", "world"),
                           ("cluster", "modify", self.green, "--engine-mode", "multimaster"),

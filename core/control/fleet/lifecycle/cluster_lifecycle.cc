@@ -21,6 +21,7 @@
 #include "core/control/fleet/lifecycle/restored_volume.h"
 #include "core/control/fleet/lifecycle/switch_cluster_task.h"
 #include "core/control/host/peers/storage_daemons.h"
+#include "core/control/store/resources/blue_green_record.h"
 #include "core/control/store/resources/parameter_group.h"
 #include "core/control/store/resources/table_name_case.h"
 #include "core/control/store/spec/cluster_patch.h"
@@ -458,8 +459,15 @@ void ClusterLifecycle::Modify(const ModifyClusterRequest& request,
 
 void ClusterLifecycle::CheckCanModify(const ModifyClusterRequest& request,
                                       const StatusCallback& done) {
-  WithRecord(request.id, [request, done](const StatusOr<ClusterRecord>& record) {
+  WithRecord(request.id, [=, this](const StatusOr<ClusterRecord>& record) {
     if (!record.ok()) return done(record.status());
+    // The writer would refuse the password, which would stay pending until the deployment ends.
+    if (request.config.contains("master_password") &&
+        !CheckNotInBlueGreen(clusters_.store(), record->id, record->storage_id).ok())
+      return done(FailedPrecondition(
+          "cluster {} is in a blue/green deployment, so change its master password with ALTER USER "
+          "on the production cluster; nothing was changed",
+          record->id));
     if (request.config.empty() || record->state == ClusterState::kAvailable ||
         record->state == ClusterState::kStopped)
       return done(OkStatus());
