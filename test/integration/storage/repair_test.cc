@@ -7,8 +7,9 @@
 namespace sixfold::storage {
 namespace {
 
+// The log must not be recycled before the scrub has reached the corrupt batch.
 constexpr const char* kOftenScrubbed =
-    "segment_bytes: 1048576, checkpoint_interval_ms: 200, keep_log_bytes: 4194304, "
+    "segment_bytes: 1048576, checkpoint_interval_ms: 200, keep_log_bytes: 4294967296, "
     "scrub_interval_ms: 200, scrub_bytes_per_s: 67108864";
 constexpr uint64_t kStillRows = 2'000;  // These rows are written only once.
 
