@@ -123,9 +123,8 @@ static_assert(kRows[0].name == "release");
 }  // namespace
 
 std::span<const VersionDifference> VersionDifferences(DifferenceKind kind) {
-  const auto rows =
-      std::ranges::equal_range(version_table::kRows, kind, {}, &VersionDifference::kind);
-  return {rows.begin(), rows.end()};
+  return {std::ranges::lower_bound(version_table::kRows, kind, {}, &VersionDifference::kind),
+          std::ranges::upper_bound(version_table::kRows, kind, {}, &VersionDifference::kind)};
 }
 
 const VersionDifference* FindDifference(DifferenceKind kind, std::string_view name) {
