@@ -18,10 +18,7 @@ class BlueGreenOnHosts(IntegrationTest):
     def setUp(self):
         if reason := three_hosts_skip_reason():
             self.skipTest(reason)
-        first = ManyHosts(self.build, compute_hosts=0)
-        for host in first.hosts.values():
-            first.rewrite(lambda config: config.update(backup={"url": str(first.directory / "backup")}), host)
-        self.first = self.enterContext(first)
+        first = self.first = self.enterContext(ManyHosts(self.build, compute_hosts=0).with_shared_backup())
         first.allow_error("replication receiver")
         self.hosts = list(first.hosts.values())
         self.hosts[0].ctl("cluster", "restore", first.id + "-shop", "--latest", "--parameter", "binlog_format=ROW", timeout_s=180)

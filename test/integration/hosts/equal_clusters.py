@@ -19,10 +19,7 @@ class EqualClusters(IntegrationTest):
     def setUp(self):
         if reason := three_hosts_skip_reason():
             self.skipTest(reason)
-        first = ManyHosts(self.build, compute_hosts=0)
-        for host in first.hosts.values():
-            first.rewrite(lambda config: config.update(backup={"url": str(first.directory / "backup")}), host)
-        self.first = self.enterContext(first)
+        self.first = self.enterContext(ManyHosts(self.build, compute_hosts=0).with_shared_backup())
         self.hosts = list(self.first.hosts.values())
         self.shop = self.first.id + "-shop"
         self.hosts[0].ctl("cluster", "restore", self.shop, "--latest", timeout_s=180)

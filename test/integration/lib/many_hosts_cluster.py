@@ -44,6 +44,12 @@ class ManyHosts(ThreeHosts):
         change(config["clusters"][0])
         path.write_text(yaml.safe_dump(config))
 
+    def with_shared_backup(self):
+        """Gives all hosts one directory for the backup, before they start. Returns this object."""
+        for host in self.hosts.values():
+            self.rewrite(lambda config: config.update(backup={"url": str(self.directory / "backup")}), host)
+        return self
+
     def new_host(self, name):
         """Returns a host that is connected to the network and has neither a certificate nor a configuration file."""
         number = len(self.hosts) + len(self.former_hosts) + 1
