@@ -1,5 +1,7 @@
 #include "core/rds/clusters/derived_settings.h"
 
+#include <algorithm>
+
 #include "core/rds/clusters/stored_parameters.h"
 
 namespace sixfold::rds {
@@ -9,6 +11,15 @@ namespace {
 constexpr const char* kPrivateNetworks[] = {"127.0.0.0/8",    "10.0.0.0/8",    "172.16.0.0/12",
                                             "192.168.0.0/16", "100.64.0.0/10", "::1/128",
                                             "fc00::/7"};
+
+bool IsDeclaredPrivate(const StoredParameters& stored) {
+  return !stored.Flag("PubliclyAccessible", /*default_value=*/true);
+}
+
+/// Returns true if an endpoint accepts any address. File permissions protect a Unix socket.
+bool IsOpenEndpoint(const Json& endpoint) {
+  return endpoint.at("port") != 0 && endpoint.at("allow").is_null();
+}
 
 struct DerivedSettings {
   DerivedSettings(const Json& config, const Json& instances) {
@@ -22,8 +33,7 @@ struct DerivedSettings {
     const int64_t interval_s = stored.Integer("MonitoringInterval", 0);
     if (interval_s != 0 && (monitoring_s == 0 || interval_s < monitoring_s))
       monitoring_s = interval_s;
-    is_private |= !stored.TextList("VpcSecurityGroupIds").empty() ||
-                  !stored.Flag("PubliclyAccessible", /*default_value=*/true);
+    is_private |= !stored.TextList("VpcSecurityGroupIds").empty() || IsDeclaredPrivate(stored);
   }
 
   int64_t monitoring_s = 0;
@@ -58,15 +68,19 @@ void UpdateDerivedSettings(const DbCluster& before, LockedCluster& cluster) {
   if (wanted.monitoring_s != previous.monitoring_s)
     SetMonitoring(*cluster, wanted.monitoring_s, &config);
   for (const Json& endpoint : cluster->endpoints()) {
-    if (endpoint.at("port") == 0) continue;  // File permissions protect a Unix socket.
     const std::string name = endpoint.at("name");
-    const Json& allow = endpoint.at("allow");
-    if (wanted.is_private && allow.is_null())
+    if (wanted.is_private && IsOpenEndpoint(endpoint))
       config["endpoints"][name]["allow"] = Json(kPrivateNetworks);
-    if (previous.is_private && !wanted.is_private && allow == Json(kPrivateNetworks))
+    if (previous.is_private && !wanted.is_private && endpoint.at("allow") == Json(kPrivateNetworks))
       config["endpoints"][name]["allow"] = nullptr;
   }
   if (!config.empty()) cluster.Modify({{"config", config}});
+}
+
+bool IsPubliclyAccessible(const DbCluster& cluster, const Json& instance) {
+  const Json& endpoints = cluster.endpoints();
+  return !IsDeclaredPrivate(StoredParameters(instance)) ||
+         std::any_of(endpoints.begin(), endpoints.end(), IsOpenEndpoint);
 }
 
 }  // namespace sixfold::rds

@@ -18,4 +18,8 @@ void AddDerivedSettings(const DbCluster& source, Json* config);
 /// Updates the settings after an action has changed the cluster, which was `before` until then.
 void UpdateDerivedSettings(const DbCluster& before, LockedCluster& cluster);
 
+/// Returns the `PubliclyAccessible` of an instance. It is false only if the instance was declared
+/// so, and each endpoint of the cluster has an allow-list.
+bool IsPubliclyAccessible(const DbCluster& cluster, const Json& instance);
+
 }  // namespace sixfold::rds

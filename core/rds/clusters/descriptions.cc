@@ -10,6 +10,7 @@
 #include "core/rds/action/engine.h"
 #include "core/rds/action/tags.h"
 #include "core/rds/clusters/availability_zones.h"
+#include "core/rds/clusters/derived_settings.h"
 #include "core/rds/clusters/fixed_parameters.h"
 #include "core/rds/clusters/log_exports.h"
 #include "core/rds/clusters/master_password.h"
@@ -261,7 +262,7 @@ Json InstanceShape(const Call& call, const DbCluster& cluster, const Json& insta
       {"DBParameterGroups", InstanceParameterGroups(cluster, instance)},
       {"DBSubnetGroup",
        DescribeSubnetGroup(call, StoredParameters(cluster.config()).SubnetGroup())},
-      {"PubliclyAccessible", StoredParameters(instance).Flag("PubliclyAccessible")},
+      {"PubliclyAccessible", IsPubliclyAccessible(cluster, instance)},
       {"PendingModifiedValues", PendingModifiedValues(instance)},
       {"StorageType", StoredParameters(cluster.config()).Text("StorageType", kStorageType)},
       {"TagList", TagList(instance.at("tags"))},

@@ -207,7 +207,7 @@
             PreferredBackupWindow: 00:00-00:30
             PreferredMaintenanceWindow: masked
             PromotionTier: '1'
-            PubliclyAccessible: 'false'
+            PubliclyAccessible: 'true'
             ReadReplicaDBInstanceIdentifiers: ''
             StorageEncrypted: 'false'
             StorageThroughput: '0'
