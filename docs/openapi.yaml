@@ -3152,6 +3152,8 @@ components:
               annotations: {$ref: "#/components/schemas/StringMap"}
         config: {$ref: "#/components/schemas/ClusterConfig"}
         state_reached: {type: boolean, description: False while this host is still starting or stopping the processes.}
+        start_failed: {type: boolean, description: True while this host cannot start an available cluster. `problem` gives the reason.}
+        lacks_write_quorum: {type: boolean, description: True while too few copies can acknowledge commits.}
         resource_id: {type: string, description: An identifier that no other cluster has or had.}
         default_key_file:
           type: string

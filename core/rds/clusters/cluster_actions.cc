@@ -124,6 +124,10 @@ Json StopDbCluster(const Call& call) {
 
 Json StartDbCluster(const Call& call) {
   LockedCluster cluster(call, RequestedCluster(call).id());
+  if (cluster->has_failed_to_start())
+    throw AwsError(kInvalidClusterState,
+                   "DBCluster {} cannot start: {}. It starts by itself once this is corrected.",
+                   cluster->identifier(), cluster->json().value("problem", ""));
   if (cluster->state() != "stopped")
     throw AwsError(kInvalidClusterState, "DBCluster {} is not stopped. Its status is {}.",
                    cluster->identifier(), cluster->Status());

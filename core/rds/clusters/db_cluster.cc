@@ -12,6 +12,7 @@ std::string DbCluster::identifier() const { return ClusterIdentifier(json_); }
 
 std::string DbCluster::Status() const {
   if (is_being_created()) return "creating";
+  if (has_failed_to_start()) return "failed";
   const bool reached = json_.at("state_reached");
   if (state() == "available") return reached ? StatusWhileRunning() : "starting";
   if (state() == "stopped") return reached ? "stopped" : "stopping";
@@ -28,6 +29,7 @@ std::string DbCluster::StatusWhileRunning() const {
     (status == "available" ? any_available : any_starting) = true;
     writer_available |= status == "available" && instance.at("role") == "writer";
   }
+  if (any_available && json_.value("lacks_write_quorum", false)) return "storage-failure";
   if (writer_available)
     return json_.at("pending_master_password") ? "resetting-master-credentials" : "available";
   if (any_available) return is_secondary() ? "available" : "failing-over";
@@ -35,7 +37,7 @@ std::string DbCluster::StatusWhileRunning() const {
 }
 
 std::string DbCluster::StatusOf(const Json& instance) const {
-  if (state() == "stopped") return Status();
+  if (state() == "stopped" || has_failed_to_start()) return Status();
   return instance.at("status");
 }
 

@@ -29,6 +29,8 @@ class DbCluster {
   const Json& instances() const { return json_.at("instances"); }
   const Json& endpoints() const { return json_.at("endpoints"); }
   bool is_being_created() const { return state() == "creating" || state() == "starting"; }
+  /// Returns true while sixfoldd tries in vain to start the cluster.
+  bool has_failed_to_start() const { return json_.value("start_failed", false); }
   bool has_backup() const { return config().at("backup").at("enabled"); }
   bool is_encrypted() const { return config().value("encryption", Json()).is_object(); }
   bool can_publish_logs() const { return json_.at("can_publish_logs"); }

@@ -151,6 +151,8 @@ void AddLiveSummary(const ClusterFacts& facts, SummaryJson& json) {
   json["pending_master_password"] = facts.password_pending;
   json["upgrading_engine"] = live.is_upgrading_engine;
   json["backtracking"] = facts.backtracking;
+  json["lacks_write_quorum"] =
+      std::ranges::count(live.health.reasons, ReasonKind::kQuorum, &HealthReason::kind) != 0;
   json["paused"] = live.pause.state != PauseState::kRunning;
   json["volume_bytes"] = live.volume.bytes;
   json["earliest_restorable_us"] = live.backup.earliest_restorable_us();
@@ -213,12 +215,17 @@ std::string ResourceIdOf(std::string volume) {
 SummaryJson SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecord& record) {
   const ClusterFacts facts = CollectFacts(clusters, record.id, record.state);
   const std::string volume = clusters.VolumeOf(record);
+  const auto report = record.reports.find(clusters.owner().this_host);
+  const bool has_report = report != record.reports.end();
+  // A report outlives sixfoldd, so it does not show that the cluster is running now.
+  const bool awaits_start = record.state == ClusterState::kAvailable && !facts.running;
   SummaryJson json{
       {"id", record.id},
       {"storage_id", record.storage_id},
       {"origin", record.origin},
       {"state", ToString(record.state)},
-      {"state_reached", record.reports.contains(clusters.owner().this_host)},
+      {"state_reached", has_report && !awaits_start},
+      {"start_failed", has_report && awaits_start && !report->second.empty()},
       {"deletion_protection", record.deletion_protection},
       {"source", record.source},
       {"engine_version", ToString(SummarizedEngineVersion(clusters, record, facts))},

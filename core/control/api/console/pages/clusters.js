@@ -24,6 +24,7 @@ function currentState({ state: wanted, state_reached: reached, paused }) {
 
 function stateBadge(cluster) {
   const name = currentState(cluster);
+  if (cluster.start_failed) return badge("not ready", "bad");
   if (name !== "available") return badge(name);
   return cluster.problem ? badge("not ready", "bad") : badge(name, "good");
 }
