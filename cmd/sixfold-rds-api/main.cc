@@ -44,8 +44,9 @@ KeySource KeysOf(const Config& config) {
 
 /// Returns only if the server cannot start. SIGTERM ends the process without any cleanup: its state
 /// is always durable, and the instances roll back the transactions of closed connections.
-Status Serve(const std::string& config_path) {
-  ASSIGN_OR_RETURN(const Config config, LoadConfig(config_path, MissingPassword::kIgnore));
+Status Serve(const std::string& config_path, const std::string& host) {
+  ASSIGN_OR_RETURN(Config config, LoadConfig(config_path, MissingPassword::kIgnore));
+  RETURN_IF_ERROR(config.clusters.front().SelectHost(host));
   if (!config.rds_api) return InvalidArgument("{} has no section rds_api", config_path);
   if (!IsListening(kInheritedSocket))
     return FailedPrecondition("no listening socket was inherited; sixfoldd starts this program");
@@ -85,13 +86,17 @@ int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
   CLI::App app("Serve the RDS API and the other AWS-compatible APIs of Sixfold");
   app.set_version_flag("--version", sixfold::ThisRelease().ToString());
-  std::string config_path;
-  app.add_option("--config", config_path, "Path of the configuration file");
+  std::string config_path, host;
+  CLI::Option* const config =
+      app.add_option("--config", config_path, "Path of the configuration file");
+  app.add_option("--host", host, "Name of this host in a multi-host cluster")->needs(config);
   bool query = false;
-  app.add_flag("--query", query, "Run one statement of the console's query editor");
-  app.require_option(1);
+  app.add_flag("--query", query, "Run one statement of the console's query editor")
+      ->excludes(config);
+  app.require_option();
   CLI11_PARSE(app, argc, argv);
   if (query) return sixfold::rds::RunQueryJob();
-  fmt::print(stderr, "sixfold-rds-api: {}\n", sixfold::MessageOf(sixfold::rds::Serve(config_path)));
+  fmt::print(stderr, "sixfold-rds-api: {}\n",
+             sixfold::MessageOf(sixfold::rds::Serve(config_path, host)));
   return 1;
 }

@@ -119,7 +119,9 @@ class TopicSubscriber final : public publisher::EventSubscriber {
 ClusterConfig ReadFirstCluster(const Config& config) {
   const auto applied = LoadConfig(config.path, MissingPassword::kIgnore);
   if (!applied.ok()) throw AwsError(kServiceUnavailable, "{}", MessageOf(applied.status()));
-  return applied->clusters.front();
+  ClusterConfig first = applied->clusters.front();
+  first.this_host = config.clusters.front().this_host;
+  return first;
 }
 
 }  // namespace

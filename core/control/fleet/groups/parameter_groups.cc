@@ -184,7 +184,7 @@ void ParameterGroups::RecordEvent(const ParameterGroupId& id, EventCategory cate
                                  ? EventSource::kClusterParameterGroup
                                  : EventSource::kParameterGroup;
   clusters_.events().Record(/*cluster=*/"", source, id.name, category,
-                            fmt::format("The {} was {}.", id.Label(), what));
+                            fmt::format("The {} was {}.", id.Label(), what), EventScope::kThisHost);
 }
 
 Status GroupChange::CheckSizes() const {

@@ -366,7 +366,8 @@ void ClusterLifecycle::Rename(const std::string& id, const std::string& new_id,
           for (const std::string& each : {id, new_id})
             clusters_.events().RecordCluster(
                 each, EventCategory::kNotification,
-                fmt::format("Renamed DB cluster from {} to {}.", id, new_id));
+                fmt::format("Renamed DB cluster from {} to {}.", id, new_id),
+                EventScope::kThisHost);
           record->state == ClusterState::kStopped ? Stop(new_id, done) : Start(new_id, done);
         });
   });

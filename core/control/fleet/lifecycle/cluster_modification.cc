@@ -73,7 +73,8 @@ void StoreStopped(RuntimeClusters& clusters, const SpecProposal& proposal, bool 
     for (const std::string& line : summary.applied) {
       log::Info("cluster {}: applied: {}", id, line);
       clusters.events().RecordCluster(id, EventCategory::kConfigurationChange,
-                                      fmt::format("Configuration change applied: {}.", line));
+                                      fmt::format("Configuration change applied: {}.", line),
+                                      EventScope::kThisHost);
     }
     const std::string file =
         RuntimeConfigFile(clusters.owner(), proposal.after.config.storage_id());

@@ -32,8 +32,8 @@ ProcessSpec ProcessTable::SpecOf(ProcessKind kind, const std::string& subject) c
       .arguments = {fmt::format("{}/{}", program_dir_, traits.program), "--config",
                     config_.AppliedConfigFile()},
       .log_file = config_.LogFile(traits.program.substr(traits.program.find('-') + 1), subject)};
-  if (kind == ProcessKind::kRdsApi) return spec;  // It serves all clusters.
-  spec.AddArguments({"--cluster", config_.id});
+  // The RDS API serves all clusters.
+  if (kind != ProcessKind::kRdsApi) spec.AddArguments({"--cluster", config_.id});
   if (config_.is_multi_host()) spec.AddArguments({"--host", config_.this_host});
   if (!subject.empty()) spec.AddArguments({std::string(traits.subject_option), subject});
   return spec;
