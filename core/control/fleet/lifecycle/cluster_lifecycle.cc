@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/aws/encryption/data_key.h"
 #include "core/base/random.h"
 #include "core/base/uuid.h"
 #include "core/cluster/messages/backup_contents.h"
@@ -122,6 +123,14 @@ std::vector<ParameterChange> RequestedParameters(const NewClusterRequest& reques
   return changes;
 }
 
+/// Returns InvalidArgument if the master key is missing or disabled. It blocks on the key service.
+Status CheckMasterKeyOfNewCluster(const ClusterConfig& cluster) {
+  if (!cluster.encryption.enabled()) return OkStatus();
+  const Status usable = encryption::ProbeMasterKey(cluster, /*stored=*/std::nullopt).status();
+  if (usable.ok() || absl::IsUnavailable(usable)) return usable;
+  return InvalidArgument("the cluster cannot be encrypted: {}", MessageOf(usable));
+}
+
 /// Refreshes the store `count` times in succession, but stops after a failure.
 void RefreshRepeatedly(StoreReplica& store, int count, const std::function<void()>& done) {
   if (count == 0) return done();
@@ -211,18 +220,22 @@ void ClusterLifecycle::CheckResources(const NewClusterRequest& request,
                                       const ClusterConfig& cluster, const StatusCallback& done) {
   const std::string default_key = DefaultKeyFile(clusters_.specs().file().path(), cluster);
   const bool has_default_key = !default_key.empty() && cluster.encryption.key_file == default_key;
-  const auto check = [=, source = clusters_.FindSpec(SourceOf(request))] {
+  const auto check = [=, first = clusters_.owner(),
+                      source = clusters_.FindSpec(SourceOf(request))] {
     RETURN_IF_ERROR(source.status());
     RETURN_IF_ERROR(CheckNewDirectories((*source)->config, cluster));
-    if (has_default_key) RETURN_IF_ERROR(PrepareDefaultKey(cluster));
+    if (has_default_key) RETURN_IF_ERROR(PrepareDefaultKey(first, cluster));
+    RETURN_IF_ERROR(CheckMasterKeyOfNewCluster(cluster));
     return request.check_space ? request.check_space(cluster) : OkStatus();
   };
-  mount_checks_.Run(
-      "the check of the mounts", kMountCheckTimeoutMs, check, [=, this](const Status& checked) {
-        if (!checked.ok()) return done(checked);
-        clusters_.CheckParameters(RequestedParameters(request, cluster),
-                                  [done](const auto& found) { done(found.status()); });
-      });
+  const char* const what = cluster.encryption.enabled()
+                               ? "the check of the mounts and the master key"
+                               : "the check of the mounts";
+  mount_checks_.Run(what, kMountCheckTimeoutMs, check, [=, this](const Status& checked) {
+    if (!checked.ok()) return done(checked);
+    clusters_.CheckParameters(RequestedParameters(request, cluster),
+                              [done](const auto& found) { done(found.status()); });
+  });
 }
 
 void ClusterLifecycle::Restore(NewClusterRequest request, const RestorePoint& point,
@@ -289,6 +302,12 @@ StatusOr<ClusterConfig> ClusterLifecycle::CheckNewCluster(const NewClusterReques
   RETURN_IF_ERROR(
       CheckParameterGroupsExist(clusters_.resources(), generated.config, source.config));
   RETURN_IF_ERROR(CheckLowerCaseParameter(generated.config));
+  if (request.origin == kClonedOrigin && generated.config.encryption.enabled() &&
+      !source.config.encryption.enabled())
+    return InvalidArgument(
+        "a clone shares the files of its source, so it cannot be encrypted unless cluster {} is. "
+        "Restore a snapshot or a point in time instead",
+        record.source);
   return generated.config;
 }
 
