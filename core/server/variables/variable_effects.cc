@@ -130,6 +130,7 @@ constexpr std::string_view kEffectiveVariables[] = {
     "sixfold_s3_file_bytes",
     "sixfold_validate_password",
     "skip_replica_start",
+    "skip_show_database",
     "slow_query_log",
     "slow_query_log_file",
     "sql_auto_is_null",

@@ -49,6 +49,8 @@ std::optional<std::string> ExactNameOfPattern(std::string_view pattern) {
 }  // namespace
 
 exec::StatementResult ShowDatabases(StatementContext& context, const sql::ShowStatement& show) {
+  if (context.session.UnsignedVariable("skip_show_database") != 0)
+    context.server.accounts().RequireGlobal(context.session, catalog::Privilege::kShowDatabases);
   const std::string column = HeadingWithPattern(context, show, "Database");
   return ShowQuery(context, show)
       .Run(fmt::format("SELECT SCHEMA_NAME AS {} FROM information_schema.SCHEMATA",
