@@ -54,6 +54,37 @@ constexpr std::string_view kAuroraOnlyParameters[] = {
     "skip_character_set_client_handshake",
 };
 
+struct UnenforcedVariable {
+  std::string_view name;
+  std::string_view reason;
+};
+constexpr std::string_view kFixedTls =
+    "Sixfold always accepts TLSv1.2 and TLSv1.3 with the default ciphers of OpenSSL";
+constexpr std::string_view kNoRevocation = "Sixfold reads no certificate revocation lists";
+constexpr std::string_view kClusterEncryption =
+    "StorageEncrypted determines the encryption of the whole cluster";
+constexpr std::string_view kEndpointAccess = "the allow-lists of the endpoints determine access";
+/// The variables that promise protection, but have no effect in Sixfold.
+constexpr UnenforcedVariable kUnenforcedVariables[] = {
+    {"innodb_redo_log_encrypt", kClusterEncryption},
+    {"innodb_undo_log_encrypt", kClusterEncryption},
+    {"offline_mode", kEndpointAccess},
+    {"skip_networking", kEndpointAccess},
+    {"ssl_cipher", kFixedTls},
+    {"ssl_crl", kNoRevocation},
+    {"ssl_crlpath", kNoRevocation},
+    {"ssl_fips_mode", kFixedTls},
+    {"table_encryption_privilege_check", kClusterEncryption},
+    {"tls_ciphersuites", kFixedTls},
+    {"tls_version", kFixedTls},
+    {"validate_password.dictionary_file", "Sixfold does not compare passwords with a dictionary"},
+};
+
+constexpr char kPasswordSwitch[] = "sixfold_validate_password";
+constexpr char kPasswordRulePrefix[] = "validate_password.";
+/// The value of the tag for kPasswordSwitch if a rule has turned it on.
+constexpr char kImpliedSwitch[] = "implied ON";
+
 constexpr char kStoredParameterDescription[] =
     "Accepted for compatibility with Aurora; has no effect.";
 
@@ -65,15 +96,30 @@ bool IsParameterFormula(const std::string& value) {
   });
 }
 
-/// The server always accepts TLS 1.2 and 1.3, with the default ciphers of OpenSSL.
+bool IsOffValue(const std::string& value) {
+  constexpr std::string_view kOffValues[] = {"", "0", "false", "no", "off"};
+  return std::ranges::count(kOffValues, absl::AsciiStrToLower(value)) != 0;
+}
+
 void CheckProtectionIsGiven(const std::string& variable, const std::string& value) {
-  const bool restricts_ciphers = variable == "ssl_cipher" || variable == "tls_ciphersuites";
-  if ((restricts_ciphers && !value.empty()) ||
-      (variable == "tls_version" && !absl::StrContains(value, "TLSv1.2")))
+  for (const auto& [name, reason] : kUnenforcedVariables) {
+    if (name != variable) continue;
+    if (name == "tls_version" ? absl::StrContains(value, "TLSv1.2") : IsOffValue(value)) return;
     throw AwsError(kInvalidParameterValue,
-                   "The parameter {} would not be enforced, because Sixfold always accepts TLSv1.2 "
-                   "and TLSv1.3 with the default ciphers of OpenSSL. Remove it.",
-                   variable);
+                   "The parameter {} would not be enforced, because {}. Remove it.", name, reason);
+  }
+}
+
+/// Translates the values of `validate-password`, which says how to load a plugin.
+std::string VariableValueOf(const std::string& variable, const std::string& value) {
+  return variable == kPasswordSwitch && absl::StartsWithIgnoreCase(value, "FORCE") ? "ON" : value;
+}
+
+/// Returns the member `key` of a group as it will be after `change`.
+Json MemberAfterChange(const Json& group, const Json& change, const char* key) {
+  Json member = group.at(key);
+  member.merge_patch(change.value(key, Json::object()));
+  return member;
 }
 
 std::string ParameterTagKey(const std::string& name) {
@@ -91,8 +137,11 @@ Json ParameterTags(const Json& group) {
 
 std::string AuroraParameters::VariableOf(const std::string& name) const {
   const std::string plain = absl::StrReplaceAll(name, {{"-", "_"}});
-  const std::string renamed =
-      absl::StrReplaceAll(plain, {{"slave", "replica"}, {"master", "source"}});
+  if (plain == "validate_password" || plain == "aurora_enable_validate_password_component")
+    return kPasswordSwitch;
+  const std::string renamed = absl::StrReplaceAll(
+      plain,
+      {{"slave", "replica"}, {"master", "source"}, {"validate_password_", kPasswordRulePrefix}});
   for (const std::string& candidate : {plain, renamed})
     if (engine_.contains(candidate)) return candidate;
   return name;
@@ -112,15 +161,17 @@ void AuroraParameters::Set(const Json& group, const std::string& name, const std
     throw AwsError(kInvalidParameterCombination,
                    "Cannot use the immediate apply method for the static parameter {}.", name);
   Reset(group, name, change);
+  // The role of an instance determines read_only, which is what these values ask for.
+  const bool follows_role = name == "read_only" && (IsParameterFormula(value) || IsOffValue(value));
   const bool is_stored =
-      IsOnlyStored(name) || (IsParameterFormula(value) && (is_variable || name == "read_only"));
+      IsOnlyStored(name) || follows_role || (is_variable && IsParameterFormula(value));
   if (is_stored || variable != name)
     (*change)["tags"][ParameterTagKey(name)] = method + " " + value;
   if (is_stored) {
     if (!is_variable && change->contains("parameters")) (*change)["parameters"].erase(variable);
     return;
   }
-  (*change)["parameters"][variable] = value;
+  (*change)["parameters"][variable] = VariableValueOf(variable, value);
   (*change)["apply_methods"][variable] = method;
 }
 
@@ -133,6 +184,21 @@ void AuroraParameters::Reset(const Json& group, const std::string& name, Json* c
   // sixfoldd refuses an unknown name, which is probably misspelled.
   if (engine_.contains(variable) || !(IsOnlyStored(name) || tags.contains(ParameterTagKey(name))))
     (*change)["parameters"][variable] = nullptr;
+}
+
+void AuroraParameters::EnforcePasswordRules(const Json& group, Json* change) const {
+  const Json parameters = MemberAfterChange(group, *change, "parameters");
+  const std::string tag = ParameterTagKey(kPasswordSwitch);
+  bool has_rule = false;
+  for (const auto& [name, value] : parameters.items())
+    has_rule |= name.starts_with(kPasswordRulePrefix);
+  if (has_rule && !parameters.contains(kPasswordSwitch)) {
+    (*change)["parameters"][kPasswordSwitch] = "ON";
+    (*change)["tags"][tag] = kImpliedSwitch;
+  } else if (!has_rule &&
+             MemberAfterChange(group, *change, "tags").value(tag, "") == kImpliedSwitch) {
+    Reset(group, kPasswordSwitch, change);
+  }
 }
 
 void AuroraParameters::Describe(const Json& group, KeyedItems* items) const {
@@ -152,6 +218,9 @@ void AuroraParameters::Describe(const Json& group, KeyedItems* items) const {
                    {"Description", kStoredParameterDescription},
                    {"Source", "user"},
                    {"ApplyMethod", text.substr(0, text.find(' '))}});
+    } else if (group.at("parameters").at(variable) == VariableValueOf(variable, value)) {
+      item["ParameterValue"] = value;
+      if (text == kImpliedSwitch) item["Source"] = "system";
     }
     item["ParameterName"] = name;
     if (is_variable) (*items)[variable] = engine_.at(variable);

@@ -4,6 +4,8 @@
 // 2. A parameter that has no variable here, such as aws_default_s3_role, is only stored.
 // 3. A formula, such as {DBInstanceClassMemory*3/4}, is stored and leaves its variable at the
 //    default, which for the sizes that matter follows the instance class.
+// 4. A rule for passwords, such as validate_password.length, turns their validation on, unless the
+//    group says whether to validate them. That variable is then described with the source "system".
 //
 // Clients must read back what they wrote. The group therefore gets a tag for each such parameter,
 // whose key is "rds:parameter:<name>" and whose value is "<apply method> <value>". Users cannot set
@@ -28,6 +30,8 @@ class AuroraParameters {
            const std::string& method, Json* change) const;
   /// Does the same for a parameter that returns to its default.
   void Reset(const Json& group, const std::string& name, Json* change) const;
+  /// Completes `change` according to item 4 above. Call it after Set() and Reset().
+  void EnforcePasswordRules(const Json& group, Json* change) const;
   /// Replaces the variables in `items` with the parameters as they were written.
   void Describe(const Json& group, KeyedItems* items) const;
 

@@ -108,6 +108,7 @@ Json ModifyParameters(const ParameterGroupType& type, const Call& call) {
     AuroraParameters(engine).Set(group, name, *value, ApplyMethodOf(parameter), &change);
   }
   if (change.empty()) throw AwsError(kMissingParameter, "Parameters must not be empty.");
+  AuroraParameters(engine).EnforcePasswordRules(group, &change);
   return ChangeGroup(type, call, change);
 }
 
@@ -123,6 +124,7 @@ Json ResetParameters(const ParameterGroupType& type, const Call& call) {
   for (const Parameters& parameter : listed)
     AuroraParameters(engine).Reset(
         group, absl::AsciiStrToLower(parameter.RequiredText("ParameterName")), &change);
+  if (!all) AuroraParameters(engine).EnforcePasswordRules(group, &change);
   const Json tags = all ? ParameterTags(group) : Json::object();
   for (const auto& [key, value] : tags.items()) change["tags"][key] = nullptr;
   return ChangeGroup(type, call, change);

@@ -88,10 +88,26 @@ class Groups(AwsTest):
         self.assertEqual(groups.user_values("aurora"), [values[2], parameter("max_connections", "60"), values[4]])
         groups.call("reset", "aurora-2", ResetAllParameters=True)
         self.assertEqual(groups.user_values("aurora-2"), [])
-        for name, value in ("gtid-mode", "maybe"), ("aurora_no_such_parameter", "1"), ("tls_version", "TLSv1.3"), ("ssl_cipher", "AES256-SHA"):
+        for name, value in (("gtid-mode", "maybe"), ("aurora_no_such_parameter", "1"), ("tls_version", "TLSv1.3"), ("ssl_cipher", "AES256-SHA"),
+                            ("offline_mode", "1"), ("innodb_redo_log_encrypt", "ON"), ("read_only", "1")):
             with self.subTest(name), self.assertAwsError("InvalidParameterValue"):
                 groups.call("modify", "aurora-2", Parameters=[values[0], parameter(name, value, "pending-reboot")])
         self.assertEqual(groups.user_values("aurora-2"), [])
+
+    def test_a_rule_for_passwords_turns_their_validation_on_unless_the_group_decides(self):
+        def check(verb, values, written, switch):
+            self.clusters.call(verb, "passwords", Parameters=values)
+            variables = self.server.api("GET", "/v1/parameter_groups/passwords")[1]["group"]["parameters"]
+            self.assertEqual((self.clusters.user_values("passwords"), variables.get("sixfold_validate_password")), (written, switch))
+        self.clusters.create("passwords")
+        rule, writable = parameter("validate_password_policy", "LOW"), parameter("read_only", "0")
+        off, forced = parameter("aurora_enable_validate_password_component", "0"), parameter("validate-password", "FORCE_PLUS_PERMANENT")
+        check("modify", [rule], [rule], "ON")
+        check("modify", [off], [off, rule], "0")
+        check("reset", [off], [rule], "ON")
+        check("reset", [rule], [], None)
+        check("modify", [writable, forced, rule], [writable, forced, rule], "ON")
+        check("reset", [rule, writable], [forced], "ON")
 
     def test_bad_requests_are_refused(self):
         groups = self.clusters
