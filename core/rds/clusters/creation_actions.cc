@@ -8,6 +8,7 @@
 #include "core/base/utc_time.h"
 #include "core/control/store/spec/identifier_annotations.h"
 #include "core/rds/action/cluster_lookup.h"
+#include "core/rds/action/engine.h"
 #include "core/rds/action/identifier.h"
 #include "core/rds/action/tags.h"
 #include "core/rds/clusters/availability_zones.h"
@@ -164,6 +165,8 @@ Json CreateDbCluster(const Call& call) {
   std::optional<GlobalCluster> global;
   if (const auto id = call.parameters.Text("GlobalClusterIdentifier"))
     global = GlobalCluster::Find(call, *id);
+  if (global && global->Annotation("StorageEncrypted") == "true")
+    EncryptGlobalMember(call.parameters, owner, &config);
   const auto source = call.parameters.Text("ReplicationSourceIdentifier");
   if (source || (global && !global->members().empty())) {
     CheckSecondaryParameters(call.parameters);
@@ -239,7 +242,9 @@ Json RestoreDbClusterToPointInTime(const Call& call) {
   const DbCluster source = SourceOfRestore(call);
   const ControlRequest request = type == "full-copy" ? FullCopyRequestFor(call.parameters, source)
                                                      : CloneRequestFor(call.parameters, source);
-  cluster.Create(call.control.OwnerOf(source.id()), request, cluster.Configuration(source));
+  Json config = cluster.Configuration(source);
+  config["annotations"].emplace(kEngineVersionAnnotation, DescribedEngineVersion(source.json()));
+  cluster.Create(call.control.OwnerOf(source.id()), request, config);
   return cluster.Result();
 }
 

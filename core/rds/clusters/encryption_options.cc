@@ -20,6 +20,14 @@ void ParseEncryptionOptions(const Parameters& parameters, const DbCluster& sourc
   }
 }
 
+void EncryptGlobalMember(const Parameters& parameters, const DbCluster& source, Json* config) {
+  if (parameters.Bool("StorageEncrypted") == false)
+    throw AwsError(kInvalidParameterCombination,
+                   "StorageEncrypted cannot be false, because the global cluster is encrypted.");
+  if (!source.is_encrypted() && !config->contains("encryption"))
+    (*config)["encryption"] = DefaultEncryption(source);
+}
+
 Json DefaultEncryption(const DbCluster& source) {
   const std::string file = source.json().at("default_key_file");
   if (file.empty())

@@ -13,6 +13,10 @@ namespace sixfold::rds {
 /// Throws InvalidParameterCombination if StorageEncrypted cannot be honored.
 void ParseEncryptionOptions(const Parameters& parameters, const DbCluster& source, Json* config);
 
+/// Gives a new member of an encrypted global cluster the default key, unless it has another one.
+/// Throws InvalidParameterCombination if StorageEncrypted is false.
+void EncryptGlobalMember(const Parameters& parameters, const DbCluster& source, Json* config);
+
 /// Returns the section `encryption` for the default key. Throws InvalidParameterCombination if the
 /// deployment of `source` has none.
 Json DefaultEncryption(const DbCluster& source);

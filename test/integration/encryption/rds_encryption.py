@@ -72,6 +72,36 @@ class RdsEncryption(DbClusterTest):
         self.check_restored(restored, None)
         self.assertEqual((key_file.read_text(), key_file.stat().st_mode & 0o777), (key, 0o600))
 
+    def test_the_members_of_an_encrypted_global_cluster_are_encrypted(self):
+        world, member = {"GlobalClusterIdentifier": "world"}, self.db_cluster("member")
+        self.rds.create_global_cluster(**world, Engine=ENGINE, StorageEncrypted=True)
+        with self.assertRefused("InvalidParameterCombination", "the global cluster is encrypted"):
+            member.request_creation(**world, StorageEncrypted=False)
+        self.assertHas(member.create(**world).describe(), StorageEncrypted=True)
+        self.rds.remove_from_global_cluster(**world, DbClusterIdentifier=member.describe()["DBClusterArn"])
+        self.rds.delete_global_cluster(**world)
+        member.delete()
+
+    def test_a_missing_default_key_is_reported_and_not_replaced(self):
+        with EncryptedDisk() as disk, AwsClusterOnDisk(self.build, disk, encryption=None) as owner:
+            owner.allow_error("cannot read the key file")
+            cluster = DbCluster(owner.client(), "keyless").create(StorageEncrypted=True).add_instance("a")
+            key_file, saved = owner.directory / "keys/default.key", owner.directory / "saved.key"
+            owner.stop()
+            key_file.rename(saved)
+            owner.start()
+            cluster = DbCluster(owner.client(), cluster.id)  # The port has changed.
+            cluster.wait_for_status("failed")
+            self.assertHas(cluster.instance("a"), DBInstanceStatus="failed")
+            with self.assertAwsError("InvalidDBClusterStateFault", "cannot read the key file"):
+                cluster.rds.start_db_cluster(**cluster.key)
+            with self.assertAwsError("InvalidParameterValue", "Restore the file"):
+                DbCluster(cluster.rds, "second").request_creation(StorageEncrypted=True)
+            self.assertFalse(key_file.exists())
+            saved.rename(key_file)
+            cluster.wait_for_status("available")
+            self.assertEqual(cluster.query("SELECT @@sixfold_storage_encrypted"), [1])
+
     def test_encryption_is_refused_where_the_mounts_cannot_be_encrypted(self):
         with EncryptedDisk(encrypt=False) as disk, AwsClusterOnDisk(self.build, disk, encryption=None) as owner:
             with self.assertAwsError("InvalidParameterValue", "cannot be encrypted"):
