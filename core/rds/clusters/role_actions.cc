@@ -1,26 +1,29 @@
 #include "core/rds/clusters/role_actions.h"
 
-#include "core/base/json_text.h"
 #include "core/rds/clusters/locked_cluster.h"
 #include "core/rds/clusters/stored_parameters.h"
 
 namespace sixfold::rds {
 namespace {
 
-/// The annotation holds a JSON object that maps the ARN of each role to its feature name.
-constexpr char kRolesAnnotation[] = "AssociatedRoles";
+/// Each role has its own annotation, so that concurrent requests through different hosts do not
+/// overwrite each other. Its name ends with the ARN, and its value is the feature name.
+constexpr std::string_view kRoleAnnotationPrefix = "AssociatedRole ";
 constexpr size_t kMaxRolesPerCluster = 5;  // This is the quota of RDS.
 
+/// Maps the ARN of each role to its feature name.
 Json StoredRoles(const DbCluster& cluster) {
-  const std::string text = StoredParameters(cluster.config()).Text(kRolesAnnotation, "{}");
-  Json roles = TryParseJsonText<Json>(text);
-  return roles.is_object() ? roles : Json::object();
+  Json roles = Json::object();
+  for (const auto& [name, feature] : cluster.config().at("annotations").items())
+    if (name.starts_with(kRoleAnnotationPrefix))
+      roles[name.substr(kRoleAnnotationPrefix.size())] = feature;
+  return roles;
 }
 
-void StoreRoles(LockedCluster& cluster, const Json& roles) {
+/// Removes the role if `feature` is null.
+void StoreRole(LockedCluster& cluster, const std::string& arn, const Json& feature) {
   Json change;
-  change["config"]["annotations"][kRolesAnnotation] =
-      roles.empty() ? Json() : Json(FormatJson(roles));
+  change["config"]["annotations"][std::string(kRoleAnnotationPrefix) + arn] = feature;
   cluster->CheckRunning();
   cluster.Modify(change);
 }
@@ -28,7 +31,7 @@ void StoreRoles(LockedCluster& cluster, const Json& roles) {
 Json AddRoleToDbCluster(const Call& call) {
   const std::string arn = CheckedRoleArn(call.parameters.RequiredText("RoleArn"));
   LockedCluster cluster(call, RequestedCluster(call).id());
-  Json roles = StoredRoles(*cluster);
+  const Json roles = StoredRoles(*cluster);
   if (roles.contains(arn))
     throw AwsError(ErrorCode{"DBClusterRoleAlreadyExists"},
                    "The role {} is already associated with DBCluster {}.", arn,
@@ -36,19 +39,17 @@ Json AddRoleToDbCluster(const Call& call) {
   if (roles.size() >= kMaxRolesPerCluster)
     throw AwsError(ErrorCode{"DBClusterRoleQuotaExceeded"}, "A cluster can have at most {} roles.",
                    kMaxRolesPerCluster);
-  roles[arn] = call.parameters.Text("FeatureName").value_or("");
-  StoreRoles(cluster, roles);
+  StoreRole(cluster, arn, call.parameters.Text("FeatureName").value_or(""));
   return nullptr;
 }
 
 Json RemoveRoleFromDbCluster(const Call& call) {
   const std::string arn = call.parameters.RequiredText("RoleArn");
   LockedCluster cluster(call, RequestedCluster(call).id());
-  Json roles = StoredRoles(*cluster);
-  if (roles.erase(arn) == 0)
+  if (!StoredRoles(*cluster).contains(arn))
     throw AwsError(ErrorCode{"DBClusterRoleNotFound", 404},
                    "The role {} is not associated with DBCluster {}.", arn, cluster->identifier());
-  StoreRoles(cluster, roles);
+  StoreRole(cluster, arn, nullptr);
   return nullptr;
 }
 
