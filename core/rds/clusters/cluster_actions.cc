@@ -13,6 +13,7 @@
 #include "core/rds/clusters/locked_cluster.h"
 #include "core/rds/clusters/master_password.h"
 #include "core/rds/clusters/pending_modifications.h"
+#include "core/rds/events/subscriptions.h"
 #include "core/rds/global/global_cluster.h"
 #include "core/rds/protocol/pagination.h"
 #include "core/rds/secrets/managed_secret.h"
@@ -199,17 +200,9 @@ Json DeleteDbCluster(const Call& call) {
   return ClusterResult(call.account, *cluster, "deleting");
 }
 
-}  // namespace
-
-Json ModifyDbCluster(const Call& request) {
-  LockedCluster cluster(request, RequestedCluster(request).id());
+Json ApplyClusterModification(const Call& request, const Modification& modification,
+                              LockedCluster& cluster) {
   const DbCluster before = *cluster;
-  before.CheckRunning();
-  // The parameters that become pending are validated now.
-  CheckEngineVersionChange(request.parameters, EngineVersionIn(before.json()));
-  ParseClusterChanges(request, before);
-  const Renaming requested(request, before);
-  const Modification modification = Modification::OfCluster(request.parameters, before);
   const Call call = request.WithParameters(modification.immediate());
   const Renaming renaming(call, before);
   Json change = Json::object(), keys = ParseClusterChanges(call, before);
@@ -225,8 +218,28 @@ Json ModifyDbCluster(const Call& request) {
     if (!change.empty()) cluster.Modify(change);
   });
   UpdateDerivedSettings(before, cluster);
+  if (const auto identifier = call.parameters.Text("NewDBClusterIdentifier"))
+    SubscribeToRenamedSource(call, "db-cluster", before.identifier(), *identifier);
   if (!renaming.changes_id()) return ClusterResult(call.account, *cluster);
   return ClusterResult(call.account, renaming.ChangeId(), "renaming");
+}
+
+}  // namespace
+
+Json ModifyDbCluster(const Call& request) {
+  LockedCluster cluster(request, RequestedCluster(request).id());
+  const DbCluster& before = *cluster;
+  before.CheckRunning();
+  // The parameters that become pending are validated now.
+  CheckEngineVersionChange(request.parameters, EngineVersionIn(before.json()));
+  ParseClusterChanges(request, before);
+  const Renaming requested(request, before);
+  const Modification modification = Modification::OfCluster(request.parameters, before);
+  try {
+    return ApplyClusterModification(request, modification, cluster);
+  } catch (const AwsError& error) {
+    throw modification.Explain(error);
+  }
 }
 
 void AddClusterActions(ActionTable& table) {

@@ -18,6 +18,7 @@
 #include "core/rds/clusters/locked_cluster.h"
 #include "core/rds/clusters/pending_modifications.h"
 #include "core/rds/clusters/stored_parameters.h"
+#include "core/rds/events/subscriptions.h"
 #include "core/rds/protocol/pagination.h"
 
 namespace sixfold::rds {
@@ -247,11 +248,17 @@ Json ModifyDbInstance(const Call& request) {
   const Json& instance = before.InstanceWithId(id);
   ParseInstanceChanges(request, before, instance);  // It validates those that become pending too.
   const Modification modification = Modification::OfInstance(request.parameters, before, instance);
-  Json keys =
-      ParseInstanceChanges(request.WithParameters(modification.immediate()), before, instance);
-  modification.AddPendingValues(&keys);
-  if (!keys.empty()) cluster.Modify({{"config", {{"instances", {{id, keys}}}}}});
+  try {
+    Json keys =
+        ParseInstanceChanges(request.WithParameters(modification.immediate()), before, instance);
+    modification.AddPendingValues(&keys);
+    if (!keys.empty()) cluster.Modify({{"config", {{"instances", {{id, keys}}}}}});
+  } catch (const AwsError& error) {
+    throw modification.Explain(error);
+  }
   UpdateDerivedSettings(before, cluster);
+  if (const auto identifier = modification.immediate().Text("NewDBInstanceIdentifier"))
+    SubscribeToRenamedSource(request, "db-instance", InstanceIdentifier(instance), *identifier);
   return InstanceResult(request, *cluster, id);
 }
 

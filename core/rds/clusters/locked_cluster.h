@@ -2,7 +2,8 @@
 // between the action's checks and its request to sixfoldd. Only other actions are excluded; the
 // native API makes its own checks.
 //
-// An action that needs several locks takes that of the cluster last.
+// An action that needs several locks takes that of the cluster last. Only the lock of the event
+// subscriptions may follow it.
 #pragma once
 
 #include <string>

@@ -59,9 +59,14 @@ Modification::Modification(const Parameters& request, const Json& resource, bool
     const std::string pending = resource.at("annotations").value(annotation, "");
     const std::string wanted = absl::AsciiStrToLower(request.Text(name).value_or(pending));
     immediate.erase(name);
-    if (wanted.empty()) continue;
+    if (wanted.empty() || request.Text(kOnlyPendingParameter).value_or(name) != name) continue;
     if (applies_now || wanted == current) {
       if (wanted != current) immediate[name] = wanted;
+      if (!request.Has(name))
+        notes_ += fmt::format(
+            "\nThe request also applies the pending change of {0} to {1}. To cancel it, specify "
+            "{2} as {0}.",
+            name, wanted, current);
       if (!pending.empty()) annotations_[annotation] = nullptr;
     } else if (wanted != pending) {
       if (!has_window && !request.Has("PreferredMaintenanceWindow"))
@@ -77,6 +82,18 @@ Modification::Modification(const Parameters& request, const Json& resource, bool
 
 void Modification::AddPendingValues(Json* keys) const {
   for (const auto& [name, value] : annotations_.items()) (*keys)["annotations"][name] = value;
+}
+
+AwsError Modification::Explain(const AwsError& error) const {
+  return AwsError(error.code(), "{}{}", error.what(), notes_);
+}
+
+std::vector<std::string> PendingParameters(const Json& resource) {
+  std::vector<std::string> names;
+  for (const PendingMember& each : kPendingMembers)
+    if (resource.at("annotations").contains(PendingAnnotation(each.parameter)))
+      names.push_back(each.parameter);
+  return names;
 }
 
 Json PendingModifiedValues(const Json& resource) {

@@ -14,6 +14,10 @@
 
 namespace sixfold::rds {
 
+/// Names a parameter that only DueModifications passes. It restricts `ApplyImmediately` to one of
+/// the results of PendingParameters().
+inline constexpr char kOnlyPendingParameter[] = "OnlyPendingParameter";
+
 /// Divides the parameters of a request into those that apply now and those that become pending. It
 /// does not validate their values.
 class Modification {
@@ -25,6 +29,8 @@ class Modification {
   const Parameters& immediate() const { return immediate_; }
   /// Adds the changes of the pending values to the configuration keys of a native request.
   void AddPendingValues(Json* keys) const;
+  /// Returns `error` with a note on each pending value that the request applies without naming it.
+  AwsError Explain(const AwsError& error) const;
 
  private:
   struct Deferrable {
@@ -38,7 +44,12 @@ class Modification {
 
   Parameters immediate_{Json::object()};
   Json annotations_ = Json::object();
+  std::string notes_;  // See Explain().
 };
+
+/// Returns the pending parameters of an instance, or of the `config` of a cluster. A renaming is
+/// last.
+std::vector<std::string> PendingParameters(const Json& resource);
 
 /// Returns the member `PendingModifiedValues` for an instance, or for the `config` of a cluster.
 Json PendingModifiedValues(const Json& resource);

@@ -2,6 +2,8 @@
 
 #include <absl/strings/ascii.h>
 
+#include <algorithm>
+
 namespace sixfold::rds {
 namespace {
 
@@ -55,6 +57,20 @@ Json UpdateSubscription(const Call& call, const std::string& name,
   change(subscription);
   PutSubscription(call, subscription, /*is_new=*/false);
   return subscription;
+}
+
+void SubscribeToRenamedSource(const Call& call, std::string_view source_type,
+                              const std::string& from, const std::string& to) {
+  const auto lock = LockSubscriptions(call);
+  for (Json& subscription : ReadSubscriptions(call)) {
+    Json& sources = subscription.at("sources");
+    const auto lists = [&sources](const Json& id) {
+      return std::find(sources.begin(), sources.end(), id) != sources.end();
+    };
+    if (subscription.value("source_type", "") != source_type || !lists(from) || lists(to)) continue;
+    sources.push_back(to);
+    PutSubscription(call, subscription, /*is_new=*/false);
+  }
 }
 
 Json EraseSubscription(const Call& call, const std::string& name) {

@@ -26,6 +26,10 @@ void InsertSubscription(const Call& call, const Json& subscription);
 /// Changes a subscription, and returns the result. `change` may throw to leave it as it is.
 Json UpdateSubscription(const Call& call, const std::string& name,
                         const std::function<void(Json& subscription)>& change);
+/// Adds the new identifier of a renamed source to the subscriptions that list its former one. That
+/// remains listed, because it is commonly given to a replacement.
+void SubscribeToRenamedSource(const Call& call, std::string_view source_type,
+                              const std::string& from, const std::string& to);
 /// Deletes a subscription, and returns it.
 Json EraseSubscription(const Call& call, const std::string& name);
 

@@ -1,5 +1,6 @@
 // DueModifications applies the pending modifications of clusters and instances during their
-// maintenance windows. A modification that is refused stays pending, and is tried again.
+// maintenance windows. Each parameter is applied separately, so that one that is refused does not
+// hold up the others. It stays pending, and is tried again.
 #pragma once
 
 #include <set>

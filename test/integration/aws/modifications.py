@@ -1,14 +1,9 @@
 """Tests ApplyImmediately, the modifications that wait for the maintenance window, and the renaming of clusters and instances."""
-import datetime
 import json
 
+from lib.aws import ACCOUNT
 from lib.cluster import eventually
-from lib.rds_clusters import PASSWORD, TIMEOUT_S, DbCluster, DbClusterTest
-
-
-def window(starts_in_hours):
-    start = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=starts_in_hours)
-    return f"{start:%a:%H:%M}-{start + datetime.timedelta(hours=2):%a:%H:%M}".lower()
+from lib.rds_clusters import PASSWORD, TIMEOUT_S, DbCluster, DbClusterTest, window
 
 
 class Modifications(DbClusterTest):
@@ -57,6 +52,36 @@ class Modifications(DbClusterTest):
         self.assertHas(self.modify_instance("a", DBInstanceClass="db.t3.large", PromotionTier=4), DBInstanceClass="db.t4g.medium", PromotionTier=4)
         self.assertHas(self.modify_instance("a", ApplyImmediately=True), DBInstanceClass="db.t3.large", PendingModifiedValues={})
         self.modify_instance("a", DBInstanceClass="db.t4g.medium", ApplyImmediately=True)
+
+    def test_a_pending_renaming_whose_identifier_is_taken_holds_up_nothing_in_the_window(self):
+        cluster, taken = self.db_cluster("waiting").create(PreferredMaintenanceWindow=window(48)).add_instance("a"), self.db_cluster("taken")
+        self.rds.modify_db_cluster(**cluster.key, EnableIAMDatabaseAuthentication=True, NewDBClusterIdentifier=taken.id)
+        self.rds.modify_db_instance(**cluster.instance_key("a"), DBInstanceClass="db.t3.large", NewDBInstanceIdentifier=f"{taken.id}-a")
+        taken.create().add_instance("a")
+        with self.assertRefused("DBClusterAlreadyExistsFault", f"specify {cluster.id} as NewDBClusterIdentifier"):
+            cluster.modify(BackupRetentionPeriod=5)
+        with self.assertRefused("DBInstanceAlreadyExists", "the pending change of NewDBInstanceIdentifier"):
+            self.rds.modify_db_instance(**cluster.instance_key("a"), ApplyImmediately=True)
+
+        self.rds.modify_db_cluster(**cluster.key, PreferredMaintenanceWindow=window(-1))
+        eventually(lambda: cluster.describe()["IAMDatabaseAuthenticationEnabled"], TIMEOUT_S, "the other change")
+        self.assertHas(cluster.instance("a"), DBInstanceClass="db.t3.large", PendingModifiedValues=taken.instance_key("a"))
+        self.assertHas(cluster.describe(), PendingModifiedValues=taken.key)
+        self.assertHas(cluster.modify(NewDBClusterIdentifier=cluster.id), PendingModifiedValues=None)
+        for each in cluster, taken:
+            each.delete()
+
+    def test_event_subscriptions_follow_a_renaming(self):
+        cluster, renamed = self.db_cluster("watched").create().add_instance("a"), self.db_cluster("followed")
+        for kind, source in ("db-cluster", cluster.id), ("db-instance", f"{cluster.id}-a"):
+            self.rds.create_event_subscription(SubscriptionName=kind, SnsTopicArn=f"arn:aws:sns:us-east-1:{ACCOUNT}:alerts", SourceType=kind,
+                                               SourceIds=[source], Enabled=False)
+            self.addCleanup(self.rds.delete_event_subscription, SubscriptionName=kind)
+        self.rds.modify_db_instance(**cluster.instance_key("a"), NewDBInstanceIdentifier=f"{renamed.id}-a", ApplyImmediately=True)
+        cluster.modify(NewDBClusterIdentifier=renamed.id.upper())
+        self.assertEqual([each["SourceIdsList"] for each in self.rds.describe_event_subscriptions()["EventSubscriptionsList"]],
+                         [[cluster.id, renamed.id], [f"{cluster.id}-a", f"{renamed.id}-a"]])
+        renamed.wait("db_cluster_available").delete()
 
     def test_nothing_waits_for_a_window_that_does_not_exist(self):
         with self.assertRefused("InvalidParameterCombination", "has none"):

@@ -1,5 +1,6 @@
 """Creates and inspects clusters through the RDS API."""
 import contextlib
+import datetime
 import urllib.error
 import urllib.parse
 import urllib.request
@@ -21,6 +22,11 @@ TIMEOUT_S = 120
 
 def tags_of(description):
     return {tag["Key"]: tag["Value"] for tag in description["TagList"]}
+
+
+def window(starts_in_hours):
+    start = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=starts_in_hours)
+    return f"{start:%a:%H:%M}-{start + datetime.timedelta(hours=2):%a:%H:%M}".lower()
 
 
 class AwsClusterOnDisk(ClusterOnDisk, AwsCluster):
