@@ -3,8 +3,11 @@ import hashlib
 import ssl
 
 from lib.aws import ACCOUNT
-from lib.rds_clusters import DbClusterTest
+from lib.backups import one_instance
+from lib.rds_clusters import DbCluster, DbClusterTest
+from lib.runtime_clusters import query_at
 
+SPECIFIC_ACCESS_DENIED, NOT_VALID_PASSWORD = 1227, 1819
 ROLE = f"arn:aws:iam::{ACCOUNT}:role/monitoring"
 ZONES = ["us-east-1a", "us-east-1c", "us-east-1d"]
 
@@ -105,6 +108,56 @@ class AuroraOptions(DbClusterTest):
         guarded = self.db_cluster("guarded").create(VpcSecurityGroupIds=["sg-01"])
         self.assertEqual(restricted(guarded), {True})
         guarded.delete()
+
+    def test_an_instance_is_described_as_private_only_while_it_is(self):
+        cluster = self.db_cluster("described").create().add_instance("a")
+        self.assertHas(cluster.instance("a"), PubliclyAccessible=True)
+        self.assertHas(cluster.request_instance("b", PubliclyAccessible=False), PubliclyAccessible=False)
+        self.assertHas(cluster.instance("a"), PubliclyAccessible=True)  # It would be open after the deletion of the other one.
+        opened = {"config": {"endpoints": {self.native(cluster)["endpoints"][0]["name"]: {"allow": None}}}}
+        self.assertEqual(self.server.api("PUT", f"/v1/clusters/{cluster.id}", opened)[0], 200)
+        self.assertHas(cluster.instance("b"), PubliclyAccessible=True)
+        self.assertHas(self.rds.modify_db_instance(**cluster.instance_key("b"), PubliclyAccessible=False)["DBInstance"], PubliclyAccessible=False)
+        cluster.wait("db_instance_available", **cluster.instance_key("b")).delete()
+
+    def test_a_key_that_cannot_be_used_fails_the_call(self):
+        never = self.db_cluster("never")
+        with self.assertRefused("InvalidParameterValue", "kms:alias/aws/rds"):
+            never.request_creation(KmsKeyId="alias/aws/rds")
+        with self.assertRefused("InvalidParameterValue", "a clone shares the files"):
+            self.rds.restore_db_cluster_to_point_in_time(**never.key, SourceDBClusterIdentifier=self.main.id, RestoreType="copy-on-write",
+                                                         UseLatestRestorableTime=True, KmsKeyId="alias/other")
+
+    def test_protective_parameters_take_effect(self):
+        group = {"DBClusterParameterGroupName": "protective"}
+        self.rds.create_db_cluster_parameter_group(**group, DBParameterGroupFamily="aurora-mysql8.4", Description="test")
+        self.rds.modify_db_cluster_parameter_group(**group, Parameters=[
+            {"ParameterName": name, "ParameterValue": value, "ApplyMethod": "pending-reboot"}
+            for name, value in (("skip_show_database", "1"), ("validate_password_length", "20"))])
+        cluster, password = self.db_cluster("protected").create(**group).add_instance("a"), "Long-enough-password-1"
+        with self.assertSqlError(NOT_VALID_PASSWORD):
+            cluster.query("CREATE USER guest IDENTIFIED BY 'Too-short-1'")
+        self.assertIn("app", cluster.query(f"CREATE USER guest IDENTIFIED BY '{password}'", "SHOW DATABASES"))
+        description = cluster.describe()
+        with self.assertSqlError(SPECIFIC_ACCESS_DENIED):
+            query_at((description["Endpoint"], description["Port"]), "SHOW DATABASES", user="guest", password=password)
+        cluster.delete()
+
+    def test_a_cluster_without_a_write_quorum_is_not_available(self):
+        with self.cluster(change=one_instance, settings={"hang_after_ms": 600_000}) as server:
+            cluster = DbCluster(server.client(), server.id)
+            with server.stalled("az-a"), server.stalled("az-b"):
+                cluster.wait_for_status("storage-failure")
+            self.assertHas(cluster.wait("db_cluster_available").describe(), Status="available")
+
+    def test_a_clone_keeps_the_minor_version(self):
+        version, clone = "8.0.mysql_aurora.3.08.2", self.db_cluster("minor-clone")
+        source = self.db_cluster("minor").create(EngineVersion=version)
+        self.rds.restore_db_cluster_to_point_in_time(**clone.key, SourceDBClusterIdentifier=source.id, RestoreType="copy-on-write",
+                                                     UseLatestRestorableTime=True)
+        self.assertHas(clone.wait("db_cluster_available").describe(), EngineVersion=version)
+        for cluster in clone, source:
+            cluster.delete()
 
     def test_roles_are_associated_and_removed(self):
         self.rds.add_role_to_db_cluster(**self.main.key, RoleArn=ROLE, FeatureName="s3Import")
