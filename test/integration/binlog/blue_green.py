@@ -202,7 +202,8 @@ class Standby(BlueGreenTest):
         pair = self.start()
         pair.query("CREATE TABLE load_test.names (k VARCHAR(3) PRIMARY KEY, c CHAR(3), t TEXT) CHARACTER SET latin1")
         pair.create().query("ALTER TABLE load_test.names CONVERT TO CHARACTER SET utf8mb4", on=self.green)
-        pair.query("USE load_test", "INSERT INTO names VALUES ('ééé', 'ü', '€'), ('ñ', '', '')", "UPDATE names SET c = 'ßßß'", "DELETE FROM names WHERE k = 'ñ'")
+        pair.query("USE load_test", "INSERT INTO names VALUES ('ééé', 'ü', '€'), ('ñ', '', '')", "UPDATE names SET c = 'ßßß'",
+                   "DELETE FROM names WHERE k = 'ñ'")
         pair.ctl("switchover", "--allow-irreversible")
         self.assertEqual(pair.query("SELECT k, c, t, HEX(t) FROM load_test.names"), (("ééé", "ßßß", "€", "E282AC"),))
 

@@ -19,6 +19,7 @@ constexpr char kNoCommitLost[] = "the writable cluster has every commit";
 constexpr char kOutcomeIsTrue[] = "a switchover that is reported as abandoned has had no effect";
 constexpr char kProductionReturns[] = "the cluster that has the addresses becomes writable";
 constexpr char kSwitchoverSucceeds[] = "a switchover and a deletion succeed without faults";
+constexpr char kDeletionWaits[] = "the standby stays read-only while a host may lead to it";
 constexpr char kAddressesKey[] = "addresses";  // Its value is the volume that has them.
 
 const BlueGreenRecord kFirstRecord{.id = "bgd",
@@ -78,7 +79,7 @@ class BlueGreenHistory final : public SimDeployment {
     }
     void AwaitEndpoints(const BlueGreenRecord&,
                         std::function<void(const Warnings&)> done) override {
-      Later([done] { done({}); });
+      Later([=, this] { done(history_.has_outdated_proxy_ ? Warnings{"a proxy"} : Warnings()); });
     }
     void Disconnect(const BlueGreenMember&, const messages::DisconnectClientsCommand&,
                     std::function<void()> done) override {
@@ -267,12 +268,17 @@ class BlueGreenHistory final : public SimDeployment {
 
   void CheckRequestsSucceed() {
     const bool was_blue = sides_[0].is_production();
+    has_outdated_proxy_ = world_.Chance(2);
     RequestSwitchover(AnyHost(), 60);
     Settle();
     Expect(sides_[0].is_production() != was_blue, kSwitchoverSucceeds);
     Request(AnyHost(), BlueGreenState::kAvailable,
             [](BlueGreenRecord& record) { record.state = BlueGreenState::kDeleting; });
     RunFor(5 * kSecond);
+    if (std::exchange(has_outdated_proxy_, false)) {
+      Expect(!sides_[was_blue ? 0 : 1].roles.deployment.empty(), kDeletionWaits);
+      RunFor(5 * kSecond);
+    }
     Expect(catalog(0).records().empty() && sides_[0].roles.deployment.empty() &&
                sides_[1].roles.deployment.empty(),
            kSwitchoverSucceeds);
@@ -284,6 +290,7 @@ class BlueGreenHistory final : public SimDeployment {
   SimSide sides_[2]{{"blue"}, {"green"}};
   std::multimap<uint64_t, std::function<void()>> in_flight_;  // By the time of their delivery.
   bool has_faults_ = false;
+  bool has_outdated_proxy_ = false;  // True while a host does not apply the new addresses.
   uint64_t commits_ = 0;
   uint64_t switchovers_ = 0;
   std::map<uint64_t, std::set<std::string>> versions_;  // The values of the record, by generation.

@@ -143,8 +143,8 @@ void BlueGreenService::Create(const CreateBlueGreenRequest& given, const Started
       if (blue->roles.standby.volume == planned->blue.volume)
         return done(FailedPrecondition(
             "cluster {} is still the standby of a blue/green deployment. If `sixfoldctl blue-green "
-            "list` "
-            "shows no deployment, its record has been lost; use a clone of the cluster instead",
+            "list` shows no deployment, its record has been lost; use a clone of the cluster "
+            "instead",
             request.source));
       BlueGreenRecord record = *planned;
       record.term = blue->roles.term + 1;
