@@ -254,7 +254,8 @@ class AgainstMoto(AwsTest):
                 request = {"Namespace": "Sixfold/RDS", "MetricName": name, "Period": 3600, "Statistics": ["Maximum"],
                            "Dimensions": [{"Name": key, "Value": value} for key, value in dimensions.items()],
                            "StartTime": started - datetime.timedelta(minutes=5), "EndTime": started + datetime.timedelta(minutes=30)}
-                self.assertGreater(eventually(lambda: metrics.get_metric_statistics(**request)["Datapoints"], 180, name)[0]["Maximum"], 0)
+                # The value of the first minute can be 0, if the cluster has started just before its end.
+                eventually(lambda: any(point["Maximum"] > 0 for point in metrics.get_metric_statistics(**request)["Datapoints"]), 180, name)
 
     def check_log_exports(self, owner, messages):
         created = DbCluster(owner.client(), "shop").create(EnableCloudwatchLogsExports=["error", "audit"]).add_instance("one")
