@@ -10,13 +10,13 @@ async function testCreation() {
   await ui.visit("Blue/green");
   await ui.button("Create a blue/green deployment…").click();
   await ui.confirm("Create", { Name: "change", "ID of the green cluster": `${blue}-g` });
-  await ui.row("blue-green-operations", "blue green create").getByText("succeeded").waitFor();
+  await ui.row("blue-green-operations", "blue green create change").getByText("succeeded").waitFor();
 }
 
 async function testSwitchoverAndDeletion() {
   await ui.button("Switch over…").click();
   await ui.confirm("Switch over");
-  await ui.row("blue-green-operations", "blue green switchover").getByText("succeeded").waitFor();
+  await ui.row("blue-green-operations", "blue green switchover change").getByText("succeeded").waitFor();
   await ui.button("Switch back…").waitFor();
   await ui.checkLayouts("blue-green");
   await ui.button("Delete…").click();
