@@ -204,8 +204,11 @@ void ClusterControl::CreatePublisher() {
 void ClusterControl::StartRecordingEvents(bool adopted) {
   health_events_ =
       std::make_unique<HealthEvents>(context_.events, config_.id, clock_.MonotonicMillis());
-  instance_events_ = std::make_unique<InstanceEvents>(context_.events, config_.id,
-                                                      supervisor_->instances(), kBootstrapInstance);
+  // Other hosts can replace the writer while this one is down. If it then becomes the leader, they
+  // leave the delivery of that event to it.
+  const std::string last_writer = config_.is_multi_host() ? topology_->store().record().writer : "";
+  instance_events_ = std::make_unique<InstanceEvents>(
+      context_.events, config_.id, supervisor_->instances(), kBootstrapInstance, last_writer);
   operations_->set_observer([this](const OperationRecord& operation) {
     RecordOperationEvent(context_.events, operation);
   });

@@ -261,6 +261,25 @@ class SeveralHosts(IntegrationTest):
             leader.start()
             cluster.wait()
 
+    def test_a_leader_that_is_elected_again_after_a_reboot_delivers_the_failover_that_it_missed(self):
+        if reason := three_hosts_skip_reason():
+            self.skipTest(reason)
+        Switch.create()
+        receiver = Receiver(host="10.77.0.254")
+
+        def configure(config):
+            config["event_subscriptions"] = [receiver.webhook("all")]
+            config["etcd"]["lease_s"] = 30
+        with receiver.service, ThreeHosts(self.build, change=configure) as cluster:
+            leader = cluster.hosts[cluster.hosts["host-a"].leader()]
+            [writer] = [instance for instance in ("db-1", "db-2", "db-3") if cluster.host_of(instance) is leader]
+            leader.ctl("failover", "--to", writer)
+            cluster.wait()
+            leader.kill()
+            eventually(lambda: cluster.query("SELECT @@aurora_server_id", cluster.others(leader)[0]) != ((writer,),), 60, "the failover")
+            leader.start()
+            eventually(lambda: any(f"The writer was {writer}." in message for message in receiver.messages("all")), 90, "the event")
+
     def test_events_are_delivered_during_an_etcd_outage(self):
         if reason := three_hosts_skip_reason():
             self.skipTest(reason)

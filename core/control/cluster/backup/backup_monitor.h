@@ -10,8 +10,7 @@
 // 4. Every host stores the newest result of a verification that it has seen, under
 //    "backup/verification" in the control state.
 // 5. A process whose settings are out of date is replaced, even if it was adopted. Their checksum
-// is
-//    stored under "backup/settings".
+//    is stored under "backup/settings".
 //
 // All methods run on the event loop's thread.
 #pragma once

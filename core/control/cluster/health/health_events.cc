@@ -75,11 +75,13 @@ void HealthEvents::LogState(const Health& health) {
 }
 
 InstanceEvents::InstanceEvents(EventHistory& events, std::string cluster,
-                               const InstanceList& instances, std::string hidden)
+                               const InstanceList& instances, std::string hidden,
+                               std::string last_writer)
     : events_(events),
       cluster_(std::move(cluster)),
       instances_(instances),
       hidden_(std::move(hidden)) {
+  if (last_writer != hidden_) last_writer_ = std::move(last_writer);
   for (const auto& instance : instances_)
     if (instance->id() != hidden_) seen_[instance->id()] = {};
 }

@@ -62,9 +62,10 @@ class HealthEvents {
 class InstanceEvents {
  public:
   /// The references must outlive the object. The instances that exist now do not count as new.
-  /// The instance with the ID `hidden` has no events.
+  /// The instance with the ID `hidden` has no events. If `last_writer` is not empty, another first
+  /// writer counts as a failover.
   InstanceEvents(EventHistory& events, std::string cluster, const InstanceList& instances,
-                 std::string hidden);
+                 std::string hidden, std::string last_writer);
 
   /// Records what has changed since the last call. `writer` is empty while there is none.
   void Poll(const std::string& writer);
