@@ -3,6 +3,7 @@
 //
 // SIGTERM or SIGINT starts a graceful shutdown, and a second one kills all processes. SIGHUP
 // applies the configuration file. SIGUSR2 announces that new programs have been installed.
+#include <openssl/crypto.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
@@ -294,6 +295,8 @@ int RunLiftLimits() {
 
 int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
+  // The thread of an abandoned BlockingCall can still be using OpenSSL when the process exits.
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
   CLI::App app("Start the Sixfold clusters of a configuration file and keep them running");
   app.set_version_flag("--version", sixfold::ThisRelease().ToString());
   std::string config_path = sixfold::kInstalledConfig, host;
