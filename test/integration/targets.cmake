@@ -16,3 +16,5 @@ target_link_libraries(connector_client PRIVATE ${MYSQL_CONNECTOR_CPP} PkgConfig:
 
 # The library with which lib/shifted_clock.py moves the clocks of a cluster.
 add_library(shifted_clock MODULE test/integration/lib/shifted_clock.cc)
+# The library with which control/supervision.py delays the signing of a certificate.
+add_library(slow_signing MODULE test/integration/lib/slow_signing.cc)

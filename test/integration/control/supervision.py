@@ -290,5 +290,16 @@ class StartupErrors(IntegrationTest):
         self.assert_start_fails(cluster, str(cluster.config_path), "instnaces: unknown key; expected one of")
 
 
+class ExitOfTheDaemon(IntegrationTest):
+    def test_a_thread_that_is_still_signing_does_not_crash_the_exit(self):
+        cluster = self.cluster()
+        self.addCleanup(cluster.clean_up)
+        cluster.environment["LD_PRELOAD"] = str(self.build.resolve() / "libslow_signing.so")
+        daemon = cluster.start_daemon()
+        eventually(lambda: "signing slowly" in (cluster.directory / "sixfoldd-1.log").read_text(), what="the signing of a certificate")
+        daemon.terminate()
+        self.assertEqual(daemon.wait(60), 0)
+
+
 if __name__ == "__main__":
     unittest.main()
