@@ -109,6 +109,14 @@ class ThreeHostsGuide(IntegrationTest):
             self.assertLess(min(member["bytes"] for member in a.status()["etcd"]["members"]), 4 << 20)
             a.ctl("parameter", "set", "net_read_timeout=77")
 
+            # A member can be removed while its alarm is raised.
+            tls, alarm = "/var/lib/sixfold/tls", '{"action": "ACTIVATE", "memberID": "12345", "alarm": "NOSPACE"}'
+            raised = a.shell(f"curl -sS --cacert {tls}/ca.pem --cert {tls}/host.pem --key {tls}/host.key -d '{alarm}' "
+                             f"https://{a.address}:7408/v3/maintenance/alarm")
+            self.assertIn("12345", raised.stdout)
+            eventually(lambda: "NOSPACE" not in a.etcdctl("alarm list").stdout, 90, "the end of the alarm", interval_s=0.5)
+            cluster.wait_until_healthy()
+
             for host in (a, c):
                 host.kill()
             eventually(lambda: "no quorum of etcd" in str(b.status()["health"]["reasons"]), 30, "the loss of the quorum")

@@ -207,18 +207,36 @@ void EtcdMember::Compact() {
   if (database->bytes < kEtcdCompactionBytes && !database->alarms.contains(kEtcdNoSpace)) return;
   log::Info("compacting and defragmenting etcd, whose database has {} bytes", database->bytes);
   const nlohmann::json compact{{"revision", database->revision}, {"physical", true}};
-  const nlohmann::json disarm{
-      {"action", "DEACTIVATE"}, {"memberID", database->member_id}, {"alarm", kEtcdNoSpace}};
+  const std::string own_id = database->member_id;
   // The compaction fails if another host has made it already.
   own_member_.Post("/v3/kv/compaction", FormatJson(compact), [=, this](const auto&) {
-    own_member_.Post(
-        "/v3/maintenance/defragment", "{}", [=, this](const StatusOr<std::string>& reply) {
-          if (!reply.ok()) return LogProblem(reply.status());
-          own_member_.Post(
-              "/v3/maintenance/alarm", FormatJson(disarm),
-              [this](const StatusOr<std::string>& disarmed) { LogProblem(disarmed.status()); });
-        });
+    own_member_.Post("/v3/maintenance/defragment", "{}",
+                     [=, this](const StatusOr<std::string>& reply) {
+                       reply.ok() ? ClearAlarms(own_id) : LogProblem(reply.status());
+                     });
   });
+}
+
+void EtcdMember::ClearAlarms(const std::string& own_id) {
+  own_member_.Post("/v3/maintenance/alarm", "{}", [=, this](const StatusOr<std::string>& alarms) {
+    if (!alarms.ok()) return LogProblem(alarms.status());
+    own_member_.Post("/v3/cluster/member/list", "{}", [=, this](const StatusOr<std::string>& list) {
+      const auto peers = list.ok() ? ParseEtcdPeers(*list) : list.status();
+      const auto ids = peers.ok() ? FindAlarmsToClear(*alarms, *peers, own_id) : peers.status();
+      ids.ok() ? Disarm(*ids) : LogProblem(ids.status());
+    });
+  });
+}
+
+void EtcdMember::Disarm(std::vector<std::string> member_ids) {
+  if (member_ids.empty()) return LogProblem(OkStatus());
+  const nlohmann::json request{
+      {"action", "DEACTIVATE"}, {"memberID", member_ids.back()}, {"alarm", kEtcdNoSpace}};
+  member_ids.pop_back();
+  own_member_.Post("/v3/maintenance/alarm", FormatJson(request),
+                   [this, member_ids](const StatusOr<std::string>& reply) {
+                     reply.ok() ? Disarm(member_ids) : LogProblem(reply.status());
+                   });
 }
 
 void EtcdMember::Stop(std::function<void()> done) {

@@ -60,6 +60,9 @@ class EtcdMember {
   void LogProblem(const Status& status);
   /// Discards the history and returns its space, if the database is large or at its quota.
   void Compact();
+  /// Clears NOSPACE for this member, and for members that have been removed with the alarm raised.
+  void ClearAlarms(const std::string& own_id);
+  void Disarm(std::vector<std::string> member_ids);
 
   const ClusterConfig& config_;
   const HostConfig self_;

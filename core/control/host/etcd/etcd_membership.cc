@@ -18,6 +18,21 @@ StatusOr<std::vector<EtcdPeer>> ParseEtcdPeers(const std::string& reply) try {
   return Unavailable("etcd sent a malformed list of members: {}", error.what());
 }
 
+StatusOr<std::vector<std::string>> FindAlarmsToClear(const std::string& reply,
+                                                     const std::vector<EtcdPeer>& peers,
+                                                     const std::string& own_id) try {
+  std::vector<std::string> ids;
+  for (const nlohmann::json& alarm :
+       ParseJsonText(reply).value("alarms", nlohmann::json::array())) {
+    const std::string id = alarm.value("memberID", "0");
+    const bool is_removed = std::ranges::count(peers, id, &EtcdPeer::id) == 0;
+    if (alarm.value("alarm", "") == "NOSPACE" && (id == own_id || is_removed)) ids.push_back(id);
+  }
+  return ids;
+} catch (const nlohmann::json::exception& error) {
+  return Unavailable("etcd sent a malformed list of alarms: {}", error.what());
+}
+
 EtcdStep NextEtcdStep(const std::vector<EtcdPeer>& peers, const std::string& name,
                       const std::string& url, bool has_data) {
   const auto own = std::ranges::find_if(

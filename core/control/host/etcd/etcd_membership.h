@@ -26,6 +26,12 @@ struct EtcdPeer {
 /// Parses the reply to the method Cluster.MemberList.
 StatusOr<std::vector<EtcdPeer>> ParseEtcdPeers(const std::string& reply);
 
+/// Returns the members in a reply to the method Maintenance.Alarm whose alarm NOSPACE the member
+/// `own_id` clears after it has freed space: itself, and those that are not among `peers`.
+StatusOr<std::vector<std::string>> FindAlarmsToClear(const std::string& reply,
+                                                     const std::vector<EtcdPeer>& peers,
+                                                     const std::string& own_id);
+
 struct EtcdStep {
   enum Action { kNone, kRemove, kDiscardData, kAddLearner, kStart, kPromote };
 
