@@ -6,6 +6,7 @@ import pymysql
 
 from lib.cluster import eventually
 from lib.many_hosts_cluster import ManyHosts
+from lib.releases import wait_for_feature_level
 from lib.replication.blue_green import READ_ONLY, Deployment
 from lib.runtime_clusters import address_of, ctl_json
 from lib.test_case import IntegrationTest, slow
@@ -22,6 +23,7 @@ class BlueGreenOnHosts(IntegrationTest):
         first.allow_error("replication receiver")
         self.hosts = list(first.hosts.values())
         self.hosts[0].ctl("cluster", "restore", first.id + "-shop", "--latest", "--parameter", "binlog_format=ROW", timeout_s=180)
+        wait_for_feature_level(self.hosts, "--cluster", first.id + "-shop")
         self.pair = Deployment(self.hosts[1], first.id + "-shop", first.password)
         self.pair.query("CREATE DATABASE load_test", "CREATE TABLE load_test.probe (id INT)")
         addresses = [address_of(host, self.pair.blue) for host in self.hosts]

@@ -77,6 +77,14 @@ def upgrade_status(manager, *options):
     return json.loads(manager.ctl(*options, "upgrade", "show", "--json").stdout)
 
 
+def wait_for_feature_level(hosts, *options):
+    """Waits until a new cluster has the highest feature level. On several hosts, it begins at the lowest."""
+    def done(host):
+        status = upgrade_status(host, *options)
+        return status["feature_level"] == status["installed"]["max_feature_level"]
+    eventually(lambda: all(map(done, hosts)), 60, "the highest feature level", interval_s=0.1)
+
+
 def wait_for_upgrade(manager, release, *options):
     """Waits until all processes run the release and the cluster has its highest feature level."""
     def done():

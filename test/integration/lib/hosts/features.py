@@ -21,7 +21,7 @@ from lib.encrypted_cluster import move_to_disk
 from lib.encrypted_disk import EncryptedDisk, write_key_file
 from lib.hosts.host_faults import own_disk_of
 from lib.regions import GLOBAL_ID, Region, pair_with_hosts, run_statements
-from lib.releases import Releases, wait_for_upgrade
+from lib.releases import Releases, wait_for_feature_level, wait_for_upgrade
 from lib.runtime_clusters import address_of, query_at
 from lib.services.scripted_service import ScriptedService
 from lib.three_hosts_cluster import ThreeHosts
@@ -93,6 +93,7 @@ def upgrade(s):
     for host in s.hosts:
         releases.prepare(host, releases.current)
     yield
+    wait_for_feature_level(s.hosts)
     yield
     for host in s.hosts:
         releases.install(releases.next, host.programs)
