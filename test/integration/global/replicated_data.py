@@ -67,10 +67,16 @@ class ReplicatedData(IntegrationTest):
 
         def reseeded():
             return any("seeded again" in log.read_text(errors="replace") for log in self.west.logs())
-        for _ in range(6):
+
+        def is_log_gone():
+            """Writes more log, and requests checkpoints, which finish in the background."""
             self.east.sql(*["UPDATE app.documents SET revision = LEFT(UUID(), 8) WHERE id = 1"] * 400)
-            for daemon in self.east.run.glob("storage-*.control.sock"):
+            daemons = list(self.east.run.glob("storage-*.control.sock"))
+            for daemon in daemons:
                 control_call(daemon, cmd="checkpoint")
+            needed = control_call(self.west.run / "replicator.sock", cmd="status")["position"]["lsn"]
+            return all(copy["log_start_lsn"] > needed for daemon in daemons for copy in control_call(daemon, cmd="status")["copies"])
+        eventually(is_log_gone, 120, "the primary to recycle the log that the secondary needs")
         with NoteWriters(self.east.connect_directly):
             self.regions.reconnect()
             eventually(reseeded, 60, "the seeding to begin")
