@@ -254,6 +254,7 @@ sixfold_module(storage/routing DEPS storage_remote)
 sixfold_module(storage/access DEPS storage_routing)
 sixfold_module(storage/backup UNITS jobs restore DEPS storage_node core_encryption PkgConfig::ZSTD)
 sixfold_module(storage/global DEPS storage_backtrack storage_node PkgConfig::ZSTD)
+sixfold_module(storage/files DEPS storage_client PkgConfig::ZSTD)
 sixfold_module(core/engine/txn SEPARATE_TESTS multi_writer UNITS maintenance table
   DEPS core_binlog storage_backtrack)
 sixfold_module(core/engine/plan UNITS expression

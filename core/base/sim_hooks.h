@@ -77,6 +77,9 @@ enum class Canary {
   kFilterHidesKey,         // The filter of a sorted run lacks one of its keys.
   kRunTombstoneLost,       // The merge of a tier leaves out deletions.
   kRunDeletedEarly,        // A slice of a merge removes keys that it has not merged.
+  kTornPageCommitted,      // The first part of a split write of a page enters a commit.
+  kSyncReturnsEarly,       // A sync of the files does not wait for commits that are in flight.
+  kUnappliedRowsEvicted,   // The writer of the files forgets its changes before they are readable.
   kCount,
 };
 

@@ -17,6 +17,7 @@
 //   00 01               the backtrack in progress, if any     yes         no
 //   00 02 <prefix>      a dropped prefix awaiting its purge   yes         yes
 //   00 03               the seeding in progress, if any       yes         never present
+//   00 04               the engine, unless it is MySQL        yes         never changes
 // clang-format on
 #pragma once
 
@@ -40,6 +41,7 @@ inline constexpr std::string_view kCommitMarkerPrefix{"\0\0\x10", 3};
 inline constexpr std::string_view kBacktrackMarkerKey{"\0\1", 2};
 inline constexpr std::string_view kDeferredDropPrefix{"\0\2", 2};
 inline constexpr std::string_view kSeedingMarkerKey{"\0\3", 2};
+inline constexpr std::string_view kEngineKey{"\0\4", 2};
 
 /// Returns true if `key` is neither backed up nor rewound.
 inline bool IsLocalKey(std::string_view key) { return key < kLocalKeysEnd; }

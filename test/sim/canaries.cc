@@ -67,6 +67,9 @@ constexpr std::array<std::string_view, static_cast<size_t>(Canary::kCount)> kNam
     "filter-hides-key",
     "run-tombstone-lost",
     "run-deleted-early",
+    "torn-page-committed",
+    "sync-returns-early",
+    "unapplied-rows-evicted",
 };
 
 }  // namespace

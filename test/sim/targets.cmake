@@ -1,6 +1,6 @@
 # Builds the simulator. It links a second build of storage/, with canaries and marks enabled (-DSIXFOLD_SIM).
 set(simulated)
-foreach(directory log quorum lmdb recent copy placement stream node backup client remote backtrack global)
+foreach(directory log quorum lmdb recent copy placement stream node backup client remote backtrack global files)
   file(GLOB_RECURSE simulated_sources CONFIGURE_DEPENDS storage/${directory}/*.cc)
   list(FILTER simulated_sources EXCLUDE REGEX "_test\\.cc$|/backup/jobs/")  # The jobs use real sockets.
   add_library(simulated_${directory} STATIC ${simulated_sources})

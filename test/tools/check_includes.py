@@ -25,7 +25,9 @@ STORAGE_LIBRARIES = ["core/base", *group("storage", "log quorum lmdb recent copy
 # Maps each module to the other modules that it may include.
 MODULES = {module: order[:order.index(module)] for order in (ENGINE, MIGRATION, AWS, CLUSTER, STORAGE_LIBRARIES) for module in order}
 MODULES["core/engine/txn"] += group("storage", "client backtrack")
-MODULES["core/server"] = [*ENGINE, "core/engine/replication", *CLUSTER, *group("core/aws", "signature cloud"),
+MODULES["core/instance"] = [*CLUSTER, "core/protocol", *group("storage", "log lmdb client backtrack global access remote")]
+MODULES["core/postgres"] = MODULES["core/instance"] + ["core/instance", "storage/files"]
+MODULES["core/server"] = [*ENGINE, "core/instance", "core/engine/replication", *CLUSTER, *group("core/aws", "signature cloud"),
                           *group("storage", "client backtrack global access remote")]
 MODULES["core/migrate"] += ["core/cluster/messages"]
 MODULES["proxy"] = CLUSTER + ["core/protocol"]
@@ -33,7 +35,7 @@ MODULES["core/control"] = CLUSTER + ["core/protocol", *group("core/aws", "signat
 MODULES["core/publisher"] = MODULES["core/control"] + ["core/control"]
 MODULES["core/rds"] = MODULES["core/publisher"] + ["core/publisher"]
 MODULES["storage/node"] = MODULES["storage/client"] = STORAGE_LIBRARIES + group("core/cluster", "messages topology")
-MODULES["storage/backtrack"] = MODULES["storage/remote"] = STORAGE_LIBRARIES + ["storage/client"]
+MODULES["storage/backtrack"] = MODULES["storage/remote"] = MODULES["storage/files"] = STORAGE_LIBRARIES + ["storage/client"]
 MODULES["storage/global"] = MODULES["storage/node"] + group("storage", "node client backtrack")
 MODULES["storage/routing"] = STORAGE_LIBRARIES + group("storage", "client remote")
 MODULES["storage/access"] = MODULES["storage/routing"] + ["storage/routing", "core/cluster/config"]
@@ -57,6 +59,7 @@ LAYERS = {
                     "host/certificates host/nodes monitoring/publishing fleet/credentials cluster/encryption cluster/backtrack cluster/backup cluster/pause "
                     "host/upgrade cluster/view fleet/lifecycle fleet/takeover fleet/growth fleet/import fleet/table_restore fleet/gateway fleet/global "
                     "fleet/blue_green monitoring/metering fleet/groups cluster/service api/console api .",
+    "core/postgres": "mount sandbox postmaster .",
     "core/rds": "protocol backend action groups secrets snapshots global events clusters blue_green maintenance metrics data_api query_editor sts server .",
     "storage/recent": "env trie .",
     "storage/copy": "format checkpoint runs group split manifest . history transfer clone",

@@ -250,6 +250,11 @@ StatusOr<messages::BackupEncryption> RestorePlanner::PlanEncryption(const Recove
   return backup;
 }
 
+StatusOr<std::string> LoadSpecOf(const JobContext& job, const RecoveryPoint& point) {
+  const std::string name = job.request.snapshot ? SpecNameOf(point) : kSpecName;
+  return LoadSpec(job.store, point.timeline.prefix() + name);
+}
+
 }  // namespace
 
 StatusOr<Json> PlanRestoreJob(const JobContext& job) {
@@ -263,6 +268,9 @@ StatusOr<Json> PlanRestoreJob(const JobContext& job) {
   ASSIGN_OR_RETURN(const auto encryption, planner.PlanEncryption(point));
   messages::RestorePlan plan{DescribePoint(point), encryption,
                              attributes.get<messages::SnapshotAttributes>()};
+  // Without either record, the new cluster has the engine of its source, which its instances check.
+  if (const auto spec = LoadSpecOf(job, point); spec.ok() && !plan.engine)
+    plan.engine = EngineNameIn(*spec);
   plan.cluster = planner.cluster();
   plan.url = job.store.url();
   plan.timeline = point.timeline.path();
@@ -278,8 +286,7 @@ StatusOr<Json> PlanRestoreJob(const JobContext& job) {
 
 StatusOr<Json> ReadSpecJob(const JobContext& job) {
   ASSIGN_OR_RETURN(const RecoveryPoint point, RestorePlanner(job).FindPoint());
-  const std::string name = job.request.snapshot ? SpecNameOf(point) : kSpecName;
-  ASSIGN_OR_RETURN(const std::string spec, LoadSpec(job.store, point.timeline.prefix() + name));
+  ASSIGN_OR_RETURN(const std::string spec, LoadSpecOf(job, point));
   return Json{{"yaml", spec}};
 }
 

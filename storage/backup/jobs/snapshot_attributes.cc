@@ -19,14 +19,15 @@ std::string AttributesObjectName(const Snapshot& snapshot) {
 Json AttributesOfCluster(const ClusterConfig& cluster) {
   std::vector<std::string> azs;
   for (const AzConfig& az : cluster.azs) azs.push_back(az.name);
-  const EngineVersion version = topology::EngineVersionOf(cluster);
-  Json attributes = messages::SnapshotAttributes{.master_user = cluster.master_user,
-                                                 .master_auth_plugin = cluster.master_auth_plugin,
-                                                 .database_name = cluster.database_name,
-                                                 .engine_version = std::string(ToString(version)),
-                                                 .iam_authentication = cluster.iam_authentication,
-                                                 .azs = azs};
+  Json attributes =
+      messages::SnapshotAttributes{.master_user = cluster.master_user,
+                                   .master_auth_plugin = cluster.master_auth_plugin,
+                                   .database_name = cluster.database_name,
+                                   .engine_version = topology::EngineVersionNameOf(cluster),
+                                   .iam_authentication = cluster.iam_authentication,
+                                   .azs = azs};
   attributes["cluster"] = cluster.id;
+  if (cluster.engine != &kDefaultEngine) attributes["engine"] = cluster.engine->name;
   return attributes;
 }
 
@@ -54,6 +55,7 @@ StatusOr<messages::SnapshotDescription> DescribeSnapshot(EncryptedStore& store,
                                             attributes.get<messages::SnapshotAttributes>(),
                                             snapshot.name};
   if (!description.engine_version) description.engine_version = ToString(kOriginalEngineVersion);
+  if (!description.engine) description.engine = kDefaultEngine.name;
   if (!description.tags) description.tags.emplace();
   const std::string cluster = JsonMemberText(attributes, "cluster");
   if (!cluster.empty()) description.cluster = cluster;

@@ -14,6 +14,7 @@
 #include "test/sim/cases/striping_cases.h"
 #include "test/sim/cases/window_cases.h"
 #include "test/sim/clone_tree.h"
+#include "test/sim/files/file_cases.h"
 #include "test/sim/global/global_cases.h"
 #include "test/sim/placement/placement_cases.h"
 #include "test/sim/remote/remote_cases.h"
@@ -137,6 +138,11 @@ constexpr std::array kCases = {
     Case{"scrub-of-dropped-tables", ScrubInSmallRanges, ScrubWhileTablesAreDropped},
     Case{"scrub-after-corrupt-read", ScrubDaily, RequestScrubOnBusyDisks},
     Case{"slow-checkpoints", OutrunCheckpoints, CommitDuringSlowCheckpoints},
+    Case{"file-system-writers", PrepareForFiles, ReplaceFileWriters, Canary::kTornPageCommitted},
+    Case{"file-system-reads", PrepareForFiles, ReplaceFileWritersWithFaults,
+         Canary::kUnappliedRowsEvicted},
+    Case{"file-system-faults", PrepareForFiles, ReplaceFileWritersWithFaults,
+         Canary::kSyncReturnsEarly},
 };
 
 }  // namespace
