@@ -255,6 +255,7 @@ sixfold_module(storage/access DEPS storage_routing)
 sixfold_module(storage/backup UNITS jobs restore DEPS storage_node core_encryption PkgConfig::ZSTD)
 sixfold_module(storage/global DEPS storage_backtrack storage_node PkgConfig::ZSTD)
 sixfold_module(storage/files DEPS storage_client PkgConfig::ZSTD)
+sixfold_module(core/instance DEPS storage_access storage_global core_protocol core_release core_topology)
 sixfold_module(core/engine/txn SEPARATE_TESTS multi_writer UNITS maintenance table
   DEPS core_binlog storage_backtrack)
 sixfold_module(core/engine/plan UNITS expression
@@ -262,7 +263,7 @@ sixfold_module(core/engine/plan UNITS expression
 sixfold_module(core/engine/exec UNITS ddl/table dml functions functions/spatial maintenance operators/scan
   DEPS core_plan core_protocol OpenSSL::Crypto ZLIB::ZLIB)
 sixfold_module(core/server UNITS export replication replication/replica session system_tables system_tables/performance_schema
-  DEPS storage_access storage_global core_exec core_protocol core_release core_topology core_cloud core_replication)
+  DEPS core_instance core_exec core_cloud core_replication)
 sixfold_module(core/control UNITS cluster cluster_control fleet/import host monitoring
   DEPS core_release core_topology core_protocol core_encryption nlohmann_json::nlohmann_json
   PkgConfig::LMDB)

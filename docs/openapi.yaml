@@ -3170,7 +3170,8 @@ components:
         port: {type: integer, description: The port of the cluster endpoint.}
         writer: {type: string, description: "The ID of the writer, or an empty string."}
         pending_master_password: {type: boolean, description: A new master password is waiting for a writer.}
-        engine_version: {type: string, enum: ["8.0", "8.4"], description: The version of the data. The member of `config` is the requested version.}
+        engine: {$ref: "#/components/schemas/Engine"}
+        engine_version: {type: string, description: The version of the data. The member of `config` is the requested version.}
         upgrading_engine: {type: boolean}
         backtracking: {type: boolean}
         paused: {type: boolean, description: "True if the cluster is pausing, paused or resuming. Its state remains available."}
@@ -3300,7 +3301,7 @@ components:
         `verify_interval_s`; for a new cluster also `enabled`), `instances` and `endpoints`. `port` and `allow` apply to all TCP endpoints.
 
         For a new cluster, `instances` and `endpoints` are lists, whose endpoints have no `listen`. An empty cluster also
-        accepts `master_user`, `master_auth_plugin` and `database_name`; a restore or a clone accepts neither these nor
+        accepts `engine`, `master_user`, `master_auth_plugin` and `database_name`; a restore or a clone accepts neither these nor
         `master_password`. For an existing cluster, `instances` and `endpoints` map names to the changes of their entries.
 
         A new cluster inherits the master key of its source, unless `encryption` has one of `key_file`, `kms_key` and `vault_key`.
@@ -3538,6 +3539,8 @@ components:
         engine_version: {type: string, description: The version of the group's family in the RDS API.}
         tags: {$ref: "#/components/schemas/StringMap"}
 
+    Engine: {type: string, enum: [aurora-mysql, aurora-postgresql]}
+
     ParameterGroupChange:
       type: object
       properties:
@@ -3754,7 +3757,8 @@ components:
         lsn: {type: integer, format: int64}
         bytes: {type: integer, format: int64}
         tags: {$ref: "#/components/schemas/StringMap"}
-        master_user: {type: string, description: This member and the next five describe the cluster when the snapshot was taken.}
+        master_user: {type: string, description: This member and the next six describe the cluster when the snapshot was taken.}
+        engine: {$ref: "#/components/schemas/Engine"}
         engine_version: {type: string}
         master_auth_plugin: {type: string}
         database_name: {type: string}
@@ -3868,7 +3872,8 @@ components:
       properties:
         cluster: {type: string}
         engine_mode: {type: string, enum: [provisioned, multimaster]}
-        engine_version: {type: string, enum: ["8.0", "8.4"]}
+        engine: {$ref: "#/components/schemas/Engine"}
+        engine_version: {type: string, description: "8.0, 8.4, or the major version of PostgreSQL."}
         health: {$ref: "#/components/schemas/Health"}
         pause: {$ref: "#/components/schemas/Pause"}
         encryption: {$ref: "#/components/schemas/Encryption"}

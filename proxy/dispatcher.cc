@@ -19,7 +19,6 @@ constexpr size_t kMaxWaiting = 10'000;
 constexpr uint64_t kSameInstanceWaitMs = 1'500;
 // The descriptors reserved for the control socket, the topology record and the links to instances.
 constexpr uint64_t kReservedFiles = 64;
-constexpr uint16_t kTooManyConnections = 1040;  // ER_CON_COUNT_ERROR, which clients retry.
 
 }  // namespace
 
@@ -183,7 +182,8 @@ bool Dispatcher::StartRelay(Client* client, const topology::Member& member) {
     Admit(std::move(back));
   };
   events.closed = [this, id] { CloseRelay(id); };
-  auto relay = Relay::Start(loop_, client, member.mysql_address, std::move(events));
+  auto relay =
+      Relay::Start(loop_, client, member.mysql_address, *config_.engine, std::move(events));
   if (!relay.ok()) {
     log::Debug("instance {}: {}", instance, MessageOf(relay.status()));
     if (relay.status().code() == StatusCode::kResourceExhausted) {
@@ -232,7 +232,7 @@ void Dispatcher::Reroute(const topology::Topology& topology) {
   RetryWaiting();
 }
 
-void Dispatcher::Refuse(const Client& client, std::string_view text) {
+void Dispatcher::Refuse(Client& client, std::string_view text) {
   ++client.endpoint->failed;
   if (client.session.valid()) {  // An unsolicited packet would confuse a client in mid-session.
     log::Info("endpoint {}: closing the connection from {}: no instance can resume its session",
@@ -240,7 +240,7 @@ void Dispatcher::Refuse(const Client& client, std::string_view text) {
     ::shutdown(client.fd.get(), SHUT_RDWR);
     return;
   }
-  topology::RefuseClient(client.fd.get(), kTooManyConnections, text);
+  refuser_.Refuse(std::move(client.fd), topology::Refusal::kUnavailable, text);
 }
 
 bool Dispatcher::NeedsOtherHost(const Client& client) const {
@@ -273,12 +273,12 @@ void Dispatcher::Enqueue(Client client) {
 }
 
 void Dispatcher::OnWaitingReadable(std::list<Waiting>::iterator waiting) {
-  // A new client sends nothing before the greeting, so a readable socket means that it has
-  // disconnected. A returned client may have sent its next statement, which is left for the
-  // instance to read.
+  // A new client of MySQL sends nothing before the greeting, so a readable socket means that it has
+  // disconnected. Any other client may have sent a message, which is left for the instance to read.
   char byte;
-  const bool has_input = waiting->client.session.valid() &&
-                         ::recv(waiting->client.fd.get(), &byte, 1, MSG_PEEK | MSG_DONTWAIT) > 0;
+  const bool may_send = waiting->client.session.valid() || config_.engine->client_speaks_first();
+  const bool has_input =
+      may_send && ::recv(waiting->client.fd.get(), &byte, 1, MSG_PEEK | MSG_DONTWAIT) > 0;
   if (has_input) return waiting->hangup.Cancel();
   waiting_.erase(waiting);
 }

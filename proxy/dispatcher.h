@@ -2,7 +2,7 @@
 //
 // The dispatcher hands the client's socket to the instance or relays the connection. If an instance
 // does not accept the client, the next one is tried. While none is available, the client waits
-// until its deadline and then receives an ERR packet. Everything runs on the loop's thread.
+// until its deadline and then receives an error. Everything runs on the loop's thread.
 //
 // Invariants:
 // 1. A client is always in exactly one place: a handoff channel, a relay, or the wait queue.
@@ -20,6 +20,7 @@
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
+#include "core/cluster/topology/client_refusal.h"
 #include "proxy/handoff_channel.h"
 #include "proxy/instance_view.h"
 #include "proxy/relay.h"
@@ -54,6 +55,7 @@ class Dispatcher {
   void SetTopology(const topology::Topology& record) { finder_.SetRecord(record); }
 
   InstanceView& view() { return view_; }
+  topology::ClientRefuser& refuser() { return refuser_; }
   /// Returns the number of the endpoint's clients that are waiting for an instance.
   size_t waiting(const Endpoint* endpoint) const;
   /// Returns the number of the endpoint's open relays.
@@ -85,7 +87,7 @@ class Dispatcher {
   void OnHandoffDone(Client client, topology::HandoffVerdict verdict, const std::string& instance);
   void CloseRelay(uint64_t id);
   void ClearInFlight(OpenRelay* relay);
-  void Refuse(const Client& client, std::string_view text);
+  void Refuse(Client& client, std::string_view text);
   void Enqueue(Client client);
   /// Removes a waiting client from the queue if it has disconnected.
   void OnWaitingReadable(std::list<Waiting>::iterator waiting);
@@ -98,6 +100,7 @@ class Dispatcher {
   const Clock& clock_;
   const ClusterConfig& config_;
   HandoffChannel::FindEndpoint find_endpoint_;
+  topology::ClientRefuser refuser_{loop_, *config_.engine};
   WriterFinder finder_{loop_, clock_, config_, [this](const auto& routes) { Reroute(routes); }};
   InstanceView view_{config_, clock_, finder_.prober()};
   std::map<std::string, std::unique_ptr<Endpoint>> direct_endpoints_;  // By instance.

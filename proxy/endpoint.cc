@@ -16,10 +16,10 @@ constexpr uint64_t kPauseUs = 100'000;
 }  // namespace
 
 std::optional<Client> MakeClient(const Clock& clock, const ClusterSettings& settings,
-                                 Endpoint* endpoint, UniqueFd socket,
-                                 const sockaddr_storage& peer) {
+                                 topology::ClientRefuser& refuser, Endpoint* endpoint,
+                                 UniqueFd socket, const sockaddr_storage& peer) {
   const uint64_t now_ms = clock.MonotonicMillis();
-  if (!endpoint->filter.Admit(endpoint->config, socket.get(), peer, now_ms)) return std::nullopt;
+  if (!endpoint->filter.Admit(endpoint->config, socket, peer, now_ms, refuser)) return std::nullopt;
   ++endpoint->accepted;
   Client client;
   client.fd = std::move(socket);
@@ -30,8 +30,9 @@ std::optional<Client> MakeClient(const Clock& clock, const ClusterSettings& sett
 }
 
 void StartAccepting(EventLoop& loop, const Clock& clock, const ClusterSettings& settings,
-                    Endpoint* endpoint, std::function<void(Client)> admit) {
-  const auto accept = [&loop, &clock, &settings, endpoint, admit](unsigned) {
+                    topology::ClientRefuser& refuser, Endpoint* endpoint,
+                    std::function<void(Client)> admit) {
+  const auto accept = [&loop, &clock, &settings, &refuser, endpoint, admit](unsigned) {
     for (int i = 0; i < kAcceptsPerTurn; ++i) {
       sockaddr_storage address{};
       socklen_t length = sizeof(address);
@@ -42,12 +43,13 @@ void StartAccepting(EventLoop& loop, const Clock& clock, const ClusterSettings& 
         log::Error("endpoint {}: cannot accept a connection: {}", endpoint->config.name,
                    std::strerror(errno));
         endpoint->accepting.Cancel();
-        endpoint->pause = loop.After(kPauseUs, [&loop, &clock, &settings, endpoint, admit] {
-          StartAccepting(loop, clock, settings, endpoint, admit);
-        });
+        endpoint->pause =
+            loop.After(kPauseUs, [&loop, &clock, &settings, &refuser, endpoint, admit] {
+              StartAccepting(loop, clock, settings, refuser, endpoint, admit);
+            });
         return;
       }
-      if (auto client = MakeClient(clock, settings, endpoint, std::move(fd), address))
+      if (auto client = MakeClient(clock, settings, refuser, endpoint, std::move(fd), address))
         admit(*std::move(client));
     }
   };

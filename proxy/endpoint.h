@@ -30,11 +30,13 @@ struct Endpoint {
 /// Returns the record of a client that has connected from `peer`. If the endpoint's allow-list does
 /// not contain that address, refuses the client and returns nothing.
 std::optional<Client> MakeClient(const Clock& clock, const ClusterSettings& settings,
-                                 Endpoint* endpoint, UniqueFd socket, const sockaddr_storage& peer);
+                                 topology::ClientRefuser& refuser, Endpoint* endpoint,
+                                 UniqueFd socket, const sockaddr_storage& peer);
 
 /// Starts accepting on the endpoint's listener and passes each allowed client to `admit`. If the
 /// process runs out of descriptors or memory, accepting pauses for 100 ms instead of spinning.
 void StartAccepting(EventLoop& loop, const Clock& clock, const ClusterSettings& settings,
-                    Endpoint* endpoint, std::function<void(Client)> admit);
+                    topology::ClientRefuser& refuser, Endpoint* endpoint,
+                    std::function<void(Client)> admit);
 
 }  // namespace sixfold::proxy

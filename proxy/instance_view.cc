@@ -42,8 +42,7 @@ std::vector<InstanceView::Target> InstanceView::Targets(const EndpointConfig& en
     sessions[i] += status->sessions;
   }
   std::vector<Target> targets;
-  for (const Member* member :
-       topology::EligibleTargets(endpoint, config_.settings, topology_, health))
+  for (const Member* member : topology::EligibleTargets(endpoint, config_, topology_, health))
     targets.push_back(
         Target{member, sessions[static_cast<size_t>(member - topology_.members.data())]});
   return targets;

@@ -76,7 +76,7 @@ std::unique_ptr<Endpoint> ProxyServer::Serve(const EndpointConfig& config, int l
 }
 
 void ProxyServer::Accept(Endpoint* endpoint) {
-  StartAccepting(loop_, clock_, config_.settings, endpoint,
+  StartAccepting(loop_, clock_, config_.settings, dispatcher_.refuser(), endpoint,
                  [this](Client client) { Admit(std::move(client)); });
 }
 
@@ -98,7 +98,8 @@ void ProxyServer::AdmitInherited(std::map<std::string, UniqueFd> clients) {
     if (endpoint == nullptr ||
         ::getpeername(socket.get(), reinterpret_cast<sockaddr*>(&peer), &length) != 0)
       continue;
-    if (auto client = MakeClient(clock_, config_.settings, endpoint, std::move(socket), peer))
+    if (auto client = MakeClient(clock_, config_.settings, dispatcher_.refuser(), endpoint,
+                                 std::move(socket), peer))
       dispatcher_.AdmitNew(*std::move(client));
   }
 }

@@ -10,6 +10,7 @@
 #include "core/base/check.h"
 #include "core/base/net/socket_address.h"
 #include "core/base/net/tcp_options.h"
+#include "core/cluster/topology/instance_prober.h"
 #include "core/cluster/topology/unix_socket.h"
 #include "core/protocol/proxy_header.h"
 #include "proxy/endpoint.h"
@@ -40,7 +41,8 @@ std::string RelayHeader(const std::string& client_address, bool expects_writer) 
 }  // namespace
 
 StatusOr<std::unique_ptr<Relay>> Relay::Start(EventLoop& loop, Client* client,
-                                              const std::string& address, Events events) {
+                                              const std::string& address,
+                                              const EngineTraits& engine, Events events) {
   std::unique_ptr<Relay> relay(new Relay(loop));
   if (address.starts_with("unix:")) {
     ASSIGN_OR_RETURN(relay->backend_, topology::ConnectUnix(address.substr(5), SOCK_STREAM));
@@ -51,6 +53,7 @@ StatusOr<std::unique_ptr<Relay>> Relay::Start(EventLoop& loop, Client* client,
   RETURN_IF_ERROR(relay->OpenPipe(&relay->down_, relay->backend_.get(), client->fd.get()));
   relay->header_ =
       RelayHeader(client->address, client->endpoint->config.type == EndpointType::kCluster);
+  relay->awaits_acceptance_ = engine.client_speaks_first();
   relay->events_ = std::move(events);
   relay->client_ = std::move(*client);
   relay->Watch();
@@ -85,15 +88,12 @@ void Relay::OnReady() {
     connected_ = true;
   }
   if (Status sent = SendHeader(); !sent.ok()) return Finish(sent);
-  if (header_.empty()) {
+  if (Status read = ReadAcceptance(); !read.ok()) return Finish(read);
+  if (header_.empty() && !awaits_acceptance_) {
     for (Direction* direction : {&up_, &down_})
       if (Status pumped = Pump(direction); !pumped.ok()) return Finish(pumped);
   }
-  if (down_.passed > 0 && !greeted_) {
-    greeted_ = true;
-    greeting_timeout_.Cancel();
-    events_.greeted();
-  }
+  if (down_.passed > 0) OnGreeted();
   if (up_.shut && down_.shut) return Finish(OkStatus());
   Watch();
 }
@@ -106,6 +106,24 @@ Status Relay::SendHeader() {
     if (count > 0) header_.erase(0, static_cast<size_t>(count));
   }
   return OkStatus();
+}
+
+Status Relay::ReadAcceptance() {
+  if (!awaits_acceptance_ || !header_.empty()) return OkStatus();
+  char byte = 0;
+  const ssize_t count = ::recv(backend_.get(), &byte, 1, 0);
+  if (count < 0 && (errno == EAGAIN || errno == EINTR)) return OkStatus();
+  if (byte != topology::kRelayAccepted)
+    return Unavailable("relay: the instance has not accepted the client");
+  awaits_acceptance_ = false;
+  OnGreeted();
+  return OkStatus();
+}
+
+void Relay::OnGreeted() {
+  if (std::exchange(greeted_, true)) return;
+  greeting_timeout_.Cancel();
+  events_.greeted();
 }
 
 Status Relay::Pump(Direction* direction) {
@@ -145,6 +163,8 @@ void Relay::Watch() {
   unsigned client = 0, backend = 0;
   if (!connected_ || !header_.empty()) {
     backend = EventLoop::kWrite;
+  } else if (awaits_acceptance_) {
+    backend = EventLoop::kRead;
   } else {
     if (up_.waiting > 0)
       backend |= EventLoop::kWrite;

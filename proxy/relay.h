@@ -3,7 +3,9 @@
 // Bytes move between the sockets with splice(), through one pipe for each direction, and never
 // enter user memory. A PROXY v2 header precedes the client's bytes and gives the client's address.
 //
-//   connecting -> sending the header -> relaying -> closed
+//   connecting -> sending the header -> (awaiting acceptance) -> relaying -> closed
+//
+// If clients speak first, nothing is read from the client until the instance has accepted it.
 //
 // If the relay fails before any byte has moved in either direction, the client is returned
 // unaffected. A later failure closes both sockets. End of stream in one direction is forwarded with
@@ -17,6 +19,7 @@
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
 #include "core/base/unique_fd.h"
+#include "core/cluster/config/engine_traits.h"
 #include "proxy/client.h"
 
 namespace sixfold::proxy {
@@ -25,7 +28,8 @@ namespace sixfold::proxy {
 class Relay {
  public:
   struct Events {
-    /// Called when the instance's first bytes have reached the client.
+    /// Called when the instance has accepted the client, or its first bytes have reached the
+    /// client.
     std::function<void()> greeted;
     /// Called with the client if the relay fails before any byte has moved.
     std::function<void(Client client, const Status&)> lost;
@@ -36,7 +40,8 @@ class Relay {
   /// the client stays with the caller. No event is called before this function returns. The last
   /// event is `lost` or `closed`, and it may destroy the relay.
   static StatusOr<std::unique_ptr<Relay>> Start(EventLoop& loop, Client* client,
-                                                const std::string& address, Events events);
+                                                const std::string& address,
+                                                const EngineTraits& engine, Events events);
   ~Relay();
   Relay(const Relay&) = delete;
 
@@ -62,6 +67,8 @@ class Relay {
   Status OpenPipe(Direction* direction, int from, int to);
   void OnReady();
   Status SendHeader();
+  Status ReadAcceptance();
+  void OnGreeted();
   /// Moves bytes in one direction until a socket would block, the stream ends or its turn is over.
   Status Pump(Direction* direction);
   void Watch();
@@ -73,6 +80,7 @@ class Relay {
   UniqueFd backend_;
   std::string header_;
   bool connected_ = false;
+  bool awaits_acceptance_ = false;
   bool greeted_ = false;
   Direction up_;    // From the client to the instance.
   Direction down_;  // From the instance to the client.

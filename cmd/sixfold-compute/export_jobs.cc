@@ -7,6 +7,7 @@
 #include "core/base/log.h"
 #include "core/base/utc_time.h"
 #include "core/cluster/messages/backup_jobs.h"
+#include "core/instance/volume_engine.h"
 #include "core/server/export/table_exporter.h"
 #include "core/server/services/applied_configs.h"
 #include "storage/client/offline_volume.h"
@@ -47,6 +48,14 @@ StatusOr<nlohmann::json> SummarizeExport(const Manifest& manifest,
                         {"bytes", bytes}};
 }
 
+/// A backup location may also hold the snapshots of clusters with another engine.
+Status CheckCanExport(storage::VolumeReader& snapshot, Lsn lsn) {
+  ASSIGN_OR_RETURN(const auto view, snapshot.OpenView(lsn));
+  const Status engine = instance::CheckVolumeEngine(*view, kMysqlEngine, 0).status();
+  if (!absl::IsInvalidArgument(engine)) return engine;
+  return FailedPrecondition("only a snapshot of a MySQL cluster can be exported");
+}
+
 /// Writes the tables of the snapshot in the scratch directory, and returns their descriptions.
 StatusOr<Manifest> WriteTables(const messages::ExportJobRequest& request,
                                ExportDestination& destination) {
@@ -55,6 +64,7 @@ StatusOr<Manifest> WriteTables(const messages::ExportJobRequest& request,
   SystemClock clock;
   ASSIGN_OR_RETURN(const auto volume, storage::OfflineVolume::Open(scratch + "/base", lsn,
                                                                    scratch + "/recent", clock));
+  RETURN_IF_ERROR(CheckCanExport(volume->reader(), lsn));
   uint64_t next_report_ms = 0;
   const auto report = [&](uint64_t done, uint64_t total) {
     const uint64_t now_ms = clock.MonotonicMillis();

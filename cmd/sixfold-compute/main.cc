@@ -2,7 +2,8 @@
 // reader and may later promote it to the writer through its control socket.
 //
 // The exit status is 0 after a shutdown, 1 if the server cannot start, 2 if the configuration is
-// invalid, and 75 if the process asks to be restarted because of a backtrack.
+// invalid or does not match the volume, and 75 if the process asks to be restarted because of a
+// backtrack.
 #include <CLI/CLI.hpp>
 #include <csignal>
 #include <cstdio>
@@ -17,19 +18,12 @@
 #include "core/base/stack_guard.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/release/feature_level.h"
-#include "core/cluster/topology/group_parameters.h"
+#include "core/instance/startup.h"
 #include "core/server/server.h"
 #include "core/server/variables/parameters.h"
 #include "storage/lmdb/map_guard.h"
 
 namespace {
-
-sixfold::log::Level LevelOf(const std::string& name) {
-  if (name == "debug") return sixfold::log::Level::kDebug;
-  if (name == "warning") return sixfold::log::Level::kWarning;
-  if (name == "error") return sixfold::log::Level::kError;
-  return sixfold::log::Level::kInfo;
-}
 
 /// Prepares the process for a job, which needs no password, and returns the cluster.
 sixfold::StatusOr<sixfold::ClusterConfig> PrepareJob(const std::string& config_path,
@@ -40,7 +34,7 @@ sixfold::StatusOr<sixfold::ClusterConfig> PrepareJob(const std::string& config_p
   ASSIGN_OR_RETURN(auto cluster, config.Cluster(cluster_id));
   RETURN_IF_ERROR(cluster.SelectHost(host));
   RETURN_IF_ERROR(sixfold::CheckThisRelease(cluster.id, cluster.data_dir));
-  sixfold::log::Init("export", LevelOf(cluster.settings.log_level));
+  sixfold::log::Init("export", sixfold::log::LevelOf(cluster.settings.log_level));
   sixfold::InstallCrashHandler("export");
   std::signal(SIGPIPE, SIG_IGN);
   sixfold::RaiseOpenFileLimit();
@@ -50,55 +44,17 @@ sixfold::StatusOr<sixfold::ClusterConfig> PrepareJob(const std::string& config_p
 
 int Run(const std::string& config_path, const std::string& cluster_id, const std::string& host,
         const std::string& instance_id) {
-  const auto config = sixfold::LoadConfig(config_path);
-  if (!config.ok()) {
-    std::fprintf(stderr, "%s\n", sixfold::ToString(config.status()).c_str());
-    return 2;
-  }
-  auto cluster = config->Cluster(cluster_id);
-  if (!cluster.ok()) {
-    std::fprintf(stderr, "%s\n", sixfold::ToString(cluster.status()).c_str());
-    return 2;
-  }
-  if (const sixfold::Status selected = cluster->SelectHost(host); !selected.ok()) {
-    std::fprintf(stderr, "%s\n", sixfold::ToString(selected).c_str());
-    return 2;
-  }
-  const auto from_groups = sixfold::topology::GroupParameters::Read(*cluster);
-  if (!from_groups.ok()) {
-    std::fprintf(stderr, "%s\n", sixfold::ToString(from_groups.status()).c_str());
-    return 2;
-  }
-  from_groups->AddTo(*cluster);
-  if (const auto supported = sixfold::CheckThisRelease(cluster->id, cluster->data_dir);
-      !supported.ok()) {
-    std::fprintf(stderr, "%s\n", std::string(sixfold::MessageOf(supported)).c_str());
-    return 2;
-  }
+  const auto cluster = sixfold::instance::LoadCluster(config_path, cluster_id, host, instance_id);
+  if (!cluster.ok()) return sixfold::instance::ReportCannotWork(cluster.status());
   const sixfold::InstanceConfig* self = cluster->FindInstance(instance_id);
-  if (self == nullptr || !cluster->IsLocal(*self)) {
-    std::fprintf(stderr, "%s: no instance \"%s\"%s\n", config_path.c_str(), instance_id.c_str(),
-                 self == nullptr ? "" : " on this host");
-    return 2;
-  }
   const sixfold::Status parameters =
       sixfold::server::Parameters::Check({cluster->parameters, self->parameters});
-  if (!parameters.ok()) {
-    std::fprintf(stderr, "%s\n", std::string(sixfold::MessageOf(parameters)).c_str());
-    return 2;
-  }
-  sixfold::log::Init("compute " + instance_id, LevelOf(cluster->settings.log_level));
-  sixfold::InstallCrashHandler("compute " + instance_id);
+  if (!parameters.ok()) return sixfold::instance::ReportCannotWork(parameters);
+  sixfold::instance::PrepareProcess(*cluster, instance_id);
   sixfold::UseStatementThreadStacks();
-  std::signal(SIGPIPE, SIG_IGN);
-  sixfold::RaiseOpenFileLimit();
-  sixfold::storage::InstallMapGuard();
   sixfold::server::Server server(*cluster, *self);
-  const sixfold::Status status = server.Start();
-  if (!status.ok()) {
-    sixfold::log::Error("cannot start the instance: {}", sixfold::ToString(status));
-    return 1;
-  }
+  if (const sixfold::Status started = server.Start(); !started.ok())
+    return sixfold::instance::ReportFailedStart(started);
   server.RunUntilStopped();
   return server.exit_status();
 }

@@ -399,7 +399,7 @@ void ClusterControl::CreateMembership(RuntimeClusters& clusters) {
                                                         failover_->election());
   creation_times_ = CreationTimes::Load(config_);
   reconfigurer_->parameters().set_substitute(
-      std::bind_front(&RuntimeClusters::CheckParameters, &clusters));
+      std::bind_front(&RuntimeClusters::CheckParameters, &clusters, std::cref(*config_.engine)));
 }
 
 void ClusterControl::CheckParameters(const std::vector<ParameterChange>& changes,

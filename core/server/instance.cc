@@ -1,58 +1,21 @@
 #include "core/server/instance.h"
 
-#include <unistd.h>
-
-#include <fstream>
-
-#include "core/base/check.h"
 #include "core/base/clock.h"
-#include "core/base/log.h"
-#include "core/cluster/release/feature_gate.h"
 #include "core/cluster/topology/access_files.h"
 #include "core/cluster/topology/topology.h"
 #include "core/engine/txn/transaction_manager.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/instance/remote_volume.h"
 #include "core/server/backtrack/backtrack_thread.h"
-#include "core/server/capacity/host_cpu_load.h"
 #include "core/server/remote/remote_storage.h"
 #include "storage/backtrack/backtrack_guard.h"
 #include "storage/client/writer/quorum_writer.h"
-#include "storage/global/global_rows.h"
 
 namespace sixfold::server {
-namespace {
-
-constexpr uint64_t kHeartbeatSlackUs = 275'000;
-constexpr uint64_t kRolePollUs = 2'000;
-
-/// Returns a lease that ends before a fast failover can begin. A single host needs none, because no
-/// partition can keep its writer from learning that it has been replaced.
-uint64_t WriterLeaseMs(const ClusterConfig& cluster) {
-  constexpr uint64_t kMaxLeaseMs = 300;
-  if (!cluster.is_multi_host()) return 0;
-  const uint64_t silence_ms = cluster.settings.writer_silence_ms;
-  return silence_ms == 0 ? kMaxLeaseMs : std::min(silence_ms, kMaxLeaseMs);
-}
-
-/// Returns true if the instances of the last AZ read from the first one, so that a single host
-/// caches fewer copies of each row. A hung disk stops all instances that read from it, so the
-/// second AZ must have an instance that can take over.
-bool IsLastAzUnread(const ClusterConfig& cluster) {
-  const auto is_remote = [&](const InstanceConfig& each) { return cluster.ReadsRemotely(each); };
-  if (cluster.is_multi_host() || cluster.HasAdditionalNodes() ||
-      std::ranges::any_of(cluster.instances, is_remote))
-    return false;
-  const auto has_instance = [&](const AzConfig& az) {
-    return std::ranges::count(cluster.instances, az.name, &InstanceConfig::az) > 0;
-  };
-  return has_instance(cluster.azs.at(1)) || !has_instance(cluster.azs.back());
-}
-
-}  // namespace
 
 Instance::Instance(ClusterConfig cluster, InstanceConfig self, Clock& clock)
-    : cluster_(std::move(cluster)), self_(std::move(self)), clock_(clock) {}
+    : VolumeRole(std::move(cluster), std::move(self), clock) {}
 
 Instance::~Instance() {
   Close();
@@ -61,149 +24,55 @@ Instance::~Instance() {
   // TransactionManager, so the volume writer must end before it does.
   backtrack_thread_.reset();
   transactions_->SetWriter(nullptr);
-  writer_.reset();
-}
-
-storage::VolumeOptions Instance::Options() const {
-  storage::VolumeOptions options;
-  options.cluster_id = cluster_.storage_id();
-  const bool shares_first_az = self_.az == cluster_.azs.back().name && IsLastAzUnread(cluster_);
-  options.az = shares_first_az ? cluster_.azs.front().name : self_.az;
-  options.runtime_dir = cluster_.data_dir;
-  for (const AzConfig& az : cluster_.azs) {
-    options.storage_sockets.push_back(cluster_.StorageAddress(az));
-  }
-  options.tls = tls_.get();
-  options.quorum_loss_timeout_ms = cluster_.settings.quorum_loss_timeout_ms;
-  options.commit_timeout_ms = cluster_.settings.commit_timeout_ms;
-  options.lease_ms = WriterLeaseMs(cluster_);
-  options.indexes_commit_times = cluster_.settings.backtrack_window_s > 0;
-  options.open_groups_max = cluster_.settings.open_groups_max;
-  options.allows_compression = FeatureGate(cluster_.data_dir, feature_level::kCompressedParts);
-  options.cpus_are_busy = [load = HostCpuLoad()]() mutable {
-    std::ifstream proc_stat("/proc/stat");
-    return load.IsBusy(proc_stat);
-  };
-  return options;
+  CloseWriter();
 }
 
 std::vector<std::string> Instance::MemberIds() const {
   std::vector<std::string> ids;
-  const auto topology = topology::ReadTopology(cluster_.TopologyFile());
+  const auto topology = topology::ReadTopology(cluster().TopologyFile());
   if (topology.ok())
     for (const topology::Member& member : topology->members) ids.push_back(member.id);
   if (ids.empty())
-    for (const InstanceConfig& instance : cluster_.instances) ids.push_back(instance.id);
+    for (const InstanceConfig& instance : cluster().instances) ids.push_back(instance.id);
   return ids;
 }
 
 bool Instance::AllowsSideEffects() const {
-  const auto access = topology::ReadClusterAccess(topology::ClusterAccessFile(cluster_.RunDir()));
-  return access.ok() ? access->side_effects : cluster_.side_effects;
+  const auto access = topology::ReadClusterAccess(topology::ClusterAccessFile(cluster().RunDir()));
+  return access.ok() ? access->side_effects : cluster().side_effects;
 }
 
-Status Instance::OpenReader(uint64_t timeout_ms) {
-  ASSIGN_OR_RETURN(tls_, LoadTlsIdentity(cluster_));
-  const uint64_t end_ms = clock_.MonotonicMillis() + timeout_ms;
-  for (;;) {
-    auto volume = storage::OpenClusterVolume(cluster_, Options(), cluster_.ReadsRemotely(self_));
-    if (volume.ok()) {
-      volume_ = volume->id;
-      if (volume->remote != nullptr)
-        remote_storage_ = std::make_unique<RemoteStorage>(cluster_, *volume->remote, clock_);
-      auto guard = std::make_unique<storage::BacktrackGuard>(std::move(volume->reader));
-      guard_ = guard.get();
-      reader_ = std::make_unique<FrozenReader>(std::move(guard), self_.id, clock_, random_);
-      break;
-    }
-    if (clock_.MonotonicMillis() > end_ms) {
-      return WithContext(volume.status(), "cannot open the volume for reading");
-    }
-    ::usleep(10'000);
-  }
-  transactions_ = std::make_unique<txn::TransactionManager>(*reader_, clock_);
+Status Instance::OpenReader() {
+  RETURN_IF_ERROR(VolumeRole::OpenReader());
+  if (instance::RemoteVolume* const remote = remote_volume())
+    remote_storage_ = std::make_unique<RemoteStorage>(remote->client());
+  transactions_ = std::make_unique<txn::TransactionManager>(reader(), clock());
   return OkStatus();
 }
 
-Status Instance::Promote(const storage::FailoverCondition* condition) {
-  MutexLock lock(promoting_);
-  if (is_writer()) return OkStatus();
-  auto writer = OpenWriter(condition);
-  if (absl::IsAborted(writer.status())) return writer.status();
-  if (!writer.ok()) return WithContext(writer.status(), "cannot open the volume for writing");
-  writer_ = std::move(*writer);
-  transaction_writer_ = std::make_unique<storage::DeferringWriter>(*writer_);
-  reader_->BecomeWriter();
-  if (const Status enabled = EnableTransactions(); !enabled.ok()) {
-    // An open volume would report progress, and so prevent the next promotion.
-    transactions_->SetWriter(nullptr);
-    transaction_writer_.reset();
-    writer_.reset();
-    return WithContext(enabled, "cannot read the volume after opening it for writing");
-  }
-  writing_.store(true, std::memory_order_release);
-  log::Info("promoted to the writer of epoch {}", writer_->epoch());
+Status Instance::AwaitApplied(Lsn lsn) try {
+  transactions_->WaitApplied(lsn, nullptr);
   return OkStatus();
+} catch (const SqlError& error) {
+  // Any error fails the promotion. It comes from storage, or from turning the binary log off.
+  return Unavailable("{}", error.what());
 }
 
-StatusOr<std::unique_ptr<storage::QuorumWriter>> Instance::OpenWriter(
-    const storage::FailoverCondition* condition) {
-  // A replicator that is at work should not be fenced. One that has just promoted the volume stops
-  // its heartbeats, even if this AZ has missed the commit.
-  for (uint64_t waited_us = 0;; waited_us += kRolePollUs) {
-    const Status role = CheckPrimaryRole();
-    if (!absl::IsFailedPrecondition(role)) break;
-    if (clock_.MonotonicNanos() > Progress().heartbeat_ns + kHeartbeatSlackUs * 1000) break;
-    if (waited_us > 2 * kHeartbeatSlackUs) return role;
-    ::usleep(kRolePollUs);
-  }
-  storage::Candidacy candidacy;
-  candidacy.last_az_is_unread = IsLastAzUnread(cluster_);
-  if (condition != nullptr) candidacy.condition = *condition;
-  if (remote_storage_ != nullptr) {
-    candidacy.remote_read_stall_ms = [this] {
-      const uint64_t heartbeat_ms = Progress().heartbeat_ns / 1'000'000;
-      return std::max(clock_.MonotonicMillis(), heartbeat_ms) - heartbeat_ms;
-    };
-  }
-  ASSIGN_OR_RETURN(auto writer, storage::QuorumWriter::Open(Options(), candidacy));
-  try {
-    transactions_->WaitApplied(writer->durable(), nullptr);
-  } catch (const SqlError& error) {
-    // Any error fails the promotion. It comes from storage, or from turning the binary log off.
-    return Unavailable("{}", error.what());
-  }
-  // Only this check is conclusive, because nobody can change the role during this epoch.
-  RETURN_IF_ERROR(CheckPrimaryRole());
-  return writer;
-}
-
-Status Instance::CheckPrimaryRole() const {
-  ASSIGN_OR_RETURN(const GlobalState state, ReadGlobalState());
-  if (state.secondary) return FailedPrecondition("the cluster is a secondary of a global database");
-  if (state.seeding) {
-    return FailedPrecondition(
-        "the volume was copied from a secondary cluster during its seeding and is incomplete; "
-        "restore or clone another point in time");
-  }
-  return OkStatus();
-}
-
-StatusOr<GlobalState> Instance::ReadGlobalState() const {
-  ASSIGN_OR_RETURN(const auto view, guard_->unguarded().OpenView(Progress().applied));
-  ASSIGN_OR_RETURN(const auto state, storage::global::ReadMemberState(*view, volume_));
-  return GlobalState{.secondary = state.role.secondary,
-                     .seeding = state.seeding.has_value(),
-                     .generation = state.generation(),
-                     .source_applied = state.role.secondary ? state.position.applied : Lsn(),
-                     .lsn = view->lsn()};
+Status Instance::BeginWriting() {
+  transaction_writer_ = std::make_unique<storage::DeferringWriter>(writer());
+  const Status enabled = EnableTransactions();
+  if (enabled.ok()) return enabled;
+  transactions_->SetWriter(nullptr);
+  transaction_writer_.reset();
+  return WithContext(enabled, "cannot read the volume after opening it for writing");
 }
 
 Status Instance::EnableTransactions() {
   try {
-    const Lsn durable = writer_->durable();
+    const Lsn durable = writer().durable();
     transactions_->WaitApplied(durable, nullptr);
-    ASSIGN_OR_RETURN(const auto seen, guard_->Examine(std::max(durable, Progress().applied)));
+    ASSIGN_OR_RETURN(const auto seen,
+                     backtrack_guard().Examine(std::max(durable, Progress().applied)));
     // A backtrack that has just ended also refuses views. The process restarts in both cases.
     if (!seen.refuses_views()) transactions_->SetWriter(transaction_writer_.get());
   } catch (const SqlError& error) {
@@ -214,60 +83,15 @@ Status Instance::EnableTransactions() {
 }
 
 void Instance::StartBacktrackThread() {
-  MutexLock lock(promoting_);
-  CHECK(writer_ != nullptr);
+  MutexLock lock(backtrack_mutex_);
   if (backtrack_thread_ != nullptr) return;
-  storage::WindowOptions window{.window_us = cluster_.settings.backtrack_window_s * 1'000'000,
-                                .bytes_max = cluster_.settings.backtrack_bytes_max,
-                                .room_bytes = [this] { return writer_->room_bytes(); }};
-  backtrack_thread_ = std::make_unique<BacktrackThread>(clock_, guard_->unguarded(), *writer_,
-                                                        *transaction_writer_, std::move(window));
+  storage::WindowOptions window{.window_us = cluster().settings.backtrack_window_s * 1'000'000,
+                                .bytes_max = cluster().settings.backtrack_bytes_max,
+                                .room_bytes = [this] { return writer().room_bytes(); }};
+  backtrack_thread_ = std::make_unique<BacktrackThread>(
+      clock(), backtrack_guard().unguarded(), writer(), *transaction_writer_, std::move(window));
   started_backtrack_thread_.store(backtrack_thread_.get());
 }
-
-bool Instance::backtracking() const { return guard_->observation().refuses_views(); }
-
-void Instance::Simulate(const storage::VolumeFault& fault) {
-  if (is_writer()) writer_->Simulate(fault);
-}
-
-void Instance::BreakWriterConnections() {
-  if (is_writer()) writer_->BreakConnections();
-}
-
-void Instance::Close() { writing_.store(false, std::memory_order_release); }
-
-bool Instance::fenced() const {
-  return writing_.load(std::memory_order_acquire) &&
-         (writer_->fenced() || reader_->Progress().epoch > writer_->epoch());
-}
-
-uint64_t Instance::LagMicros() const {
-  const storage::VolumeProgress progress = reader_->Progress();
-  if (progress.epoch.value() == 0) return 0;  // The volume has never had a writer.
-  // A storage daemon that has restarted reports no heartbeat until the writer reconnects.
-  if (progress.heartbeat_ns != 0) last_heartbeat_ns_.store(progress.heartbeat_ns);
-  const uint64_t heartbeat_ns = last_heartbeat_ns_.load();
-  const uint64_t now_ns = clock_.MonotonicNanos();
-  const uint64_t since_heartbeat_us = now_ns > heartbeat_ns ? (now_ns - heartbeat_ns) / 1000 : 0;
-  // The time since the writer's last message counts as lag once its heartbeat is overdue.
-  return since_heartbeat_us > kHeartbeatSlackUs ? std::max(progress.lag_us, since_heartbeat_us)
-                                                : progress.lag_us;
-}
-
-Epoch Instance::WriterEpoch() const { return writer_ == nullptr ? Epoch{} : writer_->epoch(); }
-
-uint64_t Instance::ConfirmedMs() const { return is_writer() ? writer_->confirmed_ms() : 0; }
-
-bool Instance::IsIsolated() const {
-  constexpr uint64_t kIsolatedAfterMs = 1'000;
-  const uint64_t now_ms = clock_.MonotonicMillis();
-  return is_writer() && now_ms - std::min(now_ms, writer_->lease_end_ms()) >= kIsolatedAfterMs;
-}
-
-Uuid Instance::WriterVolume() const { return writer_->volume(); }
-
-storage::VolumeProgress Instance::Progress() const { return reader_->Progress(); }
 
 std::unique_ptr<txn::Transaction> Instance::BeginTransaction(
     const txn::TransactionOptions& options) {

@@ -1,18 +1,5 @@
-// Instance gives a compute process access to the cluster volume and tracks whether the process is a
-// reader or the writer.
-//
-//   reader --Promote()--> writer --(a newer epoch appears)--> fenced
-//
-// Every process starts as a reader. Promote() opens the volume for writing under a new epoch. A
-// writer that learns of a newer epoch is fenced permanently: the server closes its clients, and the
-// supervisor restarts the process as a reader.
-//
-// A process cannot read across a backtrack (storage/backtrack/backtrack_guard.h). It accepts no
-// clients while one is in progress, and restarts when one begins or ends. Only the writer keeps
-// running until the end, because it does the rewinding.
-//
-// In a secondary cluster of a global database, the replicator is the volume's writer, and every
-// instance stays a reader. The seeding of such a cluster is treated like a backtrack.
+// Instance connects the transactions of the SQL engine to the volume. Its base class opens the
+// volume and tracks whether the process is a reader or the writer.
 //
 // OpenReader() must succeed before the volume is used. After that, the class is thread-safe.
 #pragma once
@@ -23,22 +10,11 @@
 #include <vector>
 
 #include "core/base/mutex.h"
-#include "core/base/random.h"
-#include "core/base/status.h"
-#include "core/base/uuid.h"
-#include "core/cluster/config/cluster_config.h"
-#include "core/server/admin/frozen_reader.h"
-#include "storage/client/volume.h"
+#include "core/instance/volume_role.h"
 
-namespace sixfold {
-class Clock;
-}
 namespace sixfold::storage {
-class BacktrackGuard;
 class DeferringWriter;
-struct FailoverCondition;
-class QuorumWriter;
-}  // namespace sixfold::storage
+}
 namespace sixfold::txn {
 class Transaction;
 class TransactionManager;
@@ -50,123 +26,48 @@ namespace sixfold::server {
 class BacktrackThread;
 class RemoteStorage;
 
-/// The place of the volume in a global database, as of one LSN.
-struct GlobalState {
-  bool secondary = false;
-  bool seeding = false;
-  uint64_t generation = 1;
-  /// In a secondary, the LSN of the primary up to which all commits are visible at `lsn`.
-  Lsn source_applied;
-  Lsn lsn;
-};
-
-class Instance {
+class Instance final : public instance::VolumeRole {
  public:
   Instance(ClusterConfig cluster, InstanceConfig self, Clock& clock);
-  ~Instance();
+  ~Instance() override;
 
-  /// Opens the volume for reading, and retries until a storage daemon or a read server provides it.
-  /// Returns the last error if that takes longer than `timeout_ms`.
-  Status OpenReader(uint64_t timeout_ms);
-  /// Makes this instance the writer, and blocks until the volume is open for writing. Does nothing
-  /// if it is the writer already. Concurrent calls are serialized. Returns an error if the volume
-  /// cannot be opened, for example because there is no write quorum or it is a secondary.
-  /// If there is a `condition` and it does not hold, returns Aborted and disturbs no writer.
-  Status Promote(const storage::FailoverCondition* condition = nullptr);
+  Status OpenReader() override;
   /// Starts the writer's thread for the backtrack window and for backtracks, unless it is running.
   /// Call it after Promote(), once the catalog exists.
   void StartBacktrackThread();
-  /// Makes is_writer() return false. Commits in flight are not affected.
-  void Close();
+  /// Returns null until StartBacktrackThread() has returned.
+  BacktrackThread* backtrack_thread() { return started_backtrack_thread_.load(); }
 
-  /// Returns true if this instance holds the volume's epoch. In a multi-master cluster, that is the
-  /// coordinator, which alone does the work that must happen once in the cluster.
-  bool is_writer() const { return writing_.load(std::memory_order_acquire); }
   /// Returns true for a writer of a multi-master cluster other than the coordinator.
   bool is_peer() const { return peer_.load(std::memory_order_acquire) && !is_writer(); }
   void set_peer(bool is_peer) { peer_.store(is_peer, std::memory_order_release); }
   /// Returns true if sessions may change rows here.
   bool accepts_writes() const { return is_writer() || peer_.load(std::memory_order_acquire); }
-  /// Returns true if this instance is the writer and a newer epoch exists. The server must then
-  /// close its clients.
-  bool fenced() const;
 
-  /// Returns true if a backtrack keeps this process from running SQL.
-  bool backtracking() const;
-  storage::BacktrackGuard& backtrack_guard() { return *guard_; }
-  /// Returns null until StartBacktrackThread() has returned.
-  BacktrackThread* backtrack_thread() { return started_backtrack_thread_.load(); }
-
-  /// Reads the newest state that this instance sees. Every later snapshot includes it.
-  StatusOr<GlobalState> ReadGlobalState() const;
-
-  const std::string& id() const { return self_.id; }
-  const std::string& az() const { return self_.az; }
-  const ClusterConfig& cluster() const { return cluster_; }
   /// Returns the current value of ClusterConfig::side_effects. It reads a small file.
   bool AllowsSideEffects() const;
-  /// Returns the ID of the volume, once OpenReader() has succeeded.
-  const Uuid& volume() const { return volume_; }
-  /// Returns the certificate of this host, or null unless the cluster has several hosts.
-  const TlsIdentity* tls() const { return tls_.get(); }
   /// Returns the IDs of all current instances of the cluster, which can change while this process
   /// runs. Reads the topology file, and falls back to the configuration if that fails.
   std::vector<std::string> MemberIds() const;
 
-  /// Returns the epoch and the durable and applied LSNs that this instance currently sees.
-  storage::VolumeProgress Progress() const;
-  /// Returns the replica lag in microseconds. If the writer's heartbeat is overdue, the result is
-  /// at least the time since its last message. Returns 0 if the volume has never had a writer.
-  uint64_t LagMicros() const;
-  /// Returns the epoch under which this instance was promoted, or epoch 0 if it never was.
-  Epoch WriterEpoch() const;
-  /// Returns the last time (monotonic, in milliseconds) at which this writer was known to be able
-  /// to commit, or 0 on a reader.
-  uint64_t ConfirmedMs() const;
-  /// Returns true for a writer that has been without its lease for a second.
-  bool IsIsolated() const;
-  /// Returns the ID of the volume, once Promote() has opened it for writing.
-  Uuid WriterVolume() const;
   std::unique_ptr<txn::Transaction> BeginTransaction(const txn::TransactionOptions& options);
-  /// Injects a simulated fault through the VolumeWriter. Does nothing on a reader.
-  void Simulate(const storage::VolumeFault& fault);
-  /// Breaks the writer's connections to the storage nodes, for fault injection. Does nothing on a
-  /// reader.
-  void BreakWriterConnections();
   /// Returns null unless this instance reads through read servers.
   RemoteStorage* remote_storage() { return remote_storage_.get(); }
   /// Returns the transaction manager, or null before OpenReader() has succeeded.
   txn::TransactionManager* transactions() { return transactions_.get(); }
 
  private:
-  storage::VolumeOptions Options() const;
-  /// Opens the volume for writing, unless its role forbids that.
-  StatusOr<std::unique_ptr<storage::QuorumWriter>> OpenWriter(
-      const storage::FailoverCondition* condition);
-  /// Returns FailedPrecondition if the newest state that this instance sees is not a primary's.
-  Status CheckPrimaryRole() const;
+  Status AwaitApplied(Lsn lsn) override;
+  Status BeginWriting() override;
   /// Lets transactions commit through the new writer, unless a backtrack is in progress.
   Status EnableTransactions();
 
-  const ClusterConfig cluster_;
-  const InstanceConfig self_;
-  Clock& clock_;
-  std::unique_ptr<TlsIdentity> tls_;  // Null unless the cluster has several hosts.
-  Mutex promoting_;                   // Serializes calls of Promote().
-  SystemRandom random_;
-  /// The read path to the volume. Its wrapper lets a simulated replica failure freeze it.
-  std::unique_ptr<FrozenReader> reader_;
-  Uuid volume_;
   std::unique_ptr<RemoteStorage> remote_storage_;
-  storage::BacktrackGuard* guard_ = nullptr;  // Owned by reader_.
-  std::unique_ptr<storage::QuorumWriter> writer_;
-  std::unique_ptr<storage::DeferringWriter> transaction_writer_;  // Wraps writer_.
+  std::unique_ptr<storage::DeferringWriter> transaction_writer_;  // Wraps writer().
   std::unique_ptr<txn::TransactionManager> transactions_;
-  std::atomic<bool> writing_{false};
   std::atomic<bool> peer_{false};
-  /// The time of the writer's last heartbeat that LagMicros() has seen, or of the instance's start.
-  mutable std::atomic<uint64_t> last_heartbeat_ns_{clock_.MonotonicNanos()};
-  std::unique_ptr<BacktrackThread> backtrack_thread_ ABSL_GUARDED_BY(promoting_);
+  Mutex backtrack_mutex_;
+  std::unique_ptr<BacktrackThread> backtrack_thread_ ABSL_GUARDED_BY(backtrack_mutex_);
   std::atomic<BacktrackThread*> started_backtrack_thread_{nullptr};
 };
 

@@ -16,6 +16,8 @@
 #include "core/cluster/topology/instance_status.h"
 #include "core/engine/plan/advice/plan_advisor.h"
 #include "core/engine/txn/transaction_manager.h"
+#include "core/instance/server_state.h"
+#include "core/instance/tick_pace.h"
 #include "core/protocol/key_pair.h"
 #include "core/protocol/server_auth.h"
 #include "core/server/admin/control_requests.h"
@@ -30,19 +32,16 @@
 #include "core/server/mysql/connection.h"
 #include "core/server/programs/event_scheduler.h"
 #include "core/server/programs/program_cache.h"
-#include "core/server/remote/remote_storage.h"
 #include "core/server/replication/blue_green/blue_green_side.h"
 #include "core/server/replication/forwarding/write_forwarding.h"
 #include "core/server/replication/multi_writer/writer_group.h"
 #include "core/server/replication/replica/replica.h"
 #include "core/server/replication/source/binlog_source.h"
-#include "core/server/server_state.h"
 #include "core/server/services/durable_call_sender.h"
 #include "core/server/services/service_clients.h"
 #include "core/server/session/session.h"
 #include "core/server/session/shared_plans.h"
 #include "core/server/system_tables/virtual_table_registry.h"
-#include "core/server/tick_pace.h"
 #include "core/server/upgrade/version_switch.h"
 #include "core/server/variables/server_variables.h"
 #include "core/server/variables/variable_ids.h"
@@ -56,7 +55,6 @@ namespace {
 constexpr uint64_t kSampleUs = 1'000'000;  // The interval between load samples.
 constexpr uint64_t kIdleCheckUs = 1'000'000;
 static_assert(kIdleCheckUs <= kSlowReaderCheckUs);
-constexpr uint64_t kOpenReaderMs = 60'000;
 constexpr uint64_t kStopClientsMs = 3'000;
 
 /// Returns the number of event loops, which is enough for any class that the instance may get.
@@ -70,7 +68,7 @@ struct Server::MainLoop {
   std::optional<ClientAcceptor> acceptor;
   std::optional<HandoffPort> handoffs;
   std::optional<GracefulShutdown> graceful_shutdown;
-  TickPace tick_pace;
+  instance::TickPace tick_pace;
   EventLoop::Watch tick;
   EventLoop::Watch sampling;
   EventLoop::Watch terminate;
@@ -85,7 +83,7 @@ Server::Server(ClusterConfig cluster, InstanceConfig self)
       self_(std::move(self)),
       memory_limits_(ResourcesOf(cluster_, self_).memory_bytes),
       services_(std::make_unique<ServiceClients>(cluster_)),
-      state_(std::make_unique<ServerState>(clock_)),
+      state_(std::make_unique<instance::ServerState>(clock_)),
       instance_(std::make_unique<Instance>(cluster_, self_, clock_)),
       variables_(std::make_unique<ServerVariables>(clock_, *instance_)),
       forwarding_(std::make_unique<WriteForwarding>(clock_, *instance_, globals())),
@@ -165,7 +163,7 @@ Status Server::OpenControlSocket() {
 }
 
 Status Server::OpenVolume() {
-  RETURN_IF_ERROR(instance_->OpenReader(kOpenReaderMs));
+  RETURN_IF_ERROR(instance_->OpenReader());
   if (cluster_.engine_mode == EngineMode::kMultimaster)
     writers_ = std::make_unique<WriterGroup>(*instance_, *forwarding_, main_->loop);
   binlog_ = std::make_unique<BinlogSource>(clock_, *instance_, *variables_);
@@ -204,7 +202,7 @@ Status Server::OpenClientSockets() {
 
 void Server::WatchTimersAndSignals() {
   EventLoop& loop = main_->loop;
-  main_->tick = loop.After(TickPace::kBusyPeriodUs, [this] { Tick(); });
+  main_->tick = loop.After(instance::TickPace::kBusyPeriodUs, [this] { Tick(); });
   main_->sampling = loop.Every(kSampleUs, [this] {
     monitoring_->load_samples().TakeSample();
     capacity_->Sample();
@@ -251,8 +249,6 @@ void Server::StopGracefully(std::function<void()> then) {
 
 void Server::Tick() {
   state_->Publish(*instance_);
-  if (RemoteStorage* remote = instance_->remote_storage())
-    remote->Tick(state_->status_page().page());
   if (writers_ != nullptr) state_->status_page().page().attached.store(writers_->attached());
   const uint64_t period_us = main_->tick_pace.NextPeriodUs(state_->status_page().page());
   main_->tick = main_->loop.After(period_us, [this] { Tick(); });

@@ -42,6 +42,10 @@ class KeyPair;
 class Sha2Cache;
 }  // namespace sixfold::protocol
 
+namespace sixfold::instance {
+class ServerState;
+}
+
 namespace sixfold::server {
 
 class Accounts;
@@ -58,7 +62,6 @@ class InstanceCapacity;
 class Monitoring;
 class ProgramCache;
 class Replica;
-class ServerState;
 class ServerVariables;
 class ServiceClients;
 class Session;
@@ -95,7 +98,7 @@ class Server {
   bool refuses_changes(Session& session);
 
   Instance& instance() { return *instance_; }
-  ServerState& state() { return *state_; }
+  instance::ServerState& state() { return *state_; }
   ServerVariables& variables() { return *variables_; }
   /// Returns variables().globals().
   GlobalVariables& globals();
@@ -152,7 +155,7 @@ class Server {
 
   // A part may use those declared before it.
   std::unique_ptr<ServiceClients> services_;
-  std::unique_ptr<ServerState> state_;
+  std::unique_ptr<instance::ServerState> state_;
   std::unique_ptr<Instance> instance_;
   std::unique_ptr<ServerVariables> variables_;
   std::unique_ptr<WriteForwarding> forwarding_;

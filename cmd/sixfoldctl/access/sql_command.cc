@@ -13,6 +13,7 @@
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/resource_commands.h"
+#include "core/cluster/config/endpoints/client_address.h"
 
 namespace sixfold::control {
 namespace {
@@ -38,6 +39,8 @@ StatusOr<std::string> InstanceAddress(const ClusterConfig& cluster, const Json& 
     if (instance.at("state") == "paused")
       return FailedPrecondition("cluster {} is paused. Connect to an endpoint to resume it",
                                 cluster.id);
+    if (cluster.engine->protocol != ClientProtocol::kMysql)
+      return FailedPrecondition("instance {} has no instance endpoint; add one", id);
     if (address.starts_with("unix:")) return address;
     return FailedPrecondition(
         "instance {} has no instance endpoint. Add one, or run this command on host {}", id,
@@ -47,15 +50,10 @@ StatusOr<std::string> InstanceAddress(const ClusterConfig& cluster, const Json& 
                   id, SuggestResource(cluster, kInstanceKind, id));
 }
 
-std::vector<std::string> AddressOptions(const std::string& address) {
-  if (address.starts_with("unix:"))
-    return {"--protocol=socket", "--host=localhost", "--socket=" + address.substr(5)};
-  const size_t colon = address.rfind(':');
-  std::string host = address.substr(0, colon);
-  if (host.starts_with('[')) host = host.substr(1, host.size() - 2);
-  if (host == "0.0.0.0") host = "127.0.0.1";
-  if (host == "::") host = "::1";
-  return {"--protocol=tcp", "--host=" + host, "--port=" + address.substr(colon + 1)};
+std::vector<std::string> AddressOptions(const ClientAddress& address) {
+  if (!address.socket.empty())
+    return {"--protocol=socket", "--host=localhost", "--socket=" + address.socket};
+  return {"--protocol=tcp", "--host=" + address.host, "--port=" + address.port};
 }
 
 /// Returns the text of an option file that sets the password. The client reads no other file, so
@@ -91,7 +89,7 @@ int ExecuteClient(std::string program, std::vector<std::string> arguments) {
 }  // namespace
 
 SqlCommand::SqlCommand(CLI::App& app)
-    : command_(app.add_subcommand("sql", "Open the mysql client on an endpoint or an instance")) {
+    : command_(app.add_subcommand("sql", "Open mysql or psql on an endpoint or an instance")) {
   auto* const endpoint = command_->add_option(
       "--endpoint", endpoint_, "Connect to this endpoint (default: the cluster endpoint)");
   auto* const instance =
@@ -104,7 +102,7 @@ SqlCommand::SqlCommand(CLI::App& app)
                      "Prompt for the password (default: use the configured master password)");
   command_->add_option("-D,--database", database_, "Use this database");
   command_->add_option("-e,--execute", statements_, "Execute these statements and exit");
-  command_->add_option("--client", client_, "Run this program (default: mysql, or else mariadb)");
+  command_->add_option("--client", client_, "Run this program (default: mysql, mariadb or psql)");
   command_->add_option("options", client_options_, "Options for the client, after --");
 }
 
@@ -120,9 +118,9 @@ StatusOr<std::string> SqlCommand::FindAddress(const ClusterConfig& cluster) cons
                   SuggestResource(cluster, kEndpointKind, endpoint_));
 }
 
-StatusOr<std::vector<std::string>> SqlCommand::ClientArguments(const ClusterConfig& cluster) const {
+StatusOr<std::vector<std::string>> SqlCommand::MysqlArguments(const ClusterConfig& cluster) const {
   ASSIGN_OR_RETURN(const std::string address, FindAddress(cluster));
-  std::vector<std::string> arguments = AddressOptions(address);
+  std::vector<std::string> arguments = AddressOptions(ClientAddress::Of(address));
   const std::string& user = user_.empty() ? cluster.master_user : user_;
   arguments.push_back("--user=" + user);
   if (ask_password_) {
@@ -138,11 +136,49 @@ StatusOr<std::vector<std::string>> SqlCommand::ClientArguments(const ClusterConf
   return arguments;
 }
 
+StatusOr<std::vector<std::string>> SqlCommand::PsqlArguments(const ClusterConfig& cluster) const {
+  ASSIGN_OR_RETURN(const std::string text, FindAddress(cluster));
+  const ClientAddress address = ClientAddress::Of(text);
+  const std::string& user = user_.empty() ? cluster.master_user : user_;
+  const std::string& database = database_.empty() ? cluster.database_name : database_;
+  std::vector<std::string> arguments = {"--host=" + address.host, "--port=" + address.port,
+                                        "--username=" + user,
+                                        "--dbname=" + (database.empty() ? "postgres" : database)};
+  if (ask_password_) {
+    arguments.emplace_back("--password");
+  } else if (user == cluster.master_user && !cluster.master_password.empty()) {
+    const std::string escaped =
+        absl::StrReplaceAll(cluster.master_password, {{"\\", "\\\\"}, {":", "\\:"}});
+    const std::string line = fmt::format("*:{}:*:{}:{}\n", address.port, user, escaped);
+    ASSIGN_OR_RETURN(const std::string path, CreateMemoryFile(line));
+    ::setenv("PGPASSFILE", path.c_str(), /*replace=*/1);
+  }
+  if (command_->count("--execute") != 0) arguments.push_back("--command=" + statements_);
+  arguments.insert(arguments.end(), client_options_.begin(), client_options_.end());
+  return arguments;
+}
+
 int SqlCommand::Run(const Invocation& call) {
+  const bool is_mysql = call.cluster.engine->protocol == ClientProtocol::kMysql;
   if (call.as_json)
     return ReportFailure(
-        "sql: the client cannot print JSON. For tab-separated output, add `-- --batch`");
-  const auto arguments = ClientArguments(call.cluster);
+        fmt::format("sql: the client cannot print JSON. For {}",
+                    is_mysql ? "tab-separated output, add `-- --batch`" : "CSV, add `-- --csv`"));
+  return is_mysql ? RunMysql(call.cluster) : RunPsql(call.cluster);
+}
+
+int SqlCommand::RunPsql(const ClusterConfig& cluster) const {
+  const auto arguments = PsqlArguments(cluster);
+  if (!arguments.ok()) return ReportFailure(arguments.status());
+  const std::string program = client_.empty() ? "psql" : client_;
+  const int error = ExecuteClient(program, *arguments);
+  return ReportFailure(fmt::format(
+      "cannot run {}: {}. Install the package postgresql-client, or name a client with --client",
+      program, std::strerror(error)));
+}
+
+int SqlCommand::RunMysql(const ClusterConfig& cluster) const {
+  const auto arguments = MysqlArguments(cluster);
   if (!arguments.ok()) return ReportFailure(arguments.status());
   const std::string program = client_.empty() ? "mysql" : client_;
   int error = ExecuteClient(program, *arguments);

@@ -22,7 +22,11 @@ class SqlCommand final : public Command {
  private:
   /// Returns the address that the options select, as "host:port" or "unix:/path".
   StatusOr<std::string> FindAddress(const ClusterConfig& cluster) const;
-  StatusOr<std::vector<std::string>> ClientArguments(const ClusterConfig& cluster) const;
+  StatusOr<std::vector<std::string>> MysqlArguments(const ClusterConfig& cluster) const;
+  /// Also sets the environment variable PGPASSFILE.
+  StatusOr<std::vector<std::string>> PsqlArguments(const ClusterConfig& cluster) const;
+  int RunMysql(const ClusterConfig& cluster) const;
+  int RunPsql(const ClusterConfig& cluster) const;
 
   CLI::App* const command_;
   std::string endpoint_;
@@ -32,7 +36,7 @@ class SqlCommand final : public Command {
   bool ask_password_ = false;
   std::string database_;
   std::string statements_;
-  std::string client_;  // Empty to look for mysql and mariadb.
+  std::string client_;  // Empty for the usual client of the engine.
   std::vector<std::string> client_options_;
 };
 

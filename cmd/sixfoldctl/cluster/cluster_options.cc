@@ -68,8 +68,8 @@ void ClusterOptions::AddAssignments(CLI::App& command, const char* name, const c
 void ClusterOptions::AddEngineSettings(CLI::App& command) {
   using Text = std::string;
   AddKey<Text>(command, "--engine-version", "/engine_version", "VERSION",
-               "MySQL version, 8.0 or 8.4. If omitted, an empty cluster gets 8.4, and existing "
-               "data is not upgraded");
+               "MySQL version, 8.0 or 8.4, or major version of PostgreSQL. If omitted, an empty "
+               "cluster gets the newest, and existing data is not upgraded");
   AddAssignments(command, "--parameter", "parameters", "Set a system variable");
   AddKey<Text>(command, "--parameter-group", "/parameter_group", "NAME", "Use a parameter group");
 }
@@ -134,6 +134,8 @@ void ClusterOptions::AddMasterKey(CLI::App& command) {
 }
 
 void ClusterOptions::AddInitialData(CLI::App& command) {
+  AddKey<std::string>(command, "--engine", "/engine", "NAME",
+                      "aurora-mysql or aurora-postgresql (default: as in the source cluster)");
   AddKey<std::string>(command, "--master-user", "/master_user", "NAME", "Name of the master user");
   AddKey<std::string>(command, "--database", "/database_name", "NAME", "Create this database");
 }

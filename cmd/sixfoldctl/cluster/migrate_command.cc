@@ -12,6 +12,7 @@
 #include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/base/json_text.h"
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/config/password_file.h"
 
 namespace sixfold::control {
@@ -170,6 +171,8 @@ StatusOr<std::string> MigrateCommand::BuildRequest(const Invocation& call) const
 }
 
 int MigrateCommand::Run(const Invocation& call) {
+  if (const Status has = CheckEngineHas(*call.cluster.engine, Feature::kMigration); !has.ok())
+    return ReportFailure(has);
   const auto request = BuildRequest(call);
   if (!request.ok()) return ReportFailure(request.status());
   if (const Status passed = ReplaceStandardInput(*request); !passed.ok())

@@ -27,7 +27,8 @@ void PrintVolume(const Json& status, bool verbose) {
   fmt::print("cluster {}: {} in {} protection group{} at the last checkpoint\n",
              Cell(status, "cluster"), SizeText(volume.at("bytes")), Cell(volume, "groups"),
              volume.at("groups") == 1 ? "" : "s");
-  fmt::print("engine version {}\n", Cell(status, "engine_version"));
+  fmt::print("engine version {} ({})\n", Cell(status, "engine_version"),
+             status.value("engine", kDefaultEngine.name));
   if (verbose)
     fmt::print("volume {}, epoch {}, durable LSN {}\n", Cell(volume, "id"), Cell(volume, "epoch"),
                Cell(volume, "vdl"));

@@ -20,8 +20,8 @@
 
 #include "core/base/net/tls_identity.h"
 #include "core/base/status.h"
-#include "core/base/versions/engine_version.h"
 #include "core/cluster/config/backup_config.h"
+#include "core/cluster/config/engine_traits.h"
 #include "core/cluster/config/maintenance_window.h"
 #include "core/cluster/config/network_range.h"
 #include "core/cluster/config/rds_api_config.h"
@@ -32,6 +32,8 @@
 #include "core/cluster/config/services/publishing_config.h"
 
 namespace sixfold {
+
+enum class EngineVersion : uint8_t;
 
 /// Maps names to values, for system variables and tags.
 using TextMap = std::map<std::string, std::string>;
@@ -285,8 +287,12 @@ struct ClusterConfig {
   /// The master user's authentication plugin: mysql_native_password or caching_sha2_password. If it
   /// is empty, the parameter authentication_policy or else the engine version decides.
   std::string master_auth_plugin;
-  /// The requested version. Without one, a volume keeps its version and a new one gets the default.
+  const EngineTraits* engine = &kDefaultEngine;
+  /// The requested version of MySQL. Without one, a volume keeps its version and a new one gets the
+  /// default.
   std::optional<EngineVersion> engine_version;
+  uint32_t major_version =
+      0;                      // The same for an engine with major versions; 0 if none is requested.
   std::string database_name;  // A database that is created together with the master user.
   std::string data_dir;
   std::string log_dir;            // Empty means <data_dir>/log.
@@ -446,6 +452,9 @@ enum class MissingPassword { kRefuse, kCreate, kIgnore };
 /// InvalidArgument for the first error in it.
 StatusOr<Config> LoadConfig(const std::string& path,
                             MissingPassword missing = MissingPassword::kRefuse);
+/// Returns the key `engine` of the first cluster in the text of a configuration file, which need
+/// not be valid otherwise. The result is empty if there is no such key.
+std::string EngineNameIn(const std::string& text);
 /// Parses and validates the text of a configuration file. `path` is used in messages, and relative
 /// paths are resolved against `base_dir`. Returns InvalidArgument for the first error.
 StatusOr<Config> ParseConfig(std::string_view text, const std::string& path,

@@ -2,6 +2,7 @@
 // the line and the key.
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
+#include <absl/strings/numbers.h>
 #include <fmt/ranges.h>
 #include <yaml-cpp/yaml.h>
 
@@ -11,6 +12,7 @@
 #include <sstream>
 
 #include "core/base/random.h"
+#include "core/base/versions/engine_version.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/config/cluster_settings_parse.h"
 #include "core/cluster/config/endpoints/endpoint_addresses.h"
@@ -61,6 +63,7 @@ class ConfigParser : private YamlReader {
   StatusOr<RdsApiConfig> RdsApi(const Location& location);
   StatusOr<RegionConfig> Region(const Location& location);
   StatusOr<ClusterConfig> Cluster(const Location& location);
+  Status Engine(const Location& location, ClusterConfig* cluster);
   Status Features(const Location& location, ClusterConfig* cluster);
   StatusOr<std::string> OptionalText(const Location& parent, const char* key,
                                      std::string_view what);
@@ -159,7 +162,7 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
                  "settings", "backup", "runtime_clusters", "deletion_protection", "database_name",
                  "parameter_group", "annotations", "iam_authentication", "data_api",
                  "local_write_forwarding", "global_write_forwarding", "full_copies", "engine_mode",
-                 "engine_version", "side_effects", "override_persisted", "storage_id",
+                 "engine", "engine_version", "side_effects", "override_persisted", "storage_id",
                  // External services.
                  "aws", "encryption", "cloudwatch", "event_subscriptions", "region",
                  // Changes that sixfoldd makes automatically.
@@ -189,6 +192,7 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
   }
   RETURN_IF_ERROR(MasterPassword(location, &cluster));
   RETURN_IF_ERROR(MasterAuthPlugin(location, &cluster));
+  RETURN_IF_ERROR(Engine(location, &cluster));
   RETURN_IF_ERROR(Hosts(location, &cluster));
   const auto absolute = [this](const std::string& path) { return Absolute(path); };
   LayoutParser layout(*this, absolute, first_port_, &cluster);
@@ -211,10 +215,8 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
       warnings_.push_back(fmt::format("{}:{}: {} is deprecated; use backtrack_window_s instead",
                                       file(), old.node.Mark().line + 1, old.path));
   }
-  const FeatureSet features = FeaturesOf(cluster);
-  for (const Feature feature : features)
-    if (const Status compatible = CheckCompatible(features, feature); !compatible.ok())
-      return Error(location, "{}", MessageOf(compatible));
+  if (const Status compatible = CheckConfiguredFeatures(cluster); !compatible.ok())
+    return Error(location, "{}", MessageOf(compatible));
   RETURN_IF_ERROR(CheckCustomEndpoints(*this, location, cluster));
   return cluster;
 }
@@ -225,17 +227,34 @@ StatusOr<std::string> ConfigParser::OptionalText(const Location& parent, const c
   return Text(parent, key, what);
 }
 
+Status ConfigParser::Engine(const Location& location, ClusterConfig* cluster) {
+  if (const Location name = Key(location, "engine"); name.node.IsDefined()) {
+    cluster->engine = name.node.IsScalar() ? FindEngine(name.node.Scalar()) : nullptr;
+    if (cluster->engine == nullptr)
+      return Expected(name, fmt::format("{} or {}", kMysqlEngine.name, kPostgresqlEngine.name));
+  }
+  const EngineTraits& engine = *cluster->engine;
+  cluster->iam_authentication = CheckEngineHas(engine, Feature::kIamAuthentication).ok();
+  const Location version = Key(location, "engine_version");
+  if (!version.node.IsDefined()) return OkStatus();
+  const std::string text = version.node.IsScalar() ? version.node.Scalar() : "";
+  if (engine.has_major_versions()) {
+    if (absl::SimpleAtoi(text, &cluster->major_version) &&
+        cluster->major_version >= engine.oldest_major_version)
+      return OkStatus();
+    return Expected(version, fmt::format("a major version of {}, {} or later", engine.title,
+                                         engine.oldest_major_version));
+  }
+  cluster->engine_version = ParseEngineVersion(text);
+  if (cluster->engine_version) return OkStatus();
+  return Expected(version, fmt::format("{}", fmt::join(kEngineVersionNames, " or ")));
+}
+
 /// Parses the keys that enable optional features of a cluster.
 Status ConfigParser::Features(const Location& location, ClusterConfig* cluster) {
   ASSIGN_OR_RETURN(cluster->database_name, OptionalText(location, "database_name", kDatabaseName));
   if (!cluster->database_name.empty() && !IsDatabaseName(cluster->database_name))
     return Expected(Key(location, "database_name"), kDatabaseName);
-  if (const Location version = Key(location, "engine_version"); version.node.IsDefined()) {
-    if (version.node.IsScalar())
-      cluster->engine_version = ParseEngineVersion(version.node.Scalar());
-    if (!cluster->engine_version)
-      return Expected(version, fmt::format("{}", fmt::join(kEngineVersionNames, " or ")));
-  }
   ASSIGN_OR_RETURN(cluster->parameter_group, OptionalText(location, "parameter_group", "a name"));
   ASSIGN_OR_RETURN(cluster->annotations, StringMap(location, "annotations", kMaxParameterBytes));
   for (const auto& [key, enabled] :
@@ -675,6 +694,12 @@ Status ConfigParser::ScalingAndMaintenance(const Location& location, ClusterConf
 }
 
 }  // namespace
+
+std::string EngineNameIn(const std::string& text) try {
+  return YAML::Load(text)["clusters"][0]["engine"].as<std::string>("");
+} catch (const YAML::Exception&) {
+  return "";
+}
 
 StatusOr<Config> ParseConfig(std::string_view text, const std::string& path,
                              const std::string& base_dir, MissingPassword missing) {

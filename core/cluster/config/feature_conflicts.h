@@ -11,15 +11,31 @@
 namespace sixfold {
 
 enum class Feature {
+  kAuthPlugin,
+  kAutoScaling,
   kBacktrack,
   kBinaryLog,
   kBlueGreen,
+  kCustomEndpoints,
+  kDataApi,
   kExternalSource,
   kGlobalMember,
+  kIamAuthentication,
+  kLogExports,
   kLogOnlyCopies,
+  kMigration,
   kMultipleWriters,
   kNoBackup,
-  kPause
+  kParameterGroups,
+  kPause,
+  kPerformanceInsights,
+  kPostgresql,
+  kRelayedEndpoints,
+  kServerless,
+  kSnapshotExport,
+  kTableRestore,
+  kTableSizes,
+  kWriteForwarding,
 };
 
 using FeatureSet = std::set<Feature>;
@@ -39,5 +55,12 @@ FeatureSet FeaturesOf(const ClusterConfig& cluster);
 /// Returns FailedPrecondition, with the reason and the remedy, if `wanted` excludes a feature in
 /// use.
 Status CheckCompatible(const FeatureSet& in_use, Feature wanted);
+
+/// Returns an error as CheckCompatible() does if the engine lacks the feature.
+Status CheckEngineHas(const EngineTraits& engine, Feature wanted);
+
+/// Returns an error as CheckCompatible() does if a configuration has features that exclude each
+/// other, or one that its engine lacks.
+Status CheckConfiguredFeatures(const ClusterConfig& cluster);
 
 }  // namespace sixfold

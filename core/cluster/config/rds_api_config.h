@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/cluster/config/listen_address.h"
+#include "core/cluster/config/endpoints/listen_address.h"
 
 namespace sixfold {
 

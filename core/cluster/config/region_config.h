@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/base/net/tls_identity.h"
-#include "core/cluster/config/listen_address.h"
+#include "core/cluster/config/endpoints/listen_address.h"
 
 namespace sixfold {
 

@@ -34,6 +34,7 @@ struct SnapshotAttributes {
   std::optional<std::string> master_user;
   std::optional<std::string> master_auth_plugin;
   std::optional<std::string> database_name;
+  std::optional<std::string> engine;  // Absent or empty for the default engine.
   std::optional<std::string> engine_version;
   std::optional<bool> iam_authentication;
   std::optional<std::vector<std::string>> azs;
@@ -42,8 +43,8 @@ struct SnapshotAttributes {
   std::optional<int64_t> created_us;
 };
 JSON_STRUCT(SnapshotAttributes) {
-  JSON_LENIENT(master_user, master_auth_plugin, database_name, engine_version, iam_authentication,
-               azs, tags, copied_from, created_us);
+  JSON_LENIENT(master_user, master_auth_plugin, database_name, engine, engine_version,
+               iam_authentication, azs, tags, copied_from, created_us);
 }
 
 struct SnapshotDescription : BackupPoint, BackupEncryption, SnapshotAttributes {

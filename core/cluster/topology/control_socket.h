@@ -25,6 +25,9 @@ namespace sixfold::topology {
 /// The exit status with which a child process asks sixfoldd to restart it without a delay.
 inline constexpr int kRestartExitStatus = 75;
 
+/// The exit status of a child process that cannot work with its configuration, data or host.
+inline constexpr int kCannotWorkStatus = 2;
+
 inline constexpr size_t kMaxControlLine = 1 << 20;
 
 /// The error with which an instance answers `promote` while an earlier request is still running.

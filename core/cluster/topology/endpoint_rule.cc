@@ -41,12 +41,11 @@ bool IsForRole(const EndpointConfig& endpoint, const Topology& topology, const M
 }  // namespace
 
 std::vector<const Member*> EligibleTargets(const EndpointConfig& endpoint,
-                                           const ClusterSettings& settings,
-                                           const Topology& topology,
+                                           const ClusterConfig& cluster, const Topology& topology,
                                            const std::vector<InstanceHealth>& health) {
   CHECK_EQ(health.size(), topology.members.size());
   const uint64_t lag_limit =
-      endpoint.max_lag_ms != 0 ? endpoint.max_lag_ms : settings.max_replica_lag_ms;
+      endpoint.max_lag_ms != 0 ? endpoint.max_lag_ms : cluster.settings.max_replica_lag_ms;
   std::vector<const Member*> targets;
   std::vector<const Member*> writers;
   for (size_t i = 0; i < health.size(); ++i) {
@@ -55,9 +54,10 @@ std::vector<const Member*> EligibleTargets(const EndpointConfig& endpoint,
       continue;
     const bool is_writer = topology.IsWriter(member);
     if (is_writer) writers.push_back(&member);
-    const bool fresh =
-        is_writer || endpoint.type == EndpointType::kInstance || health[i].lag_ms <= lag_limit;
-    if (IsForRole(endpoint, topology, member) && fresh) targets.push_back(&member);
+    const bool serves_reads =
+        cluster.engine->readers_serve_clients && health[i].lag_ms <= lag_limit;
+    const bool usable = is_writer || endpoint.type == EndpointType::kInstance || serves_reads;
+    if (IsForRole(endpoint, topology, member) && usable) targets.push_back(&member);
   }
   return targets.empty() && endpoint.type == EndpointType::kReader ? writers : targets;
 }

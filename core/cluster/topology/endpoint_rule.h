@@ -6,6 +6,8 @@
 //   custom     Its healthy members (or all but the excluded instances), with readers subject to
 //              the lag limit. With role `reader`, never the writer, even if no reader is left.
 //   instance   The named instance, if it is healthy.
+//
+// If the readers of the cluster's engine serve no clients, only an instance endpoint leads to one.
 #pragma once
 
 #include <string>
@@ -25,8 +27,7 @@ struct InstanceHealth {
 /// Returns the eligible instances in the order of `topology.members`, into which the pointers
 /// point. `health[i]` describes `topology.members[i]`.
 std::vector<const Member*> EligibleTargets(const EndpointConfig& endpoint,
-                                           const ClusterSettings& settings,
-                                           const Topology& topology,
+                                           const ClusterConfig& cluster, const Topology& topology,
                                            const std::vector<InstanceHealth>& health);
 
 /// Returns true for a custom endpoint with role `reader` whose only instance is currently the

@@ -15,23 +15,28 @@ class EndpointRule : public testing::Test {
       member.state = MemberState::kUp;
       topology_.members.push_back(member);
     }
-    settings_.max_replica_lag_ms = 1000;
+    cluster_.settings.max_replica_lag_ms = 1000;
   }
 
   std::string Targets(EndpointType type) {
     EndpointConfig endpoint = endpoint_;
     endpoint.type = type;
     std::string names;
-    for (const Member* member : EligibleTargets(endpoint, settings_, topology_, health_))
+    for (const Member* member : EligibleTargets(endpoint, cluster_, topology_, health_))
       names += member->id + " ";
     return names;
   }
 
   EndpointConfig endpoint_;
-  ClusterSettings settings_;
+  ClusterConfig cluster_;
   Topology topology_;
   std::vector<InstanceHealth> health_;
 };
+
+TEST_F(EndpointRule, ReaderEndpointLeadsToTheWriterIfReadersServeNoClients) {
+  cluster_.engine = &kPostgresqlEngine;
+  EXPECT_EQ(Targets(EndpointType::kReader), "db-1 ");
+}
 
 TEST_F(EndpointRule, ClusterLeadsToTheWriterOrNowhere) {
   EXPECT_EQ(Targets(EndpointType::kCluster), "db-1 ");

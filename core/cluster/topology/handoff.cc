@@ -8,6 +8,8 @@
 #include <cerrno>
 #include <cstring>
 
+#include "core/cluster/topology/unix_socket.h"
+
 namespace sixfold::topology {
 namespace {
 
@@ -42,22 +44,6 @@ Status SendFailed(std::string_view what) {
   if (errno == EAGAIN || errno == ENOBUFS || errno == ETOOMANYREFS)
     return ResourceExhausted("{}: the socket is full", what);
   return Aborted("{}: {}", what, std::strerror(errno));
-}
-
-/// Takes ownership of all received descriptors. Call it before validating the message, so that none
-/// can leak.
-std::vector<UniqueFd> DescriptorsOf(msghdr& header) {
-  std::vector<UniqueFd> received;
-  for (cmsghdr* rights = CMSG_FIRSTHDR(&header); rights != nullptr;
-       rights = CMSG_NXTHDR(&header, rights)) {
-    if (rights->cmsg_level != SOL_SOCKET || rights->cmsg_type != SCM_RIGHTS) continue;
-    for (size_t at = 0; at + sizeof(int) <= rights->cmsg_len - CMSG_LEN(0); at += sizeof(int)) {
-      int fd;
-      std::memcpy(&fd, CMSG_DATA(rights) + at, sizeof(fd));
-      received.emplace_back(fd);
-    }
-  }
-  return received;
 }
 
 StatusOr<Handoff> ToHandoff(const HandoffMessage& message, std::vector<UniqueFd> received) {
@@ -106,23 +92,10 @@ Status SendClient(int socket, const Handoff& handoff, int client, int session) {
   PutText(message.endpoint, sizeof(message.endpoint), handoff.endpoint);
   PutText(message.client_address, sizeof(message.client_address), handoff.client_address);
 
-  iovec part{&message, sizeof(message)};
   const int descriptors[2] = {client, session};
-  const size_t bytes = (session >= 0 ? 2 : 1) * sizeof(int);
-  alignas(cmsghdr) char control[CMSG_SPACE(sizeof(descriptors))] = {};
-  msghdr header{};
-  header.msg_iov = &part;
-  header.msg_iovlen = 1;
-  header.msg_control = control;
-  header.msg_controllen = CMSG_SPACE(bytes);
-  cmsghdr* rights = CMSG_FIRSTHDR(&header);
-  rights->cmsg_level = SOL_SOCKET;
-  rights->cmsg_type = SCM_RIGHTS;
-  rights->cmsg_len = CMSG_LEN(bytes);
-  std::memcpy(CMSG_DATA(rights), descriptors, bytes);
-  while (::sendmsg(socket, &header, MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
-    if (errno != EINTR) return SendFailed("hand off a client");
-  return OkStatus();
+  const bool sent = SendWithDescriptors(socket, &message, sizeof(message),
+                                        std::span(descriptors, session >= 0 ? 2 : 1));
+  return sent ? OkStatus() : SendFailed("hand off a client");
 }
 
 Status SendReply(int socket, const HandoffReply& reply) {
@@ -135,19 +108,10 @@ Status SendReply(int socket, const HandoffReply& reply) {
 
 StatusOr<std::optional<HandoffEvent>> ReceiveHandoff(int socket) {
   HandoffMessage message{};
-  iovec part{&message, sizeof(message)};
-  alignas(cmsghdr) char control[CMSG_SPACE(4 * sizeof(int))];
-  msghdr header{};
-  header.msg_iov = &part;
-  header.msg_iovlen = 1;
-  header.msg_control = control;
-  header.msg_controllen = sizeof(control);
-  ssize_t count;
-  while ((count = ::recvmsg(socket, &header, MSG_CMSG_CLOEXEC | MSG_DONTWAIT)) < 0) {
-    if (errno == EAGAIN) return std::nullopt;
-    if (errno != EINTR) return Aborted("receive a handoff: {}", std::strerror(errno));
-  }
-  std::vector<UniqueFd> received = DescriptorsOf(header);
+  std::vector<UniqueFd> received;
+  const ssize_t count = ReceiveWithDescriptors(socket, &message, sizeof(message), &received);
+  if (count < 0 && errno == EAGAIN) return std::nullopt;
+  if (count < 0) return Aborted("receive a handoff: {}", std::strerror(errno));
   if (count == 0) return Aborted("receive a handoff: connection closed by the peer");
   // Both message types begin with the magic number and the version.
   if ((count != sizeof(message) && count != sizeof(HandoffReplyMessage)) ||

@@ -21,6 +21,8 @@
 namespace sixfold::topology {
 
 inline constexpr std::string_view kStatusProbe = "S6STATUS";
+/// If clients speak first, an instance sends this byte to a relay when it accepts the client.
+inline constexpr char kRelayAccepted = '+';
 
 /// Returns the answer to kStatusProbe. `cluster` is the cluster's storage ID.
 std::string EncodeProbeAnswer(const std::string& cluster, const InstanceStatus& status);

@@ -179,6 +179,8 @@ InstanceStatus InstanceStatus::Of(const InstanceStatusPage& page) {
   status.attached = page.attached.load() != 0;
   if (const uint64_t index = page.engine_version.load() - 1; index < std::size(kEngineVersions))
     status.engine_version = kEngineVersionNames[index];
+  if (const uint64_t major = page.engine_version.load(); major >= kLowestMajorVersion)
+    status.engine_version = std::to_string(major);
   status.isolated = page.isolated.load() != 0;
   if (const uint64_t confirmed_ms = page.confirmed_ms.load(); confirmed_ms != 0)
     status.stalled_ms = std::max(SystemClock().MonotonicMillis(), confirmed_ms) - confirmed_ms;

@@ -40,6 +40,7 @@ std::string_view ToString(InstanceState state);
 inline constexpr uint64_t kInstanceStatusMagic = 0x31535441'54533653;  // "S6STATS1"
 inline constexpr uint32_t kInstanceStatusVersion = 1;
 inline constexpr size_t kMaxStatusEndpoints = 64;
+inline constexpr uint64_t kLowestMajorVersion = 15;
 /// The time for which the page of an instance on another host stays valid after an update.
 inline constexpr uint64_t kRemoteFreshNs = 3'000'000'000;
 
@@ -86,7 +87,8 @@ struct InstanceStatusPage {
   /// CLOCK_MONOTONIC, in milliseconds, at which a writer was last known to be able to commit.
   std::atomic<uint64_t> confirmed_ms;
   std::atomic<uint64_t> isolated;  // 1 for a writer that has been without its lease for a second.
-  /// The EngineVersion of the volume plus 1, or 0 until the instance has read it.
+  /// The EngineVersion of the volume plus 1, or its major version, which is at least
+  /// kLowestMajorVersion. It is 0 until the instance has read it.
   std::atomic<uint64_t> engine_version;
   uint64_t reserved[6];
   EndpointSessions endpoints[kMaxStatusEndpoints];

@@ -12,16 +12,27 @@ std::string EngineVersionFile(const ClusterConfig& cluster) {
 }  // namespace
 
 std::optional<EngineVersion> ReadRecordedEngineVersion(const ClusterConfig& cluster) {
-  return ParseEngineVersion(ReadTextFile(EngineVersionFile(cluster)).value_or(""));
+  return ParseEngineVersion(ReadRecordedVersionName(cluster));
 }
 
-Status RecordEngineVersion(const ClusterConfig& cluster, EngineVersion version) {
-  return UpdateTextFile(EngineVersionFile(cluster), std::string(ToString(version)));
+std::string ReadRecordedVersionName(const ClusterConfig& cluster) {
+  return ReadTextFile(EngineVersionFile(cluster)).value_or("");
+}
+
+Status RecordEngineVersion(const ClusterConfig& cluster, std::string_view version) {
+  return UpdateTextFile(EngineVersionFile(cluster), std::string(version));
 }
 
 EngineVersion EngineVersionOf(const ClusterConfig& cluster) {
   return ReadRecordedEngineVersion(cluster).value_or(
       cluster.engine_version.value_or(kOriginalEngineVersion));
+}
+
+std::string EngineVersionNameOf(const ClusterConfig& cluster) {
+  if (!cluster.engine->has_major_versions()) return std::string(ToString(EngineVersionOf(cluster)));
+  const std::string recorded = ReadRecordedVersionName(cluster);
+  return recorded.empty() && cluster.major_version != 0 ? std::to_string(cluster.major_version)
+                                                        : recorded;
 }
 
 }  // namespace sixfold::topology

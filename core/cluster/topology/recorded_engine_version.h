@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "core/base/status.h"
+#include "core/base/versions/engine_version.h"
 #include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::topology {
@@ -14,9 +15,13 @@ namespace sixfold::topology {
 /// version.
 std::optional<EngineVersion> ReadRecordedEngineVersion(const ClusterConfig& cluster);
 /// Replaces the file durably.
-Status RecordEngineVersion(const ClusterConfig& cluster, EngineVersion version);
+Status RecordEngineVersion(const ClusterConfig& cluster, std::string_view version);
+/// Returns the recorded version of any engine, or an empty string.
+std::string ReadRecordedVersionName(const ClusterConfig& cluster);
 
 /// Returns the recorded version, or else the requested one, or else kOriginalEngineVersion.
 EngineVersion EngineVersionOf(const ClusterConfig& cluster);
+/// Does the same for any engine. The result is empty if a major version is not known yet.
+std::string EngineVersionNameOf(const ClusterConfig& cluster);
 
 }  // namespace sixfold::topology

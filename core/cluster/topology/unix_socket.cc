@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "core/base/check.h"
 #include "core/base/disk/disk_guard.h"
 #include "core/base/disk/private_files.h"
 
@@ -52,6 +53,22 @@ StatusOr<UniqueFd> CreateSocketFile(const std::string& path, int type) {
   return fd;
 }
 
+constexpr size_t kMaxDescriptors = 4;
+
+std::vector<UniqueFd> DescriptorsOf(msghdr& header) {
+  std::vector<UniqueFd> received;
+  for (cmsghdr* rights = CMSG_FIRSTHDR(&header); rights != nullptr;
+       rights = CMSG_NXTHDR(&header, rights)) {
+    if (rights->cmsg_level != SOL_SOCKET || rights->cmsg_type != SCM_RIGHTS) continue;
+    for (size_t at = 0; at + sizeof(int) <= rights->cmsg_len - CMSG_LEN(0); at += sizeof(int)) {
+      int fd;
+      std::memcpy(&fd, CMSG_DATA(rights) + at, sizeof(fd));
+      received.emplace_back(fd);
+    }
+  }
+  return received;
+}
+
 }  // namespace
 
 StatusOr<UniqueFd> ListenUnix(const std::string& path, int type) {
@@ -76,6 +93,38 @@ StatusOr<UniqueFd> ConnectUnix(const std::string& path, int type) {
   if (::connect(fd.get(), address.get(), sizeof(sockaddr_un)) != 0)
     return Unavailable("connect to socket {}: {}", path, std::strerror(errno));
   return fd;
+}
+
+bool SendWithDescriptors(int socket, const void* message, size_t bytes,
+                         std::span<const int> descriptors) {
+  CHECK(!descriptors.empty() && descriptors.size() <= kMaxDescriptors);
+  iovec part{const_cast<void*>(message), bytes};
+  alignas(cmsghdr) char control[CMSG_SPACE(kMaxDescriptors * sizeof(int))] = {};
+  msghdr header{.msg_iov = &part,
+                .msg_iovlen = 1,
+                .msg_control = control,
+                .msg_controllen = CMSG_SPACE(descriptors.size_bytes())};
+  cmsghdr* const rights = CMSG_FIRSTHDR(&header);
+  rights->cmsg_level = SOL_SOCKET;
+  rights->cmsg_type = SCM_RIGHTS;
+  rights->cmsg_len = CMSG_LEN(descriptors.size_bytes());
+  std::memcpy(CMSG_DATA(rights), descriptors.data(), descriptors.size_bytes());
+  while (::sendmsg(socket, &header, MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
+    if (errno != EINTR) return false;
+  return true;
+}
+
+ssize_t ReceiveWithDescriptors(int socket, void* message, size_t bytes,
+                               std::vector<UniqueFd>* descriptors) {
+  iovec part{message, bytes};
+  alignas(cmsghdr) char control[CMSG_SPACE(kMaxDescriptors * sizeof(int))];
+  msghdr header{
+      .msg_iov = &part, .msg_iovlen = 1, .msg_control = control, .msg_controllen = sizeof(control)};
+  ssize_t count;
+  while ((count = ::recvmsg(socket, &header, MSG_CMSG_CLOEXEC | MSG_DONTWAIT)) < 0)
+    if (errno != EINTR) return count;
+  *descriptors = DescriptorsOf(header);
+  return count;
 }
 
 }  // namespace sixfold::topology

@@ -1,8 +1,10 @@
 // Opens the Unix sockets of the run directory. Listening replaces the stale socket file of a dead
-// process, and connecting does not block.
+// process, and connecting does not block. Also passes descriptors over such sockets (unix(7)).
 #pragma once
 
+#include <span>
 #include <string>
+#include <vector>
 
 #include "core/base/status.h"
 #include "core/base/unique_fd.h"
@@ -20,5 +22,14 @@ bool IsSocketInUse(const std::string& path);
 /// Returns a connected, non-blocking, close-on-exec socket. Returns Unavailable if the connection
 /// fails, for example because no process listens at `path`.
 StatusOr<UniqueFd> ConnectUnix(const std::string& path, int type);
+
+/// Sends one message with 1 to 4 descriptors, without blocking. Returns false and sets errno if it
+/// was not sent.
+bool SendWithDescriptors(int socket, const void* message, size_t bytes,
+                         std::span<const int> descriptors);
+/// Receives one message without blocking, and returns its size as recv(2) does. The descriptors
+/// that came with it are close-on-exec.
+ssize_t ReceiveWithDescriptors(int socket, void* message, size_t bytes,
+                               std::vector<UniqueFd>* descriptors);
 
 }  // namespace sixfold::topology

@@ -83,7 +83,8 @@ OrderedJson ServerlessJson(const ClusterDescription& cluster) {
 OrderedJson StatusJson(const ClusterDescription& cluster) {
   OrderedJson json{{"cluster", cluster.id},
                    {"engine_mode", ToString(cluster.engine_mode)},
-                   {"engine_version", ToString(cluster.engine_version)},
+                   {"engine", cluster.engine},
+                   {"engine_version", cluster.engine_version},
                    {"endpoints", JsonArray(cluster.endpoints, EndpointJson)},
                    {"instances", JsonArray(cluster.instances, InstanceJson)}};
   json.update(JSON_MEMBERS(cluster, health, pid, tags, pause, encryption, storage, volume, backup,

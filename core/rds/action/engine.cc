@@ -26,10 +26,14 @@ std::string FullEngineVersion(EngineVersion version, const Json& given) {
   return is_minor ? text : std::string(ValueIn(version, "RDS engine version"));
 }
 
-std::string DescribedEngineVersion(const Json& cluster) {
-  return FullEngineVersion(
-      EngineVersionIn(cluster),
-      cluster.at("config").at("annotations").value(kEngineVersionAnnotation, Json()));
+std::string EngineNameIn(const Json& description) { return description.value("engine", kEngine); }
+
+std::string DescribedEngineVersion(const Json& description) {
+  if (EngineNameIn(description) != kEngine) return description.value("engine_version", "");
+  const Json annotations =
+      description.contains("config") ? description["config"].at("annotations") : Json::object();
+  return FullEngineVersion(EngineVersionIn(description),
+                           annotations.value(kEngineVersionAnnotation, Json()));
 }
 
 std::string ParameterGroupFamily(EngineVersion version) {

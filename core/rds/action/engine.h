@@ -19,12 +19,14 @@ inline constexpr char kEngineVersionAnnotation[] = "EngineVersion";
 
 /// Returns the version that a text such as "8.0" or "8.0.mysql_aurora.3.08.0" belongs to, if any.
 std::optional<EngineVersion> MajorVersionOf(std::string_view text);
+/// Returns the member `engine` of a native description of a cluster or snapshot.
+std::string EngineNameIn(const Json& description);
 /// Returns the member `engine_version` of a native description of a cluster, snapshot or group.
 EngineVersion EngineVersionIn(const Json& description);
 /// Returns `given` if it is a minor version of `version`, and otherwise the default minor version.
 std::string FullEngineVersion(EngineVersion version, const Json& given = nullptr);
-/// Returns the `EngineVersion` for the native description of a cluster.
-std::string DescribedEngineVersion(const Json& cluster);
+/// Returns the `EngineVersion` for the native description of a cluster or snapshot.
+std::string DescribedEngineVersion(const Json& description);
 
 /// Returns the name of the version's family of parameter groups, such as "aurora-mysql8.4".
 std::string ParameterGroupFamily(EngineVersion version);

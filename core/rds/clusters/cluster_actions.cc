@@ -30,7 +30,7 @@ bool ClusterMatches(const Filters& filters, const Account& account, const DbClus
   return filters.Match("db-cluster-id", {name, account.ArnOf("cluster", name)}) &&
          filters.Match("db-cluster-resource-id", {ClusterResourceId(cluster.json())}) &&
          filters.Match("clone-group-id", {cluster.json().at("clone_group").get<std::string>()}) &&
-         filters.Match("engine", {kEngine}) && filters.Match("domain", {});
+         filters.Match("engine", {EngineNameIn(cluster.json())}) && filters.Match("domain", {});
 }
 
 Json DescribeDbClusters(const Call& call) {

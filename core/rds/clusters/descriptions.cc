@@ -41,7 +41,7 @@ Json SharedShapeMembers(const DbCluster& cluster) {
   const StoredParameters stored(config);
   return {
       {"DBClusterIdentifier", cluster.identifier()},
-      {"Engine", kEngine},
+      {"Engine", EngineNameIn(cluster.json())},
       {"EngineVersion", DescribedEngineVersion(cluster.json())},
       {"EngineLifecycleSupport",
        stored.Text("EngineLifecycleSupport", "open-source-rds-extended-support-disabled")},
@@ -149,18 +149,19 @@ Json InstanceEndpointShape(const DbCluster& cluster, const Json& instance) {
 }
 
 /// Returns the default option group of an engine version, such as default:aurora-mysql-8-0.
-Json DefaultOptionGroups(const std::string& version) {
-  const std::vector<std::string> parts = absl::StrSplit(version, '.');
-  const Json group{
-      {"OptionGroupName", fmt::format("default:{}-{}-{}", kEngine, parts.at(0), parts.at(1))},
-      {"Status", "in-sync"}};
+Json DefaultOptionGroups(const std::string& engine, const std::string& version) {
+  std::vector<std::string> parts = absl::StrSplit(version, '.');
+  parts.resize(std::min<size_t>(parts.size(), 2));
+  const Json group{{"OptionGroupName", fmt::format("default:{}-{}", engine, fmt::join(parts, "-"))},
+                   {"Status", "in-sync"}};
   return List("OptionGroupMembership", Json::array({group}));
 }
 
 /// Adds the members that AWS returns for every instance, but that have one value in Sixfold.
 void AddConstantInstanceMembers(Json* shape) {
   shape->update({
-      {"OptionGroupMemberships", DefaultOptionGroups(shape->at("EngineVersion"))},
+      {"OptionGroupMemberships",
+       DefaultOptionGroups(shape->at("Engine"), shape->at("EngineVersion"))},
       {"CACertificateIdentifier", kCaIdentifier},
       {"CertificateDetails", {{"CAIdentifier", kCaIdentifier}}},
       {"DBSecurityGroups", Json::array()},

@@ -19,7 +19,7 @@ constexpr FixedParameter kFixedParameters[] = {
     {"ClusterScalabilityType", "standard", "Sixfold has no limitless databases"},
     {"DeleteAutomatedBackups", "true", "the continuous backup is deleted with its cluster"},
     {"EnableLimitlessDatabase", "false", "Sixfold has no limitless databases"},
-    {"Engine", kEngine, "Sixfold has no other engine"},
+    {"Engine", kEngine, "use sixfoldctl to manage clusters of another engine"},
     {"ForceFailover", "false", "a failover is requested with FailoverDBCluster"},
     {"LicenseModel", kLicenseModel, "Sixfold has no other license model"},
     {"MasterUserAuthenticationType", "password", "the master user always has a password"},

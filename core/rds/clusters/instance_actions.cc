@@ -148,7 +148,7 @@ bool InstanceMatches(const Filters& filters, const Account& account, const DbClu
   return filters.Match("db-cluster-id", {owner, account.ArnOf("cluster", owner)}) &&
          filters.Match("db-instance-id", {id, account.ArnOf("db", id)}) &&
          filters.Match("dbi-resource-id", {InstanceResourceId(cluster.json(), instance)}) &&
-         filters.Match("engine", {kEngine}) && filters.Match("domain", {});
+         filters.Match("engine", {EngineNameIn(cluster.json())}) && filters.Match("domain", {});
 }
 
 Json DescribeDbInstances(const Call& call) {

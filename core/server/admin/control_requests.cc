@@ -15,6 +15,8 @@
 #include "core/engine/txn/lock/lock_table.h"
 #include "core/engine/txn/transaction_manager.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/instance/instance_memory.h"
+#include "core/instance/server_state.h"
 #include "core/server/admin/admin_commands.h"
 #include "core/server/admin/largest_tables.h"
 #include "core/server/admin/lock_waits.h"
@@ -38,7 +40,6 @@
 #include "core/server/replication/replica/replica.h"
 #include "core/server/replication/source/binlog_source.h"
 #include "core/server/server.h"
-#include "core/server/server_state.h"
 #include "core/server/services/durable_call_sender.h"
 #include "core/server/services/service_clients.h"
 #include "core/server/session/session.h"
@@ -50,8 +51,6 @@
 #include "core/server/variables/session_variables.h"
 #include "core/server/variables/variable_effects.h"
 #include "core/server/worker_pool.h"
-#include "storage/backtrack/backtrack_guard.h"
-#include "storage/client/writer/pre_vote.h"
 
 namespace sixfold::server {
 namespace {
@@ -117,7 +116,7 @@ void AddResourceCounters(const InstanceCapacity& capacity, json& counted) {
   counted["read_bytes"] = consumption.read_bytes;
   counted["memory_used_bytes"] = PrivateMemoryBytes(static_cast<uint64_t>(::getpid()));
   const InstanceResources resources = capacity.resources();
-  counted["max_memory_bytes"] = MemoryLimits::EffectiveBytes(resources.memory_bytes);
+  counted["max_memory_bytes"] = instance::EffectiveMemoryBytes(resources.memory_bytes);
   counted["max_cpus"] =
       resources.workers == 0 ? HostCpus() : std::min(resources.workers, HostCpus());
 }
@@ -157,11 +156,9 @@ std::string DescribeTableLayouts(Server& server, const std::string& after) try {
 }
 
 /// Makes the instance the writer. During a backtrack, it only continues the rewinding.
-Status TakeWriterRole(Server& server, const messages::PromoteCommand& command) {
+Status TakeWriterRole(Server& server, const storage::FailoverCondition* condition) {
   Instance& instance = server.instance();
-  const storage::FailoverCondition condition{command.stall_ms, Epoch(command.suspect_epoch),
-                                             command.silence_ms, command.is_writer_gone};
-  RETURN_IF_ERROR(instance.Promote(command.stall_ms != 0 ? &condition : nullptr));
+  RETURN_IF_ERROR(instance.Promote(condition));
   if (!instance.backtracking()) {
     const std::optional<bool> lower_case = server.variables().parameters().LowerCaseNames();
     RETURN_IF_ERROR(BootstrapCatalog(instance, server.accounts(), lower_case.value_or(false)));
@@ -226,7 +223,10 @@ void AddLockWaitCounters(const SessionLockWaits& waits, json& counted) {
 
 }  // namespace
 
-ControlRequests::~ControlRequests() { promotion_.Join(); }
+ControlRequests::ControlRequests(Server& server, EventLoop& loop)
+    : server_(server),
+      promoter_(loop, server.instance(), server.state(),
+                std::bind_front(TakeWriterRole, std::ref(server))) {}
 
 void ControlRequests::Serve(const std::string& request, Reply reply) try {
   Execute(ReceivedCommand(request), reply);
@@ -246,7 +246,8 @@ void ControlRequests::Execute(const ReceivedCommand& request, const Reply& reply
     server_.capacity().Follow(command->acu);
     return reply(EncodeSuccess());
   }
-  if (const auto command = request.As<messages::PromoteCommand>()) return Promote(*command, reply);
+  if (const auto command = request.As<messages::PromoteCommand>())
+    return promoter_.Promote(*command, reply);
   if (request.Is<messages::DemoteCommand>() || request.Is<messages::ShutdownCommand>())
     return EndProcess(reply);
   if (const auto command = request.As<messages::LoadCommand>())
@@ -304,24 +305,11 @@ void ControlRequests::Execute(const ReceivedCommand& request, const Reply& reply
 }
 
 std::string ControlRequests::Status() const {
-  Instance& instance = server_.instance();
-  const storage::VolumeProgress progress = instance.Progress();
-  const bool fenced = instance.fenced();
-  return EncodeSuccess(messages::InstanceStatusResult{
-      .id = instance.id(),
-      .az = instance.az(),
-      .role = instance.is_writer() ? "writer" : "reader",
-      .state = fenced ? "fenced" : "ready",
-      .super_read_only = server_.globals().IsOn("super_read_only"),
-      .standby = server_.blue_green().is_standby(),
-      .backtracking = instance.backtracking(),
-      .seeding = instance.backtrack_guard().observation().seeding,
-      .pid = static_cast<uint64_t>(::getpid()),
-      .epoch = progress.epoch.value(),
-      .durable_lsn = progress.durable.value(),
-      .applied_lsn = progress.applied.value(),
-      .replica_lag_us = instance.is_writer() ? 0 : instance.LagMicros(),
-      .sessions = server_.connections().connection_count()});
+  messages::InstanceStatusResult status = instance::DescribeRole(server_.instance());
+  status.super_read_only = server_.globals().IsOn("super_read_only");
+  status.standby = server_.blue_green().is_standby();
+  status.sessions = server_.connections().connection_count();
+  return EncodeSuccess(status);
 }
 
 std::string ControlRequests::Counters() const {
@@ -404,37 +392,6 @@ std::string ControlRequests::ShowParameters() const {
                     {"allowed", row.allowed},
                     {"has_effect", row.has_effect}});
   return FormatJsonLossy(json{{"ok", true}, {"parameters", std::move(rows)}});
-}
-
-void ControlRequests::Promote(const messages::PromoteCommand& command, Reply reply) {
-  if (server_.state().promoting()) return reply(EncodeRefusal(topology::kPromotionInProgress));
-  // A request may have waited in a stalled host while another instance became the writer.
-  if (const Instance& instance = server_.instance();
-      !instance.is_writer() && instance.Progress().epoch.value() > command.after_epoch) {
-    log::Info("ignoring an outdated promotion, which was meant to follow epoch {}",
-              command.after_epoch);
-    return reply(EncodeRefusal(topology::kPromotionOutdated));
-  }
-  promotion_.Join();
-  server_.state().set_promoting(true);
-  promotion_ = BackgroundThread([this, command, reply = std::move(reply)] {
-    const sixfold::Status status = TakeWriterRole(server_, command);
-    std::string answer;
-    if (status.ok()) {
-      answer = EncodeSuccess(messages::PromoteResult{server_.instance().WriterEpoch().value()});
-    } else if (absl::IsAborted(status)) {
-      answer = EncodeRefusal(MessageOf(status));
-    } else {
-      log::Error("promotion failed: {}", ToString(status));
-      answer = EncodeRefusal(ToString(status));
-    }
-    loop_.Post([this, reply, answer] {
-      server_.state().set_promoting(false);
-      // The caller reads the status page next, so the page must show the new role before the reply.
-      server_.state().Publish(server_.instance());
-      reply(answer);
-    });
-  });
 }
 
 void ControlRequests::EndProcess(Reply reply) {

@@ -12,6 +12,7 @@
 
 #include "core/base/runtime/background_thread.h"
 #include "core/cluster/messages/instance_commands.h"
+#include "core/instance/promoter.h"
 
 namespace sixfold {
 class EventLoop;
@@ -26,8 +27,7 @@ class ControlRequests {
  public:
   using Reply = std::function<void(std::string)>;
 
-  ControlRequests(Server& server, EventLoop& loop) : server_(server), loop_(loop) {}
-  ~ControlRequests();
+  ControlRequests(Server& server, EventLoop& loop);
 
   /// Executes one request and calls `reply` with one line of JSON, possibly later and from another
   /// thread.
@@ -40,12 +40,10 @@ class ControlRequests {
   std::string Counters() const;
   void RunInBackground(std::function<void()> job);
   std::string ShowParameters() const;
-  void Promote(const messages::PromoteCommand& command, Reply reply);
   void EndProcess(Reply reply);
 
   Server& server_;
-  EventLoop& loop_;
-  BackgroundThread promotion_;
+  instance::Promoter promoter_;
   BackgroundThread background_;
 };
 

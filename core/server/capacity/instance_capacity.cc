@@ -9,6 +9,7 @@
 
 #include "core/base/os/process_memory.h"
 #include "core/cluster/topology/instance_status.h"
+#include "core/instance/instance_memory.h"
 #include "core/server/worker_pool.h"
 
 namespace sixfold::server {
@@ -106,7 +107,7 @@ void InstanceCapacity::Apply(double acu) {
     state_ = {acu, WorkersOfCapacity(acu), MemoryBytesOfCapacity(acu)};
   } else {
     state_ = {0, resources_.workers == 0 ? host_cpus_ : resources_.workers,
-              MemoryLimits::EffectiveBytes(resources_.memory_bytes)};
+              instance::EffectiveMemoryBytes(resources_.memory_bytes)};
   }
   // The host itself enforces a limit that is not below its number of CPUs.
   const bool limited = resources_.has_class && state_.workers < host_cpus_;

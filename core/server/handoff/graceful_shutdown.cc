@@ -4,11 +4,11 @@
 
 #include "core/base/clock.h"
 #include "core/base/log.h"
+#include "core/instance/server_state.h"
 #include "core/server/connection_registry.h"
 #include "core/server/handoff/handoff_port.h"
 #include "core/server/instance.h"
 #include "core/server/mysql/connection.h"
-#include "core/server/server_state.h"
 #include "core/server/session/session.h"
 
 namespace sixfold::server {

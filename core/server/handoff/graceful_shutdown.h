@@ -29,20 +29,23 @@
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
 
+namespace sixfold::instance {
+class ServerState;
+}
+
 namespace sixfold::server {
 
 class Connection;
 class ConnectionRegistry;
 class HandoffPort;
 class Instance;
-class ServerState;
 class WorkerPool;
 
 class GracefulShutdown {
  public:
   using Done = std::function<void()>;
 
-  GracefulShutdown(const Clock& clock, const Instance& instance, ServerState& state,
+  GracefulShutdown(const Clock& clock, const Instance& instance, instance::ServerState& state,
                    ConnectionRegistry& connections, WorkerPool& pool, EventLoop& loop,
                    HandoffPort& handoffs)
       : clock_(clock),
@@ -90,7 +93,7 @@ class GracefulShutdown {
 
   const Clock& clock_;
   const Instance& instance_;
-  ServerState& state_;
+  instance::ServerState& state_;
   ConnectionRegistry& connections_;
   WorkerPool& pool_;
   EventLoop& loop_;

@@ -4,47 +4,32 @@
 
 #include <algorithm>
 
-#include "core/base/os/process_memory.h"
 #include "core/engine/sql/ast/ast.h"
 #include "core/engine/sql/ast/statement_traits.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/instance/instance_memory.h"
 #include "core/server/session/session.h"
 
 namespace sixfold::server {
 namespace {
 
-constexpr uint64_t kMaxDefaultMemoryBytes = 16ull << 30;
-constexpr uint64_t kMaxMemoryBytes = 1ull << 60;
 constexpr uint64_t kMinSessionBytes = 16 << 20;
 constexpr int64_t kGuaranteedSessionBytes = 1 << 20;
 constexpr int64_t kGuaranteedStatementBytes = 256 << 10;
 
-uint64_t DefaultMemoryBytes() {
-  const auto machine_bytes =
-      static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES)) * static_cast<uint64_t>(::getpagesize());
-  // A container sees its control group as the root. The instance's own group follows its class.
-  static const uint64_t container_bytes =
-      ControlGroupMemoryBytes("0::/\n1:memory:/", "/sys/fs/cgroup");
-  return std::min({machine_bytes, container_bytes, kMaxDefaultMemoryBytes});
-}
-
 int64_t ShareOfOneSession(uint64_t memory_bytes) {
   return static_cast<int64_t>(
-      std::max(MemoryLimits::EffectiveBytes(memory_bytes) / 4, kMinSessionBytes));
+      std::max(instance::EffectiveMemoryBytes(memory_bytes) / 4, kMinSessionBytes));
 }
 
 /// The last quarter is for the catalog cache, statistics and commits in flight.
 int64_t ShareOfAllSessions(uint64_t memory_bytes) {
   return static_cast<int64_t>(
-      std::max(MemoryLimits::EffectiveBytes(memory_bytes) / 4 * 3, kMinSessionBytes));
+      std::max(instance::EffectiveMemoryBytes(memory_bytes) / 4 * 3, kMinSessionBytes));
 }
 
 }  // namespace
-
-uint64_t MemoryLimits::EffectiveBytes(uint64_t memory_bytes) {
-  return memory_bytes == 0 ? DefaultMemoryBytes() : std::min(memory_bytes, kMaxMemoryBytes);
-}
 
 MemoryLimits::MemoryLimits(uint64_t memory_bytes) {
   SetMaximum(memory_bytes);

@@ -44,10 +44,6 @@ class MemoryProvider {
 /// Holds the memory limits of an instance's sessions and caches, which change with its class and
 /// its capacity. The memory of a provisioned instance is always at its maximum.
 struct MemoryLimits {
-  /// Returns the memory that a value of the setting `memory_bytes` stands for. 0 means physical
-  /// RAM, capped at 16 GiB.
-  static uint64_t EffectiveBytes(uint64_t memory_bytes);
-
   explicit MemoryLimits(uint64_t memory_bytes);
   /// Derives the limits beyond which statements fail from the most memory that the instance can
   /// have.

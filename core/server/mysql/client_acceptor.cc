@@ -9,10 +9,10 @@
 
 #include "core/cluster/topology/handoff.h"
 #include "core/cluster/topology/instance_status.h"
-#include "core/cluster/topology/listeners.h"
 #include "core/cluster/topology/unix_socket.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/instance/server_state.h"
 #include "core/protocol/output_buffer.h"
 #include "core/protocol/reply.h"
 #include "core/server/connection_registry.h"
@@ -21,7 +21,6 @@
 #include "core/server/monitoring.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
-#include "core/server/server_state.h"
 #include "core/server/worker_pool.h"
 #include "storage/backtrack/backtrack_guard.h"
 
@@ -82,30 +81,12 @@ void ClientAcceptor::AcceptForwarded() {
 }
 
 Status ClientAcceptor::ListenForRelays(uint16_t port) {
-  const ClusterConfig& cluster = server_.instance().cluster();
-  EndpointConfig address;
-  address.name = server_.instance().id();
-  address.listen.host = cluster.FindHost(cluster.this_host)->address;
-  address.listen.port = port;
-  ASSIGN_OR_RETURN(relays_, topology::OpenListener(address));
-  relay_port_.emplace(loop_, server_.instance(), server_.state(), [this](UniqueFd socket) {
-    Adopt(std::move(socket), {.accepts_proxy = true});
-  });
-  relays_watch_ =
-      loop_.WatchFd(relays_.get(), EventLoop::kRead, [this](unsigned) { AcceptRelays(); });
-  return OkStatus();
-}
-
-void ClientAcceptor::AcceptRelays() {
-  for (;;) {
-    sockaddr_storage peer{};
-    socklen_t length = sizeof(peer);
-    UniqueFd socket(::accept4(relays_.get(), reinterpret_cast<sockaddr*>(&peer), &length,
-                              SOCK_NONBLOCK | SOCK_CLOEXEC));
-    if (!socket.valid()) return CountAcceptError(counters_);
-    if (!relay_port_->Admit(std::move(socket), peer))
-      StatusCounters::Add(counters_.peer_address_errors);
-  }
+  instance::RelayPort::Events events{
+      .adopt = [this](UniqueFd socket) { Adopt(std::move(socket), {.accepts_proxy = true}); },
+      .accept_failed = [this] { CountAcceptError(counters_); },
+      .peer_refused = [this] { StatusCounters::Add(counters_.peer_address_errors); }};
+  return relay_port_.emplace(loop_, server_.instance(), server_.state(), std::move(events))
+      .Listen(port);
 }
 
 topology::HandoffVerdict ClientAcceptor::CheckAdmission(const topology::Handoff& handoff) const {

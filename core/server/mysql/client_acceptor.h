@@ -13,7 +13,7 @@
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
 #include "core/base/unique_fd.h"
-#include "core/server/mysql/relay_port.h"
+#include "core/instance/relay_port.h"
 
 namespace sixfold::topology {
 enum class HandoffVerdict : uint16_t;
@@ -57,7 +57,6 @@ class ClientAcceptor {
  private:
   void AcceptLocal();
   void AcceptForwarded();
-  void AcceptRelays();
   Connection& AddConnection(UniqueFd socket, ClientOrigin origin, uint64_t wanted_id);
 
   Server& server_;
@@ -66,11 +65,9 @@ class ClientAcceptor {
   StatusCounters& counters_;
   UniqueFd local_;
   UniqueFd forwarding_;
-  UniqueFd relays_;
-  std::optional<RelayPort> relay_port_;
+  std::optional<instance::RelayPort> relay_port_;
   EventLoop::Watch local_watch_;
   EventLoop::Watch forwarding_watch_;
-  EventLoop::Watch relays_watch_;
 };
 
 }  // namespace sixfold::server

@@ -7,6 +7,7 @@
 #include "core/base/clock.h"
 #include "core/base/disk/disk_guard.h"
 #include "core/base/log.h"
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/config/size_class.h"
 #include "core/cluster/messages/table_sizes.h"
 #include "core/control/api/api_exchange.h"
@@ -122,6 +123,8 @@ StatusOr<std::vector<LoadSeries>> ReadLoadSeries(const LoadHistory& history,
 }
 
 void ShowLoad(Exchange& call) {
+  const Status has = CheckEngineHas(*call.cluster->config.engine, Feature::kPerformanceInsights);
+  if (!has.ok()) return SendError(call.reply, has);
   constexpr std::string_view kBy[kLoadDimensions] = {"wait", "statement", "user",
                                                      "host", "database",  "text"};
   const std::string by = QueryText(call, "by").value_or(std::string(kBy[0]));

@@ -9,6 +9,7 @@
 //  3. The statement is sent at most once.
 //  4. The database's messages can quote data. They are sent as "detail" rather than as "error",
 //     which goes into the audit log that operators can read.
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/messages/query_job.h"
 #include "core/cluster/topology/listeners.h"
 #include "core/control/api/api_exchange.h"
@@ -24,6 +25,7 @@ constexpr uint64_t kMaxQuerySeconds = 45;
 constexpr uint64_t kQueryJobMarginMs = 60'000;
 
 StatusOr<messages::QueryJob> QueryJobOf(const OrderedJson& body, const ClusterConfig& cluster) {
+  RETURN_IF_ERROR(CheckEngineHas(*cluster.engine, Feature::kDataApi));
   const OrderedJson timeout_s = body.value("timeout_s", OrderedJson(kMaxQuerySeconds));
   if (!timeout_s.is_number_unsigned() || timeout_s == 0 || timeout_s > kMaxQuerySeconds)
     return InvalidArgument("\"timeout_s\" must be a whole number from 1 to {}", kMaxQuerySeconds);

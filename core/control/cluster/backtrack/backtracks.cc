@@ -4,6 +4,7 @@
 
 #include "core/base/log.h"
 #include "core/base/utc_time.h"
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/messages/instance_commands.h"
 #include "core/control/cluster/backtrack/backtrack_task.h"
 #include "core/control/cluster/failover/election.h"
@@ -83,6 +84,8 @@ Status Backtracks::CheckNoneInProgress() const {
 }
 
 void Backtracks::Describe(std::optional<int64_t> target_us, ResultCallback<BacktrackStatus> done) {
+  if (const Status has = CheckEngineHas(*parts_.config.engine, Feature::kBacktrack); !has.ok())
+    return done(has);
   if (parts_.election.read_only())
     return done(FailedPrecondition("a secondary of a global cluster cannot be backtracked"));
   const auto answered = [this, target_us, sent_us = parts_.clock.WallMicros(),

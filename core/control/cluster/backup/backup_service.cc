@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/log.h"
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/control/cluster/backup/verify_task.h"
 
 namespace sixfold::control {
@@ -178,6 +179,7 @@ StatusOr<OperationRecord> BackupService::CopySnapshot(const CopySnapshotRequest&
 }
 
 StatusOr<OperationRecord> BackupService::ExportSnapshot(ExportSnapshotRequest request) {
+  RETURN_IF_ERROR(CheckEngineHas(*config_.engine, Feature::kSnapshotExport));
   RETURN_IF_ERROR(ValidateSnapshotName(request.name));
   ASSIGN_OR_RETURN(request.url, ResolveLocation(request.url));
   RETURN_IF_ERROR(CheckExportRequest(request));

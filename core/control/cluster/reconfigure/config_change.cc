@@ -48,6 +48,7 @@ Status CompareNodes(const ClusterConfig& running, const ClusterConfig& wanted,
 
 Status CheckImmutableKeys(const ClusterConfig& running, const ClusterConfig& wanted) {
   std::vector<std::string_view> changed;
+  if (running.engine != wanted.engine) changed.push_back("engine");
   if (running.data_dir != wanted.data_dir) changed.push_back("data_dir");
   if (running.log_dir != wanted.log_dir) changed.push_back("log_dir");
   if (WithoutMountsAndNodes(running.azs) != WithoutMountsAndNodes(wanted.azs))

@@ -82,6 +82,7 @@ void EngineUpgrade::SendUpgrade(const ClusterConfig& wanted, bool check_only,
 }
 
 void EngineUpgrade::Poll() {
+  if (parts_.config.engine->has_major_versions()) return RecordMajorVersion();
   Observe();
   if (!is_due()) refusal_ = OkStatus();
   const uint64_t now_ms = parts_.clock.MonotonicMillis();
@@ -90,13 +91,25 @@ void EngineUpgrade::Poll() {
   if (now_ms >= next_follow_ms_) LetInstancesFollow();
 }
 
+/// A major version never changes, so it is recorded once.
+void EngineUpgrade::RecordMajorVersion() {
+  for (const auto& instance : parts_.instances) {
+    if (!instance->page() || instance->page()->engine_version.empty()) continue;
+    if (std::exchange(has_major_version_, true)) return;
+    const Status recorded =
+        topology::RecordEngineVersion(parts_.config, instance->page()->engine_version);
+    if (!recorded.ok()) log::Warning("cannot record the engine version: {}", MessageOf(recorded));
+  }
+}
+
 /// The newest version counts, because the others have yet to follow. A backtrack can lower it.
 void EngineUpgrade::Observe() {
   std::optional<EngineVersion> newest;
   for (const auto& instance : parts_.instances)
     newest = std::max(newest, VersionOfInstance(*instance));
   if (!newest || newest == version_) return;
-  if (const Status recorded = topology::RecordEngineVersion(parts_.config, *newest); !recorded.ok())
+  if (const Status recorded = topology::RecordEngineVersion(parts_.config, ToString(*newest));
+      !recorded.ok())
     log::Warning("cannot record the engine version: {}", MessageOf(recorded));
   if (version_)
     parts_.events.RecordCluster(parts_.config.id, EventCategory::kMaintenance,

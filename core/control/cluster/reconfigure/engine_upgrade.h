@@ -56,6 +56,7 @@ class EngineUpgrade {
  private:
   bool is_due() const;
   bool Lags(const Instance& instance) const;
+  void RecordMajorVersion();
   void Observe();
   void SendUpgrade(const ClusterConfig& wanted, bool check_only,
                    const ResultCallback<std::vector<std::string>>& done) const;
@@ -66,6 +67,7 @@ class EngineUpgrade {
   std::optional<EngineVersion> version_;  // That of the volume, once it is known.
   Status refusal_;                        // The outcome of the last check that has found errors.
   bool is_waiting_ = false;               // Requests of Poll() are outstanding.
+  bool has_major_version_ = false;
   uint64_t next_upgrade_ms_ = 0;
   uint64_t next_follow_ms_ = 0;
 };

@@ -114,7 +114,8 @@ struct ClassLimits {
 struct ClusterDescription {
   std::string id;
   EngineMode engine_mode = EngineMode::kProvisioned;
-  EngineVersion engine_version = kOriginalEngineVersion;
+  std::string_view engine;
+  std::string engine_version;
   bool is_upgrading_engine = false;
   Health health;
   PauseStatus pause;

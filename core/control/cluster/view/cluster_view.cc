@@ -87,8 +87,7 @@ std::vector<std::string> TargetsOf(const ClusterView::Sources& sources,
     health[i].lag_ms = instance->page() ? instance->page()->replica_lag_us / 1000 : 0;
   }
   std::vector<std::string> targets;
-  for (const auto* member :
-       topology::EligibleTargets(endpoint, sources.config.settings, topology, health))
+  for (const auto* member : topology::EligibleTargets(endpoint, sources.config, topology, health))
     targets.push_back(member->id);
   return targets;
 }
@@ -234,7 +233,8 @@ ClusterDescription ClusterView::Describe() const {
   ClusterDescription cluster;
   cluster.id = config.id;
   cluster.engine_mode = config.engine_mode;
-  cluster.engine_version = topology::EngineVersionOf(config);
+  cluster.engine = config.engine->name;
+  cluster.engine_version = topology::EngineVersionNameOf(config);
   cluster.is_upgrading_engine = sources_.engine_upgrade->in_progress() && config.engine_version;
   cluster.health = CheckHealth();
   cluster.pid = static_cast<uint64_t>(::getpid());

@@ -8,21 +8,32 @@
 #include <vector>
 
 #include "core/base/os/shell_quote.h"
+#include "core/cluster/config/endpoints/client_address.h"
 
 namespace sixfold::control {
 namespace {
 
-std::string ClientLine(const ClusterConfig& config, const std::string& address,
-                       bool with_password) {
+std::string MysqlLine(const ClusterConfig& config, const ClientAddress& address,
+                      bool with_password) {
   const std::string account = fmt::format("-u {} -p{}", ShellQuote(config.master_user),
                                           with_password ? ShellQuote(config.master_password) : "");
-  if (address.starts_with("unix:"))
-    return fmt::format("mysql -S {} {}", ShellQuote(address.substr(5)), account);
-  const size_t colon = address.rfind(':');
-  std::string host = address.substr(0, colon);
-  if (host == "0.0.0.0" || host == "[::]" || host == "*") host = "127.0.0.1";
-  if (host.starts_with('[')) host = host.substr(1, host.size() - 2);
-  return fmt::format("mysql -h {} -P {} {}", host, address.substr(colon + 1), account);
+  if (!address.socket.empty())
+    return fmt::format("mysql -S {} {}", ShellQuote(address.socket), account);
+  return fmt::format("mysql -h {} -P {} {}", address.host, address.port, account);
+}
+
+std::string PsqlLine(const ClusterConfig& config, const ClientAddress& address,
+                     bool with_password) {
+  return fmt::format("{}psql -h {} -p {} -U {} {}",
+                     with_password ? "PGPASSWORD=" + ShellQuote(config.master_password) + " " : "",
+                     ShellQuote(address.host), address.port, ShellQuote(config.master_user),
+                     config.database_name.empty() ? "postgres" : config.database_name);
+}
+
+std::string ClientLine(const ClusterConfig& config, const std::string& address,
+                       bool with_password) {
+  const auto line = config.engine->protocol == ClientProtocol::kMysql ? MysqlLine : PsqlLine;
+  return line(config, ClientAddress::Of(address), with_password);
 }
 
 /// Returns the words that run sixfoldctl for a cluster of `file` from any directory.

@@ -5,6 +5,7 @@
 #include "core/base/json_text.h"
 #include "core/base/random.h"
 #include "core/base/uuid.h"
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/control/fleet/global/global_clusters.h"
 #include "core/control/fleet/global/global_description.h"
 #include "core/control/fleet/global/global_task.h"
@@ -42,6 +43,7 @@ StatusOr<GlobalMember> GlobalService::NewMember(const std::string& cluster) cons
         "on several hosts, a member of a global cluster needs the section `region` in the "
         "configuration file, because the hosts connect through its address");
   ASSIGN_OR_RETURN(const auto described, global_.clusters().specs().Find(cluster));
+  RETURN_IF_ERROR(CheckEngineHas(*described->config.engine, Feature::kGlobalMember));
   return GlobalMember{.cluster = cluster,
                       .volume = volume,
                       .encrypted = described->config.encryption.enabled(),

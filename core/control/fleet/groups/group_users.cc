@@ -1,5 +1,6 @@
 #include "core/control/fleet/groups/group_users.h"
 
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/topology/recorded_engine_version.h"
 #include "core/control/fleet/lifecycle/runtime_clusters.h"
 
@@ -7,6 +8,7 @@ namespace sixfold::control {
 namespace {
 
 void AddGroupUsers(const ClusterConfig& cluster, GroupUsers& users) {
+  if (!CheckEngineHas(*cluster.engine, Feature::kParameterGroups).ok()) return;
   const std::string default_group = DefaultParameterGroup(topology::EngineVersionOf(cluster));
   const auto add = [&](ParameterGroupType type, const std::string& group, std::string user) {
     users.by_group[{type, group.empty() ? default_group : group}].push_back(std::move(user));

@@ -45,6 +45,7 @@ struct AddressRequest {
   std::vector<std::string> hosts;
   bool multi_host = false;
   uint16_t port = 0;  // The required port. With 0, the preferred port or one after it is used.
+  const EngineTraits* engine = &kDefaultEngine;
 };
 
 struct AssignedAddresses {

@@ -1,6 +1,7 @@
 #include "core/control/fleet/lifecycle/cluster_definition.h"
 
 #include "core/cluster/config/runtime_mounts.h"
+#include "core/cluster/config/size_class.h"
 #include "core/control/fleet/lifecycle/cluster_members.h"
 #include "core/control/store/spec/host_edits.h"
 #include "core/control/store/spec/identifier_annotations.h"
@@ -19,13 +20,45 @@ SpecValue InheritedBackup(const BackupConfig& backup) {
           {"verify_interval_s", backup.verify_interval_s}};
 }
 
+/// Returns the source as if it had the engine that the patch requests. If that is another engine,
+/// the result lacks all that belongs to one engine. An empty cluster that inherits only the storage
+/// has the default engine.
+DefinedCluster WithRequestedEngine(DefinedCluster source, const ClusterOverrides& overrides) {
+  if (!overrides.patch.contains("engine") && (overrides.inherit_all || overrides.has_data))
+    return source;
+  const SpecValue name = overrides.patch.value("engine", SpecValue());
+  const EngineTraits* const engine =
+      name.is_string() ? FindEngine(name.get<std::string>()) : &kDefaultEngine;
+  if (engine == nullptr || engine == std::exchange(source.config.engine, engine)) return source;
+  ClusterSpec& spec = source.stored.spec;
+  for (const char* key :
+       {"engine", "master_auth_plugin", "database_name", "parameters", "parameter_group",
+        "annotations", "auto_scaling", "serverless", "iam_authentication", "data_api",
+        "local_write_forwarding", "engine_mode", "cloudwatch"})
+    spec.Set(key, nullptr);
+  spec.Patch({{"settings", {{"backtrack_window_s", nullptr}, {"history_seconds", nullptr}}}});
+  for (const InstanceConfig& instance : source.config.instances) {
+    spec.PatchEntry("instances", instance.id,
+                    {{"parameters", nullptr}, {"parameter_group", nullptr}, {"writer", nullptr}});
+    if (instance.size_class == kServerlessClass)
+      spec.PatchEntry("instances", instance.id, {{"class", nullptr}});
+  }
+  for (const EndpointConfig& endpoint : source.config.endpoints) {
+    spec.PatchEntry("endpoints", endpoint.name, {{"handoff", nullptr}});
+    if (endpoint.type == EndpointType::kCustom)
+      spec.PatchEntry("endpoints", endpoint.name, nullptr);
+  }
+  return source;
+}
+
 /// Returns the keys that a new cluster takes from its source, except for its layout and members.
 ClusterSpec InheritedKeys(const DefinedCluster& source, const ClusterOverrides& overrides) {
   ClusterSpec spec;
   const auto inherit = [&](std::initializer_list<const char*> keys) {
     for (const char* key : keys) spec.Set(key, source.stored.spec[key]);
   };
-  inherit({"master_user", "master_auth_plugin", "aws", "encryption", "full_copies", "settings"});
+  inherit({"engine", "master_user", "master_auth_plugin", "aws", "encryption", "full_copies",
+           "settings"});
   if (overrides.inherit_all || overrides.has_data) inherit({"database_name"});
   if (overrides.inherit_all)
     inherit({"parameters", "parameter_group", "tags", "annotations", "auto_scaling",
@@ -95,13 +128,16 @@ Status InheritStorage(ClusterSpec& spec, const ClusterRecord& record,
 
 }  // namespace
 
-StatusOr<StoredSpec> DefineCluster(const ClusterRecord& record, const DefinedCluster& source,
+StatusOr<StoredSpec> DefineCluster(const ClusterRecord& record, const DefinedCluster& original,
                                    const ClusterOverrides& overrides,
                                    const AssignEndpoints& assign) {
+  const DefinedCluster source = WithRequestedEngine(original, overrides);
   ClusterSpec spec = InheritedKeys(source, overrides);
   if (overrides.has_data) RestrainCopiedData(overrides.patch, spec);
   for (const auto& [key, value] : overrides.patch.items())
     if (!IsMemberKey(key)) spec.Patch({{key, value}});
+  // The previous release must be able to read the spec of a MySQL cluster, and lacks this key.
+  if (spec["engine"] == std::string(kDefaultEngine.name)) spec.Set("engine", nullptr);
   RETURN_IF_ERROR(DefineMembers(spec, record.id, source, overrides, assign));
   RETURN_IF_ERROR(CheckReservedNames(spec));
   RETURN_IF_ERROR(InheritStorage(spec, record, source));

@@ -233,7 +233,7 @@ void ClusterLifecycle::CheckResources(const NewClusterRequest& request,
                                : "the check of the mounts";
   mount_checks_.Run(what, kMountCheckTimeoutMs, check, [=, this](const Status& checked) {
     if (!checked.ok()) return done(checked);
-    clusters_.CheckParameters(RequestedParameters(request, cluster),
+    clusters_.CheckParameters(*cluster.engine, RequestedParameters(request, cluster),
                               [done](const auto& found) { done(found.status()); });
   });
 }

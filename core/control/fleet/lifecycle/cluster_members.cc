@@ -111,7 +111,8 @@ Status DefineMembers(ClusterSpec& spec, const std::string& id, const DefinedClus
   const bool same_instances =
       overrides.inherit_all && (!patch.contains("instances") || requested.is_object());
   AddressRequest request{.multi_host = source.config.is_multi_host(),
-                         .port = patch.value("port", uint16_t{0})};
+                         .port = patch.value("port", uint16_t{0}),
+                         .engine = source.config.engine};
   SpecValue endpoints;
   if (overrides.inherit_all && !patch.contains("endpoints")) {
     endpoints = InheritedEndpoints(id, source, same_instances, request.hosts);

@@ -94,7 +94,8 @@ void ChangeStopped(RuntimeClusters& clusters, const std::string& id, const SpecC
                                     : proposal.status();
   if (!change.ok()) return done(change.status());
   clusters.CheckParameters(
-      change->parameters, [=, &clusters](const StatusOr<ParameterFindings>& findings) {
+      *proposal->after.config.engine, change->parameters,
+      [=, &clusters](const StatusOr<ParameterFindings>& findings) {
         if (!findings.ok()) return done(findings.status());
         ChangeSummary summary{change->applied, change->pending, change->warnings};
         if (id == kDefaultsId && request.file)

@@ -219,6 +219,8 @@ SummaryJson SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecor
   const bool has_report = report != record.reports.end();
   // A report outlives sixfoldd, so it does not show that the cluster is running now.
   const bool awaits_start = record.state == ClusterState::kAvailable && !facts.running;
+  const EngineTraits& engine =
+      facts.described != nullptr ? *facts.described->config.engine : kDefaultEngine;
   SummaryJson json{
       {"id", record.id},
       {"storage_id", record.storage_id},
@@ -228,7 +230,11 @@ SummaryJson SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecor
       {"start_failed", has_report && awaits_start && !report->second.empty()},
       {"deletion_protection", record.deletion_protection},
       {"source", record.source},
-      {"engine_version", ToString(SummarizedEngineVersion(clusters, record, facts))},
+      {"engine", engine.name},
+      {"engine_version",
+       engine.has_major_versions()
+           ? topology::EngineVersionNameOf(facts.described->config)
+           : std::string(ToString(SummarizedEngineVersion(clusters, record, facts)))},
       {"volume", volume},
       {"resource_id", ResourceIdOf(volume)},
       {"clone_group",

@@ -36,6 +36,7 @@ ConfigJson ClusterConfigJson(const DefinedCluster& cluster) {
   json["azs"] = ConfigJson::array();
   for (const AzConfig& az : config.azs) json["azs"].push_back(JSON_MEMBERS(az, name, mounts));
   if (config.engine_version) json["engine_version"] = ToString(*config.engine_version);
+  if (config.major_version != 0) json["engine_version"] = std::to_string(config.major_version);
   json["engine_mode"] = ToString(config.engine_mode);
   json["cloudwatch"] = JSON_MEMBERS(config.cloudwatch, logs, os_metrics, metrics);
   json["encryption"] = MasterKeyNames(config.encryption);

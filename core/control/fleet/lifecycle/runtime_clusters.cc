@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/log.h"
+#include "core/cluster/config/address_pool.h"
 #include "core/cluster/config/endpoints/endpoint_addresses.h"
 #include "core/control/cluster/reconfigure/engine_upgrade.h"
 #include "core/control/cluster/view/cluster_view.h"
@@ -105,7 +106,8 @@ void RuntimeClusters::ShareMovingSockets() const {
       if (other.first != cluster) cluster->sockets().Borrow(other.first->sockets(), wanted->config);
 }
 
-void RuntimeClusters::CheckParameters(const std::vector<ParameterChange>& changes,
+void RuntimeClusters::CheckParameters(const EngineTraits& engine,
+                                      const std::vector<ParameterChange>& changes,
                                       const InstanceParameters::Checked& done) const {
   const auto has_writer = [](const ManagedCluster* cluster) {
     return cluster != nullptr && !cluster->view().writer().empty();
@@ -114,13 +116,17 @@ void RuntimeClusters::CheckParameters(const std::vector<ParameterChange>& change
   std::vector<ParameterChange> portable = changes;
   std::erase_if(portable, [](const auto& change) { return change.name == kLowerCaseParameter; });
   if (portable.empty()) return done(ParameterFindings());
-  ManagedCluster* cluster = FindRunning(owner().id);
+  const auto find = [&](const std::string& id) {
+    ManagedCluster* const running = FindRunning(id);
+    return running != nullptr && running->config().engine == &engine ? running : nullptr;
+  };
+  ManagedCluster* cluster = find(owner().id);
   for (const auto& [id, record] : catalog().records())
-    if (cluster == nullptr || (!has_writer(cluster) && has_writer(FindRunning(id))))
-      cluster = FindRunning(id);
+    if (cluster == nullptr || (!has_writer(cluster) && has_writer(find(id)))) cluster = find(id);
   if (cluster == nullptr)
-    return done(
-        FailedPrecondition("only a running cluster can check parameters; start a cluster first"));
+    return done(FailedPrecondition(
+        "only a running cluster can check parameters; start a cluster of {} first, or omit them",
+        engine.title));
   cluster->CheckParameters(portable, [done](StatusOr<ParameterFindings> findings) {
     if (findings.ok()) findings->warnings.clear();  // They concern the other cluster.
     done(std::move(findings));
@@ -141,8 +147,10 @@ std::set<std::string> RuntimeClusters::UnreachableHosts() const {
 StatusOr<DefinedCluster> RuntimeClusters::Place(const ClusterRecord& record,
                                                 const ClusterOverrides& overrides) {
   const auto assign = [this](const AddressRequest& request) {
-    return AssignAddresses(owner().runtime_clusters, request, UsedPorts(specs()),
-                           RefreshAddressClaims());
+    RuntimeClustersConfig pool = owner().runtime_clusters;
+    if (pool.port == kDefaultEngine.default_port && pool.address_pool != kPortPool)
+      pool.port = request.engine->default_port;
+    return AssignAddresses(pool, request, UsedPorts(specs()), RefreshAddressClaims());
   };
   ASSIGN_OR_RETURN(const SpecCatalog::Cluster source, specs().Find(record.source));
   RETURN_IF_ERROR(CheckNotGrowing(*source, "create a cluster"));

@@ -55,7 +55,7 @@ class RuntimeClusters final : public ClusterFleet {
   void ShareMovingSockets() const;
 
   /// Has an instance of any cluster validate parameters, for a cluster that has none running.
-  void CheckParameters(const std::vector<ParameterChange>& changes,
+  void CheckParameters(const EngineTraits& engine, const std::vector<ParameterChange>& changes,
                        const InstanceParameters::Checked& done) const;
 
   std::vector<std::string> Hosts() const override;

@@ -2,6 +2,7 @@
 
 #include "core/base/random.h"
 #include "core/base/utc_time.h"
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/control/cluster/backtrack/backtracks.h"
 #include "core/control/fleet/table_restore/table_restore_task.h"
 #include "core/control/store/state/master_password_file.h"
@@ -42,6 +43,9 @@ void TableRestores::Start(const RestoreTableRequest& request,
   if (cluster == nullptr)
     return done(FailedPrecondition("cluster {} is not running; see `sixfoldctl cluster list`",
                                    plan.cluster));
+  if (const Status has = CheckEngineHas(*cluster->config().engine, Feature::kTableRestore);
+      !has.ok())
+    return done(has);
   plan.storage_id = cluster->config().storage_id();
   const std::string password = request.master_password.value_or(cluster->config().master_password);
   // The login of this job also resumes a paused cluster.

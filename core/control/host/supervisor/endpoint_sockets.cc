@@ -197,7 +197,8 @@ bool EndpointSockets::AcceptIfAllowed(const std::string& listener, const Endpoin
                             &length, SOCK_NONBLOCK | SOCK_CLOEXEC));
   // If sixfoldd has no descriptor left, the connection stays in the queue for the proxy.
   if (!client.valid()) return errno != EAGAIN && errno != ECONNABORTED && errno != EINTR;
-  if (!filters_[endpoint.name].Admit(endpoint, client.get(), peer, SystemClock().MonotonicMillis()))
+  if (!filters_[endpoint.name].Admit(endpoint, client, peer, SystemClock().MonotonicMillis(),
+                                     refuser_))
     return false;
   if (CheckedEndpoint(config_, listener) != nullptr) {
     readiness_.Answer(std::move(client), [this] { return is_ready_; });

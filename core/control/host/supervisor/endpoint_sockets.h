@@ -83,6 +83,7 @@ class EndpointSockets {
   std::function<void(const std::string& endpoint)> arrived_;
   std::vector<EventLoop::Watch> watches_;
   topology::ReadinessResponder readiness_{loop_};
+  topology::ClientRefuser refuser_{loop_, *config_.engine};
   bool is_ready_ = true;
   std::map<std::string, topology::AllowListFilter> filters_;  // By endpoint.
   std::map<std::string, UniqueFd> clients_;  // The clients accepted for the proxy, by endpoint.

@@ -1,5 +1,7 @@
 #include "core/control/host/supervisor/process_table.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 
 #include "core/cluster/topology/instance_status.h"
@@ -25,11 +27,24 @@ Status EndOrphanedProcesses(ControlState& state, RecordedProcesses* recorded) {
   return OkStatus();
 }
 
+std::string_view ProcessTable::ProgramOf(ProcessKind kind) const {
+  return kind == ProcessKind::kInstance ? config_.engine->program : TraitsOf(kind).program;
+}
+
+Status ProcessTable::CheckEngineIsInstalled() const {
+  const EngineTraits& engine = *config_.engine;
+  const std::string path = fmt::format("{}/{}", program_dir_, engine.program);
+  if (::access(path.c_str(), X_OK) == 0) return OkStatus();
+  return FailedPrecondition(
+      "cluster {} has the engine {}, but {} is missing. Install the package {}", config_.id,
+      engine.name, path, engine.package);
+}
+
 ProcessSpec ProcessTable::SpecOf(ProcessKind kind, const std::string& subject) const {
   const ProcessTraits& traits = TraitsOf(kind);
   ProcessSpec spec{
       .name = ProcessName(kind, subject),
-      .arguments = {fmt::format("{}/{}", program_dir_, traits.program), "--config",
+      .arguments = {fmt::format("{}/{}", program_dir_, ProgramOf(kind)), "--config",
                     config_.AppliedConfigFile()},
       .log_file = config_.LogFile(traits.program.substr(traits.program.find('-') + 1), subject)};
   // The RDS API serves all clusters.

@@ -53,6 +53,11 @@ class ProcessTable {
   /// Returns the rows, ordered by kind and then by age.
   const std::vector<std::unique_ptr<Supervised>>& rows() const { return rows_; }
 
+  /// Returns the name of the program of such a process, which may depend on the engine.
+  std::string_view ProgramOf(ProcessKind kind) const;
+  /// Returns FailedPrecondition, with the remedy, if the program of the instances is missing.
+  Status CheckEngineIsInstalled() const;
+
  private:
   ProcessSpec SpecOf(ProcessKind kind, const std::string& subject) const;
 

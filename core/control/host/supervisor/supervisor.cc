@@ -22,7 +22,6 @@ constexpr uint64_t kReloadTimeoutMs = 5'000;
 constexpr uint64_t kRemovalPollUs = 50'000;
 constexpr uint64_t kProbeProxyMs = 1'000;
 constexpr uint64_t kProxyHangFactor = 3;  // The probe's timeout, as a multiple of hang_after_ms.
-constexpr int kCannotWorkStatus = 2;  // A child's exit status for invalid configuration or data.
 
 /// Removes the rows that the stopped processes have cached. The next start reads the log instead.
 void RemoveSharedMemory(const ClusterConfig& config) {
@@ -238,8 +237,11 @@ std::optional<std::string> Supervisor::FatalProblem() const {
     const bool serves_clients =
         row->kind() == kReadServer || row->kind() == kInstance || row->kind() == kProxy;
     if (serves_clients && row->wanted() && row->last_end() &&
-        row->last_end()->exit_status == kCannotWorkStatus)
+        row->last_end()->exit_status == topology::kCannotWorkStatus)
       return describe(*row);
+    if (row->kind() != kInstance || !row->last_end()) continue;
+    if (const Status installed = processes_.CheckEngineIsInstalled(); !installed.ok())
+      return std::string(MessageOf(installed));
   }
   return std::nullopt;
 }

@@ -58,8 +58,8 @@ std::vector<UpgradedProcess> ListUpgradedProcesses(const ProcessTable& table,
   for (const auto& row : table.rows()) {
     const ProcessTraits& traits = TraitsOf(row->kind());
     if (row->running() && traits.outlives_daemon)
-      all.push_back(
-          {row->name(), std::string(traits.program), row->pid(), row->kind(), row->subject()});
+      all.push_back({row->name(), std::string(table.ProgramOf(row->kind())), row->pid(),
+                     row->kind(), row->subject()});
   }
   std::ranges::stable_sort(all, {}, [&](const UpgradedProcess& process) {
     return std::pair(process.kind, process.name == writer);

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/versions/engine_version.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/messages/json_struct.h"
 #include "core/control/store/resources/resource_store.h"

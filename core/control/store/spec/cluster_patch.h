@@ -21,9 +21,9 @@ namespace sixfold::control {
 
 using ClusterPatch = SpecValue;
 
-/// The keys that determine the first account and the first database of a volume.
-inline constexpr std::string_view kInitialDataKeys[] = {"master_user", "master_auth_plugin",
-                                                        "database_name"};
+/// The keys that determine the engine, the first account and the first database of a volume.
+inline constexpr std::string_view kInitialDataKeys[] = {"engine", "master_user",
+                                                        "master_auth_plugin", "database_name"};
 
 /// Returns InvalidArgument unless `patch` has only keys that can be changed or are in `also`.
 Status CheckClusterPatch(const ClusterPatch& patch, std::span<const std::string_view> also = {});

@@ -110,6 +110,21 @@ Status CheckAddressesAreFree(const SpecCatalog& specs, const ClusterConfig& befo
   return OkStatus();
 }
 
+/// Refuses another engine or major version once the volume has data.
+Status CheckEngineIsKept(const ClusterConfig& before, const ClusterConfig& after) {
+  const std::string version = topology::ReadRecordedVersionName(before);
+  const bool keeps_version = after.major_version == before.major_version ||
+                             after.major_version == 0 ||
+                             std::to_string(after.major_version) == version;
+  if (version.empty() || after.id == kDefaultsId ||
+      (after.engine == before.engine && keeps_version))
+    return OkStatus();
+  return FailedPrecondition(
+      "cluster {} has data of {} {}, so its engine and major version cannot be changed. Create a "
+      "new cluster, and load a dump into it; nothing was changed",
+      after.id, before.engine->title, version);
+}
+
 /// Refuses a downgrade, and a new parameter that the version lacks.
 Status CheckEngineVersion(const ClusterConfig& before, const ClusterConfig& after) {
   const std::optional<EngineVersion> current = topology::ReadRecordedEngineVersion(before);
@@ -216,6 +231,7 @@ StatusOr<SpecProposal> ProposeChange(const SpecCatalog& specs, const std::string
   AssignPorts(next.spec, before);
   ASSIGN_OR_RETURN(proposal.after,
                    (change.own_file ? *change.own_file : specs.file()).Define(id, std::move(next)));
+  RETURN_IF_ERROR(CheckEngineIsKept(before, proposal.after.config));
   RETURN_IF_ERROR(CheckEngineVersion(before, proposal.after.config));
   if (proposal.after.config.engine_mode != before.engine_mode &&
       proposal.after.config.engine_mode == EngineMode::kMultimaster)

@@ -9,6 +9,7 @@
 #include "core/engine/sql/ast/ast.h"
 #include "core/engine/sql/parser.h"
 #include "core/engine/types/error/error_codes.h"
+#include "core/instance/server_state.h"
 #include "core/protocol/reply.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
@@ -17,7 +18,6 @@
 #include "core/server/instance.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
-#include "core/server/server_state.h"
 #include "core/server/session/session.h"
 
 namespace sixfold::server {

@@ -88,7 +88,7 @@ StatusOr<WriterAddress> WriteForwarding::FindLocalWriter() const {
 bool WriteForwarding::HasReached(ForwardingScope scope,
                                  const forwarding::Position& position) const {
   if (scope != ForwardingScope::kGlobal) return instance_.Progress().applied >= position.lsn;
-  const StatusOr<GlobalState> state = instance_.ReadGlobalState();
+  const StatusOr<instance::GlobalState> state = instance_.ReadGlobalState();
   if (!state.ok()) return false;
   // No more commits of a generation arrive once another has begun, or the cluster has been
   // detached.
@@ -99,7 +99,7 @@ bool WriteForwarding::HasReached(ForwardingScope scope,
 bool WriteForwarding::accepts_writes() const { return instance_.is_writer(); }
 
 Status WriteForwarding::LoadGeneration() {
-  ASSIGN_OR_RETURN(const GlobalState state, instance_.ReadGlobalState());
+  ASSIGN_OR_RETURN(const instance::GlobalState state, instance_.ReadGlobalState());
   generation_.store(state.generation);
   return OkStatus();
 }

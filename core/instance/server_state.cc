@@ -1,10 +1,11 @@
-#include "core/server/server_state.h"
+#include "core/instance/server_state.h"
 
 #include "core/base/log.h"
 #include "core/cluster/topology/instance_status.h"
-#include "core/server/instance.h"
+#include "core/instance/remote_volume.h"
+#include "core/instance/volume_role.h"
 
-namespace sixfold::server {
+namespace sixfold::instance {
 
 ServerState::ServerState(const Clock& clock) : clock_(clock) {}
 
@@ -20,7 +21,7 @@ Status ServerState::Open(const ClusterConfig& cluster, const std::string& instan
   return OkStatus();
 }
 
-void ServerState::Publish(const Instance& instance) {
+void ServerState::Publish(const VolumeRole& instance) {
   const storage::VolumeProgress progress = instance.Progress();
   auto& page = status_->page();
   const bool is_writer = instance.is_writer();
@@ -33,6 +34,7 @@ void ServerState::Publish(const Instance& instance) {
   page.replica_lag_us.store(instance.is_writer() ? 0 : instance.LagMicros());
   page.durable_lsn.store(progress.durable.value());
   page.applied_lsn.store(progress.applied.value());
+  if (RemoteVolume* const remote = instance.remote_volume()) remote->Tick(page);
   page.updated_ns.store(clock_.MonotonicNanos());
 }
 
@@ -66,4 +68,4 @@ std::atomic<uint64_t>* ServerState::worker_progress() {
   return status_ == nullptr ? nullptr : &status_->page().worker_progress;
 }
 
-}  // namespace sixfold::server
+}  // namespace sixfold::instance

@@ -1,11 +1,11 @@
-#include "core/server/admin/frozen_reader.h"
+#include "core/instance/frozen_reader.h"
 
 #include <utility>
 
 #include "core/base/log.h"
 #include "storage/client/volume_fault.h"
 
-namespace sixfold::server {
+namespace sixfold::instance {
 
 namespace {
 
@@ -58,4 +58,4 @@ storage::VolumeProgress FrozenReader::FrozenProgress(const storage::VolumeProgre
   return *frozen_at_;
 }
 
-}  // namespace sixfold::server
+}  // namespace sixfold::instance

@@ -1,4 +1,4 @@
-#include "core/server/mysql/relay_peers.h"
+#include "core/instance/relay_peers.h"
 
 #include <arpa/inet.h>
 #include <netdb.h>
@@ -7,7 +7,7 @@
 
 #include "core/base/log.h"
 
-namespace sixfold::server {
+namespace sixfold::instance {
 namespace {
 
 constexpr uint64_t kPeerLookupPauseUs = 1'000'000;
@@ -77,4 +77,4 @@ bool RelayPeers::Contains(const sockaddr_storage& peer) {
   return false;
 }
 
-}  // namespace sixfold::server
+}  // namespace sixfold::instance

@@ -1,5 +1,5 @@
 // RelayPort is the TCP port on which an instance receives connections from the other hosts. It
-// reads the first bytes of each before the MySQL handshake begins:
+// reads the first bytes of each before the engine's protocol begins:
 //
 // - It answers a status probe itself (core/cluster/topology/instance_prober.h).
 // - It closes a connection that is meant for the writer if this instance is not the writer. The
@@ -14,23 +14,28 @@
 #include "core/base/net/posix_network.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/unique_fd.h"
-#include "core/server/mysql/relay_peers.h"
+#include "core/instance/relay_peers.h"
 
-namespace sixfold::server {
+namespace sixfold::instance {
 
-class Instance;
+class VolumeRole;
 class ServerState;
 
 class RelayPort {
  public:
-  using Adopt = std::function<void(UniqueFd socket)>;
+  struct Events {
+    /// Receives a client, whose PROXY header is still unread.
+    std::function<void(UniqueFd socket)> adopt;
+    std::function<void()> accept_failed = [] {};  // errno has the cause, which may be EAGAIN.
+    std::function<void()> peer_refused = [] {};
+  };
 
-  /// `adopt` receives the clients. The references must outlive the port.
-  RelayPort(EventLoop& loop, const Instance& instance, ServerState& state, Adopt adopt);
+  /// The references must outlive the port.
+  RelayPort(EventLoop& loop, const VolumeRole& instance, ServerState& state, Events events);
 
-  /// Takes a connection that was just accepted. Returns false, and closes it, if `peer` is not a
-  /// host of the cluster.
-  bool Admit(UniqueFd socket, const sockaddr_storage& peer);
+  /// Listens on this host's address, and accepts connections only from the hosts of the cluster.
+  /// Returns an error if the port cannot be bound.
+  Status Listen(uint16_t port);
 
  private:
   struct Arrival {
@@ -39,16 +44,20 @@ class RelayPort {
     EventLoop::Watch timeout = {};
   };
 
+  void Accept();
+  void Admit(UniqueFd socket, const sockaddr_storage& peer);
   void Classify(std::list<Arrival>::iterator arrival);
   void AnswerProbe(int socket);
 
   EventLoop& loop_;
-  const Instance& instance_;
+  const VolumeRole& instance_;
   ServerState& state_;
-  const Adopt adopt_;
+  const Events events_;
+  UniqueFd listener_;
+  EventLoop::Watch accepting_;
   RelayPeers peers_;
   RefusalLog refusals_;
   std::list<Arrival> arrivals_;  // Bounded by the timeout and the open-file limit.
 };
 
-}  // namespace sixfold::server
+}  // namespace sixfold::instance

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <istream>
 
-namespace sixfold::server {
+namespace sixfold::instance {
 
 /// Compares successive readings of /proc/stat (proc(5)). Not thread-safe.
 class HostCpuLoad {
@@ -19,4 +19,4 @@ class HostCpuLoad {
   bool busy_ = false;
 };
 
-}  // namespace sixfold::server
+}  // namespace sixfold::instance

@@ -8,7 +8,7 @@
 
 #include "core/cluster/topology/instance_status.h"
 
-namespace sixfold::server {
+namespace sixfold::instance {
 
 class TickPace {
  public:
@@ -33,4 +33,4 @@ class TickPace {
   uint64_t quiet_ticks_ = 0;
 };
 
-}  // namespace sixfold::server
+}  // namespace sixfold::instance

@@ -12,7 +12,7 @@
 
 struct sockaddr_storage;
 
-namespace sixfold::server {
+namespace sixfold::instance {
 
 class RelayPeers {
  public:
@@ -44,4 +44,4 @@ class RelayPeers {
   TaskLoop::Timer pause_;
 };
 
-}  // namespace sixfold::server
+}  // namespace sixfold::instance

@@ -18,7 +18,7 @@
 #include "core/base/random.h"
 #include "storage/client/volume.h"
 
-namespace sixfold::server {
+namespace sixfold::instance {
 
 class FrozenReader final : public storage::VolumeReader {
  public:
@@ -57,4 +57,4 @@ class FrozenReader final : public storage::VolumeReader {
   mutable std::unique_ptr<storage::SnapshotHold> held_ ABSL_GUARDED_BY(mutex_);
 };
 
-}  // namespace sixfold::server
+}  // namespace sixfold::instance

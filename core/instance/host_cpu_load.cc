@@ -1,10 +1,10 @@
-#include "core/server/capacity/host_cpu_load.h"
+#include "core/instance/host_cpu_load.h"
 
 #include <array>
 #include <numeric>
 #include <string>
 
-namespace sixfold::server {
+namespace sixfold::instance {
 
 bool HostCpuLoad::IsBusy(std::istream& proc_stat) {
   constexpr size_t kIdleColumn = 3, kIoWaitColumn = 4;
@@ -25,4 +25,4 @@ bool HostCpuLoad::IsBusy(std::istream& proc_stat) {
   return busy_;
 }
 
-}  // namespace sixfold::server
+}  // namespace sixfold::instance

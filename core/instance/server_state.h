@@ -1,4 +1,4 @@
-// ServerState tracks whether a compute process accepts clients. It owns the status page, the shared
+// ServerState tracks whether an instance accepts clients. It owns the status page, the shared
 // memory in which the proxy and sixfoldd read this state and the instance's role and progress.
 //
 //   ready <--SetDraining()--> draining connections --BeginShutdown()--> shutting down
@@ -26,9 +26,9 @@ namespace sixfold::topology {
 class InstanceStatusWriter;
 }
 
-namespace sixfold::server {
+namespace sixfold::instance {
 
-class Instance;
+class VolumeRole;
 
 class ServerState {
  public:
@@ -37,8 +37,9 @@ class ServerState {
 
   /// Creates the status page of the instance. Returns an error if the file cannot be created.
   Status Open(const ClusterConfig& cluster, const std::string& instance_id);
-  /// Writes the instance's current role, epoch, LSNs and replica lag to the status page.
-  void Publish(const Instance& instance);
+  /// Writes the instance's current role, epoch, LSNs, replica lag and remote reads to the status
+  /// page.
+  void Publish(const VolumeRole& instance);
 
   /// Announces that startup has finished.
   void SetReady();
@@ -76,4 +77,4 @@ class ServerState {
   std::atomic<bool> shutting_down_{false};
 };
 
-}  // namespace sixfold::server
+}  // namespace sixfold::instance

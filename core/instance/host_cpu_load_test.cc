@@ -1,10 +1,10 @@
-#include "core/server/capacity/host_cpu_load.h"
+#include "core/instance/host_cpu_load.h"
 
 #include <gtest/gtest.h>
 
 #include <sstream>
 
-namespace sixfold::server {
+namespace sixfold::instance {
 namespace {
 
 TEST(HostCpuLoadTest, JudgesThePeriodSinceTheLastReading) {
@@ -21,4 +21,4 @@ TEST(HostCpuLoadTest, JudgesThePeriodSinceTheLastReading) {
 }
 
 }  // namespace
-}  // namespace sixfold::server
+}  // namespace sixfold::instance
