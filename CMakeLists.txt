@@ -308,6 +308,10 @@ sixfold_program(sixfold-publisher core_publisher)
 sixfold_program(sixfold-rds-api core_rds)
 sixfold_program(sixfold-migrate core_migrate)
 sixfold_program(sixfoldctl core_control PkgConfig::MARIADB)
+# The portable packages have no PostgreSQL, because they do not depend on a distribution's libraries.
+if(NOT SIXFOLD_STATIC_DEPENDENCIES)
+  include(core/postgres/targets.cmake)
+endif()
 
 if(NOT SIXFOLD_TESTS AND with_fuzzers)
   include(test/fuzz/targets.cmake)

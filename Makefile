@@ -1,10 +1,10 @@
 # The entry point for building and testing Sixfold. `make help` lists the targets. CMake and Ninja do the actual build.
 .DEFAULT_GOAL := help
 .PHONY: help deps deps-test deps-services deps-drivers deps-clang build programs programs-optimized build-portable-optimized build-single build-slow build-sim build-asan build-tsan build-portable \
-  run check test test-full test-status test-slow test-slow-control test-slow-hosts test-slow-replication test-slow-storage test-browser \
+  run run-postgresql check test test-full test-status test-slow test-slow-control test-slow-hosts test-slow-postgresql test-slow-replication test-slow-storage test-browser \
   test-sim test-asan test-asan-unit test-asan-cluster test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential fuzz-replication \
   fuzz-plans sanitize lint tidy format bench \
-  bench-blue-green bench-control-plane bench-pause bench-insights bench-recovery bench-replication bench-report bench-scale-out bench-scaling bench-services bench-storage bench-upgrade \
+  bench-blue-green bench-control-plane bench-pause bench-insights bench-postgresql bench-recovery bench-replication bench-report bench-scale-out bench-scaling bench-services bench-storage bench-upgrade \
   image test-image bench-image dist test-dist check-debian13 check-arm64 deb test-deb test-systemd rpm test-rpm packages reproducible clean
 
 JOBS ?= $(shell nproc)
@@ -33,12 +33,12 @@ deps: ## Install the Debian packages needed to build and run (needs root or sudo
 
 # If MinIO cannot be installed, the integration tests that need it are reported as skipped.
 deps-test: deps
-	@packaging/install_packages.sh test
+	@packaging/install_packages.sh test postgres
 	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py minio
 
-# The same applies to moto, Vault, MySQL 5.7, MySQL 8.4, OpenTofu and Ansible, which only the slow tests need.
+# The same applies to moto, Vault, MySQL 5.7, MySQL 8.4, OpenTofu, Ansible and pgvector, which only the slow tests need.
 deps-services: deps-test
-	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py moto vault mysql57 mysql84 opentofu ansible
+	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py moto vault mysql57 mysql84 opentofu ansible pgvector
 
 deps-clang: deps-test
 	@packaging/install_packages.sh clang
@@ -69,6 +69,10 @@ programs-optimized: deps-test programs ## Build the programs as the packages hav
 run: programs ## Start a local cluster from conf/sixfold.yaml; Ctrl-C stops it
 	@exec $(RELEASE)/bin/sixfoldd --config $(CONFIG)
 
+run-postgresql: programs ## Start a local PostgreSQL cluster from conf/postgresql.yaml; Ctrl-C stops it
+	@packaging/install_packages.sh postgres
+	@exec $(RELEASE)/bin/sixfoldd --config conf/postgresql.yaml
+
 check: deps-test build ## Run the fast tests (under 3 minutes)
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier check
 
@@ -87,7 +91,7 @@ build-slow: deps-services deps-drivers build
 test-slow: build-slow ## Run the tests that are marked as slow
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier slow
 
-test-slow-control test-slow-hosts test-slow-replication test-slow-storage: build-slow
+test-slow-control test-slow-hosts test-slow-postgresql test-slow-replication test-slow-storage: build-slow
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier slow --part $(@:test-slow-%=%)
 
 test-browser: deps-test deps-drivers programs ## Test the web console in Chromium
@@ -190,6 +194,9 @@ bench-pause: deps-test build ## Measure the cost of idle and paused clusters, an
 
 bench-insights: deps-test build ## Measure the overhead of Performance Insights (SECONDS=n per interval)
 	@$(PYTHON) test/bench/bench_insights.py --bin $(RELEASE)/bin $(if $(SECONDS),--seconds $(SECONDS))
+
+bench-postgresql: deps-test programs ## Compare a PostgreSQL cluster with PostgreSQL and two synchronous standbys: OPTIONS=...
+	@$(PYTHON) test/bench/bench_postgresql.py --build $(RELEASE) $(OPTIONS)
 
 bench-recovery: deps-test build ## Measure backups, restores, clones and backtracks (SECONDS=n per run)
 	@$(PYTHON) test/bench/bench_recovery.py --bin $(RELEASE)/bin $(if $(SECONDS),--seconds $(SECONDS))

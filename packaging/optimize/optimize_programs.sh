@@ -41,7 +41,10 @@ compile() {
 combine() {
   rm -rf "${2:?}/bin"
   mkdir -p "$2/bin"
-  for source in cmd/*/; do cp "$1/bin/$(basename "$source")" "$2/bin"; done
+  for source in cmd/*/; do
+    program="$1/bin/$(basename "$source")"
+    [ ! -e "$program" ] || cp "$program" "$2/bin"  # A portable build lacks sixfold-postgres.
+  done
   for program in $programs; do cp "$objects/bin/$program" "$2/bin"; done
 }
 

@@ -1,0 +1,38 @@
+#include "core/postgres/postmaster/installation.h"
+
+#include <unistd.h>
+
+#include "core/cluster/config/engine_traits.h"
+
+namespace sixfold::postgres {
+namespace {
+
+constexpr uint32_t kHighestMajorVersion = 99;
+
+bool IsInstalled(const Installation& installation) {
+  return ::access(installation.PathOf("postgres").c_str(), X_OK) == 0;
+}
+
+}  // namespace
+
+StatusOr<Installation> Installation::Find(uint32_t major_version) {
+  if (const Installation wanted{major_version}; major_version != 0) {
+    if (IsInstalled(wanted)) return wanted;
+    return InvalidArgument(
+        "PostgreSQL {0} is not installed: {1} is missing. Install the package postgresql-{0}",
+        major_version, wanted.PathOf("postgres"));
+  }
+  const uint32_t oldest = kPostgresqlEngine.oldest_major_version;
+  for (Installation each{kHighestMajorVersion}; each.major_version >= oldest; --each.major_version)
+    if (IsInstalled(each)) return each;
+  return InvalidArgument(
+      "PostgreSQL {} or later is not installed in /usr/lib/postgresql. Install the package "
+      "postgresql",
+      oldest);
+}
+
+std::string Installation::PathOf(std::string_view program) const {
+  return fmt::format("/usr/lib/postgresql/{}/bin/{}", major_version, program);
+}
+
+}  // namespace sixfold::postgres
