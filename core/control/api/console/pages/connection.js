@@ -15,7 +15,14 @@ function shellWord(text) {
   return /^[\w./:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
 
-function clientRows(address, { master_user: user, database_name: database }) {
+function psqlRows(address, { master_user: user, database_name: database }) {
+  const path = address.match(/^unix:(.*)\/\.s\.PGSQL\.(\d+)$/);
+  const { host, port } = path ? { host: encodeURIComponent(path[1]), port: path[2] } : hostAndPort(address);
+  const url = `postgresql://${encodeURIComponent(user)}@${host}:${port}/${encodeURIComponent(database || "postgres")}`;
+  return [["psql", copyable(`psql ${shellWord(url)}`, "the psql command")], ["URL", copyable(url, "the URL")]];
+}
+
+function mysqlRows(address, { master_user: user, database_name: database }) {
   const login = `-u ${shellWord(user)} -p${database ? ` ${shellWord(database)}` : ""}`;
   if (address.startsWith("unix:")) return [["mysql", copyable(`mysql -S ${shellWord(address.slice(5))} ${login}`, "the mysql command")]];
   const { host, port } = hostAndPort(address);
@@ -38,6 +45,7 @@ function downloadCertificate() {
 export function showConnection() {
   const [writer, reader] = ["cluster", "reader"].map((type) => state.status.endpoints.find((endpoint) => endpoint.type === type));
   const { config } = state.cluster;
+  const clientRows = state.status.engine === "aurora-postgresql" ? psqlRows : mysqlRows;
   show($("connection"), !writer && hint("The cluster has no endpoint that leads to the writer. Add one of the type cluster."),
     definitionList([
       endpointRow("Writer endpoint", writer), endpointRow("Reader endpoint", reader),

@@ -5,6 +5,8 @@ import { newPassword, passwordFields, showDialog } from "../shared/dialog.js";
 import { bytes, splitList } from "../shared/format.js";
 
 const kDefaultClass = "db.t4g.medium";
+const kPostgresql = "aurora-postgresql";
+const kEngineChoices = [["8.4", "MySQL 8.4"], ["8.0", "MySQL 8.0"], [kPostgresql, "PostgreSQL (experimental)"]];
 const classes = new Polled(() => callOwner("GET", "/v1/instance_classes"), { classes: [] });
 
 /** Returns the provisioned instance classes as choices of a field. */
@@ -31,7 +33,7 @@ function creationRequest(values) {
     id, inherit: "storage", deletion_protection: values.protect !== undefined,
     config: {
       master_user: values.master_user, master_password: newPassword(values), database_name: values.database_name,
-      engine_version: values.engine_version,
+      ...(values.engine_version === kPostgresql ? { engine: kPostgresql } : { engine_version: values.engine_version }),
       parameters: values.lower_case === undefined ? undefined : { lower_case_table_names: "1" },
       serverless: serverless ? { min_acu, max_acu, pause_after_s } : undefined,
       allow: values.allow && splitList(values.allow),
@@ -48,7 +50,7 @@ export async function createDatabase() {
     text: "The new cluster has an empty volume, a writer endpoint and a reader endpoint.",
     fields: [
       { name: "id", label: "Cluster ID", required: true, placeholder: "shop", half: true },
-      { name: "engine_version", label: "Engine version", choices: [["8.4", "MySQL 8.4"], ["8.0", "MySQL 8.0"]], half: true },
+      { name: "engine_version", label: "Engine version", choices: kEngineChoices, half: true },
       { name: "master_user", label: "Master user", value: "admin", required: true, half: true },
       { name: "database_name", label: "Initial database (optional)", half: true },
       ...passwordFields("Master password"),
@@ -57,7 +59,7 @@ export async function createDatabase() {
       { name: "class", label: "Instance class", choices: await classChoices(), value: kDefaultClass, when: (values) => !isServerless(values) },
       ...capacityFields({ min_acu: 0, max_acu: 8, pause_after_s: 300 }, isServerless),
       { name: "allow", label: "Allowed clients (optional)", placeholder: "10.0.0.0/8, 127.0.0.1/32", hint: "Without a list, any address may connect." },
-      { name: "lower_case", label: "Ignore the letter case of table names", checkbox: true,
+      { name: "lower_case", label: "Ignore the letter case of table names", checkbox: true, when: (values) => values.engine_version !== kPostgresql,
         hint: "Sets lower_case_table_names to 1, as on Windows. It cannot be changed later." },
       { name: "protect", label: "Turn on deletion protection", checkbox: true },
     ],

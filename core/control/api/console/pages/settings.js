@@ -88,9 +88,9 @@ export function showSettings() {
     ["Data API", onOrOff(config.data_api)], ["Deletion protection", onOrOff(isProtected)],
     ["Local write forwarding", onOrOff(config.local_write_forwarding)], ["Global write forwarding", onOrOff(config.global_write_forwarding)],
     ["Side effects", config.side_effects ? "on" : "paused"],
-    ["Engine version", state.status.engine_version], ["Engine mode", config.engine_mode],
+    ["Engine", state.status.engine], ["Engine version", state.status.engine_version], ["Engine mode", config.engine_mode],
     ["Encryption at rest", encryptionText(state.status.encryption)]]));
   show($("security-actions"), actionButton("Reset the master password…", "admin", resetPassword), actionButton("Change the access…", "admin", changeAccess),
-    ...(state.status.engine_version === kNewestVersion ? [] : [actionButton(`Upgrade to ${kNewestVersion}…`, "admin", upgradeEngine)]));
+    ...(state.status.engine_version === "8.0" ? [actionButton(`Upgrade to ${kNewestVersion}…`, "admin", upgradeEngine)] : []));
   showTags();
 }
