@@ -11,8 +11,8 @@ tree="$out/sixfold-$version"
 
 rm -rf "$out"/sixfold*
 mkdir -p "$tree/bin"
-for program in sixfoldd sixfoldctl sixfold-backup sixfold-compute sixfold-migrate sixfold-proxy sixfold-publisher \
-    sixfold-rds-api sixfold-read-server sixfold-replicator sixfold-storage; do
+for program in sixfoldd sixfoldctl sixfold-backup sixfold-compute sixfold-migrate sixfold-postgres sixfold-proxy \
+    sixfold-publisher sixfold-rds-api sixfold-read-server sixfold-replicator sixfold-storage; do
   cp "$build/bin/$program" "$tree/bin"
 done
 cp -r README.md CHANGELOG.md docs packaging "$tree"

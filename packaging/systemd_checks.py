@@ -236,6 +236,16 @@ def the_journal_has_no_errors_or_passwords():
     assert failed_units == "", failed_units
 
 
+def a_postgresql_cluster_keeps_its_data_across_a_failover():
+    def psql(statement):
+        return run("sixfoldctl", "--cluster", "pg", "sql", "--execute", statement)
+    run("sixfoldctl", "cluster", "create", "pg", "--engine", "aurora-postgresql", "--instances", "2")
+    psql("CREATE TABLE kept AS SELECT 4242 AS id")
+    run("sixfoldctl", "--cluster", "pg", "failover")
+    assert "4242" in psql("TABLE kept")
+    run("sixfoldctl", "cluster", "delete", "pg", "--skip-final-snapshot")
+
+
 FIRST_BOOT = (
     the_service_is_ready,
     the_master_user_can_log_in,
@@ -250,6 +260,7 @@ FIRST_BOOT = (
     data_survives_a_restart,
     an_upgrade_replaces_the_processes,
     the_journal_has_no_errors_or_passwords,
+    a_postgresql_cluster_keeps_its_data_across_a_failover,
     init_grows_the_running_cluster,
 )
 BOOTS = (
