@@ -43,6 +43,7 @@ class Stage:
 STAGES = {
     "test-slow-control": Stage("build-slow", NOTES),
     "test-slow-hosts": Stage("build-slow", NOTES),
+    "test-slow-postgresql": Stage("build-slow", NOTES),
     "test-slow-replication": Stage("build-slow", NOTES),
     "test-slow-storage": Stage("build-slow", NOTES),
     "test-browser": Stage("programs", NOTES),

@@ -68,7 +68,7 @@ KINDS_OF_TIER = {"test": tuple(kind for kind in KINDS if kind not in SLOW_SQL_KI
                  "long-sim": ("sim",), "check": ("unit", "sim", "sql", "integration"),
                  "sanitize": ("unit", "sim", "sql", "integration")}
 # The subjects of each part. A subject is a directory of test/integration, or else a kind. "control" has all the others.
-PARTS = {"control": (), "hosts": ("failover", "hosts", "multi_writer", "peer", "remote"),
+PARTS = {"control": (), "hosts": ("failover", "hosts", "multi_writer", "peer", "remote"), "postgresql": ("postgresql",),
          "replication": ("binlog", "forwarding", "global", "migration", "replica"),
          "storage": ("encryption", "recovery", "storage", "unit")}
 # These jobs simulate so many hosts that they need all cores of a small machine.

@@ -12,9 +12,9 @@ import subprocess
 import time
 import unittest
 
-from lib import network_filesystem
 from lib.cluster import alive, eventually
 from lib.fake_client import FakeClient
+from lib.services import network_filesystem
 from lib.skips import MachineLimit
 from lib.test_case import IntegrationTest, check, enter_mount_namespace, sanitize
 

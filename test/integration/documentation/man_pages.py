@@ -45,7 +45,7 @@ class ManPages(IntegrationTest):
 
     def test_every_option_is_in_the_manual(self):
         for program in ("sixfoldd", "sixfold-storage", "sixfold-compute", "sixfold-proxy", "sixfold-backup", "sixfold-rds-api", "sixfold-publisher",
-                        "sixfold-replicator", "sixfold-read-server"):
+                        "sixfold-replicator", "sixfold-read-server", "sixfold-postgres"):
             options, _ = self.help(program)
             self.assertTrue(options, program)
             manual = self.manual(program)

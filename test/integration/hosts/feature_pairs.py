@@ -34,7 +34,7 @@ def pairs_of(configuration):
 class Coverage(IntegrationTest):
     def test_each_pair_is_tested_or_a_conflict(self):
         rows = re.findall(r"\{Feature::(\w+),\s*Feature::(\w+),", (ROOT / "core/cluster/config/feature_conflicts.cc").read_text())
-        conflicts = {frozenset(NAMES_IN_CODE[name] for name in row) for row in rows if "kNoBackup" not in row}
+        conflicts = {frozenset(NAMES_IN_CODE[name] for name in row) for row in rows if not {"kNoBackup", "kPostgresql"} & set(row)}
         conflicts.add(frozenset({features.blue_green, features.backtrack}))  # A deployment needs the binary log.
         self.assertEqual(pairs_of(ALL).difference(*map(pairs_of, CONFIGURATIONS.values())), conflicts)
 

@@ -15,7 +15,7 @@ class PromotionTest : public testing::Test {
   void SetUp() override {
     cluster_.StartAll();
     previous_writer_ = *OpenVolumeWriter(cluster_.Options());
-    ASSERT_EQ(instance_.OpenReader(30'000), OkStatus());
+    ASSERT_EQ(instance_.OpenReader(), OkStatus());
     ASSERT_TRUE(WaitFor(
         [&] { return instance_.backtrack_guard().Examine(instance_.Progress().applied).ok(); }));
   }

@@ -64,12 +64,13 @@ MYSQL_84 = CondaProgram("MySQL84", "mysqld", ["mysql-server=8.4", "mysql-client=
 # The recorded requests are those of this version of the provider, which an OpenTofu on PATH would lack.
 OPENTOFU = CondaProgram("OpenTofu", "tofu", ["opentofu", "terraform-provider-aws=6.46"], "deps-services", on_path=False)
 ANSIBLE = CondaProgram("Ansible", "ansible-playbook", ["ansible", "boto3"], "deps-services", on_path=False)
+PGVECTOR = CondaProgram("pgvector", "postgres", ["pgvector", "postgresql=15"], "deps-services", on_path=False)
 COMPOSE = CondaProgram("Compose", "docker-compose", ["docker-compose"], "test-image", on_path=False)
 KUBERNETES = CondaProgram("Kubernetes", "helm", ["kubernetes-helm", "kubernetes-server", "kubernetes-client"], "test-image", on_path=False)
 
 
 def main(names):
-    programs = {program.title.lower(): program for program in (MINIO, MOTO, VAULT, MYSQL_57, MYSQL_84, OPENTOFU, ANSIBLE, COMPOSE, KUBERNETES)}
+    programs = {program.title.lower(): program for program in (MINIO, MOTO, VAULT, MYSQL_57, MYSQL_84, OPENTOFU, ANSIBLE, PGVECTOR, COMPOSE, KUBERNETES)}
     if not names or not set(names) <= programs.keys():
         return f"usage: conda_programs.py [{' | '.join(programs)}]..."
     failures = [f"{programs[name].title} could not be installed, so the tests that need it cannot run: {reason}"
