@@ -2436,6 +2436,7 @@ paths:
                 required: [ok, parameters]
                 properties:
                   ok: {type: boolean}
+                  instance: {type: string}
                   parameters:
                     type: array
                     items: {$ref: "#/components/schemas/InstanceParameter"}

@@ -141,9 +141,7 @@ void ControlRequests::RunInBackground(const Reply& reply,
 void ControlRequests::RunStatements(const Reply& reply, Statements statements) {
   const Postmaster* const postmaster = parts_.instance.postmaster();
   if (postmaster == nullptr)
-    return reply(EncodeRefusal(
-        Unavailable("instance {} is not the writer, and only the writer runs PostgreSQL",
-                    parts_.instance.id())));
+    return reply(EncodeRefusal(Unavailable("it is a reader, and only the writer runs PostgreSQL")));
   RunInBackground(reply, [postmaster, statements]() -> StatusOr<std::string> {
     ASSIGN_OR_RETURN(AdminSession session, postmaster->OpenSession(kAdminStatementTimeoutMs));
     return statements(session);

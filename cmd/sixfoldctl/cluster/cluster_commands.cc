@@ -60,6 +60,7 @@ std::string CopiedClusterText(const JsonObject& result) {
   std::string text = AvailableClusterText(result);
   if (!cluster.value(Json::json_pointer("/config/side_effects"), true))
     text += "\n" + PausedSideEffectsText(cluster.value("id", ""));
+  if (cluster.value("engine", kDefaultEngine.name) != kDefaultEngine.name) return text;
   return text + "\nif the data came from a replica, it replicates again only after START REPLICA";
 }
 

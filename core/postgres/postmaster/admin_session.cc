@@ -22,7 +22,11 @@ StatusOr<AdminSession> AdminSession::Open(const ClientChannel& channel,
                                           const std::string& directory, uint64_t timeout_ms) {
   auto session = Connect(channel, directory, "postgres");
   if (!session.ok()) session = Connect(channel, directory, "template1");  // A user can drop either.
-  RETURN_IF_ERROR(session.status());
+  if (!session.ok())
+    return Unavailable(
+        "{}. Sixfold needs a free connection slot, the superuser {}, and access to "
+        "the database postgres or template1",
+        MessageOf(session.status()), kAdminRole);
   // The settings of the database and of ALTER SYSTEM must not affect the statements.
   for (const std::string& setting :
        {std::string("search_path = pg_catalog"), std::string("default_transaction_read_only = off"),
@@ -41,9 +45,10 @@ StatusOr<AdminSession> AdminSession::Connect(const ClientChannel& channel,
                    topology::ListenUnix(own / ".s.PGSQL.5432", SOCK_STREAM));
   // The directory's own path may be too long for a socket.
   const UniqueFd opened(::open(own.path().c_str(), O_PATH | O_CLOEXEC));
-  const std::string options =
-      fmt::format("host=/proc/self/fd/{} port=5432 user={} dbname={} client_encoding=UTF8",
-                  opened.get(), kAdminRole, database);
+  const std::string options = fmt::format(
+      "host=/proc/self/fd/{} port=5432 user={} dbname={} client_encoding=UTF8 "
+      "options='--session_preload_libraries= --local_preload_libraries='",
+      opened.get(), kAdminRole, database);
   AdminSession session(Connection(PQconnectStart(options.c_str()), PQfinish));
   UniqueFd socket(::accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
   if (!socket.valid()) return session.LastError();

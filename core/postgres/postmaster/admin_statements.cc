@@ -35,6 +35,9 @@ StatusOr<std::string> ResetMasterPassword(AdminSession& session, const std::stri
           " ROLE %I SUPERUSER CREATEDB CREATEROLE REPLICATION BYPASSRLS LOGIN CONNECTION LIMIT -1 "
           "VALID UNTIL 'infinity' PASSWORD %L",
       user, verifier));
+  // These settings of a role can prevent its login.
+  for (const char* setting : {"session_preload_libraries", "local_preload_libraries"})
+    RETURN_IF_ERROR(session.ExecuteFormatted("ALTER ROLE %I RESET %I", user, setting));
   return FormatJsonLossy(
       nlohmann::ordered_json{{"ok", true}, {"account", user}, {"notes", nlohmann::json::array()}});
 }

@@ -15,6 +15,7 @@ TextMap FixedSettings() {
       {"wal_init_zero", "off"},
       {"wal_recycle", "off"},
       {"recovery_init_sync_method", "syncfs"},
+      {"synchronous_standby_names", ""},  // The copies take the place of standbys.
       // After a crash, the cluster chooses the next writer.
       {"restart_after_crash", "off"},
       {"data_sync_retry", "off"},

@@ -62,6 +62,11 @@ class Clients(PostgresqlTest):
             with self.assertRaisesRegex(psycopg2.OperationalError, message):
                 self.server.connect(endpoint)
 
+    def test_a_reader_refuses_the_commands_that_need_postgresql(self):
+        for command in (("parameter", "list"), ("parameter", "show", "work_mem"), ("session", "list")):
+            done = self.server.ctl(*command, "--instance", self.reader(), check=False)
+            self.assertEqual((done.returncode, "only the writer runs PostgreSQL" in done.stderr), (1, True), done.stderr)
+
     def test_pgbench_connects_for_each_transaction(self):
         self.assert_succeeds(run_client(self.server.address(), "pgbench", "--initialize"))
         self.assertIn("processed: 120/120", self.assert_succeeds(run_client(self.server.address(), "pgbench", "-C", "-c", 12, "-j", 4, "-t", 10)))
@@ -106,7 +111,10 @@ class Clients(PostgresqlTest):
         def reset(password):
             subprocess.run([self.server.programs / "sixfoldctl", "--config", self.server.config_path, "password", "set"], input=password, text=True,
                            check=True, capture_output=True)
-        self.server.query("ALTER ROLE admin NOLOGIN NOSUPERUSER")
+        self.server.query("ALTER ROLE ALL SET session_preload_libraries = missing")
+        reset("secret")  # The instance's own login ignores that setting.
+        self.server.query("ALTER ROLE ALL RESET ALL", "ALTER ROLE admin SET session_preload_libraries = missing",
+                          "ALTER ROLE admin NOLOGIN NOSUPERUSER", options="-c session_preload_libraries=")
         reset("it's \\ 100%")
         self.assertEqual(self.server.query("SHOW is_superuser", password="it's \\ 100%"), [("on",)])
         reset("secret")

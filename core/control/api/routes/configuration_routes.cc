@@ -118,8 +118,9 @@ void ShowParameters(Exchange& call) {
 }
 
 void ShowInstanceParameters(Exchange& call) {
-  call.cluster->supervisor.instances().SendRequest(
-      call.name, EncodeCommand(messages::ParametersCommand{}), DocumentReply(call));
+  call.cluster->supervisor.instances().SendCommand(call.name,
+                                                   EncodeCommand(messages::ParametersCommand{}),
+                                                   /*timeout_ms=*/5'000, DocumentReply(call));
 }
 
 void ChangeParameters(Exchange& call) { ModifyWithBody(call, {{"parameters", call.body}}); }
