@@ -140,8 +140,10 @@ class Server(AwsTest):
             del cluster.config["rds_api"]
             cluster.rewrite(lambda config: None)
             self.assertIn("RDS API: disabled", cluster.ctl("apply").stdout)
-            with self.assertRaises(botocore.exceptions.ConnectionError):
+            # A process that is still exiting resets the connection instead of refusing it.
+            with self.assertRaises((botocore.exceptions.ConnectionError, botocore.exceptions.ConnectionClosedError)):
                 sts.get_caller_identity()
+            eventually(lambda: self.assertRaises(botocore.exceptions.ConnectionError, sts.get_caller_identity) or True, what="the closed port")
 
     def test_tls_is_required_off_loopback(self):
         with self.cluster(fakes=True) as cluster:
