@@ -19,3 +19,4 @@ clusters:
     endpoints:
       # Debian's own PostgreSQL service uses the port 5432.
       - {name: pg, type: cluster, listen: "127.0.0.1:6432"}
+      - {name: pg-ro, type: reader, listen: "127.0.0.1:6433"}

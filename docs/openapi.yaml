@@ -2591,8 +2591,13 @@ paths:
     get:
       tags: [monitoring]
       operationId: listEngineParameters
-      summary: List the system variables that a parameter group can set
+      summary: List the parameters that a parameter group can set
       x-role: viewer
+      parameters:
+        - name: family
+          in: query
+          schema: {type: string, default: aurora-mysql8.4}
+          description: An engine followed by a major version. Without a version, it means the newest installed one.
       responses:
         "200":
           description: The list is sorted by name.
@@ -2614,6 +2619,8 @@ paths:
                         dynamic: {type: boolean}
                         allowed: {type: string}
                         has_effect: {type: boolean}
+                        description: {type: string}
+                  versions: {type: array, items: {type: string}, description: The installed major versions of PostgreSQL.}
         default: {$ref: "#/components/responses/Error"}
 
   /v1/parameters:
@@ -3537,6 +3544,7 @@ components:
         used_by: {type: array, items: {type: string}, description: "Cluster IDs, or instances as <cluster>/<instance>."}
         parameters: {$ref: "#/components/schemas/StringMap"}
         apply_methods: {$ref: "#/components/schemas/StringMap"}
+        engine: {$ref: "#/components/schemas/Engine"}
         engine_version: {type: string, description: The version of the group's family in the RDS API.}
         tags: {$ref: "#/components/schemas/StringMap"}
 

@@ -31,13 +31,32 @@ Dispatcher::Dispatcher(EventLoop& loop, const Clock& clock, const ClusterConfig&
       open_file_limit_(OpenFileLimit()) {}
 Dispatcher::~Dispatcher() = default;
 
+CancelRequests::Events Dispatcher::CancelEvents() {
+  const auto instances = [this] {
+    std::vector<std::string> ids;
+    for (const topology::Member& member : view_.topology().members)
+      if (member.state == topology::MemberState::kUp) ids.push_back(member.id);
+    return ids;
+  };
+  const auto deliver = [this](Client copy, const std::string& instance) {
+    copy.endpoint = DirectEndpoint(instance);
+    Deliver(&copy);
+  };
+  return {std::bind_front(&Dispatcher::Admit, this), instances, deliver};
+}
+
 bool Dispatcher::HasRoomFor(const Client& client) const {
   // The kernel assigns the lowest free descriptor, so all below this one are in use.
   return static_cast<uint64_t>(client.fd.get()) + kReservedFiles < open_file_limit_;
 }
 
 void Dispatcher::AdmitNew(Client client) {
-  if (HasRoomFor(client)) return Admit(std::move(client));
+  if (HasRoomFor(client)) {
+    const EndpointType type = client.endpoint->config.type;
+    const bool may_cancel = config_.engine->client_speaks_first() &&
+                            (type == EndpointType::kReader || type == EndpointType::kCustom);
+    return may_cancel ? cancel_requests_.Inspect(std::move(client)) : Admit(std::move(client));
+  }
   if (!std::exchange(warned_of_file_limit_, true))
     log::Warning(
         "refusing new clients with error 1040 while the open-file limit of {} is nearly reached. "
@@ -84,7 +103,7 @@ Endpoint* Dispatcher::DirectEndpoint(const std::string& instance) {
 }
 
 bool Dispatcher::idle() const {
-  return waiting_.empty() &&
+  return waiting_.empty() && cancel_requests_.idle() &&
          std::ranges::none_of(relays_, [](const auto& entry) { return entry.second.counted; }) &&
          std::ranges::all_of(channels_,
                              [](const auto& entry) { return entry.second->pending() == 0; });

@@ -21,6 +21,7 @@
 #include "core/base/runtime/event_loop.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/topology/client_refusal.h"
+#include "proxy/cancel_requests.h"
 #include "proxy/handoff_channel.h"
 #include "proxy/instance_view.h"
 #include "proxy/relay.h"
@@ -75,6 +76,7 @@ class Dispatcher {
     bool counted = false;
   };
 
+  CancelRequests::Events CancelEvents();
   void Reroute(const topology::Topology& topology);
   /// Returns true if the client should try another host, because this one cannot reach the writer.
   bool NeedsOtherHost(const Client& client) const;
@@ -103,6 +105,7 @@ class Dispatcher {
   topology::ClientRefuser refuser_{loop_, *config_.engine};
   WriterFinder finder_{loop_, clock_, config_, [this](const auto& routes) { Reroute(routes); }};
   InstanceView view_{config_, clock_, finder_.prober()};
+  CancelRequests cancel_requests_{loop_, CancelEvents()};
   std::map<std::string, std::unique_ptr<Endpoint>> direct_endpoints_;  // By instance.
   std::map<std::string, std::unique_ptr<HandoffChannel>> channels_;
   bool retired_ = false;

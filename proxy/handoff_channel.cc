@@ -4,6 +4,7 @@
 
 #include "core/base/check.h"
 #include "core/base/log.h"
+#include "core/cluster/topology/listeners.h"
 #include "core/cluster/topology/unix_socket.h"
 #include "proxy/endpoint.h"
 
@@ -78,7 +79,9 @@ Status HandoffChannel::Receive(Received* received) {
 Status HandoffChannel::AcceptReturned(topology::Handoff handoff) {
   Client client;
   client.endpoint = find_endpoint_(handoff.endpoint);
-  const bool known = client.endpoint != nullptr && handoff.session.valid();
+  // Only an instance's own connection to the writer comes without a session.
+  const bool known = client.endpoint != nullptr &&
+                     (handoff.session.valid() || handoff.endpoint == topology::kInternalEndpoint);
   RETURN_IF_ERROR(topology::SendReply(socket_.get(),
                                       {handoff.id, known ? topology::HandoffVerdict::kAccepted
                                                          : topology::HandoffVerdict::kBadMessage}));

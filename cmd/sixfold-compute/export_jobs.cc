@@ -2,11 +2,11 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfold-compute/job_output.h"
 #include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/utc_time.h"
 #include "core/cluster/messages/backup_jobs.h"
+#include "core/instance/job_output.h"
 #include "core/instance/volume_engine.h"
 #include "core/server/export/table_exporter.h"
 #include "core/server/services/applied_configs.h"
@@ -70,7 +70,7 @@ StatusOr<Manifest> WriteTables(const messages::ExportJobRequest& request,
     const uint64_t now_ms = clock.MonotonicMillis();
     if (now_ms < next_report_ms) return OkStatus();
     next_report_ms = now_ms + kExportProgressIntervalMs;
-    return PrintProgress("writing the tables", done, total);
+    return instance::PrintProgress("writing the tables", done, total);
   };
   return TableExporter(volume->reader(), clock, destination, ExportOptionsOf(request), report)
       .Run();
@@ -113,12 +113,13 @@ StatusOr<nlohmann::json> DispatchExportJob(const ClusterConfig& cluster,
 }  // namespace
 
 int RunExportJob(const StatusOr<ClusterConfig>& cluster, const std::string& request) {
-  if (!cluster.ok()) return PrintOutcome(cluster.status());
+  if (!cluster.ok()) return instance::PrintOutcome(cluster.status());
   try {
-    return PrintOutcome(
+    return instance::PrintOutcome(
         DispatchExportJob(*cluster, ParseJsonText(request).get<messages::ExportJobRequest>()));
   } catch (const nlohmann::json::exception& error) {
-    return PrintOutcome(InvalidArgument("malformed request or manifest: {}", error.what()));
+    return instance::PrintOutcome(
+        InvalidArgument("malformed request or manifest: {}", error.what()));
   }
 }
 

@@ -3,8 +3,8 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfold-compute/job_output.h"
 #include "core/base/json_text.h"
+#include "core/instance/job_output.h"
 #include "core/server/variables/parameter_value.h"
 #include "core/server/variables/session_variables.h"
 #include "core/server/variables/variable_effects.h"
@@ -59,15 +59,16 @@ int DescribeParametersJob() {
                     {"allowed", AllowedValues(def)},
                     {"has_effect", HasEffect(def)}});
   }
-  return PrintOutcome(json{{"parameters", std::move(rows)}});
+  return instance::PrintOutcome(json{{"parameters", std::move(rows)}});
 }
 
 int CheckParametersJob(const std::string& values) {
   try {
-    return PrintOutcome(
+    return instance::PrintOutcome(
         WarningsAbout(ParseJsonText(values).get<std::map<std::string, std::string>>()));
   } catch (const json::exception& error) {
-    return PrintOutcome(InvalidArgument("expected a JSON object of strings: {}", error.what()));
+    return instance::PrintOutcome(
+        InvalidArgument("expected a JSON object of strings: {}", error.what()));
   }
 }
 

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "cmd/sixfold-postgres/embedded_library.h"
+#include "cmd/sixfold-postgres/parameter_jobs.h"
 #include "core/base/disk/private_files.h"
 #include "core/cluster/release/release.h"
 #include "core/instance/startup.h"
@@ -51,10 +52,22 @@ int main(int argc, char** argv) {
   CLI::App app{"Run one PostgreSQL instance of a Sixfold cluster. Normally started by sixfoldd."};
   app.set_version_flag("--version", sixfold::ThisRelease().ToString());
   std::string config_path, cluster_id, host, instance_id;
-  app.add_option("--config", config_path, "Path of the configuration file")->required();
+  app.add_option("--config", config_path, "Path of the configuration file");
   app.add_option("--cluster", cluster_id, "Cluster ID, if the file defines several clusters");
   app.add_option("--host", host, "Name of this host, if the cluster has several hosts");
-  app.add_option("--instance", instance_id, "ID of the instance to run")->required();
+  app.add_option("--instance", instance_id, "ID of the instance to run");
+  const auto* const describe = app.add_flag("--describe-parameters")
+                                   ->description("Print the possible parameters, then exit");
+  std::string values;
+  const auto* const check = app.add_option("--check-parameters", values,
+                                           "Validate a JSON object of parameters, then exit");
+  uint32_t version = 0;
+  app.add_option("--engine-version", version,
+                 "Major version for these two options (default: the newest installed one)");
   CLI11_PARSE(app, argc, argv);
+  if (*describe) return DescribeParametersJob(version);
+  if (*check) return CheckParametersJob(version, values);
+  if (config_path.empty()) return app.exit(CLI::RequiredError("--config"));
+  if (instance_id.empty()) return app.exit(CLI::RequiredError("--instance"));
   return Run(config_path, cluster_id, host, instance_id);
 }

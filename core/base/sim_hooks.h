@@ -80,6 +80,8 @@ enum class Canary {
   kTornPageCommitted,      // The first part of a split write of a page enters a commit.
   kSyncReturnsEarly,       // A sync of the files does not wait for commits that are in flight.
   kUnappliedRowsEvicted,   // The writer of the files forgets its changes before they are readable.
+  kRebaseKeepsNoBlocks,    // A reader of the files switches to a new snapshot without comparing.
+  kAnnouncedChangesMissed,  // A rebase ignores the range of a log that was announced in advance.
   kCount,
 };
 

@@ -93,7 +93,7 @@ class VolumeRole {
   storage::VolumeProgress Progress() const;
   /// Returns the replica lag in microseconds. If the writer's heartbeat is overdue, the result is
   /// at least the time since its last message. Returns 0 if the volume has never had a writer.
-  uint64_t LagMicros() const;
+  virtual uint64_t LagMicros() const;
   /// Returns the epoch under which this instance was promoted, or epoch 0 if it never was.
   Epoch WriterEpoch() const;
   /// Returns the last time (monotonic, in milliseconds) at which this writer was known to be able

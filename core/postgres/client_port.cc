@@ -4,7 +4,9 @@
 #include <sys/socket.h>
 
 #include "core/cluster/topology/instance_prober.h"
+#include "core/cluster/topology/listeners.h"
 #include "core/cluster/topology/unix_socket.h"
+#include "core/postgres/postmaster/settings.h"
 #include "core/protocol/proxy_header.h"
 
 namespace sixfold::postgres {
@@ -32,6 +34,8 @@ ClientMessage OriginOf(const protocol::ProxyHeader& header) {
   return origin;
 }
 
+std::string ReaderPeerName() { return fmt::format("{}:0", kReaderAddress); }
+
 }  // namespace
 
 ClientPort::ClientPort(EventLoop& loop, const Instance& instance, instance::ServerState& state,
@@ -44,10 +48,37 @@ Status ClientPort::Listen() {
                    topology::ListenUnix(cluster.HandoffSocket(instance_.id()), SOCK_SEQPACKET));
   accepting_ =
       loop_.WatchFd(listener_.get(), EventLoop::kRead, [this](unsigned) { AcceptProxy(); });
+  RETURN_IF_ERROR(ListenForStandby());
   if (!cluster.is_multi_host()) return OkStatus();
   instance::RelayPort::Events events{[this](UniqueFd socket) { AdoptRelayed(std::move(socket)); }};
   return relay_port_.emplace(loop_, instance_, state_, std::move(events))
       .Listen(cluster.FindInstance(instance_.id())->port);
+}
+
+Status ClientPort::ListenForStandby() {
+  ASSIGN_OR_RETURN(replication_listener_,
+                   topology::OpenListener({.name = "replication", .listen = {"127.0.0.1", 0}}));
+  const int listener = replication_listener_.get();
+  sockaddr_in address{};
+  socklen_t length = sizeof(address);
+  if (::getsockname(listener, reinterpret_cast<sockaddr*>(&address), &length) != 0)
+    return ErrnoStatus(errno, "getsockname");
+  replication_port_ = ntohs(address.sin_port);
+  accepting_standby_ = loop_.WatchFd(listener, EventLoop::kRead, [this, listener](unsigned) {
+    standby_connection_.Reset(::accept4(listener, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+    ForwardStandby();
+  });
+  return OkStatus();
+}
+
+/// If the handoff fails, the connection is closed, and the standby opens another one.
+void ClientPort::ForwardStandby() {
+  if (!standby_connection_.valid() || proxies_.empty()) return;
+  const UniqueFd socket = std::move(standby_connection_);
+  const topology::Handoff handoff{.id = next_handoff_++,
+                                  .endpoint = std::string(topology::kInternalEndpoint),
+                                  .client_address = ReaderPeerName()};
+  topology::SendClient(proxies_.back().socket.get(), handoff, socket.get()).IgnoreError();
 }
 
 void ClientPort::AcceptProxy() {
@@ -57,10 +88,14 @@ void ClientPort::AcceptProxy() {
   proxy->readable = loop_.WatchFd(proxy->socket.get(), EventLoop::kRead, [this, proxy](unsigned) {
     if (!ReceiveClient(proxy->socket.get())) proxies_.erase(proxy);
   });
+  ForwardStandby();
 }
 
 HandoffVerdict ClientPort::CheckAdmission(bool expects_writer) const {
-  if (!state_.accepts_clients() || state_.promoting() || (expects_writer && !instance_.is_writer()))
+  // A reader keeps serving during a promotion, which may be refused, until its standby is stopped.
+  const bool is_writer = instance_.is_writer();
+  if (!state_.accepts_clients() || !instance_.is_serving() ||
+      (is_writer ? state_.promoting() : expects_writer))
     return HandoffVerdict::kNotReady;
   return sessions_.has_room() ? HandoffVerdict::kAccepted : HandoffVerdict::kTooMany;
 }
@@ -69,23 +104,25 @@ bool ClientPort::ReceiveClient(int proxy) {
   auto event = topology::ReceiveHandoff(proxy);
   if (!event.ok() || !event->has_value()) return event.ok();
   auto* const handoff = std::get_if<topology::Handoff>(&**event);
-  if (handoff == nullptr) return false;  // This process hands no client back.
+  if (handoff == nullptr) return true;  // It is the reply to ForwardStandby().
   const HandoffVerdict verdict = handoff->session.valid() ? HandoffVerdict::kNotRestored
                                                           : CheckAdmission(handoff->expects_writer);
   if (verdict != HandoffVerdict::kAccepted)
     return topology::SendReply(proxy, {handoff->id, verdict}).ok();
   topology::InstanceStatusWriter& status = state_.status_page();
+  const bool is_reader = handoff->client_address == ReaderPeerName();
   NewClient client{.socket = std::move(handoff->client),
-                   .origin = {.address_bytes = sizeof(sockaddr_storage)},
-                   .endpoint_index = status.BeginSession(handoff->endpoint)};
+                   .origin = {.address_bytes = sizeof(sockaddr_storage)}};
+  if (is_reader) client.origin = OriginOf({.address = kReaderAddress});
+  if (!is_reader) client.endpoint_index = status.BeginSession(handoff->endpoint);
   const bool is_confirmed = topology::SendReply(proxy, {handoff->id, verdict}).ok();
   if (is_confirmed) ++status.page().confirmed_handoffs;
   auto* const address = reinterpret_cast<sockaddr*>(&client.origin.address);
   if (is_confirmed &&
-      ::getpeername(client.socket.get(), address, &client.origin.address_bytes) == 0)
-    Serve(std::move(client));
-  else
-    status.EndSession(client.endpoint_index);
+      (is_reader || ::getpeername(client.socket.get(), address, &client.origin.address_bytes) == 0))
+    sessions_.Add(std::move(client));
+  else if (client.endpoint_index)
+    status.EndSession(*client.endpoint_index);
   return is_confirmed;
 }
 
@@ -98,18 +135,10 @@ void ClientPort::AdoptRelayed(UniqueFd socket) {
   if (!header.ok() || CheckAdmission(header->expects_writer) != HandoffVerdict::kAccepted ||
       ::send(socket.get(), &topology::kRelayAccepted, 1, MSG_NOSIGNAL) != 1)
     return;
-  Serve({std::move(socket), OriginOf(*header), state_.status_page().BeginSession(""),
-         /*is_relayed=*/true});
-}
-
-void ClientPort::Serve(NewClient client) {
-  if (const Postmaster* const postmaster = instance_.postmaster())
-    return sessions_.Add(std::move(client), postmaster->channel());
-  state_.status_page().EndSession(client.endpoint_index);
-  refuser_.Refuse(std::move(client.socket), topology::Refusal::kUnavailable,
-                  fmt::format("instance {} is a reader, and the readers of a PostgreSQL cluster "
-                              "serve no clients; connect to the cluster endpoint",
-                              instance_.id()));
+  NewClient client{.socket = std::move(socket), .origin = OriginOf(*header), .is_relayed = true};
+  if (header->address != kReaderAddress)
+    client.endpoint_index = state_.status_page().BeginSession("");
+  sessions_.Add(std::move(client));
 }
 
 }  // namespace sixfold::postgres

@@ -1,6 +1,8 @@
 // ClientPort receives clients from the proxy of this host (docs/internals/formats/handoff.md), and
-// from the relays of other hosts. On the writer, it gives them to ClientSessions. A reader refuses
-// the clients of its instance endpoint with the reason.
+// from the relays of other hosts, and gives them to ClientSessions.
+//
+// The standby of a reader connects to a port on the loopback address. ClientPort hands that socket
+// to the proxy, which leads it to the writer like a client of the internal endpoint.
 //
 // All methods run on the main loop.
 #pragma once
@@ -8,7 +10,6 @@
 #include <list>
 #include <optional>
 
-#include "core/cluster/topology/client_refusal.h"
 #include "core/cluster/topology/handoff.h"
 #include "core/instance/relay_port.h"
 #include "core/instance/server_state.h"
@@ -23,8 +24,9 @@ class ClientPort {
   ClientPort(EventLoop& loop, const Instance& instance, instance::ServerState& state,
              ClientSessions& sessions);
 
-  /// Opens the handoff socket and, on several hosts, the TCP port.
+  /// Opens the handoff socket, the port for the standby and, on several hosts, the one for relays.
   Status Listen();
+  uint16_t replication_port() const { return replication_port_; }
 
  private:
   struct Proxy {
@@ -37,17 +39,23 @@ class ClientPort {
   bool ReceiveClient(int proxy);
   void AdoptRelayed(UniqueFd socket);
   topology::HandoffVerdict CheckAdmission(bool expects_writer) const;
-  void Serve(NewClient client);
+  Status ListenForStandby();
+  /// Hands the standby's connection over as soon as a proxy is connected.
+  void ForwardStandby();
 
   EventLoop& loop_;
   const Instance& instance_;
   instance::ServerState& state_;
   ClientSessions& sessions_;
-  topology::ClientRefuser refuser_{loop_, kPostgresqlEngine};
   UniqueFd listener_;
   EventLoop::Watch accepting_;
   std::list<Proxy> proxies_;
   std::optional<instance::RelayPort> relay_port_;
+  UniqueFd replication_listener_;
+  uint16_t replication_port_ = 0;
+  EventLoop::Watch accepting_standby_;
+  UniqueFd standby_connection_;
+  uint64_t next_handoff_ = 1;
 };
 
 }  // namespace sixfold::postgres

@@ -14,8 +14,8 @@ constexpr size_t kMaxQueuedClients = 4'096;
 }  // namespace
 
 ClientSessions::ClientSessions(EventLoop& loop, const Clock& clock,
-                               topology::InstanceStatusWriter& status)
-    : loop_(loop), clock_(clock), status_(status) {
+                               topology::InstanceStatusWriter& status, const ClientChannel& channel)
+    : loop_(loop), clock_(clock), status_(status), channel_(channel) {
   slow_reader_check_ = loop_.Every(kSlowReaderCheckUs, [this] {
     for (const Session& session : running_)
       if (session.client.is_relayed) TolerateSlowReader(session.client.socket.get());
@@ -24,8 +24,7 @@ ClientSessions::ClientSessions(EventLoop& loop, const Clock& clock,
 
 bool ClientSessions::has_room() const { return queued_.size() < kMaxQueuedClients; }
 
-void ClientSessions::Add(NewClient client, const ClientChannel& channel) {
-  channel_ = &channel;
+void ClientSessions::Add(NewClient client) {
   if (offered_.empty()) ResetStall();
   queued_.push_back({std::move(client)});
   OfferQueued();
@@ -38,7 +37,7 @@ uint64_t ClientSessions::StalledMs() const {
 void ClientSessions::OfferQueued() {
   while (!queued_.empty() && offered_.size() < kMaxOfferedClients) {
     const Position session = queued_.begin();
-    auto pipe = channel_->PassClient(session->client.socket.get(), session->client.origin);
+    auto pipe = channel_.PassClient(session->client.socket.get(), session->client.origin);
     if (!pipe.ok()) {
       log::Warning("closing a new connection: {}", MessageOf(pipe.status()));
       Remove(queued_, session);
@@ -66,7 +65,7 @@ void ClientSessions::ReadPipe(Position session) {
 }
 
 void ClientSessions::Remove(std::list<Session>& list, Position session) {
-  status_.EndSession(session->client.endpoint_index);
+  if (const auto index = session->client.endpoint_index) status_.EndSession(*index);
   list.erase(session);
 }
 

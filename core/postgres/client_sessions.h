@@ -3,7 +3,7 @@
 #pragma once
 
 #include <list>
-#include <string>
+#include <optional>
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
@@ -15,20 +15,22 @@ namespace sixfold::postgres {
 struct NewClient {
   UniqueFd socket;
   ClientMessage origin{};
-  int endpoint_index = -1;  // The result of InstanceStatusWriter::BeginSession().
+  /// The result of InstanceStatusWriter::BeginSession(). A reader of the cluster is not counted.
+  std::optional<int> endpoint_index;
   bool is_relayed = false;
 };
 
 class ClientSessions {
  public:
   /// The references must outlive the object.
-  ClientSessions(EventLoop& loop, const Clock& clock, topology::InstanceStatusWriter& status);
+  ClientSessions(EventLoop& loop, const Clock& clock, topology::InstanceStatusWriter& status,
+                 const ClientChannel& channel);
 
   /// Returns false while too many clients are waiting for the postmaster.
   bool has_room() const;
-  /// Takes a client that the status page counts already. `channel` must outlive the session.
-  void Add(NewClient client, const ClientChannel& channel);
-  size_t size() const { return queued_.size() + offered_.size() + running_.size(); }
+  /// Takes a client that the status page counts already.
+  void Add(NewClient client);
+  size_t size() const { return status_.page().sessions; }
   /// Returns the time for which the postmaster has left all clients waiting, or 0.
   uint64_t StalledMs() const;
   /// Measures that time from now on, as after the postmaster was suspended.
@@ -50,7 +52,7 @@ class ClientSessions {
   EventLoop& loop_;
   const Clock& clock_;
   topology::InstanceStatusWriter& status_;
-  const ClientChannel* channel_ = nullptr;
+  const ClientChannel& channel_;
   std::list<Session> queued_;   // They wait for room in the channel.
   std::list<Session> offered_;  // They are in the channel.
   std::list<Session> running_;

@@ -7,18 +7,20 @@
 #include "core/base/log.h"
 #include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/messages/table_sizes.h"
+#include "core/postgres/counters.h"
 #include "core/postgres/postmaster/admin_statements.h"
 
 namespace sixfold::postgres {
 namespace {
 
 constexpr uint64_t kAdminStatementTimeoutMs = 10'000;
+constexpr size_t kMaxWaitingCounts = 16;
 constexpr useconds_t kDrainPollUs = 10'000;
 
 /// Shortens the shutdown that follows with a checkpoint, and lets the open transactions end.
-void AwaitQuietMoment(const Postmaster& postmaster, const Clock& clock, uint64_t timeout_ms) {
+void AwaitQuietMoment(const Instance& instance, const Clock& clock, uint64_t timeout_ms) {
   const uint64_t end_ms = clock.MonotonicMillis() + timeout_ms;
-  auto session = postmaster.OpenSession(timeout_ms);
+  auto session = instance.OpenSession(timeout_ms);
   if (!session.ok() || !session->Execute("CHECKPOINT").ok()) return;
   while (clock.MonotonicMillis() < end_ms && HasOpenTransactions(*session).value_or(false))
     ::usleep(kDrainPollUs);
@@ -70,13 +72,15 @@ bool ControlRequests::ServeRoleCommand(const ReceivedCommand& request, const Rep
 bool ControlRequests::ServeParameterCommand(const ReceivedCommand& request, const Reply& reply) {
   Instance& instance = parts_.instance;
   if (const auto configure = request.As<messages::ConfigureCommand>()) {
-    instance.Configure(*configure);
-    reply(EncodeSuccess(messages::ConfigureResult{instance.PendingChanges()}));
+    RunInBackground(reply, [&instance, configure]() -> StatusOr<std::string> {
+      RETURN_IF_ERROR(instance.Configure(*configure));
+      return EncodeSuccess(messages::ConfigureResult{instance.configuration().PendingChanges()});
+    });
   } else if (const auto check = request.As<messages::CheckParametersCommand>()) {
     RunInBackground(reply, [this, check] { return CheckParameters(*check); });
   } else if (request.Is<messages::ParametersCommand>()) {
-    RunStatements(reply, [&instance](AdminSession& session) {
-      return ListSettings(session, instance.ParameterSources(), instance.PendingChanges());
+    RunStatements(reply, [&configuration = instance.configuration()](AdminSession& session) {
+      return ListSettings(session, configuration.Sources(), configuration.PendingChanges());
     });
   } else {
     return false;
@@ -86,8 +90,7 @@ bool ControlRequests::ServeParameterCommand(const ReceivedCommand& request, cons
 
 bool ControlRequests::ServeAdminCommand(const ReceivedCommand& request, const Reply& reply) {
   if (request.Is<messages::CountersCommand>()) {
-    const uint64_t uptime_s = (parts_.clock.MonotonicMillis() - started_ms_) / 1000;
-    reply(EncodeSuccess(nlohmann::json{{"uptime_s", uptime_s}}));
+    Count(reply);
   } else if (request.Is<messages::TablesCommand>()) {
     reply(EncodeRefusal(CheckEngineHas(kPostgresqlEngine, Feature::kTableSizes)));
   } else if (const auto list = request.As<messages::SessionsCommand>()) {
@@ -107,25 +110,42 @@ bool ControlRequests::ServeAdminCommand(const ReceivedCommand& request, const Re
 }
 
 void ControlRequests::Drain(uint64_t timeout_ms, const Reply& reply) {
-  const Postmaster* const postmaster = parts_.instance.postmaster();
-  if (postmaster == nullptr) parts_.state.SetDraining(true);
-  if (postmaster == nullptr || timeout_ms == 0) return reply(EncodeSuccess());
-  RunInBackground(reply, [this, postmaster, timeout_ms] {
-    AwaitQuietMoment(*postmaster, parts_.clock, timeout_ms);
+  const bool is_writer = parts_.instance.is_writer();
+  if (!is_writer) parts_.state.SetDraining(true);
+  if (!is_writer || timeout_ms == 0) return reply(EncodeSuccess());
+  RunInBackground(reply, [this, timeout_ms] {
+    AwaitQuietMoment(parts_.instance, parts_.clock, timeout_ms);
     return EncodeSuccess();
   });
 }
 
 StatusOr<std::string> ControlRequests::CheckParameters(
     const messages::CheckParametersCommand& command) const {
+  const ParameterCatalog& catalog = parts_.instance.configuration().catalog();
   messages::ParameterFindings findings;
   TextMap values;
   for (const auto& [name, value] : command.parameters) {
-    findings.static_names.push_back(name);
+    if (!catalog.IsDynamic(name)) findings.static_names.push_back(name);
     if (value) values[name] = *value;
   }
-  RETURN_IF_ERROR(parts_.instance.CheckParameters(values));
+  RETURN_IF_ERROR(catalog.Check(values));
   return EncodeSuccess(findings);
+}
+
+void ControlRequests::Count(const Reply& reply) {
+  counter_replies_.push_back(reply);
+  if (counter_replies_.size() > kMaxWaitingCounts) {
+    counter_replies_.pop_back();
+    return reply(EncodeRefusal(Unavailable("PostgreSQL does not respond")));
+  }
+  if (counter_replies_.size() > 1) return;
+  const auto answer = std::make_shared<std::string>();
+  const uint64_t uptime_s = (parts_.clock.MonotonicMillis() - started_ms_) / 1000;
+  counting_worker_.Run([=, this] { *answer = DescribeCounters(parts_.instance, uptime_s); },
+                       [=, this] {
+                         for (const Reply& each : std::exchange(counter_replies_, {}))
+                           each(*answer);
+                       });
 }
 
 void ControlRequests::RunInBackground(const Reply& reply,
@@ -139,11 +159,8 @@ void ControlRequests::RunInBackground(const Reply& reply,
 }
 
 void ControlRequests::RunStatements(const Reply& reply, Statements statements) {
-  const Postmaster* const postmaster = parts_.instance.postmaster();
-  if (postmaster == nullptr)
-    return reply(EncodeRefusal(Unavailable("it is a reader, and only the writer runs PostgreSQL")));
-  RunInBackground(reply, [postmaster, statements]() -> StatusOr<std::string> {
-    ASSIGN_OR_RETURN(AdminSession session, postmaster->OpenSession(kAdminStatementTimeoutMs));
+  RunInBackground(reply, [this, statements]() -> StatusOr<std::string> {
+    ASSIGN_OR_RETURN(AdminSession session, parts_.instance.OpenSession(kAdminStatementTimeoutMs));
     return statements(session);
   });
 }

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "core/base/runtime/worker_thread.h"
 #include "core/instance/promoter.h"
@@ -44,14 +45,18 @@ class ControlRequests {
 
   void Drain(uint64_t timeout_ms, const Reply& reply);
   StatusOr<std::string> CheckParameters(const messages::CheckParametersCommand& command) const;
+  /// Serves the command `counters`. The requests that arrive during a count share its result.
+  void Count(const Reply& reply);
   void RunInBackground(const Reply& reply, std::function<StatusOr<std::string>()> job);
-  /// Runs statements in the background, or refuses the request if this is not the writer.
+  /// Runs statements in the background, or refuses the request if PostgreSQL is not running.
   void RunStatements(const Reply& reply, Statements statements);
 
   const Dependencies parts_;
   const uint64_t started_ms_ = parts_.clock.MonotonicMillis();
   instance::Promoter promoter_;
   WorkerThread worker_{parts_.loop};
+  WorkerThread counting_worker_{parts_.loop};  // A slow count must not delay the other commands.
+  std::vector<Reply> counter_replies_;
 };
 
 }  // namespace sixfold::postgres

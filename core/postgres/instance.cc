@@ -1,9 +1,9 @@
 #include "core/postgres/instance.h"
 
 #include <csignal>
-#include <set>
 
 #include "core/instance/instance_memory.h"
+#include "core/postgres/instance_list.h"
 #include "core/postgres/postmaster/settings.h"
 #include "storage/client/writer/quorum_writer.h"
 
@@ -30,11 +30,9 @@ Instance::Instance(const ClusterConfig& cluster, const InstanceConfig& self, Clo
       account_(account),
       page_(page),
       on_end_(std::move(on_end)),
-      directory_(cluster, self.id, account),
-      cluster_parameters_(cluster.parameters),
-      own_parameters_(self.parameters),
-      resources_(ResourcesOf(cluster, self)) {
+      directory_(cluster, self.id, account) {
   page_.memory_bytes = instance::EffectiveMemoryBytes(ResourcesOf(cluster, self).memory_bytes);
+  page_.engine_down = 1;
 }
 
 Status Instance::OpenReader() {
@@ -42,10 +40,19 @@ Status Instance::OpenReader() {
   RETURN_IF_ERROR(directory_.Create());
   RETURN_IF_ERROR(VolumeRole::OpenReader());
   page_.engine_version = ReadVersion().value_or(0);
-  MutexLock lock(mutex_);
-  const TextMap parameters = MergedParameters();
-  lock.Unlock();
-  return CheckParameters(parameters);  // This also shows whether a sandbox can be created.
+  ASSIGN_OR_RETURN(channel_, ClientChannel::Create());
+  ASSIGN_OR_RETURN(Installation installation, FindInstallation());
+  // This also shows whether a sandbox can be created.
+  ASSIGN_OR_RETURN(ParameterCatalog catalog,
+                   ParameterCatalog::Load(std::move(installation), directory_.path()));
+  configuration_.emplace(cluster(), *cluster().FindInstance(id()), std::move(catalog), directory_);
+  return configuration_->catalog().Check(configuration_->parameters());
+}
+
+void Instance::StartStandby(uint16_t replication_port, int64_t delay_us) {
+  standby_ = std::make_unique<StandbyRunner>(
+      Standby::Dependencies{clock(), reader(), volume(), replication_port, standby_status_},
+      std::bind_front(&Instance::PrepareLaunch, this), delay_us);
 }
 
 StatusOr<Installation> Instance::FindInstallation() const {
@@ -53,21 +60,19 @@ StatusOr<Installation> Instance::FindInstallation() const {
   return Installation::Find(recorded != 0 ? recorded : cluster().major_version);
 }
 
-Status Instance::CheckParameters(const TextMap& parameters) const {
-  RETURN_IF_ERROR(CheckNotFixed(parameters));
+StatusOr<Launch> Instance::PrepareLaunch() {
+  ASSIGN_OR_RETURN(page_.engine_version, ReadVersion());
   ASSIGN_OR_RETURN(const Installation installation, FindInstallation());
-  // With -C, PostgreSQL validates its options, prints one value and exits.
-  std::vector<std::string> command = {installation.PathOf("postgres"),
-                                      "-C",
-                                      "port",
-                                      "-D",
-                                      "/tmp",
-                                      "--config_file=/dev/null",
-                                      "--log_line_prefix="};
-  for (std::string& option : OptionsOf(parameters)) command.push_back(std::move(option));
-  const Status checked = Sandbox::Run({directory_.path(), command});
-  if (!absl::IsFailedPrecondition(checked)) return checked;
-  return InvalidArgument("PostgreSQL refuses the parameters: {}", MessageOf(checked));
+  ASSIGN_OR_RETURN(const Configuration::Run run, configuration_->BeginRun(has_failed_to_start_));
+  ++page_.engine_starts;
+  RETURN_IF_ERROR(PublishInstances());
+  page_.memory_bytes = instance::EffectiveMemoryBytes(run.resources.memory_bytes);
+  TextMap settings = SettingsOf(run.command_line);
+  settings.try_emplace("cluster_name", id());
+  return Launch{
+      directory_,          *channel_,
+      installation,        {account_.user, account_.group, &page_.busy, &page_.worker_progress},
+      std::move(settings), run.resources.max_connections};
 }
 
 Status Instance::AwaitApplied(Lsn lsn) {
@@ -79,62 +84,56 @@ Status Instance::AwaitApplied(Lsn lsn) {
 }
 
 Status Instance::BeginWriting() {
-  ASSIGN_OR_RETURN(page_.engine_version, ReadVersion());
-  ASSIGN_OR_RETURN(const Installation installation, FindInstallation());
-  MutexLock lock(mutex_);
-  const InstanceResources resources = started_resources_ = resources_;
-  const TextMap parameters = MergedParameters();
-  lock.Unlock();
-  page_.memory_bytes = instance::EffectiveMemoryBytes(resources.memory_bytes);
-  RETURN_IF_ERROR(directory_.WriteSettings(page_.memory_bytes, resources.max_connections));
-  RETURN_IF_ERROR(directory_.CopyCertificate().status());
-  const MountOptions mount{account_.user, account_.group, &page_.busy, &page_.worker_progress};
-  ASSIGN_OR_RETURN(postmaster_, Postmaster::Start({cluster(), reader(), writer(), directory_,
-                                                   installation, mount, parameters, on_end_}));
-  page_.engine_version = installation.major_version;
+  standby_->Suspend();
+  Status started = StartPrimary();
+  has_failed_to_start_ = !started.ok();
+  if (!started.ok()) standby_->Resume();
+  return started;
+}
+
+Status Instance::StartPrimary() {
+  ASSIGN_OR_RETURN(const Launch launch, PrepareLaunch());
+  ASSIGN_OR_RETURN(primary_,
+                   Primary::Start({cluster(), clock(), reader(), writer(), launch, on_end_}));
+  page_.engine_version = launch.installation.major_version;
   return OkStatus();
+}
+
+uint64_t Instance::LagMicros() const {
+  const uint64_t volume_lag_us = VolumeRole::LagMicros();
+  if (standby_ == nullptr || Progress().epoch.value() == 0) return volume_lag_us;
+  return std::max(volume_lag_us, standby_->LagMicros());
 }
 
 uint64_t Instance::lease_end_ms() const { return writer().lease_end_ms(); }
 
-TextMap Instance::MergedParameters() const {
-  TextMap merged = own_parameters_;
-  merged.insert(cluster_parameters_.begin(), cluster_parameters_.end());
-  return merged;
+StatusOr<AdminSession> Instance::OpenSession(uint64_t timeout_ms) const {
+  if (!is_serving()) return Unavailable("PostgreSQL is not running there; see the instance's log");
+  return AdminSession::Open(*channel_, directory_.path(), {timeout_ms});
 }
 
-void Instance::Configure(const messages::ConfigureCommand& command) {
-  MutexLock lock(mutex_);
-  cluster_parameters_ = command.cluster;
-  own_parameters_ = command.instance;
-  resources_ = ResourcesOf(cluster(), {.size_class = command.size_class});
+/// SIGHUP would end a postmaster that has not installed its handlers yet.
+void Instance::ReloadIfNeeded() {
+  if (!is_serving() || !needs_reload_.exchange(false)) return;
+  is_writer() ? primary_->sandbox().Signal(SIGHUP) : standby_->Signal(SIGHUP);
 }
 
-std::vector<std::string> Instance::PendingChanges() const {
-  if (!is_writer()) return {};
-  MutexLock lock(mutex_);
-  std::vector<std::pair<std::string, std::string>> differences;
-  std::ranges::set_symmetric_difference(MergedParameters(), postmaster_->parameters(),
-                                        std::back_inserter(differences));
-  std::set<std::string> names;
-  for (const auto& [name, value] : differences) names.insert(name);
-  if (resources_ != started_resources_) names.insert("class");
-  return {names.begin(), names.end()};
-}
-
-TextMap Instance::ParameterSources() const {
-  MutexLock lock(mutex_);
-  TextMap sources;
-  for (const auto& [name, value] : cluster_parameters_) sources[name] = "cluster";
-  for (const auto& [name, value] : own_parameters_) sources[name] = "instance";
-  return sources;
+Status Instance::Configure(const messages::ConfigureCommand& command) {
+  ASSIGN_OR_RETURN(const bool has_changed, configuration_->Update(command));
+  if (has_changed) needs_reload_ = true;
+  ReloadIfNeeded();
+  return OkStatus();
 }
 
 Status Instance::FollowCertificate() {
-  if (!is_writer()) return OkStatus();
   ASSIGN_OR_RETURN(const bool has_changed, directory_.CopyCertificate());
-  if (has_changed) postmaster_->sandbox().Signal(SIGHUP);
+  if (has_changed) needs_reload_ = true;
+  ReloadIfNeeded();
   return OkStatus();
+}
+
+Status Instance::PublishInstances() {
+  return directory_.WriteConfigFile(kInstancesFile, DescribeInstances(*this, clock()));
 }
 
 }  // namespace sixfold::postgres

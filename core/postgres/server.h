@@ -1,9 +1,11 @@
 // Server assembles sixfold-postgres, the process of one PostgreSQL instance, and runs its main
 // loop.
 //
-// The process does not outlive its PostgreSQL. It kills PostgreSQL and exits if a commit fails, if
+// A writer does not outlive its PostgreSQL. It kills PostgreSQL and exits if a commit fails, if
 // it is fenced, or if the postmaster stops accepting clients. While the writer's lease has lapsed,
 // PostgreSQL is suspended, because another writer may have changed the rows that it has cached.
+//
+// A reader restarts only its PostgreSQL if that fails or falls far behind.
 #pragma once
 
 #include <functional>
@@ -31,14 +33,22 @@ class Server {
   int Run();
 
  private:
+  void StartStandby();
+  void AnnounceReadiness();
   void WatchTimersAndSignals();
-  void CheckCertificate();
+  void StartMaintenance();
+  /// Does the periodic work that may block, on the background thread.
+  void Maintain();
+  void AdmitReaders(Primary& primary);
   void Tick();
   /// Returns the reason why the writer must give up its role, if there is one.
-  Status CheckWriter(Postmaster& postmaster);
+  Status CheckWriter(Primary& primary);
+  /// Returns the reason why a reader must restart PostgreSQL, if there is one.
+  Status CheckReader();
+  Status CheckPostmasterAccepts();
   /// Shuts PostgreSQL down with a checkpoint, calls `then`, and ends Run().
   void Stop(std::function<void()> then);
-  void OnPostmasterEnd();
+  void OnPrimaryEnd();
   void Finish(const Status& reason);
 
   const ClusterConfig cluster_;
@@ -51,8 +61,12 @@ class Server {
   std::optional<ClientPort> clients_;
   std::optional<ControlRequests> requests_;
   std::unique_ptr<topology::ControlServer> control_;
-  WorkerThread certificate_checker_{loop_};
-  bool is_checking_certificate_ = false;
+  WorkerThread maintainer_{loop_};
+  bool is_maintaining_ = false;
+  bool has_been_promoted_ = false;
+  uint64_t next_admission_ms_ = 0;  // Only `maintainer_` uses it.
+  /// Until this time, the instance may wait for its standby before it announces that it is ready.
+  std::optional<uint64_t> ready_by_ms_;
   instance::TickPace tick_pace_;
   EventLoop::Watch tick_;
   std::vector<EventLoop::Watch> watches_;

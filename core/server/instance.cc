@@ -27,16 +27,6 @@ Instance::~Instance() {
   CloseWriter();
 }
 
-std::vector<std::string> Instance::MemberIds() const {
-  std::vector<std::string> ids;
-  const auto topology = topology::ReadTopology(cluster().TopologyFile());
-  if (topology.ok())
-    for (const topology::Member& member : topology->members) ids.push_back(member.id);
-  if (ids.empty())
-    for (const InstanceConfig& instance : cluster().instances) ids.push_back(instance.id);
-  return ids;
-}
-
 bool Instance::AllowsSideEffects() const {
   const auto access = topology::ReadClusterAccess(topology::ClusterAccessFile(cluster().RunDir()));
   return access.ok() ? access->side_effects : cluster().side_effects;

@@ -46,9 +46,6 @@ class Instance final : public instance::VolumeRole {
 
   /// Returns the current value of ClusterConfig::side_effects. It reads a small file.
   bool AllowsSideEffects() const;
-  /// Returns the IDs of all current instances of the cluster, which can change while this process
-  /// runs. Reads the topology file, and falls back to the configuration if that fails.
-  std::vector<std::string> MemberIds() const;
 
   std::unique_ptr<txn::Transaction> BeginTransaction(const txn::TransactionOptions& options);
   /// Returns null unless this instance reads through read servers.

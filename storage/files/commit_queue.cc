@@ -70,10 +70,6 @@ void CommitQueue::Submit() {
   EvictApplied();
 }
 
-void CommitQueue::SubmitIfFull() {
-  if (open_bytes_ >= max_open_bytes_) Submit();
-}
-
 void CommitQueue::EvictApplied() {
   if (submitted_keys_.empty()) return;
   const Lsn applied = SIM_BROKEN(kUnappliedRowsEvicted) ? kMaxLsn : reader_.Progress().applied;

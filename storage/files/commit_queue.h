@@ -37,7 +37,7 @@ class CommitQueue {
 
   /// Submits the open commit, unless it is empty.
   void Submit();
-  void SubmitIfFull();
+  bool is_full() const { return open_bytes_ >= max_open_bytes_; }
   /// Forgets the changes that can be read from the volume now.
   void EvictApplied();
 

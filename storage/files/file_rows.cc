@@ -45,7 +45,7 @@ std::string FileKey(FileId id) {
 
 std::string BlockKey(const FileInfo& file, uint64_t block) {
   CHECK_LT(block, file.BlocksFor(kMaxFileBytes));
-  std::string key = file.kind == FileKind::kLog ? "~l" : "~b";
+  std::string key(file.kind == FileKind::kLog ? kLogKeysBegin : "~b");
   PutBigEndian64(&key, file.id.value());
   PutBigEndian32(&key, static_cast<uint32_t>(block));
   return key;

@@ -7,6 +7,7 @@
 //   "~f" <file ID>             kind (u8) | parent, mode, size (varints) | name
 //   "~b" <file ID> <number>    a block of 8 KiB
 //   "~l" <file ID> <number>    a block of 1 KiB of a log file
+//   "~c" <row number>          a row of the change list (change_list.h)
 // clang-format on
 //
 // A file ID is a u64 and a block number a u32, both big-endian. A block without a row contains
@@ -66,6 +67,8 @@ struct FileSystemState {
 inline constexpr std::string_view kStateKey = "~s";
 inline constexpr std::string_view kFileKeysBegin = "~f";
 inline constexpr std::string_view kFileKeysEnd = "~g";
+inline constexpr std::string_view kLogKeysBegin = "~l";
+inline constexpr std::string_view kLogKeysEnd = "~m";
 
 std::string FileKey(FileId id);
 std::string BlockKey(const FileInfo& file, uint64_t block);

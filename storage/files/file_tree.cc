@@ -12,16 +12,24 @@ FileInfo FileNode::Visible() const {
   return visible;
 }
 
+StatusOr<FileSystemState> ReadState(ReadView& view) {
+  RowView row;
+  ASSIGN_OR_RETURN(const bool exists, view.Get(kStateKey, &row));
+  return exists ? DecodeState(row.value) : FileSystemState();
+}
+
 FileTree::FileTree() {
   nodes_[kRootId].info = {.id = kRootId, .kind = FileKind::kDirectory, .mode = 0700};
 }
 
-StatusOr<FileTree> FileTree::Load(ReadView& view) {
+StatusOr<FileTree> FileTree::Load(ReadView& view, const FileSystemState& state) {
   FileTree tree;
   const auto cursor = view.NewCursor(kFileKeysBegin, kFileKeysEnd);
   RETURN_IF_ERROR(cursor->SeekForward(kFileKeysBegin));
   while (cursor->Valid()) {
     ASSIGN_OR_RETURN(const FileInfo file, DecodeFile(cursor->row().key, cursor->row().value));
+    if (file.id >= state.next_id)
+      return Corrupt("file {} has an ID that was never assigned", file.id.value());
     tree.nodes_[file.id].info = file;
     RETURN_IF_ERROR(cursor->Next());
   }
@@ -59,6 +67,15 @@ StatusOr<std::string> FileTree::PathOf(FileId directory, std::string_view name) 
     directory = node->info.parent;
   }
   return path;
+}
+
+StatusOr<FileNode*> FileTree::FindPath(std::string_view path) {
+  FileId directory = kRootId;
+  for (size_t slash; (slash = path.find('/')) != path.npos; path.remove_prefix(slash + 1)) {
+    ASSIGN_OR_RETURN(const FileNode* const node, FindChild(directory, path.substr(0, slash)));
+    directory = node->info.id;
+  }
+  return FindChild(directory, path);
 }
 
 std::vector<FileId> FileTree::Ids() const {

@@ -28,12 +28,15 @@ struct FileNode {
   FileInfo Visible() const;
 };
 
+/// Returns the state of an empty file system if the volume has none.
+StatusOr<FileSystemState> ReadState(ReadView& view);
+
 class FileTree {
  public:
   /// Creates a tree with an empty root directory.
   FileTree();
   /// Reads all files. Returns DataLoss if they do not form a tree, or the error of the view.
-  static StatusOr<FileTree> Load(ReadView& view);
+  static StatusOr<FileTree> Load(ReadView& view, const FileSystemState& state);
 
   /// Returns a node, which is valid until Erase(), or NotFound.
   StatusOr<FileNode*> Find(FileId id);
@@ -41,6 +44,8 @@ class FileTree {
   /// Returns the path of an entry of a directory, such as "base/1/1259". Returns NotFound if the
   /// directory does not exist, and InvalidArgument if the name is too long.
   StatusOr<std::string> PathOf(FileId directory, std::string_view name);
+  /// Returns the node that has such a path, or NotFound.
+  StatusOr<FileNode*> FindPath(std::string_view path);
   /// Returns the IDs of all nodes other than the root, in ascending order.
   std::vector<FileId> Ids() const;
 

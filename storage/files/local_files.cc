@@ -31,6 +31,12 @@ Status LocalFiles::Resize(FileId id, uint64_t size) const {
   return ErrnoStatus(errno, "resize a temporary file");
 }
 
+void LocalFiles::Discard(FileId id, uint64_t offset, uint64_t size) const {
+  if (const auto file = Open(id, O_WRONLY); file.ok())
+    (void)::fallocate(file->get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
+                      static_cast<off_t>(offset), static_cast<off_t>(size));
+}
+
 StatusOr<size_t> LocalFiles::Read(FileId id, uint64_t offset, std::span<char> out) const {
   ASSIGN_OR_RETURN(const UniqueFd file, Open(id, O_RDONLY));
   const ssize_t count = ::pread(file.get(), out.data(), out.size(), static_cast<off_t>(offset));

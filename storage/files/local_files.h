@@ -21,6 +21,8 @@ class LocalFiles {
   Status Create(FileId id) const;
   void Remove(FileId id) const;
   Status Resize(FileId id, uint64_t size) const;
+  /// Frees the space of a range, which may afterward contain zeros. Ignores errors.
+  void Discard(FileId id, uint64_t offset, uint64_t size) const;
   /// Returns the number of bytes read, which is less than requested only at the end of the file.
   StatusOr<size_t> Read(FileId id, uint64_t offset, std::span<char> out) const;
   /// Returns the number of bytes written, which is less than requested if the disk has filled up.

@@ -26,11 +26,10 @@ class VolumeFilesTest : public testing::Test {
   void Reload() {
     files_.reset();
     ASSERT_TRUE(volume_->WaitApplied(volume_->durable(), 10'000'000));
-    files_ = *VolumeFiles::Load(*volume_, *volume_,
-                                {.classify = ClassifyByName,
-                                 .is_space_short = [this] { return is_space_short_; },
-                                 .on_failure = [this](const Status&) { failure_.set_value(); },
-                                 .local_directory = local_.path()});
+    files_ = *VolumeFiles::Load(
+        *volume_, *volume_,
+        {.files = {ClassifyByName, [this] { return is_space_short_; }, local_.path()},
+         .on_failure = [this](const Status&) { failure_.set_value(); }});
   }
 
   std::future<Status> StartSync() {
@@ -212,7 +211,8 @@ TEST_F(VolumeFilesTest, FormatRemovesAnUnfinishedInitialization) {
   Create("f", page_, files_->CreateDirectory(kRootId, "d", 0700)->id);
   SyncAndReload();
   EXPECT_FALSE(files_->initialized());
-  files_->Format("label", "text");
+  files_->PutRow("label", "text");
+  files_->Format();
   files_->MarkInitialized();
   SyncAndReload();
   EXPECT_TRUE(files_->initialized());
@@ -229,7 +229,7 @@ TEST_F(VolumeFilesTest, ThreadsReadTheirOwnWrites) {
         const std::string written(kPageBytes, static_cast<char>(i));
         ASSERT_TRUE(files_->Write(id, 0, written).ok());
         ASSERT_EQ(i % 2 == 0 ? StartSync().get() : OkStatus(), OkStatus());
-        files_->Poll();
+        files_->Poll(0);
         std::string read(kPageBytes, '?');
         while (absl::IsUnavailable(files_->Read(id, 0, read).status())) continue;
         ASSERT_EQ(read, written);

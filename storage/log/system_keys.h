@@ -14,6 +14,7 @@
 //   00 00 08            the placement (storage/placement)     no          no
 //   00 00 09 <time>     the clock segments of the window      no          no
 //   00 00 10 <writer>   the last commits of another writer    no          no
+//   00 00 11            the password of PostgreSQL's readers  no          no
 //   00 01               the backtrack in progress, if any     yes         no
 //   00 02 <prefix>      a dropped prefix awaiting its purge   yes         yes
 //   00 03               the seeding in progress, if any       yes         never present
@@ -38,6 +39,7 @@ inline constexpr std::string_view kGlobalPositionKey{"\0\0\6", 3};
 inline constexpr std::string_view kLastSeedingKey{"\0\0\7", 3};
 inline constexpr std::string_view kClockSegmentPrefix{"\0\0\x09", 3};
 inline constexpr std::string_view kCommitMarkerPrefix{"\0\0\x10", 3};
+inline constexpr std::string_view kReplicationPasswordKey{"\0\0\x11", 3};
 inline constexpr std::string_view kBacktrackMarkerKey{"\0\1", 2};
 inline constexpr std::string_view kDeferredDropPrefix{"\0\2", 2};
 inline constexpr std::string_view kSeedingMarkerKey{"\0\3", 2};

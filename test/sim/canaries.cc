@@ -70,6 +70,8 @@ constexpr std::array<std::string_view, static_cast<size_t>(Canary::kCount)> kNam
     "torn-page-committed",
     "sync-returns-early",
     "unapplied-rows-evicted",
+    "rebase-keeps-no-blocks",
+    "announced-changes-missed",
 };
 
 }  // namespace

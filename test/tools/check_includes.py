@@ -59,7 +59,7 @@ LAYERS = {
                     "host/certificates host/nodes monitoring/publishing fleet/credentials cluster/encryption cluster/backtrack cluster/backup cluster/pause "
                     "host/upgrade cluster/view fleet/lifecycle fleet/takeover fleet/growth fleet/import fleet/table_restore fleet/gateway fleet/global "
                     "fleet/blue_green monitoring/metering fleet/groups cluster/service api/console api .",
-    "core/postgres": "mount sandbox postmaster .",
+    "core/postgres": "mount sandbox postmaster roles .",
     "core/rds": "protocol backend action groups secrets snapshots global events clusters blue_green maintenance metrics data_api query_editor sts server .",
     "storage/recent": "env trie .",
     "storage/copy": "format checkpoint runs group split manifest . history transfer clone",

@@ -40,7 +40,10 @@ StatusOr<std::string> InstanceAddress(const ClusterConfig& cluster, const Json& 
       return FailedPrecondition("cluster {} is paused. Connect to an endpoint to resume it",
                                 cluster.id);
     if (cluster.engine->protocol != ClientProtocol::kMysql)
-      return FailedPrecondition("instance {} has no instance endpoint; add one", id);
+      return FailedPrecondition(
+          "instance {0} has no instance endpoint; add one with `sixfoldctl endpoint create {0} "
+          "--type instance --instance {0} --listen ADDRESS`",
+          id);
     if (address.starts_with("unix:")) return address;
     return FailedPrecondition(
         "instance {} has no instance endpoint. Add one, or run this command on host {}", id,

@@ -1,5 +1,7 @@
 #include "cmd/sixfoldctl/cluster/parameter_commands.h"
 
+#include <absl/strings/ascii.h>
+
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/cluster/parameter_presets.h"
@@ -71,7 +73,8 @@ ParameterCommands::ParameterCommands(CLI::App& app)
     each->add_option("--instance", instance_,
                      "Select one instance; its parameters override those of the cluster");
   list_->add_flag("--all", all_, "List all parameters of the instance (default: the writer)");
-  set_->add_option("variables", arguments_, "Assignments as in my.cnf, such as long_query_time=0.5")
+  set_->add_option("variables", arguments_,
+                   "Assignments as in my.cnf or postgresql.conf, such as long_query_time=0.5")
       ->type_name("NAME=VALUE");
   set_tags_->add_option("tags", arguments_, "Assignments such as team=shop")
       ->required()
@@ -85,6 +88,8 @@ int ParameterCommands::Run(const Invocation& call) {
   if (show_->parsed()) return Show(call);
   if (tags_->got_subcommand("list") || tags_->got_subcommand("show")) return ListOrShowTags(call);
   if (!preset_.empty()) {
+    if (call.cluster.engine->protocol != ClientProtocol::kMysql)
+      return ReportFailure("parameter set: --preset applies only to MySQL clusters");
     const std::vector<std::string> preset = ParameterPresets().at(preset_);
     arguments_.insert(arguments_.begin(), preset.begin(), preset.end());
   }
@@ -96,7 +101,9 @@ int ParameterCommands::Run(const Invocation& call) {
     if (sets != (equals != argument.npos))
       return ReportFailure(
           fmt::format("expected {}, found {}", sets ? "NAME=VALUE" : "a name", argument));
-    values[argument.substr(0, equals)] = sets ? Json(argument.substr(equals + 1)) : Json();
+    std::string name = argument.substr(0, equals);
+    if (!tags_->parsed()) absl::AsciiStrToLower(&name);
+    values[name] = sets ? Json(argument.substr(equals + 1)) : Json();
   }
   return PatchCluster(call, {{tags_->parsed() ? "tags" : "parameters", values}}, instance_);
 }

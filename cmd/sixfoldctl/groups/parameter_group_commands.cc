@@ -5,6 +5,8 @@
 #include "cmd/sixfoldctl/command/change_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
+#include "core/cluster/topology/recorded_engine_version.h"
+#include "core/control/store/resources/parameter_group.h"
 
 namespace sixfold::control {
 namespace {
@@ -36,7 +38,7 @@ void ParameterGroupCommands::AddOptions() {
         ->check(CLI::IsMember({"cluster", "instance"}));
   for (auto* const each : {create_, set_})
     each->add_option("variables", arguments_,
-                     "Assignments as in my.cnf, such as long_query_time=0.5")
+                     "Assignments as in my.cnf or postgresql.conf, such as long_query_time=0.5")
         ->required(each == set_)
         ->type_name("NAME=VALUE");
   create_->add_option("--description", description_, "Describe the group with this text");
@@ -92,6 +94,10 @@ int ParameterGroupCommands::Change(const Invocation& call) const {
   }
   const bool is_new = create_->parsed();
   if (is_new) body.update({{"name", name_}, {"description", description_}, {"source", source_}});
+  if (const ClusterConfig& cluster = call.cluster;
+      is_new && source_.empty() && cluster.engine != &kDefaultEngine)
+    body["source"] =
+        EngineFamily{cluster.engine, topology::EngineVersionNameOf(cluster)}.DefaultGroup();
   auto response =
       RequestJson(call.owner, is_new ? "POST" : "PUT",
                   is_new ? "/v1/parameter_groups" : GroupPath(), body, kGroupChangeTimeoutMs);

@@ -437,14 +437,14 @@ StatusOr<TextMap> ConfigParser::StringMap(const Location& parent, const char* ke
 StatusOr<TextMap> ConfigParser::Parameters(const Location& parent) {
   ASSIGN_OR_RETURN(TextMap parameters, StringMap(parent, "parameters", kMaxParameterBytes));
   const auto belongs = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_';
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '.';
   };
   for (const auto& [name, value] : parameters)
     if (!std::all_of(name.begin(), name.end(), belongs))
-      return Error(Key(parent, "parameters"),
-                   "expected system variable names (lowercase letters, digits and underscores), "
-                   "found \"{}\"",
-                   name);
+      return Error(
+          Key(parent, "parameters"),
+          "expected names of lowercase letters, digits, underscores and periods, found \"{}\"",
+          name);
   return parameters;
 }
 

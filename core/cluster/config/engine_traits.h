@@ -19,7 +19,7 @@ struct EngineTraits {
   std::string_view package;  // The package that contains that program.
   ClientProtocol protocol;
   uint16_t default_port;
-  bool readers_serve_clients;  // If false, a reader only waits for its promotion.
+  bool has_child_processes;  // If true, they do most of the work of an instance.
   /// The oldest major version, or 0 if the engine's versions are those of EngineVersion.
   uint32_t oldest_major_version;
 
@@ -33,7 +33,7 @@ inline constexpr EngineTraits kMysqlEngine{.name = "aurora-mysql",
                                            .package = "sixfold-server",
                                            .protocol = ClientProtocol::kMysql,
                                            .default_port = 3306,
-                                           .readers_serve_clients = true,
+                                           .has_child_processes = false,
                                            .oldest_major_version = 0};
 
 inline constexpr EngineTraits kPostgresqlEngine{.name = "aurora-postgresql",
@@ -42,7 +42,7 @@ inline constexpr EngineTraits kPostgresqlEngine{.name = "aurora-postgresql",
                                                 .package = "sixfold-postgresql",
                                                 .protocol = ClientProtocol::kPostgresql,
                                                 .default_port = 5432,
-                                                .readers_serve_clients = false,
+                                                .has_child_processes = true,
                                                 .oldest_major_version = 15};
 
 /// The engine of a configuration, volume or backup that names none.

@@ -49,18 +49,10 @@ constexpr FeatureConflict kFeatureConflicts[] = {
     {Feature::kPostgresql, Feature::kWriteForwarding,
      "a PostgreSQL cluster has no write forwarding",
      "Turn it off, and connect to the cluster endpoint"},
-    {Feature::kPostgresql, Feature::kAutoScaling,
-     "a PostgreSQL cluster has no auto scaling, because its readers serve no clients",
-     "Remove `auto_scaling`"},
-    {Feature::kPostgresql, Feature::kCustomEndpoints,
-     "a PostgreSQL cluster has no custom endpoints, because its readers serve no clients",
-     "Use an endpoint of type `cluster`"},
     {Feature::kPostgresql, Feature::kRelayedEndpoints,
      "an endpoint of a PostgreSQL cluster cannot have `handoff: false`, because its clients could "
      "not use TLS",
      "Remove that key"},
-    {Feature::kPostgresql, Feature::kParameterGroups,
-     "a PostgreSQL cluster cannot use parameter groups", "Set `parameters`, or use `ALTER SYSTEM`"},
     {Feature::kPostgresql, Feature::kAuthPlugin,
      "a PostgreSQL cluster has no authentication plugins", "Remove `master_auth_plugin`"},
     {Feature::kPostgresql, Feature::kIamAuthentication,
@@ -101,18 +93,12 @@ FeatureSet EnabledFeatures(const ClusterConfig& cluster) {
   add_if(cluster.serverless.has_value(), Feature::kServerless);
   add_if(cluster.local_write_forwarding || cluster.global_write_forwarding,
          Feature::kWriteForwarding);
-  add_if(cluster.auto_scaling.has_value(), Feature::kAutoScaling);
-  add_if(!cluster.parameter_group.empty(), Feature::kParameterGroups);
   add_if(!cluster.master_auth_plugin.empty(), Feature::kAuthPlugin);
   add_if(cluster.iam_authentication, Feature::kIamAuthentication);
   add_if(cluster.data_api, Feature::kDataApi);
   add_if(!cluster.cloudwatch.logs.empty(), Feature::kLogExports);
-  for (const InstanceConfig& instance : cluster.instances)
-    add_if(!instance.parameter_group.empty(), Feature::kParameterGroups);
-  for (const EndpointConfig& endpoint : cluster.endpoints) {
-    add_if(endpoint.type == EndpointType::kCustom, Feature::kCustomEndpoints);
+  for (const EndpointConfig& endpoint : cluster.endpoints)
     add_if(!endpoint.handoff, Feature::kRelayedEndpoints);
-  }
   return features;
 }
 

@@ -12,11 +12,9 @@ namespace sixfold {
 
 enum class Feature {
   kAuthPlugin,
-  kAutoScaling,
   kBacktrack,
   kBinaryLog,
   kBlueGreen,
-  kCustomEndpoints,
   kDataApi,
   kExternalSource,
   kGlobalMember,
@@ -26,7 +24,6 @@ enum class Feature {
   kMigration,
   kMultipleWriters,
   kNoBackup,
-  kParameterGroups,
   kPause,
   kPerformanceInsights,
   kPostgresql,

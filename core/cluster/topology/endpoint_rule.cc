@@ -54,9 +54,8 @@ std::vector<const Member*> EligibleTargets(const EndpointConfig& endpoint,
       continue;
     const bool is_writer = topology.IsWriter(member);
     if (is_writer) writers.push_back(&member);
-    const bool serves_reads =
-        cluster.engine->readers_serve_clients && health[i].lag_ms <= lag_limit;
-    const bool usable = is_writer || endpoint.type == EndpointType::kInstance || serves_reads;
+    const bool usable =
+        is_writer || endpoint.type == EndpointType::kInstance || health[i].lag_ms <= lag_limit;
     if (IsForRole(endpoint, topology, member) && usable) targets.push_back(&member);
   }
   return targets.empty() && endpoint.type == EndpointType::kReader ? writers : targets;

@@ -33,11 +33,6 @@ class EndpointRule : public testing::Test {
   std::vector<InstanceHealth> health_;
 };
 
-TEST_F(EndpointRule, ReaderEndpointLeadsToTheWriterIfReadersServeNoClients) {
-  cluster_.engine = &kPostgresqlEngine;
-  EXPECT_EQ(Targets(EndpointType::kReader), "db-1 ");
-}
-
 TEST_F(EndpointRule, ClusterLeadsToTheWriterOrNowhere) {
   EXPECT_EQ(Targets(EndpointType::kCluster), "db-1 ");
   topology_.writer = "";

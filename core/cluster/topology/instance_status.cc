@@ -181,6 +181,8 @@ InstanceStatus InstanceStatus::Of(const InstanceStatusPage& page) {
     status.engine_version = kEngineVersionNames[index];
   if (const uint64_t major = page.engine_version.load(); major >= kLowestMajorVersion)
     status.engine_version = std::to_string(major);
+  status.engine_down = page.engine_down.load() != 0;
+  status.engine_starts = page.engine_starts.load();
   status.isolated = page.isolated.load() != 0;
   if (const uint64_t confirmed_ms = page.confirmed_ms.load(); confirmed_ms != 0)
     status.stalled_ms = std::max(SystemClock().MonotonicMillis(), confirmed_ms) - confirmed_ms;

@@ -90,7 +90,11 @@ struct InstanceStatusPage {
   /// The EngineVersion of the volume plus 1, or its major version, which is at least
   /// kLowestMajorVersion. It is 0 until the instance has read it.
   std::atomic<uint64_t> engine_version;
-  uint64_t reserved[6];
+  /// An engine with child processes can restart them within the life of the instance. While they
+  /// are down, the instance serves no clients, but can be promoted.
+  std::atomic<uint32_t> engine_down;
+  std::atomic<uint32_t> engine_starts;
+  uint64_t reserved[5];
   EndpointSessions endpoints[kMaxStatusEndpoints];
 };
 static_assert(sizeof(InstanceStatusPage) == 16 + 64 + 128 + 88 + 128 + kMaxStatusEndpoints * 72);
@@ -174,6 +178,8 @@ struct InstanceStatus {
   uint64_t stalled_ms = 0;  // For a writer, the age of InstanceStatusPage::confirmed_ms.
   bool isolated = false;
   std::string engine_version;  // It is empty until the instance has read it from the volume.
+  bool engine_down = false;
+  uint32_t engine_starts = 0;
   RemoteReads remote_reads;
   std::vector<std::pair<std::string, uint32_t>> endpoints;
 

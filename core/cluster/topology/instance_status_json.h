@@ -15,7 +15,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RemoteReads, remote, read_server, cache_hits,
 JSON_STRUCT(InstanceStatus) {
   JSON_REQUIRED(role, state, epoch, sessions, busy, replica_lag_us, durable_lsn, applied_lsn);
   JSON_OPTIONAL(capacity_acu, workers, memory_bytes, multimaster, attached, stalled_ms, isolated,
-                remote_reads, engine_version);
+                remote_reads, engine_version, engine_down);
   std::map<std::string, uint32_t> endpoints(value.endpoints.begin(), value.endpoints.end());
   json.Required("endpoints", endpoints);
   if constexpr (Mapper::kReads) {

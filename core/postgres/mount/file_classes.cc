@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstring>
 
+#include "core/base/bytes.h"
+
 namespace sixfold::postgres {
 namespace {
 
@@ -53,13 +55,23 @@ storage::files::FileClass ClassifyInDatabase(std::string_view name) {
 storage::files::FileClass ClassifyPath(std::string_view path) {
   const size_t slash = path.find('/');
   if (slash == path.npos)
-    return {.is_local = path == "postmaster.pid" || path == "postmaster.opts"};
+    return {.is_local = path == "postmaster.pid" || path == "postmaster.opts",
+            .is_forbidden = path == "promote"};
   const std::string_view top = path.substr(0, slash);
   if (IsOneOf(kRelationDirectories, top))
     return ClassifyInDatabase(path.substr(path.rfind('/') + 1));
   if (IsOneOf(kPagedDirectories, top)) return {FileKind::kPages};
-  if (top == "pg_wal") return {FileKind::kLog};
+  if (top == "pg_wal") return {.kind = FileKind::kLog, .is_forbidden = path.ends_with(".history")};
   return {.is_local = IsOneOf(kRuntimeDirectories, top)};
+}
+
+bool ArePagesEquivalent(std::string_view path, std::string_view one, std::string_view other) {
+  const std::string_view name = path.substr(path.rfind('/') + 1);
+  if (ClassifyPath(path).kind != FileKind::kTable || name.find('_') != name.npos) return false;
+  // A page begins with its LSN. The build of a GiST index gives all pages the LSN 1.
+  const bool has_lsn = LoadFixed<uint32_t>(one.data()) != 0 ||
+                       LoadFixed<uint32_t>(one.data() + sizeof(uint32_t)) > 1;
+  return has_lsn && one.substr(0, sizeof(uint64_t)) == other.substr(0, sizeof(uint64_t));
 }
 
 }  // namespace sixfold::postgres

@@ -36,5 +36,24 @@ TEST(FileClasses, RuntimeFilesAreLocal) {
     EXPECT_TRUE(ClassifyPath(path).is_local) << path;
 }
 
+TEST(FileClasses, PromotionIsForbidden) {
+  EXPECT_TRUE(ClassifyPath("promote").is_forbidden);
+  EXPECT_TRUE(ClassifyPath("pg_wal/00000002.history").is_forbidden);
+  EXPECT_FALSE(ClassifyPath("pg_wal/000000010000000000000002.00000028.backup").is_forbidden);
+}
+
+TEST(FileClasses, OnlyPagesOfMainForksWithTheSameRealLsnAreEquivalent) {
+  const auto page = [](char lsn, char rest) {
+    return std::string({0, 0, 0, 0, lsn, 0, 0, 0}) + std::string(8184, rest);
+  };
+  EXPECT_TRUE(ArePagesEquivalent("base/5/16384.1", page(2, 'a'), page(2, 'b')));
+  EXPECT_FALSE(ArePagesEquivalent("base/5/16384", page(2, 'a'), page(3, 'a')));
+  for (const char lsn : {0, 1})
+    EXPECT_FALSE(ArePagesEquivalent("base/5/16384", page(lsn, 'a'), page(lsn, 'b')));
+  for (const char* path :
+       {"base/5/16384_vm", "base/5/16384_fsm", "pg_xact/0000", "global/pg_control"})
+    EXPECT_FALSE(ArePagesEquivalent(path, page(2, 'a'), page(2, 'b'))) << path;
+}
+
 }  // namespace
 }  // namespace sixfold::postgres

@@ -31,6 +31,8 @@ int ErrorNumberOf(const Status& status) {
       return ENOENT;
     case StatusCode::kAlreadyExists:
       return EEXIST;
+    case StatusCode::kPermissionDenied:
+      return EPERM;
     case StatusCode::kFailedPrecondition:
       return ENOTEMPTY;
     case StatusCode::kInvalidArgument:
@@ -71,7 +73,7 @@ void ChooseCaching(const FileInfo& file, fuse_file_info* handle) {
 /// Has one method for each operation of fuse_lowlevel_ops. Thread-safe.
 class FuseServer::Requests {
  public:
-  Requests(storage::files::VolumeFiles& files, const MountOptions& options)
+  Requests(storage::files::FileSystem& files, const MountOptions& options)
       : files_(files), options_(options) {}
 
   static fuse_lowlevel_ops Operations();
@@ -248,7 +250,7 @@ class FuseServer::Requests {
     fuse_reply_err(request, 0);
   }
 
-  storage::files::VolumeFiles& files_;
+  storage::files::FileSystem& files_;
   const MountOptions options_;
   Mutex listings_mutex_;
   std::map<uint64_t, std::vector<FileInfo>> listings_ ABSL_GUARDED_BY(listings_mutex_);
@@ -282,7 +284,7 @@ fuse_lowlevel_ops FuseServer::Requests::Operations() {
 FuseServer::FuseServer(std::unique_ptr<Requests> requests) : requests_(std::move(requests)) {}
 
 StatusOr<std::unique_ptr<FuseServer>> FuseServer::Start(UniqueFd device,
-                                                        storage::files::VolumeFiles& files,
+                                                        storage::files::FileSystem& files,
                                                         const MountOptions& options) {
   std::unique_ptr<FuseServer> server(new FuseServer(std::make_unique<Requests>(files, options)));
   char program[] = "sixfold-postgres";

@@ -1,4 +1,4 @@
-// FuseServer answers the kernel's requests for one mount of VolumeFiles (fuse(4)).
+// FuseServer answers the kernel's requests for one mount of a FileSystem (fuse(4)).
 //
 // A few threads read and execute the requests. None of them waits for a commit: the reply to fsync,
 // and to a change while too many are undecided, is sent later by the thread that ends the wait.
@@ -15,7 +15,7 @@
 
 #include "core/base/runtime/background_thread.h"
 #include "core/base/unique_fd.h"
-#include "storage/files/volume_files.h"
+#include "storage/files/file_system.h"
 
 struct fuse_session;
 
@@ -35,7 +35,7 @@ class FuseServer {
   /// Starts serving the descriptor of /dev/fuse with which the file system was mounted. `files` and
   /// the counters must outlive the result.
   static StatusOr<std::unique_ptr<FuseServer>> Start(UniqueFd device,
-                                                     storage::files::VolumeFiles& files,
+                                                     storage::files::FileSystem& files,
                                                      const MountOptions& options);
   /// Waits until the file system has been unmounted.
   ~FuseServer();

@@ -14,32 +14,40 @@
 namespace sixfold::postgres {
 namespace {
 
-constexpr int kConnectStepMs = 10'000;
+constexpr int kConnectTimeoutMs = 10'000, kConnectPollMs = 50;
 
 }  // namespace
 
 StatusOr<AdminSession> AdminSession::Open(const ClientChannel& channel,
-                                          const std::string& directory, uint64_t timeout_ms) {
-  auto session = Connect(channel, directory, "postgres");
-  if (!session.ok()) session = Connect(channel, directory, "template1");  // A user can drop either.
+                                          const std::string& directory,
+                                          const SessionOptions& options) {
+  const auto [timeout_ms, database, latch] = options;
+  auto session = Connect(channel, directory, database != nullptr ? database : "postgres", latch);
+  // A user can drop either database.
+  if (!session.ok() && database == nullptr)
+    session = Connect(channel, directory, "template1", latch);
   if (!session.ok())
     return Unavailable(
         "{}. Sixfold needs a free connection slot, the superuser {}, and access to "
         "the database postgres or template1",
         MessageOf(session.status()), kAdminRole);
   // The settings of the database and of ALTER SYSTEM must not affect the statements.
-  for (const std::string& setting :
-       {std::string("search_path = pg_catalog"), std::string("default_transaction_read_only = off"),
-        std::string("synchronous_commit = local"),
-        fmt::format("statement_timeout = {}", timeout_ms)})
-    RETURN_IF_ERROR(session->Execute("SET " + setting).status());
+  RETURN_IF_ERROR(session->Execute("SET search_path = pg_catalog").status());
+  RETURN_IF_ERROR(session
+                      ->Execute(R"(
+      SELECT set_config('default_transaction_read_only', 'off', false),
+             set_config('synchronous_commit', 'local', false),
+             set_config('statement_timeout', $1, false))",
+                                {std::to_string(timeout_ms)})
+                      .status());
   return session;
 }
 
 /// libpq cannot adopt a socket, so it connects to one of this process, whose other end is passed
 /// on.
 StatusOr<AdminSession> AdminSession::Connect(const ClientChannel& channel,
-                                             const std::string& directory, const char* database) {
+                                             const std::string& directory, const char* database,
+                                             const EndLatch* latch) {
   ASSIGN_OR_RETURN(const auto own, TemporaryDirectory::Create("admin", directory));
   ASSIGN_OR_RETURN(const UniqueFd listener,
                    topology::ListenUnix(own / ".s.PGSQL.5432", SOCK_STREAM));
@@ -47,25 +55,30 @@ StatusOr<AdminSession> AdminSession::Connect(const ClientChannel& channel,
   const UniqueFd opened(::open(own.path().c_str(), O_PATH | O_CLOEXEC));
   const std::string options = fmt::format(
       "host=/proc/self/fd/{} port=5432 user={} dbname={} client_encoding=UTF8 "
-      "options='--session_preload_libraries= --local_preload_libraries='",
+      "options='--session_preload_libraries= --local_preload_libraries= "
+      "--log_statement=none --log_min_duration_statement=-1 --log_duration=off "
+      "--log_connections=off --log_disconnections=off "
+      "--default_transaction_isolation=read\\\\ committed'",
       opened.get(), kAdminRole, database);
   AdminSession session(Connection(PQconnectStart(options.c_str()), PQfinish));
   UniqueFd socket(::accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
   if (!socket.valid()) return session.LastError();
   RETURN_IF_ERROR(channel.PassAdministrator(socket.get()));
   socket.Reset();
-  RETURN_IF_ERROR(session.FinishConnecting());
+  RETURN_IF_ERROR(session.FinishConnecting(latch));
   return session;
 }
 
-Status AdminSession::FinishConnecting() {
+Status AdminSession::FinishConnecting(const EndLatch* latch) {
+  int waited_ms = 0;
   for (auto state = PGRES_POLLING_WRITING; state != PGRES_POLLING_OK;) {
     if (state == PGRES_POLLING_FAILED) return LastError();
     const short event = state == PGRES_POLLING_READING ? POLLIN : POLLOUT;
     pollfd watched{PQsocket(connection_.get()), event, 0};
-    const int ready = ::poll(&watched, 1, kConnectStepMs);
-    if (ready == 0) return Unavailable("PostgreSQL does not respond");
-    if (ready > 0) state = PQconnectPoll(connection_.get());
+    if (::poll(&watched, 1, kConnectPollMs) > 0)
+      state = PQconnectPoll(connection_.get());
+    else if ((waited_ms += kConnectPollMs) > kConnectTimeoutMs || (latch && latch->reason()))
+      return Unavailable("PostgreSQL does not respond");
   }
   return OkStatus();
 }

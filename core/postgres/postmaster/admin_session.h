@@ -7,17 +7,23 @@
 #include <vector>
 
 #include "core/postgres/postmaster/client_channel.h"
+#include "core/postgres/postmaster/end_latch.h"
 
 struct pg_conn;
 
 namespace sixfold::postgres {
 
+struct SessionOptions {
+  uint64_t timeout_ms = 0;          // Each statement is canceled after this time, unless it is 0.
+  const char* database = nullptr;   // The default is postgres, or else template1.
+  const EndLatch* latch = nullptr;  // Its end interrupts the wait for the postmaster.
+};
+
 class AdminSession {
  public:
-  /// Connects through a socket in `directory`, to which no other user may have access. Each
-  /// statement is canceled after `timeout_ms`, unless that is 0.
+  /// Connects through a socket in `directory`, to which no other user may have access.
   static StatusOr<AdminSession> Open(const ClientChannel& channel, const std::string& directory,
-                                     uint64_t timeout_ms);
+                                     const SessionOptions& options);
 
   /// Executes one statement with the parameters $1, $2 and so on. Returns the first column of the
   /// first row, or an empty string if there is none. Returns Unavailable with PostgreSQL's message.
@@ -34,8 +40,8 @@ class AdminSession {
 
   explicit AdminSession(Connection connection) : connection_(std::move(connection)) {}
   static StatusOr<AdminSession> Connect(const ClientChannel& channel, const std::string& directory,
-                                        const char* database);
-  Status FinishConnecting();
+                                        const char* database, const EndLatch* latch);
+  Status FinishConnecting(const EndLatch* latch);
   Status LastError() const;
 
   Connection connection_;

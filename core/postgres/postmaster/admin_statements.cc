@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
+#include "core/postgres/postmaster/settings.h"
 
 namespace sixfold::postgres {
 namespace {
@@ -13,9 +14,51 @@ StatusOr<std::string> AsReply(const StatusOr<std::string>& json) {
   return FormatJsonLossy(TryParseJsonText<nlohmann::ordered_json>(*json));
 }
 
+/// They read a file that the instance keeps current. pg_dump ignores them, as it does all objects
+/// of pg_catalog. Unless pg_temp is listed last, a caller's temporary types take precedence.
+Status CreateAuroraFunctions(AdminSession& session) {
+  const std::string body = fmt::format(
+      "LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$ "
+      "WITH file AS (SELECT pg_read_file('{}{}')::json AS json)",
+      kConfigDirectory, kInstancesFile);
+  constexpr char kColumns[] =
+      "server_id text, session_id text, durable_lsn bigint, highest_lsn_rcvd bigint, "
+      "current_read_lsn bigint, cur_replay_latency_in_usec bigint, active_txns integer, "
+      "is_current boolean, last_transport_error integer, last_error_timestamp timestamptz, "
+      "last_update_timestamp timestamptz, feedback_xmin xid, feedback_epoch integer, "
+      "replica_lag_in_msec real, log_stream_speed_in_kib_per_second real, "
+      "log_buffer_sequence_number bigint, oldest_read_view_trx_id bigint, "
+      "oldest_read_view_lsn bigint, pending_read_ios bigint, read_ios bigint, iops integer, cpu "
+      "real";
+  RETURN_IF_ERROR(
+      session
+          .Execute(fmt::format(
+              "CREATE FUNCTION pg_catalog.aurora_replica_status() RETURNS TABLE ({0}) {1} "
+              "SELECT each.* FROM file, json_to_recordset(json -> 'instances') each ({0}) $$",
+              kColumns, body))
+          .status());
+  return session
+      .Execute(
+          fmt::format("CREATE FUNCTION pg_catalog.aurora_db_instance_identifier() RETURNS text {} "
+                      "SELECT json ->> 'self' FROM file $$",
+                      body))
+      .status();
+}
+
+Status PrepareTemplate(const ClientChannel& channel, const std::string& directory) {
+  ASSIGN_OR_RETURN(AdminSession session,
+                   AdminSession::Open(channel, directory, {.database = "template1"}));
+  return CreateAuroraFunctions(session);
+}
+
 }  // namespace
 
-Status CreateMasterUser(AdminSession& session, const ClusterConfig& cluster) {
+Status InitializeDatabases(const ClientChannel& channel, const std::string& directory,
+                           const ClusterConfig& cluster) {
+  RETURN_IF_ERROR(PrepareTemplate(channel, directory));
+  ASSIGN_OR_RETURN(AdminSession session,
+                   AdminSession::Open(channel, directory, {.database = "postgres"}));
+  RETURN_IF_ERROR(CreateAuroraFunctions(session));
   const std::string& user = cluster.master_user;
   RETURN_IF_ERROR(ResetMasterPassword(session, user, cluster.master_password).status());
   RETURN_IF_ERROR(session.ExecuteFormatted("ALTER DATABASE postgres OWNER TO %I", user));
@@ -61,7 +104,7 @@ StatusOr<std::string> ListSessions(AdminSession& session, uint64_t after) {
                     ELSE regexp_replace(left(query, 500), '(password).*', '\1 <secret>', 'i')
                END AS statement
         FROM pg_stat_activity a
-        WHERE backend_type = 'client backend' AND pid > $1::numeric AND pid <> pg_backend_pid()
+        WHERE backend_type = 'client backend' AND pid > $1::numeric AND usename <> user
         ORDER BY pid LIMIT 200)
       SELECT json_build_object('ok', true, 'sessions', coalesce(json_agg(page), '[]'),
                                'more', count(*) = 200)
@@ -73,7 +116,7 @@ StatusOr<std::string> KillSession(AdminSession& session, uint64_t id, bool query
   ASSIGN_OR_RETURN(
       const std::string signaled,
       session.Execute(fmt::format("SELECT {}(pid) FROM pg_stat_activity WHERE pid = {} AND "
-                                  "backend_type = 'client backend' AND pid <> pg_backend_pid()",
+                                  "backend_type = 'client backend' AND usename <> user",
                                   query_only ? "pg_cancel_backend" : "pg_terminate_backend", id)));
   if (signaled != "t")
     return NotFound("there is no session {}; `sixfoldctl session list` lists them", id);
@@ -84,23 +127,44 @@ StatusOr<std::string> KillSession(AdminSession& session, uint64_t id, bool query
 StatusOr<bool> HasOpenTransactions(AdminSession& session) {
   ASSIGN_OR_RETURN(const std::string count,
                    session.Execute("SELECT count(xact_start) FROM pg_stat_activity WHERE "
-                                   "backend_type = 'client backend' AND pid <> pg_backend_pid()"));
+                                   "backend_type = 'client backend' AND usename <> user"));
   return count != "0";
+}
+
+StatusOr<std::string> ReadCounters(AdminSession& session) {
+  return session.Execute(R"(
+      SELECT json_build_object(
+          'commits', commits, 'deadlocks', deadlocks, 'aborted_clients', aborted_clients,
+          'active_transactions', active, 'blocked_transactions', blocked,
+          'shared_memory_bytes', pg_size_bytes(current_setting('shared_memory_size')),
+          'used_transaction_ids', (SELECT max(age(datfrozenxid)) FROM pg_database))
+      FROM (SELECT sum(xact_commit) commits, sum(deadlocks) deadlocks,
+                   sum(sessions_abandoned) aborted_clients FROM pg_stat_database) totals,
+           (SELECT count(xact_start) active, count(*) FILTER (WHERE wait_event_type = 'Lock') blocked
+            FROM pg_stat_activity WHERE backend_type = 'client backend' AND usename <> user) sessions
+      )");
 }
 
 StatusOr<std::string> ListSettings(AdminSession& session, const TextMap& sources,
                                    const std::vector<std::string>& pending) {
+  // Where this session overrides a setting, the configuration files show what other sessions get.
   return AsReply(session.Execute(
       R"(
+      WITH files AS MATERIALIZED (
+          SELECT DISTINCT ON (1) lower(name) AS key, setting AS file_value, sourcefile AS file
+          FROM pg_file_settings ORDER BY 1, seqno DESC)
       SELECT json_build_object('ok', true, 'parameters', json_agg(json_build_object(
           'name', lower(name),
-          'value', CASE WHEN source = 'session' THEN reset_val ELSE current_setting(name) END,
-          'source', coalesce($1::jsonb ->> lower(name), CASE
-              WHEN sourcefile LIKE '%/postgresql.auto.conf' THEN 'alter system' ELSE 'default' END),
-          'dynamic', false, 'pending', pending_restart OR $2::jsonb ? lower(name),
+          'value', CASE WHEN is_own THEN coalesce(file_value, boot_val) ELSE current_setting(name) END,
+          'source', CASE WHEN CASE WHEN is_own THEN file ELSE sourcefile END
+                              LIKE '%/postgresql.auto.conf' THEN 'alter system'
+                         ELSE coalesce($1::jsonb ->> lower(name), 'default') END,
+          'dynamic', context NOT IN ('postmaster', 'internal'),
+          'pending', pending_restart OR $2::jsonb ? lower(name),
           'allowed', coalesce(min_val || '-' || max_val, array_to_string(enumvals, ','), ''),
           'has_effect', true) ORDER BY lower(name)))
-      FROM pg_settings)",
+      FROM pg_settings LEFT JOIN files ON key = lower(name),
+           LATERAL (SELECT source IN ('client', 'session') AS is_own) own)",
       {FormatJsonLossy(nlohmann::json(sources)), FormatJsonLossy(nlohmann::json(pending))}));
 }
 

@@ -9,8 +9,10 @@
 
 namespace sixfold::postgres {
 
-/// Creates the master user and the initial database of a new cluster.
-Status CreateMasterUser(AdminSession& session, const ClusterConfig& cluster);
+/// Creates the master user, the initial database and Aurora's functions in a new cluster.
+/// `directory` is that of AdminSession::Open().
+Status InitializeDatabases(const ClientChannel& channel, const std::string& directory,
+                           const ClusterConfig& cluster);
 /// Makes the master user a superuser that can log in with this password, whatever was done to it.
 StatusOr<std::string> ResetMasterPassword(AdminSession& session, const std::string& user,
                                           const std::string& password);
@@ -19,6 +21,8 @@ StatusOr<std::string> ResetMasterPassword(AdminSession& session, const std::stri
 StatusOr<std::string> ListSessions(AdminSession& session, uint64_t after);
 StatusOr<std::string> KillSession(AdminSession& session, uint64_t id, bool query_only);
 StatusOr<bool> HasOpenTransactions(AdminSession& session);
+/// Returns a JSON object with PostgreSQL's share of the answer to the command `counters`.
+StatusOr<std::string> ReadCounters(AdminSession& session);
 
 /// Lists all settings. `sources` maps the names of the configured ones to "cluster" or "instance".
 StatusOr<std::string> ListSettings(AdminSession& session, const TextMap& sources,

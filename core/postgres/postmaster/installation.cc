@@ -15,6 +15,14 @@ bool IsInstalled(const Installation& installation) {
 
 }  // namespace
 
+std::vector<Installation> Installation::All() {
+  std::vector<Installation> all;
+  for (uint32_t major = kPostgresqlEngine.oldest_major_version; major <= kHighestMajorVersion;
+       ++major)
+    if (IsInstalled({major})) all.push_back({major});
+  return all;
+}
+
 StatusOr<Installation> Installation::Find(uint32_t major_version) {
   if (const Installation wanted{major_version}; major_version != 0) {
     if (IsInstalled(wanted)) return wanted;
@@ -22,13 +30,11 @@ StatusOr<Installation> Installation::Find(uint32_t major_version) {
         "PostgreSQL {0} is not installed: {1} is missing. Install the package postgresql-{0}",
         major_version, wanted.PathOf("postgres"));
   }
-  const uint32_t oldest = kPostgresqlEngine.oldest_major_version;
-  for (Installation each{kHighestMajorVersion}; each.major_version >= oldest; --each.major_version)
-    if (IsInstalled(each)) return each;
+  if (const std::vector<Installation> all = All(); !all.empty()) return all.back();
   return InvalidArgument(
       "PostgreSQL {} or later is not installed in /usr/lib/postgresql. Install the package "
       "postgresql",
-      oldest);
+      kPostgresqlEngine.oldest_major_version);
 }
 
 std::string Installation::PathOf(std::string_view program) const {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/status.h"
 
@@ -13,6 +14,8 @@ namespace sixfold::postgres {
 struct Installation {
   uint32_t major_version = 0;
 
+  /// Returns the supported versions that are installed, the oldest first.
+  static std::vector<Installation> All();
   /// Returns the given major version, or with 0 the newest supported one. Returns InvalidArgument,
   /// with the remedy, if it is not installed.
   static StatusOr<Installation> Find(uint32_t major_version);

@@ -23,7 +23,7 @@ WorkDirectory::WorkDirectory(const ClusterConfig& cluster, const std::string& in
 Status WorkDirectory::Create() {
   Remove();
   for (const std::string& each :
-       {path_ + kConfigSubdirectory, path_ + kRootSubdirectory, LocalFilesDirectory()})
+       {path_ + kConfigSubdirectory, path_ + kRootSubdirectory, FilesDirectory()})
     RETURN_IF_ERROR(CreatePrivateDirectories(each));
   RETURN_IF_ERROR(GiveToAccount(path_ + kConfigSubdirectory));
   return protocol::LoadOrCreateServerKey(tls_directory_).status();
@@ -34,25 +34,24 @@ void WorkDirectory::Remove() {
   std::filesystem::remove_all(path_, ignored);
 }
 
-Status WorkDirectory::WriteSettings(uint64_t memory_bytes, uint64_t max_connections) {
-  RETURN_IF_ERROR(WriteConfigFile(kDefaultsFile, DefaultsFileText(memory_bytes, max_connections)));
-  RETURN_IF_ERROR(WriteConfigFile(kHbaFile, HbaFileText()));
-  return WriteConfigFile(kIdentFile, "");
+Status WorkDirectory::WriteConfigFile(const char* name, const std::string& text) {
+  MutexLock lock(mutex_);
+  return Replace(name, text);
 }
 
 StatusOr<bool> WorkDirectory::CopyCertificate() {
   ASSIGN_OR_RETURN(const std::string certificate,
                    ReadTextFile(tls_directory_ + protocol::kServerCertificateFile));
   ASSIGN_OR_RETURN(const std::string key, ReadTextFile(tls_directory_ + protocol::kServerKeyFile));
+  MutexLock lock(mutex_);
   if (certificate + key == copied_certificate_) return false;
-  RETURN_IF_ERROR(WriteConfigFile(kTlsKeyFile, key));
-  RETURN_IF_ERROR(WriteConfigFile(kTlsCertificateFile, certificate));
+  RETURN_IF_ERROR(Replace(kTlsKeyFile, key));
+  RETURN_IF_ERROR(Replace(kTlsCertificateFile, certificate));
   copied_certificate_ = certificate + key;
   return true;
 }
 
-/// The file need not be durable, so a promotion does not wait for the disk.
-Status WorkDirectory::WriteConfigFile(const char* name, const std::string& text) {
+Status WorkDirectory::Replace(const char* name, const std::string& text) {
   const std::string temporary = path_ + "/new", path = path_ + kConfigSubdirectory + name;
   if (std::ofstream file(temporary); !(file << text).flush())
     return ErrnoStatus(errno, "write " + temporary);

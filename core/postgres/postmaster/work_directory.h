@@ -1,11 +1,12 @@
 // WorkDirectory owns <data_dir>/tmp/postgres-<instance>. It holds the configuration files that
 // PostgreSQL reads, and the contents of its temporary files. Nothing in it outlives the process.
 //
-// The methods block on the disk, and may be called by one thread at a time.
+// The methods block on the disk. They are thread-safe.
 #pragma once
 
 #include <string>
 
+#include "core/base/mutex.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/postgres/sandbox/account.h"
 
@@ -21,22 +22,24 @@ class WorkDirectory {
   Status Create();
   void Remove();
 
-  /// Writes the files of settings.h other than those for TLS.
-  Status WriteSettings(uint64_t memory_bytes, uint64_t max_connections);
+  /// Replaces one of the files of settings.h atomically. It need not be durable, so a promotion
+  /// does not wait for the disk.
+  Status WriteConfigFile(const char* name, const std::string& text);
   /// Copies the cluster's server key and certificate. Returns true if they have changed.
   StatusOr<bool> CopyCertificate();
 
   const std::string& path() const { return path_; }
-  std::string LocalFilesDirectory() const { return path_ + "/files"; }
+  std::string FilesDirectory() const { return path_ + "/files"; }
 
  private:
-  Status WriteConfigFile(const char* name, const std::string& text);
+  Status Replace(const char* name, const std::string& text) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   Status GiveToAccount(const std::string& path) const;
 
   const std::string path_;
   const std::string tls_directory_;
   const Account account_;
-  std::string copied_certificate_;
+  Mutex mutex_;
+  std::string copied_certificate_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::postgres

@@ -3,7 +3,7 @@
 namespace sixfold::postgres {
 
 StatusOr<std::unique_ptr<MountedProgram>> MountedProgram::Start(SandboxSpec spec,
-                                                                storage::files::VolumeFiles& files,
+                                                                storage::files::FileSystem& files,
                                                                 const MountOptions& options) {
   ASSIGN_OR_RETURN(auto sandbox, Sandbox::Start(std::move(spec)));
   ASSIGN_OR_RETURN(auto server, FuseServer::Start(sandbox->TakeFuseDevice(), files, options));

@@ -12,7 +12,7 @@ class MountedProgram {
  public:
   /// `files` must outlive the result, and must have no other mount meanwhile.
   static StatusOr<std::unique_ptr<MountedProgram>> Start(SandboxSpec spec,
-                                                         storage::files::VolumeFiles& files,
+                                                         storage::files::FileSystem& files,
                                                          const MountOptions& options);
   /// Unless the program has succeeded, kills it and closes the files for good.
   ~MountedProgram();
@@ -20,11 +20,11 @@ class MountedProgram {
   Sandbox& sandbox() const { return *sandbox_; }
 
  private:
-  MountedProgram(storage::files::VolumeFiles& files, std::unique_ptr<Sandbox> sandbox,
+  MountedProgram(storage::files::FileSystem& files, std::unique_ptr<Sandbox> sandbox,
                  std::unique_ptr<FuseServer> server)
       : files_(files), sandbox_(std::move(sandbox)), server_(std::move(server)) {}
 
-  storage::files::VolumeFiles& files_;
+  storage::files::FileSystem& files_;
   std::unique_ptr<Sandbox> sandbox_;
   std::unique_ptr<FuseServer> server_;
 };

@@ -16,9 +16,21 @@
 namespace sixfold::postgres {
 namespace {
 
-constexpr size_t kKeptLines = 4;
+constexpr size_t kKeptLines = 8, kReportedLines = 4;
 constexpr size_t kMaxLineBytes = 64 << 10;
 constexpr int kKillTimeoutMs = 5'000;
+
+/// Returns the last lines, and the fatal errors before them. After such an error, the postmaster
+/// logs several lines that do not name the cause.
+std::string Summarize(const std::deque<std::string>& lines) {
+  std::vector<std::string_view> reported;
+  for (size_t i = 0; i < lines.size(); ++i) {
+    const auto has = [&](const char* level) { return lines[i].find(level) != std::string::npos; };
+    if (i + kReportedLines >= lines.size() || has("FATAL:") || has("PANIC:") || has("HINT:"))
+      reported.push_back(lines[i]);
+  }
+  return fmt::format("{}", fmt::join(reported, "; "));
+}
 
 /// Waits for input or the end of the stream. A negative timeout means none.
 void AwaitInput(int descriptor, int timeout_ms) {
@@ -127,10 +139,9 @@ void Sandbox::Watch(pid_t pid, int output) {
   }
   int status = 0;
   while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) continue;
-  const Status outcome = status == 0 ? OkStatus()
-                         : last_lines_.empty()
-                             ? FailedPrecondition("it was killed")
-                             : FailedPrecondition("{}", fmt::join(last_lines_, "; "));
+  const Status outcome = status == 0           ? OkStatus()
+                         : last_lines_.empty() ? FailedPrecondition("it was killed")
+                                               : FailedPrecondition("{}", Summarize(last_lines_));
   MutexLock lock(mutex_);
   outcome_ = outcome;
   ended_.NotifyAll();

@@ -124,7 +124,8 @@ Json GreenConfigOf(const Call& call, const Json& blue) {
   const Parameters& parameters = call.parameters;
   Json config = Json::object();
   if (const auto version = parameters.Text("TargetEngineVersion"))
-    ParseEngineVersionOption(Parameters(Json{{"EngineVersion", *version}}), &config);
+    ParseEngineVersionOption(Parameters(Json{{"EngineVersion", *version}}), *FamilyIn(blue).engine,
+                             &config);
   if (const auto group = parameters.Text("TargetDBClusterParameterGroupName"))
     config["parameter_group"] = ParameterGroupValue(call, GroupType::kClusterParameters, *group);
   if (const auto group = parameters.Text("TargetDBParameterGroupName")) {

@@ -30,7 +30,8 @@ bool ClusterMatches(const Filters& filters, const Account& account, const DbClus
   return filters.Match("db-cluster-id", {name, account.ArnOf("cluster", name)}) &&
          filters.Match("db-cluster-resource-id", {ClusterResourceId(cluster.json())}) &&
          filters.Match("clone-group-id", {cluster.json().at("clone_group").get<std::string>()}) &&
-         filters.Match("engine", {EngineNameIn(cluster.json())}) && filters.Match("domain", {});
+         filters.Match("engine", {FamilyIn(cluster.json()).engine->name}) &&
+         filters.Match("domain", {});
 }
 
 Json DescribeDbClusters(const Call& call) {
@@ -231,7 +232,7 @@ Json ModifyDbCluster(const Call& request) {
   const DbCluster& before = *cluster;
   before.CheckRunning();
   // The parameters that become pending are validated now.
-  CheckEngineVersionChange(request.parameters, EngineVersionIn(before.json()));
+  CheckEngineVersionChange(request.parameters, FamilyIn(before.json()));
   ParseClusterChanges(request, before);
   const Renaming requested(request, before);
   const Modification modification = Modification::OfCluster(request.parameters, before);

@@ -107,9 +107,10 @@ Json ParseClusterOptions(const Call& call, const DbCluster& cluster) {
   Json config = Json::object();
   if (Json stored = ParseStoredParameters(parameters); !stored.empty())
     config["annotations"] = std::move(stored);
-  ParseEngineVersionOption(parameters, &config);
+  const EngineTraits& engine = RequestedEngine(parameters, *FamilyIn(cluster.json()).engine);
+  ParseEngineVersionOption(parameters, engine, &config);
   ParseRecoveryOptions(parameters, cluster, &config);
-  ParseLogExports(parameters, cluster, &config);
+  ParseLogExports(parameters, cluster, engine, &config);
   if (const auto port = parameters.Integer("Port", kMinClusterPort, UINT16_MAX))
     config["port"] = *port;
   if (const auto enabled = parameters.Bool("EnableIAMDatabaseAuthentication"))
@@ -133,7 +134,7 @@ Json ParseClusterOptions(const Call& call, const DbCluster& cluster) {
 Json ParameterGroupValue(const Call& call, GroupType type, const std::string& name) {
   try {
     const std::string group = RequireGroup(call, type, name);
-    return control::VersionOfDefaultGroup(group) ? Json() : Json(group);
+    return EngineFamily::OfDefaultGroup(group) ? Json() : Json(group);
   } catch (const AwsError& error) {
     // The actions on clusters have another error code for this than the actions on groups.
     if (type == GroupType::kClusterParameters && error.code().name == kParameterGroupNotFound.name)

@@ -133,7 +133,7 @@ void CreateEmptyCluster(const Call& call, const NewCluster& cluster, Json config
   if (const auto given = call.parameters.Text("DatabaseName"); given && !given->empty())
     name = *given;
   if (!name.is_null()) config["database_name"] = name;
-  if (global) config.emplace("engine_version", ToString(global->Version()));
+  if (global) config.emplace("engine_version", global->Family().version);
   const MasterPasswordChange password(call, cluster.id(), user, /*secret_arn=*/nullptr);
   if (!password.sets_password())
     throw AwsError(kInvalidParameterValue,
@@ -156,11 +156,35 @@ void CheckSecondaryParameters(const Parameters& parameters) {
                      name);
 }
 
+/// Sets the engine of an empty cluster. Its major version must be known before it has an instance.
+void ChooseEngine(const Call& call, Json* config) {
+  const EngineTraits& engine = RequestedEngine(call.parameters, kDefaultEngine);
+  if (&engine != &kDefaultEngine) (*config)["engine"] = engine.name;
+  if (!engine.has_major_versions()) return;
+  const std::vector<EngineFamily> installed = AvailableFamilies(call, engine);
+  const EngineFamily family = RequestedFamily(call.parameters, engine).value_or(installed.back());
+  if (std::ranges::count(installed, family) == 0)
+    throw AwsError(
+        kInvalidParameterCombination,
+        "Cannot find version {} for {}. Install it on every host, or specify version {}.",
+        family.version, engine.name, installed.back().version);
+  (*config)["engine_version"] = family.version;
+}
+
+/// Refuses another engine than that of the source, and another major version if that cannot change.
+void KeepEngine(const Parameters& parameters, const EngineFamily& source, Json* config) {
+  RequestedFamily(parameters, *source.engine);
+  if (!source.engine->has_major_versions() || source.version.empty()) return;
+  CheckEngineVersionChange(parameters, source);
+  (*config)["engine_version"] = source.version;
+}
+
 Json CreateDbCluster(const Call& call) {
   call.parameters.RequiredText("Engine");
   const NewCluster cluster(call);
   const DbCluster owner(ReadDefaults(call.control, call.control.default_owner()));
   Json config = cluster.Configuration(owner);
+  ChooseEngine(call, &config);
   if (owner.has_backup()) config["backup"].emplace("retention_days", 1);
   std::optional<GlobalCluster> global;
   if (const auto id = call.parameters.Text("GlobalClusterIdentifier"))
@@ -188,6 +212,7 @@ Json RestoreDbClusterFromSnapshot(const Call& call) {
                    "DatabaseName cannot be changed by a restore. Omit the parameter.");
   const DbCluster owner(ReadDefaults(call.control, snapshot.owner));
   Json config = cluster.Configuration(owner);
+  KeepEngine(call.parameters, FamilyIn(snapshot.json), &config);
   if (const std::string key = snapshot.kms_key(); !key.empty())
     config.emplace("encryption", Json{{"kms_key", key}});
   if (snapshot.encrypted() && !owner.is_encrypted() && !config.contains("encryption"))
@@ -243,6 +268,7 @@ Json RestoreDbClusterToPointInTime(const Call& call) {
   const ControlRequest request = type == "full-copy" ? FullCopyRequestFor(call.parameters, source)
                                                      : CloneRequestFor(call.parameters, source);
   Json config = cluster.Configuration(source);
+  KeepEngine(call.parameters, FamilyIn(source.json()), &config);
   config["annotations"].emplace(kEngineVersionAnnotation, DescribedEngineVersion(source.json()));
   cluster.Create(call.control.OwnerOf(source.id()), request, config);
   return cluster.Result();

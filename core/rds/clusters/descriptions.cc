@@ -41,7 +41,7 @@ Json SharedShapeMembers(const DbCluster& cluster) {
   const StoredParameters stored(config);
   return {
       {"DBClusterIdentifier", cluster.identifier()},
-      {"Engine", EngineNameIn(cluster.json())},
+      {"Engine", FamilyIn(cluster.json()).engine->name},
       {"EngineVersion", DescribedEngineVersion(cluster.json())},
       {"EngineLifecycleSupport",
        stored.Text("EngineLifecycleSupport", "open-source-rds-extended-support-disabled")},
@@ -185,7 +185,7 @@ Json MemberIdentifiers(const DbCluster& cluster, const Json& ids) {
 }
 
 std::string DefaultGroupOf(const DbCluster& cluster) {
-  return control::DefaultParameterGroup(EngineVersionIn(cluster.json()));
+  return FamilyIn(cluster.json()).DefaultGroup();
 }
 
 Json InstanceParameterGroups(const DbCluster& cluster, const Json& instance) {

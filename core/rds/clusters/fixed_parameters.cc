@@ -2,7 +2,6 @@
 
 #include <absl/strings/match.h>
 
-#include "core/rds/action/engine.h"
 #include "core/rds/protocol/aws_error.h"
 
 namespace sixfold::rds {
@@ -19,7 +18,6 @@ constexpr FixedParameter kFixedParameters[] = {
     {"ClusterScalabilityType", "standard", "Sixfold has no limitless databases"},
     {"DeleteAutomatedBackups", "true", "the continuous backup is deleted with its cluster"},
     {"EnableLimitlessDatabase", "false", "Sixfold has no limitless databases"},
-    {"Engine", kEngine, "use sixfoldctl to manage clusters of another engine"},
     {"ForceFailover", "false", "a failover is requested with FailoverDBCluster"},
     {"LicenseModel", kLicenseModel, "Sixfold has no other license model"},
     {"MasterUserAuthenticationType", "password", "the master user always has a password"},
@@ -34,7 +32,6 @@ void CheckFixedParameters(const Parameters& parameters) {
     if (!absl::EqualsIgnoreCase(parameters.Text(name).value_or(value), value))
       throw AwsError(kInvalidParameterValue, "The parameter {} must be {}, because {}.", name,
                      value, reason);
-  RequestedEngineVersion(parameters);
 }
 
 }  // namespace sixfold::rds

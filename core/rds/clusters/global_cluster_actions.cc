@@ -1,5 +1,6 @@
 #include "core/rds/clusters/global_cluster_actions.h"
 
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/rds/action/cluster_lookup.h"
 #include "core/rds/action/engine.h"
 #include "core/rds/action/identifier.h"
@@ -57,6 +58,10 @@ void AddGlobalSource(const Call& call, const std::string& identifier, Json* body
 Json CreateGlobalCluster(const Call& call) {
   const Parameters& parameters = call.parameters;
   CheckFixedParameters(parameters);
+  const EngineTraits& engine = RequestedEngine(parameters, kDefaultEngine);
+  if (const Status has = CheckEngineHas(engine, Feature::kGlobalMember); !has.ok())
+    throw AwsError(kInvalidParameterValue, "Cannot create the global cluster: {}.", MessageOf(has));
+  RequestedFamily(parameters, engine);
   Json body{{"id", UnusedGlobalIdentifier(call, "GlobalClusterIdentifier")},
             {"deletion_protection", parameters.Bool("DeletionProtection").value_or(false)},
             {"tags", ParseTags(parameters)},
@@ -101,8 +106,8 @@ Json DescribeGlobalClusters(const Call& call) {
 Json ModifyGlobalCluster(const Call& call) {
   CheckFixedParameters(call.parameters);
   const GlobalCluster global = RequestedGlobalCluster(call);
-  if (const auto version = RequestedEngineVersion(call.parameters);
-      version && version != global.Version())
+  if (const EngineFamily family = global.Family();
+      RequestedFamily(call.parameters, *family.engine).value_or(family) != family)
     throw AwsError(kInvalidParameterCombination,
                    "To change the major version of a global cluster, call ModifyDBCluster for its "
                    "primary cluster. The secondary clusters follow it.");

@@ -72,6 +72,7 @@ Json ParseInstanceOptions(const Call& call, const DbCluster& cluster,
                           const std::string& present_class) {
   const Parameters& parameters = call.parameters;
   CheckFixedParameters(parameters);
+  RequestedFamily(parameters, *FamilyIn(cluster.json()).engine);
   CheckInstanceEncryption(parameters, cluster);
   CheckSameAsInCluster(parameters, "DBSubnetGroupName",
                        StoredParameters(cluster.config()).SubnetGroup());
@@ -148,7 +149,8 @@ bool InstanceMatches(const Filters& filters, const Account& account, const DbClu
   return filters.Match("db-cluster-id", {owner, account.ArnOf("cluster", owner)}) &&
          filters.Match("db-instance-id", {id, account.ArnOf("db", id)}) &&
          filters.Match("dbi-resource-id", {InstanceResourceId(cluster.json(), instance)}) &&
-         filters.Match("engine", {EngineNameIn(cluster.json())}) && filters.Match("domain", {});
+         filters.Match("engine", {FamilyIn(cluster.json()).engine->name}) &&
+         filters.Match("domain", {});
 }
 
 Json DescribeDbInstances(const Call& call) {

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "core/base/log.h"
+#include "core/cluster/config/feature_conflicts.h"
 #include "core/rds/clusters/stored_parameters.h"
 
 namespace sixfold::rds {
@@ -14,8 +15,11 @@ namespace {
 
 constexpr char kLogExportsAnnotation[] = "EnableCloudwatchLogsExports";
 
-std::set<std::string> CheckedLogTypes(const Parameters& parameters, std::string_view name) {
+std::set<std::string> CheckedLogTypes(const Parameters& parameters, std::string_view name,
+                                      const EngineTraits& engine) {
   const std::vector<std::string> types = parameters.TextList(name);
+  if (const Status has = CheckEngineHas(engine, Feature::kLogExports); !has.ok() && !types.empty())
+    throw AwsError(kInvalidParameterCombination, "{}: {}", name, MessageOf(has));
   for (const std::string& type : types)
     if (std::count(std::begin(kExportableLogTypes), std::end(kExportableLogTypes), type) == 0)
       throw AwsError(kInvalidParameterCombination,
@@ -46,16 +50,18 @@ std::set<std::string> EnabledLogExports(const DbCluster& cluster) {
   return types;
 }
 
-void ParseLogExports(const Parameters& parameters, const DbCluster& cluster, Json* patch) {
-  if (const auto types = CheckedLogTypes(parameters, "EnableCloudwatchLogsExports"); !types.empty())
+void ParseLogExports(const Parameters& parameters, const DbCluster& cluster,
+                     const EngineTraits& engine, Json* patch) {
+  if (const auto types = CheckedLogTypes(parameters, "EnableCloudwatchLogsExports", engine);
+      !types.empty())
     SetLogExports(cluster, types, patch);
   const auto change = parameters.Structure("CloudwatchLogsExportConfiguration");
   if (!change) return;
   change->CheckSupported({"EnableLogTypes", "DisableLogTypes"});
-  const std::set<std::string> enabled = CheckedLogTypes(*change, "EnableLogTypes");
+  const std::set<std::string> enabled = CheckedLogTypes(*change, "EnableLogTypes", engine);
   std::set<std::string> types = EnabledLogExports(cluster);
   types.insert(enabled.begin(), enabled.end());
-  for (const std::string& type : CheckedLogTypes(*change, "DisableLogTypes")) {
+  for (const std::string& type : CheckedLogTypes(*change, "DisableLogTypes", engine)) {
     if (enabled.contains(type))
       throw AwsError(kInvalidParameterCombination,
                      "The log type {} cannot be both enabled and disabled.", type);

@@ -37,7 +37,8 @@ Modification Modification::OfCluster(const Parameters& request, const DbCluster&
       {"NewDBClusterIdentifier", cluster.identifier()}};
   // Another minor version changes nothing but the description, so it need not wait.
   const std::string version = DescribedEngineVersion(cluster.json());
-  if (RequestedEngineVersion(request) != EngineVersionIn(cluster.json()) ||
+  const EngineFamily family = FamilyIn(cluster.json());
+  if (RequestedFamily(request, *family.engine) != family ||
       request.Text("EngineVersion") == version)
     deferrable.push_back({"EngineVersion", version});
   return Modification(request, config, !config.at("maintenance_window").is_null(), deferrable);

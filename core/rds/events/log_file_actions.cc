@@ -4,6 +4,7 @@
 
 #include "core/rds/action/action.h"
 #include "core/rds/action/cluster_lookup.h"
+#include "core/rds/action/engine.h"
 #include "core/rds/events/event_actions.h"
 #include "core/rds/protocol/pagination.h"
 
@@ -27,10 +28,12 @@ std::map<std::string, LogFile> LogFilesOfInstance(const Call& call) {
       call.control, call.account, call.parameters.RequiredText("DBInstanceIdentifier"));
   const std::string cluster = found.cluster.at("id"), id = found.instance.at("id");
   // A rotated file has a suffix such as ".1" after these names.
-  const TextMap names = {{"compute-" + id + ".log", "error/mysql-error.log"},
-                         {id + "-slow.log", "slowquery/mysql-slowquery.log"},
-                         {id + "-general.log", "general/mysql-general.log"},
-                         {id + "-audit.log", "audit/audit.log"}};
+  const bool is_mysql = FamilyIn(found.cluster).engine->protocol == ClientProtocol::kMysql;
+  const TextMap names = {
+      {"compute-" + id + ".log", is_mysql ? "error/mysql-error.log" : "error/postgresql.log"},
+      {id + "-slow.log", "slowquery/mysql-slowquery.log"},
+      {id + "-general.log", "general/mysql-general.log"},
+      {id + "-audit.log", "audit/audit.log"}};
   const Json listing =
       call.control.Send(cluster, {.path = "/v1/logs", .conflict = {"InvalidDBInstanceState"}});
   std::map<std::string, LogFile> files;

@@ -110,12 +110,12 @@ Json GlobalCluster::FailoverStateShape() const {
   return shape;
 }
 
-EngineVersion GlobalCluster::Version() const {
+EngineFamily GlobalCluster::Family() const {
   for (const Json& cluster : call_->control.ListClusters())
-    if (FindLocalMember(cluster.at("id")) != nullptr) return EngineVersionIn(cluster);
+    if (FindLocalMember(cluster.at("id")) != nullptr) return FamilyIn(cluster);
   const Json given = Annotation(kEngineVersionAnnotation);
-  return MajorVersionOf(given.is_string() ? given.get<std::string>() : "")
-      .value_or(kDefaultEngineVersion);
+  return FamilyOfVersion(kDefaultEngine, given.is_string() ? given.get<std::string>() : "")
+      .value_or(EngineFamily());
 }
 
 Json GlobalCluster::Shape() const {
@@ -125,8 +125,8 @@ Json GlobalCluster::Shape() const {
           {"GlobalClusterResourceId", GlobalResourceId(json_)},
           {"GlobalClusterArn", Arn()},
           {"Status", json_.at("state")},
-          {"Engine", kEngine},
-          {"EngineVersion", FullEngineVersion(Version(), Annotation(kEngineVersionAnnotation))},
+          {"Engine", kDefaultEngine.name},
+          {"EngineVersion", FullEngineVersion(Family(), Annotation(kEngineVersionAnnotation))},
           {"EngineLifecycleSupport", Annotation("EngineLifecycleSupport")},
           {"DatabaseName", Annotation("DatabaseName")},
           {"StorageEncrypted", Annotation("StorageEncrypted") == "true"},

@@ -10,6 +10,7 @@
 
 #include "core/base/versions/engine_version.h"
 #include "core/rds/action/action.h"
+#include "core/rds/action/engine.h"
 
 namespace sixfold::rds {
 
@@ -38,7 +39,7 @@ class GlobalCluster {
   Json Annotation(const char* name) const { return json_.at("annotations").value(name, Json()); }
 
   /// Returns the version of the members in this region, or else the version that was requested.
-  EngineVersion Version() const;
+  EngineFamily Family() const;
 
   std::string Arn() const;
   /// Returns the AWS region of an element of members().

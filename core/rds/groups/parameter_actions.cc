@@ -16,17 +16,18 @@ constexpr char kUserSource[] = "user";
 constexpr char kEngineSource[] = "engine-default";
 
 /// Returns the shape `Parameter` with the default value for each of the engine's parameters.
-KeyedItems EngineDefaults(const Call& call) {
+KeyedItems EngineDefaults(const Call& call, const EngineFamily& family) {
   const Json engine =
-      call.control.Send(call.control.default_owner(), {.path = "/v1/engine_parameters"});
+      call.control.Send(call.control.default_owner(),
+                        {.path = "/v1/engine_parameters", .query = {{"family", family.Name()}}});
   KeyedItems items;
   for (const Json& row : engine.at("parameters")) {
     const char* const description = row.at("has_effect").get<bool>()
                                         ? "A system variable of MySQL."
                                         : "Accepted for compatibility with MySQL; has no effect.";
     items[row.at("name")] = {{"ParameterName", row.at("name")},
-                             {"ParameterValue", row.at("default")},
-                             {"Description", description},
+                             {"ParameterValue", row.value("default", Json())},
+                             {"Description", row.value("description", description)},
                              {"Source", kEngineSource},
                              {"ApplyType", row.at("dynamic").get<bool>() ? "dynamic" : "static"},
                              {"DataType", row.at("type")},
@@ -46,9 +47,9 @@ Json PageOfParameters(const Call& call, KeyedItems items) {
 }
 
 Json DescribeDefaults(const Call& call) {
-  const EngineVersion version = RequestedGroupFamily(call.parameters);
-  Json defaults = PageOfParameters(call, EngineDefaults(call));
-  defaults["DBParameterGroupFamily"] = ParameterGroupFamily(version);
+  const EngineFamily family = RequestedGroupFamily(call.parameters);
+  Json defaults = PageOfParameters(call, EngineDefaults(call, family));
+  defaults["DBParameterGroupFamily"] = family.Name();
   return {{"EngineDefaults", std::move(defaults)}};
 }
 
@@ -64,7 +65,7 @@ std::string RequestedSource(const Parameters& parameters) {
 Json DescribeParameters(const ParameterGroupType& type, const Call& call) {
   const std::string source = RequestedSource(call.parameters);
   const Json group = type.Read(call, call.parameters.RequiredText(type.name));
-  const KeyedItems engine = EngineDefaults(call);
+  const KeyedItems engine = EngineDefaults(call, FamilyIn(group));
   KeyedItems items = engine;
   for (const auto& [name, value] : group.at("parameters").items()) {
     Json& item = items[name];
@@ -98,8 +99,8 @@ Json ChangeGroup(const ParameterGroupType& type, const Call& call, const Json& c
 }
 
 Json ModifyParameters(const ParameterGroupType& type, const Call& call) {
-  const KeyedItems engine = EngineDefaults(call);
   const Json group = type.Read(call, call.parameters.RequiredText(type.name));
+  const KeyedItems engine = EngineDefaults(call, FamilyIn(group));
   Json change = Json::object();
   for (const Parameters& parameter : call.parameters.StructureList("Parameters")) {
     const std::string name = absl::AsciiStrToLower(parameter.RequiredText("ParameterName"));
@@ -118,8 +119,8 @@ Json ResetParameters(const ParameterGroupType& type, const Call& call) {
   if (all != listed.empty())
     throw AwsError(kInvalidParameterCombination,
                    "Specify either ResetAllParameters or a list of Parameters.");
-  const KeyedItems engine = EngineDefaults(call);
   const Json group = type.Read(call, call.parameters.RequiredText(type.name));
+  const KeyedItems engine = EngineDefaults(call, FamilyIn(group));
   Json change{{"reset_all", all}};
   for (const Parameters& parameter : listed)
     AuroraParameters(engine).Reset(

@@ -15,7 +15,7 @@ namespace {
 Json ParameterGroupShape(const ParameterGroupType& type, const Call& call, const Json& group) {
   const std::string name = group.at("name");
   return {{type.name, name},
-          {"DBParameterGroupFamily", ParameterGroupFamily(EngineVersionIn(group))},
+          {"DBParameterGroupFamily", FamilyIn(group).Name()},
           {"Description", group.at("description")},
           {std::string(type.shape) + "Arn", call.account.ArnOf(type.arn_type, name)}};
 }
@@ -40,7 +40,7 @@ Json AddGroup(const ParameterGroupType& type, const Call& call, const char* name
 
 Json CreateGroup(const ParameterGroupType& type, const Call& call) {
   return AddGroup(type, call, type.name, "Description",
-                  control::DefaultParameterGroup(RequestedGroupFamily(call.parameters)));
+                  RequestedGroupFamily(call.parameters).DefaultGroup());
 }
 
 Json CopyGroup(const ParameterGroupType& type, const Call& call) {

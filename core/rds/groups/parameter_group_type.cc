@@ -2,8 +2,6 @@
 
 #include <absl/strings/ascii.h>
 
-#include "core/rds/action/engine.h"
-
 namespace sixfold::rds {
 
 Json ParameterGroupType::Send(const Call& call, const std::string& method, const std::string& group,
@@ -19,14 +17,13 @@ Json ParameterGroupType::Send(const Call& call, const std::string& method, const
        .conflict = {"InvalidDBParameterGroupState"}});
 }
 
-EngineVersion RequestedGroupFamily(const Parameters& parameters) {
-  const std::string family = parameters.RequiredText("DBParameterGroupFamily");
-  for (const EngineVersion version : kEngineVersions)
-    if (absl::AsciiStrToLower(family) == ParameterGroupFamily(version)) return version;
+EngineFamily RequestedGroupFamily(const Parameters& parameters) {
+  const std::string name = parameters.RequiredText("DBParameterGroupFamily");
+  if (const auto family = EngineFamily::Parse(absl::AsciiStrToLower(name))) return *family;
   throw AwsError(kInvalidParameterValue,
-                 "ParameterGroupFamily {} is not a valid parameter group family. Use {} or {}.",
-                 family, ParameterGroupFamily(kOriginalEngineVersion),
-                 ParameterGroupFamily(kNewestEngineVersion));
+                 "ParameterGroupFamily {} is not a valid parameter group family. Use one that "
+                 "DescribeDBEngineVersions lists, such as {}.",
+                 name, EngineFamily().Name());
 }
 
 }  // namespace sixfold::rds

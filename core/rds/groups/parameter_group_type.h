@@ -5,8 +5,7 @@
 
 #include <string>
 
-#include "core/base/versions/engine_version.h"
-#include "core/rds/action/action.h"
+#include "core/rds/action/engine.h"
 
 namespace sixfold::rds {
 
@@ -47,7 +46,7 @@ inline constexpr ParameterGroupType kInstanceParameterGroups{"instance",
                                                              "TargetDBParameterGroupIdentifier",
                                                              "TargetDBParameterGroupDescription"};
 
-/// Returns the version of the parameter `DBParameterGroupFamily`, or throws InvalidParameterValue.
-EngineVersion RequestedGroupFamily(const Parameters& parameters);
+/// Returns the family in the parameter `DBParameterGroupFamily`, or throws InvalidParameterValue.
+EngineFamily RequestedGroupFamily(const Parameters& parameters);
 
 }  // namespace sixfold::rds

@@ -48,10 +48,10 @@ Json SnapshotShape(const Call& call, const Snapshot& snapshot) {
           {"PercentProgress", snapshot.available() ? 100 : 0},
           {"AllocatedStorage", (json.value("bytes", uint64_t{0}) + kGibibyte - 1) / kGibibyte},
           {"AvailabilityZones", List("AvailabilityZone", json.value("azs", Json::array()))},
-          {"Engine", EngineNameIn(json)},
+          {"Engine", FamilyIn(json).engine->name},
           {"EngineMode", "provisioned"},
           {"EngineVersion", DescribedEngineVersion(json)},
-          {"LicenseModel", EngineNameIn(json)},
+          {"LicenseModel", FamilyIn(json).engine->name},
           {"MasterUsername", TextOrNull(json.value("master_user", ""))},
           {"StorageEncrypted", snapshot.available() ? Json(snapshot.encrypted()) : Json()},
           {"KmsKeyId", TextOrNull(snapshot.kms_key())},
@@ -155,7 +155,7 @@ bool SelectsSnapshot(const Call& call, const Filters& filters, const Snapshot& s
   };
   return is("DBClusterIdentifier", cluster) && is("DbClusterResourceId", resource_id) &&
          is("SnapshotType", "manual") && filters.Match("snapshot-type", {"manual"}) &&
-         filters.Match("engine", {EngineNameIn(snapshot.json)}) &&
+         filters.Match("engine", {FamilyIn(snapshot.json).engine->name}) &&
          filters.Match("db-cluster-id", {cluster, call.account.ArnOf("cluster", cluster)}) &&
          filters.Match("db-cluster-resource-id", {resource_id}) &&
          filters.Match("db-cluster-snapshot-id",

@@ -14,6 +14,7 @@
 #include "core/engine/txn/transaction_manager.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/instance/running_instances.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/instance.h"
@@ -94,7 +95,7 @@ uint8_t ChooseSegments(std::vector<uint8_t> segments, double percent, Random& ra
 }
 
 void RequireReader(const Instance& instance, std::string_view name) {
-  for (const std::string& id : instance.MemberIds()) {
+  for (const std::string& id : sixfold::instance::MemberIds(instance.cluster())) {
     if (id != name) continue;
     if (id != instance.id()) return;
     ThrowInvalidFault(fmt::format("{} is the writer, not a reader", name));

@@ -20,9 +20,9 @@ def listed(manager):
     return {entry["id"]: entry for entry in ctl_json(manager, "cluster", "list")["clusters"]}
 
 
-def address_of(manager, cluster_id):
-    """Returns the host and the port of a cluster's first endpoint of type `cluster`."""
-    address = next(entry["address"] for entry in listed(manager)[cluster_id]["endpoints"] if entry["type"] == "cluster")
+def address_of(manager, cluster_id, kind="cluster"):
+    """Returns the host and the port of a cluster's first endpoint of the given type."""
+    address = next(entry["address"] for entry in listed(manager)[cluster_id]["endpoints"] if entry["type"] == kind)
     host, port = address.rsplit(":", 1)
     return host, int(port)
 

@@ -55,17 +55,18 @@ class Clients(PostgresqlTest):
             self.assertIsInstance(sleeping.exception(30), psycopg2.errors.QueryCanceled)
 
     def test_each_kind_of_endpoint(self):
-        for endpoint in ("main-ro", self.server.writer()):
-            self.assertEqual(self.server.query("SELECT pg_is_in_recovery()", endpoint=endpoint), [(False,)])
+        for endpoint, is_reader in ((self.server.writer(), False), (self.reader(), True), ("main-ro", True)):
+            eventually(lambda: self.server.query("SELECT pg_is_in_recovery()", endpoint=endpoint) == [(is_reader,)])
         self.assertIn("1 row", self.server.ctl("sql", "--endpoint", "local", "-e", "SELECT 1").stdout)
-        for endpoint, message in ((self.reader(), "is a reader.*connect to the cluster endpoint"), ("closed", "'127.0.0.1' is not allowed")):
-            with self.assertRaisesRegex(psycopg2.OperationalError, message):
-                self.server.connect(endpoint)
+        with self.assertRaisesRegex(psycopg2.OperationalError, "'127.0.0.1' is not allowed"):
+            self.server.connect("closed")
 
-    def test_a_reader_refuses_the_commands_that_need_postgresql(self):
-        for command in (("parameter", "list"), ("parameter", "show", "work_mem"), ("session", "list")):
-            done = self.server.ctl(*command, "--instance", self.reader(), check=False)
-            self.assertEqual((done.returncode, "only the writer runs PostgreSQL" in done.stderr), (1, True), done.stderr)
+    def test_a_reader_lists_its_parameters_and_sessions(self):
+        with contextlib.closing(self.server.connect(self.reader())) as connection:
+            self.assertIn("work_mem", self.server.ctl("parameter", "list", "--all", "--instance", self.reader()).stdout)
+            listed = ctl_json(self.server, "session", "list", "--instance", self.reader())["sessions"]
+            self.assertIn(connection.get_backend_pid(), [each["id"] for each in listed])
+            self.assertEqual({each["user"] for each in listed}, {"admin"})
 
     def test_pgbench_connects_for_each_transaction(self):
         self.assert_succeeds(run_client(self.server.address(), "pgbench", "--initialize"))
@@ -73,7 +74,7 @@ class Clients(PostgresqlTest):
         eventually(lambda: self.server.instance(self.server.writer())["sessions"] == 0)
 
     def test_many_silent_and_hostile_clients_do_no_harm(self):
-        for endpoint in ("main", "closed", self.reader()):
+        for endpoint in ("main", "main-ro", "closed", self.reader()):
             address = self.server.address(endpoint)
             with contextlib.ExitStack() as clients:
                 for number in range(150):
@@ -128,29 +129,73 @@ class Clients(PostgresqlTest):
 
 
 class Parameters(PostgresqlTest):
-    def test_parameters_are_checked_and_apply_at_a_restart(self):
-        with self.cluster(instances=1) as cluster:
+    def test_parameters_are_checked_and_applied(self):
+        def shows(expected, instance="db-1"):
+            return all(cluster.query(f"SHOW {name}", endpoint=instance) == [(value,)] for name, value in expected.items())
+        with self.cluster() as cluster:
             for assignment, message in (("work_mem=much", 'invalid value for parameter "work_mem"'), ("sql_mode=1", "unrecognized"),
-                                        ("fsync=off", "fsync cannot be set")):
+                                        ("fsync=off", "fsync cannot be set"), ("wal_level=minimal", "replica or logical"),
+                                        ("include=/etc/passwd", "unrecognized"), ("rds.restrict_password_commands=1", "not supported")):
                 self.assertIn(message, cluster.ctl("parameter", "set", assignment, check=False).stderr)
-            cluster.ctl("parameter", "set", "work_mem=9MB")
-            eventually(lambda: cluster.instance("db-1")["pending_reboot"] == ["work_mem"])
+            dynamic = {"work_mem": "9MB", "app.text": "it's \\ #1", "TimeZone": "Europe/Berlin", "log_statement": "ddl", "statement_timeout": "5min"}
+            cluster.ctl("parameter", "set", *(f"{name}={value}" for name, value in dynamic.items()), "max_files_per_process=900", "rds.logical_replication=1",
+                        "app.jwt.secret=1")
+            for instance in ("db-1", "db-2"):
+                eventually(lambda: shows(dynamic, instance))
+                eventually(lambda: cluster.instance(instance)["pending_reboot"] == ["app.jwt.secret", "max_files_per_process", "rds.logical_replication"])
             cluster.query("ALTER SYSTEM SET fsync = off", "ALTER SYSTEM SET lock_timeout = '7s'")
-            cluster.ctl("instance", "reboot", "db-1")
-            self.assertEqual(cluster.query("SELECT current_setting('work_mem'), current_setting('fsync')"), [("9MB", "on")])
+            cluster.ctl("instance", "reboot", "--all")
+            self.assertTrue(shows({**dynamic, "fsync": "on", "max_files_per_process": "900", "wal_level": "logical", "app.jwt.secret": "1"}))
             rows = json.loads(cluster.ctl("parameter", "list", "--all", "--json").stdout)
             self.assertEqual({row["name"]: (row["value"], row["source"]) for row in rows if row["source"] != "default"},
-                             {"work_mem": ("9MB", "cluster"), "lock_timeout": ("7s", "alter system")})
+                             {**{name.lower(): (value, "cluster") for name, value in dynamic.items() if name != "app.text"},
+                              "max_files_per_process": ("900", "cluster"), "lock_timeout": ("7s", "alter system")})
+
+    def test_a_new_parameter_group_is_for_the_engine_of_the_cluster(self):
+        with self.cluster(instances=1) as cluster:
+            cluster.ctl("parameter-group", "create", "tuned", "work_mem=5MB")
+            cluster.ctl("parameter-group", "assign", "tuned")
+            eventually(lambda: cluster.query("SHOW work_mem") == [("5MB",)])
+            self.assertRegex(cluster.ctl("parameter-group", "list").stdout, r"default.aurora-postgresql\d+ +cluster")
+
+    def test_tls_can_be_required(self):
+        with self.cluster(change=lambda config: config.update(parameters={"rds.force_ssl": 1})) as cluster:
+            for endpoint in ("db-1", "db-2"):
+                self.assertEqual(cluster.query("SELECT 1", endpoint=endpoint, sslmode="require"), [(1,)])
+                with self.assertRaisesRegex(psycopg2.OperationalError, "no encryption"):
+                    cluster.connect(endpoint, sslmode="disable")
+            cluster.ctl("parameter", "unset", "rds.force_ssl")
+            eventually(lambda: cluster.query("SELECT 1", sslmode="disable"))
+
+    def test_a_parameter_corrects_a_dynamic_setting_that_prevents_the_start(self):
+        with self.cluster(instances=1) as cluster:
+            cluster.allow_error("promotion failed|PostgreSQL has not started")
+            cluster.query("ALTER SYSTEM SET ssl_ciphers = nonsense")
+            cluster.kill("db-1")
+            eventually(lambda: "could not set the cipher list" in cluster.ctl("status", check=False).stdout, 60)
+            cluster.ctl("parameter", "set", "ssl_ciphers=HIGH")
+            cluster.await_writer()
 
     def test_a_parameter_corrects_a_setting_that_prevents_the_start(self):
         with self.cluster(instances=1, settings={"wait_for_writer_ms": 300}) as cluster:
-            cluster.allow_error("promotion failed")
+            cluster.allow_error("promotion failed|PostgreSQL has not started")
             cluster.query("ALTER SYSTEM SET shared_preload_libraries = missing")
             cluster.kill("db-1")
             eventually(lambda: 'could not access file "missing"' in cluster.ctl("status", check=False).stdout, 60)
             with self.assertRaisesRegex(psycopg2.OperationalError, "No instance is available for endpoint 'main'"):
                 cluster.connect()
             cluster.ctl("parameter", "set", "shared_preload_libraries=pg_stat_statements")
+            cluster.await_writer()
+
+    def test_a_failed_recovery_is_reported_with_its_cause(self):
+        with self.cluster(instances=1) as cluster:
+            cluster.allow_error("promotion failed|PostgreSQL has not started")
+            cluster.query("ALTER SYSTEM SET max_prepared_transactions = 1")
+            cluster.ctl("instance", "reboot", "db-1")
+            cluster.query("BEGIN; PREPARE TRANSACTION 'p'", "ALTER SYSTEM RESET ALL", "CHECKPOINT")
+            cluster.kill("db-1")
+            eventually(lambda: "HINT:  Increase max_prepared_transactions" in cluster.ctl("status", check=False).stdout, 60)
+            cluster.ctl("parameter", "set", "max_prepared_transactions=1")
             cluster.await_writer()
 
     def test_a_renewed_certificate_is_served(self):

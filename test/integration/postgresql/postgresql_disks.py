@@ -51,6 +51,7 @@ class Disks(PostgresqlTest):
             cluster.query("CREATE TABLE big (text text)", grow, "CREATE TABLE kept AS SELECT 0 AS n")
             self.leave_free(disk, 500 << 20)
             eventually(is_refused, 60, "a table to stop growing")
+            eventually(lambda: "may be unable to extend tables" in cluster.ctl("status", check=False).stdout)
             cluster.query("UPDATE kept SET n = 1", "TRUNCATE big", "CHECKPOINT")
             self.leave_free(disk, 1 << 20)
             eventually(lambda: not cluster.status()["health"]["writable"], 60, "the cluster to stop writing")

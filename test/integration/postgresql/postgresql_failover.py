@@ -41,8 +41,9 @@ def fail_over(cluster, _writer):
 def kill_during_recovery(cluster, writer):
     other = next(name for name in ("db-1", "db-2") if name != writer)
     pid = cluster.pids()[other]
+    standby = set(descendants_of(pid)[:POSTMASTER])
     cluster.kill(writer)
-    eventually(lambda: descendants_of(pid) or cluster.writer(), 60, "the promotion", interval_s=0.001)
+    eventually(lambda: set(descendants_of(pid)[:POSTMASTER]) - standby or cluster.writer(), 60, "the promotion", interval_s=0.001)
     time.sleep(random.uniform(0, 0.1))
     os.kill(pid, signal.SIGKILL)
 

@@ -46,6 +46,10 @@ class OnHosts(PostgresqlTest):
     def check(self, bank):
         self.first.wait()
         self.assertEqual(bank.problems(), [])
+        for host in self.hosts:
+            for _ in range(2):  # Two connections at once reach both readers.
+                reader = self.enterContext(contextlib.closing(connect((host.address, 3307), **self.login)))
+                eventually(lambda: bank.problems(reader, keep_open=True) == [], 60, "the reader", interval_s=0.2)
         self.assert_no_corruption((self.hosts[0].address, 3306), **self.login)
 
     def test_relayed_clients_and_the_loss_of_the_writers_host(self):
@@ -60,8 +64,14 @@ class OnHosts(PostgresqlTest):
             eventually(lambda: query((lost.address, 3306), "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'", **self.login))
             connection.cancel()
             self.assertIsInstance(sleeping.exception(30), psycopg2.errors.QueryCanceled)
+        with contextlib.ExitStack() as stack, concurrent.futures.ThreadPoolExecutor() as executor:
+            eventually(lambda: query((lost.address, 3306), "SELECT count(*) = 2 FROM pg_stat_replication", **self.login)[0][0])
+            for connection in [stack.enter_context(contextlib.closing(connect((lost.address, 3307), **self.login))) for _ in range(2)]:
+                sleeping = executor.submit(connection.cursor().execute, "SELECT pg_sleep(100) WHERE pg_is_in_recovery()")
+                eventually(lambda: connection.cancel() or sleeping.done(), interval_s=0.2)
+                self.assertIsInstance(sleeping.exception(), psycopg2.errors.QueryCanceled)
         port = str(7410 + int(lost.writer()[-1]))
-        for claimed, answer in (("10.0.0.1", "E"), ("0.0.0.0", "closed")):
+        for claimed, answer in (("10.0.0.1", "E"), ("0.0.0.1", "E"), ("0.0.0.0", "closed")):
             self.assertEqual(run(*other.inside("/usr/bin/python3", "-c", FORGED_LOGIN, lost.address, port, claimed)).stdout.strip(), answer)
         with Bank(self.connect) as bank:
             bank.wait_for_progress()

@@ -5,7 +5,7 @@ import subprocess
 import tempfile
 
 from lib.cluster import eventually
-from lib.postgresql.clusters import PostgresqlTest, installed_versions, program
+from lib.postgresql.clusters import PostgresqlTest, dump_of, installed_versions, program
 from lib.postgresql.sources import output_of, source_archive
 from lib.services.conda_programs import PGVECTOR
 from lib.test_case import enter_mount_namespace, slow
@@ -40,8 +40,9 @@ class Suites(ExtendedInstallationTest):
         output_of("chmod", "-R", "a+rX", tests.parents[1], libraries / "regress.so")
         expected = sum(len(line.split()) - 1 for line in (tests / name / schedule).read_text().splitlines() if line.startswith("test:"))
 
-        parameters = {"max_prepared_transactions": 2}
-        with self.cluster(instances=1, settings={"memory_bytes": 512 << 20}, change=lambda config: config.update(parameters=parameters)) as cluster:
+        # The feedback of the reader would keep row versions that the suites expect VACUUM to remove.
+        parameters = {"max_prepared_transactions": 2, "hot_standby_feedback": "off"}
+        with self.cluster(settings={"memory_bytes": 512 << 20}, change=lambda config: config.update(parameters=parameters)) as cluster:
             cluster.query("ALTER DATABASE template0 ALLOW_CONNECTIONS true")  # The test `sequence` expects its user to own pg_class.
             cluster.query("UPDATE pg_class SET relowner = 'admin'::regrole WHERE relname = 'pg_class'", dbname="template0")
             # The expected messages are those without TLS. A session that waited for the suite would block its DROP TABLESPACE.
@@ -50,7 +51,11 @@ class Suites(ExtendedInstallationTest):
             cluster.query(f"COPY (SELECT WHERE false) TO PROGRAM $$cd /tmp; ({run}; cat regression.diffs; mv output report) >output 2>&1 &$$")
             [(report,)] = eventually(lambda: cluster.query("SELECT pg_read_file('/tmp/report')"), 600, "the suite", interval_s=2)
             self.assertTrue(f"All {expected} tests passed" in report, report[:60_000])
-            self.report(f"all {expected} tests passed")
+            cluster.await_replay("db-2")
+            database = "regression" if name == "regress" else "isolation_regression"
+            self.assertTrue(dump_of(cluster.address("db-2"), database) == dump_of(cluster.address(), database), "the dumps differ")
+            self.report(f"all {expected} tests passed. The reader has rebased {cluster.metric('standby_rebases_total', 'db-2'):.0f} times "
+                        f"and restarted {cluster.metric('standby_restarts_total', 'db-2'):.0f} times, and has the same dump")
 
     def test_the_regression_suite(self):
         self.run_suite("regress", "pg_regress", "parallel_schedule")
@@ -66,8 +71,11 @@ class Extensions(ExtendedInstallationTest):
             cluster.query(*statements)
             cluster.kill(cluster.writer())
             cluster.await_writer()
-            self.assertIn("by_place", str(cluster.query("EXPLAIN " + search)))
-            self.assertEqual(cluster.query(search), expected)
+            cluster.wait()
+            cluster.await_replay(*cluster.readers())
+            for instance in ("db-1", "db-2"):
+                self.assertIn("by_place", str(cluster.query("EXPLAIN " + search, endpoint=instance)))
+                self.assertEqual(cluster.query(search, endpoint=instance), expected)
 
     def test_postgis(self):
         self.check_index_after_failover(

@@ -143,6 +143,10 @@ constexpr std::array kCases = {
          Canary::kUnappliedRowsEvicted},
     Case{"file-system-faults", PrepareForFiles, ReplaceFileWritersWithFaults,
          Canary::kSyncReturnsEarly},
+    Case{"file-system-rebases", PrepareForFiles, ReplaceFileWritersWithFaults,
+         Canary::kRebaseKeepsNoBlocks},
+    Case{"file-system-log-changes", PrepareForFiles, ReplaceFileWriters,
+         Canary::kAnnouncedChangesMissed},
 };
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "test/sim/files/file_cases.h"
 
+#include "test/sim/files/file_reader.h"
 #include "test/sim/files/file_writer.h"
 
 namespace sixfold::sim {
@@ -15,14 +16,18 @@ class FileScript {
 
   void Run(bool with_faults) {
     harness_.DisableAutoPromotion();
+    uint64_t rebases = 0;
     for (uint64_t round = 0; round < kFileRounds && AwaitSyncs(); ++round) {
+      if (reader_ == nullptr)
+        reader_ = std::make_unique<FileReader>(cluster_, model_, world_.Between(0, 2));
       if (with_faults) InjectFault();
       RunFor(world_.Between(0, 100) * kMs);
+      if (reader_ != nullptr) rebases += reader_->rebases();
       replaced_ = std::move(writer_);
       if (world_.Chance(2)) replaced_.reset();
     }
     cluster_.wires().HealAll();
-    AwaitSyncs();
+    if (AwaitSyncs() && rebases == 0) cluster_.oracle().Fail("no reader could rebase its files");
   }
 
  private:
@@ -68,6 +73,7 @@ class FileScript {
   void PowerOff(size_t host) {
     for (std::unique_ptr<FileWriter>* const writer : {&writer_, &replaced_})
       if (*writer != nullptr && (*writer)->host() == host) writer->reset();
+    if (reader_ != nullptr && reader_->host() == host) reader_.reset();
     harness_.PowerOff(host);
   }
 
@@ -77,6 +83,7 @@ class FileScript {
   std::shared_ptr<FileModel> model_ = std::make_shared<FileModel>(FileContents());
   std::unique_ptr<FileWriter> writer_;
   std::unique_ptr<FileWriter> replaced_;  // It keeps running until it is fenced.
+  std::unique_ptr<FileReader> reader_;
 };
 
 }  // namespace

@@ -1,30 +1,14 @@
 #include "test/sim/files/file_writer.h"
 
+#include "test/sim/files/random_files.h"
+
 namespace sixfold::sim {
 namespace {
 
-using storage::files::FileKind;
 using storage::files::kPageBytes;
 using storage::files::kRootId;
 
 constexpr uint64_t kFileWriterPollUs = 2'000;
-constexpr uint64_t kMaxSimulatedPages = 5;
-constexpr uint64_t kFilesOfEachKind = 3;
-
-/// The first letter of a name gives its kind.
-storage::files::FileClass ClassifyByLetter(std::string_view path) {
-  return {path[0] == 'p'   ? FileKind::kPages
-          : path[0] == 'l' ? FileKind::kLog
-                           : FileKind::kOrdinary};
-}
-
-/// Returns zeros, compressible bytes or random ones.
-std::string RandomFileBytes(Random& random, size_t count) {
-  std::string bytes(count, '\0');
-  const uint64_t values = std::array<uint64_t, 4>{1, 2, 3, 256}[random.Uniform(4)];
-  for (char& byte : bytes) byte = static_cast<char>(random.Uniform(values));
-  return bytes;
-}
 
 }  // namespace
 
@@ -54,7 +38,7 @@ void FileWriter::Poll() {
     has_failed_ |= writer_->fenced();
     return;
   }
-  if (Uniform(40) == 0) files_->Poll();
+  if (Uniform(40) == 0) files_->Poll(process_.clock().MonotonicMillis());
   if (has_room_) ChangeRandomly();
 }
 
@@ -69,18 +53,15 @@ Status FileWriter::Recover() {
     return Unavailable("the AZ does not show the recovered log");
   ASSIGN_OR_RETURN(files_, storage::files::VolumeFiles::Load(
                                *reader_, *writer_,
-                               {.classify = ClassifyByLetter,
+                               {.files = {.classify = ClassifyByLetter},
                                 .on_failure = [this](const Status&) { has_failed_ = true; },
                                 .limits = {1 + Uniform(3 * kPageBytes), 32 << 10, 256 << 10}}));
-  FileContents found;
-  ASSIGN_OR_RETURN(const auto entries, files_->List(kRootId));
-  for (const storage::files::FileInfo& file : entries) {
-    ASSIGN_OR_RETURN(found[file.name], ReadFile(file.name));
-  }
+  ASSIGN_OR_RETURN(FileContents found, ReadAllFiles(*files_));
+  const size_t count = found.size();
   if (!latest_->OnRecovered(found))
     cluster_.oracle().Fail("the recovered files are torn, or lack changes that were synced");
   latest_ = model_ = std::make_shared<FileModel>(std::move(found));
-  cluster_.world().Trace(fmt::format("{} has recovered {} files", process_.name(), entries.size()));
+  cluster_.world().Trace(fmt::format("{} has recovered {} files", process_.name(), count));
   return OkStatus();
 }
 
@@ -88,14 +69,8 @@ FileWriter::FileId FileWriter::IdOf(const std::string& path) {
   return files_->Lookup(kRootId, path).value().id;
 }
 
-StatusOr<std::string> FileWriter::ReadFile(const std::string& path) {
-  std::string bytes(2 * kMaxSimulatedPages * kPageBytes, '?');
-  ASSIGN_OR_RETURN(const size_t count, files_->Read(IdOf(path), 0, bytes));
-  return bytes.substr(0, count);
-}
-
 void FileWriter::ChangeRandomly() {
-  const std::string path = fmt::format("{}{}", "plo"[Uniform(3)], Uniform(kFilesOfEachKind));
+  const std::string path = RandomFileName(process_.random());
   FileContents& model = model_->files();
   Status status;
   if (Uniform(6) == 0) {
@@ -113,7 +88,7 @@ void FileWriter::ChangeRandomly() {
     if ((status = files_->Resize(IdOf(path), size)).ok()) model[path].resize(size);
   } else if (choice < 6) {
     // A writer that was replaced may read the changes of its successor.
-    const auto bytes = ReadFile(path);
+    const auto bytes = ReadWholeFile(*files_, IdOf(path));
     if (bytes.ok() && *bytes != model[path] && reader_->Progress().epoch == writer_->epoch())
       cluster_.oracle().Fail(fmt::format("{} misreads the file {}", process_.name(), path));
   } else {

@@ -35,7 +35,6 @@ class FileWriter {
 
   void Poll();
   Status Recover();
-  StatusOr<std::string> ReadFile(const std::string& path);
   FileId IdOf(const std::string& path);
   void ChangeRandomly();
   Status Write(const std::string& path);

@@ -88,9 +88,13 @@ void DeleteGroup(Exchange& call, ParameterGroups& groups, const ParameterGroupId
 }
 
 void ListEngineParameters(Exchange& call, ParameterGroups& groups, const ParameterGroupId&) {
-  groups.engine().Describe([reply = call.reply](const auto& engine) {
+  const std::string name = QueryText(call, "family").value_or(EngineFamily().Name());
+  const EngineTraits* const any_version = FindEngine(name);
+  const auto family = any_version ? EngineFamily{any_version, ""} : EngineFamily::Parse(name);
+  if (!family) return SendError(call.reply, 400, "expected a family such as aurora-mysql8.4");
+  groups.engine().Describe(*family, [reply = call.reply](const auto& engine) {
     if (!engine.ok()) return SendError(reply, engine.status());
-    SendOk(reply, {{"parameters", (*engine)->parameters}});
+    SendOk(reply, {{"parameters", (*engine)->parameters}, {"versions", (*engine)->versions}});
   });
 }
 

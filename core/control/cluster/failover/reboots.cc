@@ -64,10 +64,11 @@ void Reboots::Poll(uint64_t now_ms) {
       // The new process may be ready before the new writer is. Wait for the failover too, because
       // the caller may request another failover next.
       if (!reboot.failing_over && instance.pid() != 0 && instance.pid() != reboot.old_pid &&
-          instance.ready())
+          instance.ready() && !instance.engine_down())
         return Finish(OkStatus());
       // If the former writer keeps running as a reader, restart it like any other reader.
-      if (instance.ready() && !instance.writer() && election_.CanRemove(instance.id()))
+      if (instance.pid() == reboot.old_pid && instance.ready() && !instance.writer() &&
+          election_.CanRemove(instance.id()))
         instance.Terminate();
       if (now_ms >= reboot.until_ms)
         Finish(DeadlineExceeded(

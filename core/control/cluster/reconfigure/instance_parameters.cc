@@ -88,7 +88,7 @@ void InstanceParameters::Configure(const LocalInstance& instance, const std::str
   ++pending_deliveries_;
   instances_.SendRequest(
       id, configuration,
-      [this, id, pid = instance.pid(), configuration,
+      [this, id, run = instance.engine_run(), configuration,
        done = std::move(done)](const StatusOr<std::string>& reply) {
         --pending_deliveries_;
         const auto result = ResultOfReply<messages::ConfigureResult>(reply);
@@ -97,7 +97,7 @@ void InstanceParameters::Configure(const LocalInstance& instance, const std::str
         // An instance that refused the parameters is not retried until they change.
         for (LocalInstance* const each : instances_.local())
           if (reply.ok() && each->id() == id)
-            each->RecordConfigured(pid, configuration,
+            each->RecordConfigured(run, configuration,
                                    result.ok() ? result->pending : std::vector<std::string>());
         done();
       });

@@ -45,6 +45,7 @@ std::optional<RemoteReadsDescription> DescribeRemoteReads(const ClusterConfig& c
 }
 
 std::string InstanceStateName(const Instance& instance) {
+  if (instance.ready() && instance.engine_down()) return "starting";
   if (const auto& page = instance.page())
     return instance.hung() ? "hung" : std::string(topology::ToString(page->state));
   return instance.unknown() ? "unknown" : instance.pid() == 0 ? "down" : "starting";
@@ -83,7 +84,7 @@ std::vector<std::string> TargetsOf(const ClusterView::Sources& sources,
   for (size_t i = 0; i < health.size(); ++i) {
     const Instance* const instance = sources.supervisor.instances().Find(topology.members[i].id);
     if (instance == nullptr) continue;
-    health[i].ready = instance->reachable();
+    health[i].ready = instance->reachable() && !instance->engine_down();
     health[i].lag_ms = instance->page() ? instance->page()->replica_lag_us / 1000 : 0;
   }
   std::vector<std::string> targets;
@@ -126,6 +127,11 @@ void ReportInstance(const ClusterView::Sources& sources, const Instance& instanc
       health->AddMissing({ReasonKind::kInstance, subject, subject + " is not ready"});
     return;
   }
+  if (instance.engine_down())
+    return health->AddMissing(
+        {ReasonKind::kInstance, subject,
+         fmt::format("{} is not running on {}; see `sixfoldctl log show compute-{}.log`",
+                     sources.config.engine->title, subject, instance.id())});
   if (!instance.serves_clients() && !instance.writer())
     return health->AddMissing(
         {ReasonKind::kInstance, subject,

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/disk/shared_memory_directories.h"
+#include "core/base/os/process_usage.h"
 #include "core/cluster/messages/instance_commands.h"
 #include "core/cluster/messages/session_lock_wait.h"
 #include "core/control/cluster/failover/election.h"
@@ -12,7 +13,6 @@
 #include "core/control/host/etcd/etcd_monitor.h"
 #include "core/control/host/peers/peer_hosts.h"
 #include "core/control/host/peers/storage_daemons.h"
-#include "core/control/host/supervisor/process_usage.h"
 #include "core/control/host/supervisor/supervisor.h"
 #include "core/control/monitoring/load/metrics_text.h"
 
@@ -115,6 +115,16 @@ constexpr CounterMetric kInstanceMetrics[] = {
     {"peers", "sixfold_peers", "Number of other writers that are connected to the coordinator."},
     {"peer_timeouts", "sixfold_peer_timeouts_total",
      "Number of times that the coordinator disconnected a silent writer."},
+    {"commits", "sixfold_Commits_total", "Number of transactions that PostgreSQL has committed."},
+    {"used_transaction_ids", "sixfold_MaximumUsedTransactionIDs",
+     "Age of PostgreSQL's oldest transaction ID that has not been frozen."},
+    {"standby_serving", "sixfold_standby_serving", "1 if PostgreSQL accepts clients on a reader."},
+    {"standby_restarts", "sixfold_standby_restarts_total",
+     "Number of restarts of PostgreSQL on a reader."},
+    {"standby_rebases", "sixfold_standby_rebases_total",
+     "Number of times that a reader of PostgreSQL has moved to a newer snapshot."},
+    {"standby_overlay_bytes", "sixfold_standby_overlay_bytes",
+     "Size of the blocks of which a reader of PostgreSQL has a private copy."},
     {"uptime_s", "sixfold_EngineUptime", "Time since the instance started, in seconds."},
 };
 
@@ -250,7 +260,7 @@ void AddInstanceMetrics(const Sources& cluster, const MetricReplies& replies, Me
               "1 if the instance is ready to serve clients, otherwise 0.");
   for (const auto& instance : cluster.supervisor.instances())
     text->Add({{"instance", instance->id()}, {"az", instance->config().az}},
-              (paused && !instance->unknown()) || instance->ready());
+              (paused && !instance->unknown()) || (instance->ready() && !instance->engine_down()));
   text->Begin("sixfold_instance_writer", "1 if the instance is the writer, otherwise 0.");
   for (const auto& instance : cluster.supervisor.instances())
     text->Add({{"instance", instance->id()}},

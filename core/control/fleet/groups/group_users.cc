@@ -1,6 +1,5 @@
 #include "core/control/fleet/groups/group_users.h"
 
-#include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/topology/recorded_engine_version.h"
 #include "core/control/fleet/lifecycle/runtime_clusters.h"
 
@@ -8,9 +7,10 @@ namespace sixfold::control {
 namespace {
 
 void AddGroupUsers(const ClusterConfig& cluster, GroupUsers& users) {
-  if (!CheckEngineHas(*cluster.engine, Feature::kParameterGroups).ok()) return;
-  const std::string default_group = DefaultParameterGroup(topology::EngineVersionOf(cluster));
+  const std::string default_group =
+      EngineFamily{cluster.engine, topology::EngineVersionNameOf(cluster)}.DefaultGroup();
   const auto add = [&](ParameterGroupType type, const std::string& group, std::string user) {
+    users.by_group.try_emplace({type, default_group});  // It is listed even if it has no users.
     users.by_group[{type, group.empty() ? default_group : group}].push_back(std::move(user));
   };
   add(ParameterGroupType::kCluster, cluster.parameter_group, cluster.id);

@@ -13,7 +13,7 @@ namespace sixfold::control {
 namespace {
 
 Status CheckIsNotDefaultGroup(const ParameterGroupId& id) {
-  if (!VersionOfDefaultGroup(id.name)) return OkStatus();
+  if (!EngineFamily::OfDefaultGroup(id.name)) return OkStatus();
   return InvalidArgument("{} is a default group and cannot be changed; create a group of your own",
                          id.Label());
 }
@@ -82,10 +82,12 @@ std::set<ParameterGroupId> ParameterGroups::AllIds() const {
   std::set<ParameterGroupId> ids;
   for (const auto type : {ParameterGroupType::kCluster, ParameterGroupType::kInstance}) {
     for (const EngineVersion version : kEngineVersions)
-      ids.insert({type, DefaultParameterGroup(version)});
+      ids.insert({type, EngineFamily{.version = std::string(ToString(version))}.DefaultGroup()});
     for (const auto& [name, record] : store_.List(ParameterGroupId{type, ""}.Kind()))
       ids.insert({type, name});
   }
+  for (const auto& [id, users] : FindGroupUsers(clusters_).by_group)
+    if (EngineFamily::OfDefaultGroup(id.name)) ids.insert(id);
   return ids;
 }
 
@@ -103,8 +105,8 @@ StatusOr<ParameterGroups::Descriptions> ParameterGroups::DescriptionsOf(
 void ParameterGroups::Create(const ParameterGroupId& id, const std::string& source,
                              const GroupChange& change, const ChangeCallback& done) {
   if (const Status valid = CheckNewGroupName(id.name); !valid.ok()) return done(valid);
-  Validate(std::make_shared<Request>(Request{
-      id, source.empty() ? DefaultParameterGroup(kDefaultEngineVersion) : source, change, done}));
+  Validate(std::make_shared<Request>(
+      Request{id, source.empty() ? EngineFamily().DefaultGroup() : source, change, done}));
 }
 
 void ParameterGroups::Modify(const ParameterGroupId& id, const GroupChange& change,
@@ -115,6 +117,15 @@ void ParameterGroups::Modify(const ParameterGroupId& id, const GroupChange& chan
 
 void ParameterGroups::Validate(const std::shared_ptr<Request>& request) {
   if (const Status sizes = request->change.CheckSizes(); !sizes.ok()) return request->done(sizes);
+  store_.Refresh([this, request](const Status& refreshed) {
+    const ParameterGroupId model{request->id.type, request->source.value_or(request->id.name)};
+    const auto group = refreshed.ok() ? FindParameterGroup(store_, model) : refreshed;
+    group.ok() ? CheckValues(request, group->Family()) : request->done(group.status());
+  });
+}
+
+void ParameterGroups::CheckValues(const std::shared_ptr<Request>& request,
+                                  const EngineFamily& family) {
   const auto on_checked = [this, request](const StatusOr<ParameterFindings>& findings) {
     if (!findings.ok()) return request->done(findings.status());
     request->warnings = findings->warnings;
@@ -123,10 +134,10 @@ void ParameterGroups::Validate(const std::shared_ptr<Request>& request) {
         [this, request](Resources& records) { return Apply(*request, records); },
         [this, request](const Status& stored) { Complete(*request, stored); });
   };
-  engine_.Describe([this, request, on_checked](const auto& engine) {
+  engine_.Describe(family, [this, request, family, on_checked](const auto& engine) {
     if (!engine.ok()) return request->done(engine.status());
     request->engine = *engine;
-    engine_.Check(request->change.NewValues(), on_checked);
+    engine_.Check(family, request->change.NewValues(), on_checked);
   });
 }
 

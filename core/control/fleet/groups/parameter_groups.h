@@ -82,8 +82,9 @@ class ParameterGroups {
 
   std::set<ParameterGroupId> AllIds() const;
   StatusOr<Descriptions> DescriptionsOf(const std::set<ParameterGroupId>& ids) const;
-  // A creation or a modification passes through these three steps.
+  // A creation or a modification passes through these four steps.
   void Validate(const std::shared_ptr<Request>& request);
+  void CheckValues(const std::shared_ptr<Request>& request, const EngineFamily& family);
   Status Apply(Request& request, Resources& records) const;
   void Complete(const Request& request, const Status& stored) const;
   void RecordEvent(const ParameterGroupId& id, EventCategory category,

@@ -108,6 +108,7 @@ StatusOr<ClusterOverrides> OverridesOf(const NewClusterRequest& request, bool ha
         "parameter",
         kLowerCaseParameter);
   patch.erase("master_password");
+  patch.update(ClusterPatch(request.origin_parameters).value("config", ClusterPatch::object()));
   return ClusterOverrides{request.inherit_all, has_data, patch};
 }
 
@@ -249,7 +250,11 @@ void ClusterLifecycle::Restore(NewClusterRequest request, const RestorePoint& po
       request.source = point.backup_source;
     request.node_shares = ChooseNodesForRestore(request);
     request.origin = kRestoredOrigin;
-    const auto cluster = CheckNewCluster(request);
+    // Only the plan will name the engine. Create() checks the keys that depend on it.
+    NewClusterRequest unplanned = request;
+    for (const char* key : {"engine_version", "parameters", "parameter_group"})
+      if (unplanned.config.contains(key)) unplanned.config.erase(key);
+    const auto cluster = CheckNewCluster(unplanned);
     if (!cluster.ok()) return done(cluster.status());
     const std::string source = SourceOf(request);
     const bool is_own = point.url.empty() && records.contains(source) &&

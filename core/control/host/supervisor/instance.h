@@ -85,8 +85,10 @@ class Instance {
   bool standby() const { return standby_; }
   /// Returns true if a backtrack keeps the instance from serving clients, or has ended its process.
   bool backtracking() const { return backtracking_; }
+  /// Returns true if the engine's own server is not running, although the instance is.
+  bool engine_down() const { return page_ && page_->engine_down; }
   /// Returns true if the instance is ready and no backtrack or seeding keeps clients away from it.
-  bool serves_clients() const { return ready() && !backtracking_; }
+  bool serves_clients() const { return ready() && !engine_down() && !backtracking_; }
   /// Returns the configuration changes that take effect at the next restart: parameter names,
   /// "class" and "az".
   const std::vector<std::string>& pending_reboot() const { return pending_reboot_; }

@@ -5,8 +5,8 @@
 #include "core/base/disk/text_file.h"
 #include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/base/os/process_usage.h"
 #include "core/cluster/messages/instance_commands.h"
-#include "core/control/host/supervisor/process_usage.h"
 
 namespace sixfold::control {
 namespace {
@@ -50,9 +50,10 @@ Call LocalInstance::SendRequest(std::string_view request, uint64_t timeout_ms, C
   return Call::OnSocket(loop_, config_.ControlSocket(id()), request, timeout_ms, std::move(done));
 }
 
-void LocalInstance::RecordConfigured(uint64_t pid, std::string configuration,
+void LocalInstance::RecordConfigured(EngineRun run, std::string configuration,
                                      std::vector<std::string> pending) {
-  if (pid != this->pid()) return;  // That process has exited since.
+  if (run != engine_run()) return;
+  configured_run_ = run;
   configuration_ = std::move(configuration);
   pending_reboot_ = std::move(pending);
 }
@@ -91,7 +92,7 @@ bool LocalInstance::IsWaitingForHost(uint64_t stalled_ms) const {
 std::optional<CpuTime> LocalInstance::cpu_time() const {
   const auto usage = UsageOf(process_.identity().pid);
   if (!usage) return std::nullopt;
-  return CpuTime{usage->cpu_ms,
+  return CpuTime{config_.engine->has_child_processes ? TreeCpuMs(pid()) : usage->cpu_ms,
                  static_cast<uint64_t>(std::max(1L, ::sysconf(_SC_NPROCESSORS_ONLN)))};
 }
 

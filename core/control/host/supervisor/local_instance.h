@@ -39,12 +39,15 @@ class LocalInstance final : public Instance {
   void Kill() override { process_.Kill(); }
   void Terminate() override { process_.Terminate(); }
 
-  /// Records that process `pid` has received the request `configuration` (see InstanceParameters),
-  /// and that the changes in `pending` need a restart. Does nothing if that process has exited.
-  void RecordConfigured(uint64_t pid, std::string configuration, std::vector<std::string> pending);
-  /// Returns true if `configuration` is the last one that the running process has received.
+  /// Identifies a start of the engine by the PID and InstanceStatus::engine_starts.
+  using EngineRun = std::pair<uint64_t, uint32_t>;
+  EngineRun engine_run() const { return {pid(), page_ ? page_->engine_starts : 0}; }
+  /// Records that `run` has received the request `configuration` (see InstanceParameters), and that
+  /// the changes in `pending` need a restart. Does nothing if that run has ended.
+  void RecordConfigured(EngineRun run, std::string configuration, std::vector<std::string> pending);
+  /// Returns true if `configuration` is the last one that the current run has received.
   bool IsConfigured(const std::string& configuration) const {
-    return configuration_ == configuration;
+    return configuration_ == configuration && configured_run_ == engine_run();
   }
 
   Supervised& process() { return process_; }
@@ -75,6 +78,7 @@ class LocalInstance final : public Instance {
   ProcessTable& table_;
   Supervised& process_;
   std::string configuration_;  // The last one sent to the process; empty if none.
+  EngineRun configured_run_;
   topology::InstanceStatusReader reader_;
   uint64_t polled_ms_ = 0;
   uint64_t alive_ms_ = 0;

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/control/host/supervisor/process_usage.h"
+#include "core/base/os/process_usage.h"
 
 namespace sixfold {
 class Clock;

@@ -23,6 +23,7 @@ constexpr CounterSource kGaugeCounters[] = {
     {MetricNamed("ForwardingWriterOpenSessions"), "/forwarding_writer_sessions"}};
 constexpr CounterSource kGrowingCounters[] = {
     {MetricNamed("Queries"), "/queries"},
+    {MetricNamed("CommitThroughput"), "/commits"},
     {MetricNamed("Deadlocks"), "/deadlocks"},
     {MetricNamed("RowLockTime"), "/row_lock_ms"},
     {MetricNamed("ConnectionAttempts"), "/connections"},

@@ -1,15 +1,32 @@
 #include "core/control/store/resources/parameter_group.h"
 
+#include <absl/strings/numbers.h>
+
 namespace sixfold::control {
 
-std::string DefaultParameterGroup(EngineVersion version) {
-  return fmt::format("default.aurora-mysql{}", ToString(version));
+namespace {
+
+bool IsVersionOf(const EngineTraits& engine, const std::string& text) {
+  if (!engine.has_major_versions()) return ParseEngineVersion(text).has_value();
+  uint32_t major = 0;
+  return absl::SimpleAtoi(text, &major) && std::to_string(major) == text &&
+         major >= engine.oldest_major_version;
 }
 
-std::optional<EngineVersion> VersionOfDefaultGroup(std::string_view name) {
-  for (const EngineVersion version : kEngineVersions)
-    if (name == DefaultParameterGroup(version)) return version;
+}  // namespace
+
+std::optional<EngineFamily> EngineFamily::Parse(std::string_view name) {
+  for (const EngineTraits* const engine : kEngines) {
+    if (!name.starts_with(engine->name)) continue;
+    const std::string version(name.substr(engine->name.size()));
+    if (IsVersionOf(*engine, version)) return EngineFamily{engine, version};
+  }
   return std::nullopt;
+}
+
+std::optional<EngineFamily> EngineFamily::OfDefaultGroup(std::string_view name) {
+  constexpr std::string_view kPrefix = "default.";
+  return name.starts_with(kPrefix) ? Parse(name.substr(kPrefix.size())) : std::nullopt;
 }
 
 std::string_view ParameterGroupId::TypeName() const {
@@ -20,9 +37,10 @@ std::string ParameterGroupId::Kind() const { return fmt::format("{} parameter gr
 
 StatusOr<ParameterGroup> FindParameterGroup(const ResourceStore& store,
                                             const ParameterGroupId& id) {
-  if (const auto version = VersionOfDefaultGroup(id.name))
+  if (const auto family = EngineFamily::OfDefaultGroup(id.name))
     return ParameterGroup{.description = "Default " + id.Kind(),
-                          .engine_version = std::string(ToString(*version))};
+                          .engine = std::string(family->engine->name),
+                          .engine_version = family->version};
   if (!store.known()) return Unavailable("the parameter groups have not been read yet; try again");
   const std::string* const record = store.Find(id.Kind(), id.name);
   if (record == nullptr)
@@ -32,9 +50,13 @@ StatusOr<ParameterGroup> FindParameterGroup(const ResourceStore& store,
 
 Status CheckParameterGroupsExist(const ResourceStore& store, const ClusterConfig& wanted,
                                  const ClusterConfig& before) {
-  const auto check = [&store](const ParameterGroupId& id, const std::string& previous) {
+  const auto check = [&](const ParameterGroupId& id, const std::string& previous) {
     if (id.name.empty() || id.name == previous) return OkStatus();
-    return FindParameterGroup(store, id).status();
+    ASSIGN_OR_RETURN(const ParameterGroup group, FindParameterGroup(store, id));
+    if (group.engine == wanted.engine->name) return OkStatus();
+    return InvalidArgument(
+        "{} is for {}, but the cluster runs {}; use a group that was created for it", id.Label(),
+        group.engine, wanted.engine->name);
   };
   RETURN_IF_ERROR(
       check({ParameterGroupType::kCluster, wanted.parameter_group}, before.parameter_group));

@@ -13,10 +13,20 @@
 
 namespace sixfold::control {
 
-/// Returns the name of the default group of a version, such as "default.aurora-mysql8.4".
-std::string DefaultParameterGroup(EngineVersion version);
-/// Returns the version whose default group has this name, if there is one.
-std::optional<EngineVersion> VersionOfDefaultGroup(std::string_view name);
+/// Identifies an engine and one of its major versions, as a family of parameter groups does in RDS.
+struct EngineFamily {
+  const EngineTraits* engine = &kDefaultEngine;
+  std::string version{ToString(kDefaultEngineVersion)};
+
+  /// Returns the family with a name such as "aurora-mysql8.4", if there is one.
+  static std::optional<EngineFamily> Parse(std::string_view name);
+  /// Returns the family whose default group has this name, if there is one.
+  static std::optional<EngineFamily> OfDefaultGroup(std::string_view name);
+
+  std::string Name() const { return std::string(engine->name) + version; }
+  std::string DefaultGroup() const { return "default." + Name(); }
+  bool operator==(const EngineFamily&) const = default;
+};
 
 enum class ParameterGroupType { kCluster, kInstance };
 
@@ -40,12 +50,17 @@ struct ParameterGroup {
   /// The `ApplyMethod` with which the RDS API has set each parameter. It is only stored.
   TextMap apply_methods;
   TextMap tags;
-  /// The version of the group's family in the RDS API. A cluster of any version can use the group.
+  /// The group's family. A cluster of that engine can use the group, whatever its version.
+  std::string engine{kDefaultEngine.name};
   std::string engine_version{ToString(kOriginalEngineVersion)};
+
+  EngineFamily Family() const {
+    return EngineFamily::Parse(engine + engine_version).value_or(EngineFamily());
+  }
 };
 JSON_STRUCT(ParameterGroup) {
   JSON_REQUIRED(description, parameters, apply_methods, tags);
-  JSON_LENIENT(engine_version);
+  JSON_LENIENT(engine, engine_version);
 }
 
 /// Returns a group as the store last read it. Returns NotFound if there is none, and Unavailable if
@@ -53,7 +68,8 @@ JSON_STRUCT(ParameterGroup) {
 StatusOr<ParameterGroup> FindParameterGroup(const ResourceStore& store, const ParameterGroupId& id);
 
 /// Returns the error of FindParameterGroup() for the first group that `wanted` or one of its
-/// instances follows and that does not exist. It skips what is unchanged from `before`.
+/// instances follows and that does not exist, and InvalidArgument for one of another engine. It
+/// skips what is unchanged from `before`.
 Status CheckParameterGroupsExist(const ResourceStore& store, const ClusterConfig& wanted,
                                  const ClusterConfig& before = {});
 

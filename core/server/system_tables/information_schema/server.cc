@@ -11,6 +11,7 @@
 #include "core/engine/catalog/storage_engines.h"
 #include "core/engine/types/temporal/time_zone.h"
 #include "core/engine/types/text/collation.h"
+#include "core/instance/running_instances.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
 #include "core/server/instance.h"
@@ -178,40 +179,19 @@ constexpr Column kReplicaHostStatus[] = {{"SERVER_ID", Type::kText, 100, false},
                                          {"OLDEST_READ_VIEW_LSN", Type::kUint},
                                          {"CURRENT_REPLAY_LATENCY_IN_MICROSECONDS", Type::kUint}};
 
-// Returns the id of the writer: this instance if it is the writer and is not fenced, otherwise the
-// other instance that the topology file names. Returns an empty string if the writer is unknown.
-std::string WriterId(Server& server) {
-  Instance& instance = server.instance();
-  if (instance.is_writer() && !instance.fenced()) return instance.id();
-  const auto topology = topology::ReadTopology(instance.cluster().TopologyFile());
-  if (!topology.ok() || topology->writer == instance.id()) return "";
-  return topology->writer;
-}
-
 void FillReplicaHostStatus(Session& session, const VirtualHints&, VirtualRow& row) {
   Server& server = session.server();
-  const ClusterConfig& cluster = server.instance().cluster();
-  const std::string writer = WriterId(server);
   const types::TimeZone* zone = types::TimeZone::Find(session.time_zone());
-  const uint64_t now_ns = server.clock().MonotonicNanos();
-  for (const std::string& id : server.instance().MemberIds()) {
-    topology::InstanceStatusReader reader(cluster.StatusPage(id));
-    const auto status = reader.Read();
-    if (!status.ok()) continue;
-    if (!status->RemoteAndFresh(now_ns) && !topology::ProcessAlive(status->pid, status->start_time))
-      continue;
-    const bool is_writer = id == writer;
-    const int64_t age_us = now_ns > status->updated_ns
-                               ? static_cast<int64_t>((now_ns - status->updated_ns) / 1000)
-                               : 0;
-    int64_t updated = types::DatetimeFromUnixMicros(server.clock().WallMicros() - age_us);
+  for (const auto& [id, is_writer, status, updated_us] :
+       instance::RunningInstances(server.instance(), server.clock())) {
+    int64_t updated = types::DatetimeFromUnixMicros(updated_us);
     if (zone != nullptr) updated = zone->TimestampToLocal(updated);
-    const uint64_t lag_us = is_writer ? 0 : status->replica_lag_us;
+    const uint64_t lag_us = is_writer ? 0 : status.replica_lag_us;
     row.Text(id).Text(is_writer ? kMaster : std::string_view("session-" + id));
-    row.Uint(0).Uint(0).Uint(0).Double(0).Uint(status->durable_lsn).Uint(status->applied_lsn);
+    row.Uint(0).Uint(0).Uint(0).Double(0).Uint(status.durable_lsn).Uint(status.applied_lsn);
     row.Int(0).Null().Datetime(updated);
     row.Uint(lag_us).Double(static_cast<double>(lag_us) / 1000).Double(0);
-    row.Uint(status->applied_lsn).Int(1).Uint(0).Uint(0).Uint(lag_us);
+    row.Uint(status.applied_lsn).Int(1).Uint(0).Uint(0).Uint(lag_us);
     row.Send();
   }
 }

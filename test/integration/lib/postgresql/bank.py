@@ -75,10 +75,10 @@ class Bank:
         goal = len(self.acknowledged) + commits
         eventually(lambda: len(self.acknowledged) >= goal, timeout_s, f"{commits} more commits")
 
-    def problems(self, connection=None, acknowledged=None):
+    def problems(self, connection=None, acknowledged=None, keep_open=False):
         """Returns a description of each violation. The arguments select a copy of the cluster, and the commits that it must have."""
         acknowledged = set(self.acknowledged if acknowledged is None else acknowledged)
-        with contextlib.closing(connection or self.connect()) as used, used.cursor() as cursor:
+        with (contextlib.nullcontext if keep_open else contextlib.closing)(connection or self.connect()) as used, used.cursor() as cursor:
             cursor.execute("SELECT id FROM transfers")
             stored = {number for number, in cursor}
             cursor.execute(WRONG_BALANCES)

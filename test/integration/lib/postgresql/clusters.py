@@ -2,6 +2,7 @@
 import contextlib
 import os
 import pathlib
+import re
 import subprocess
 import unittest
 
@@ -36,7 +37,7 @@ def as_postgresql(config, instances=2):
     del config["instances"][instances:]
     kept = [None] + [instance["id"] for instance in config["instances"]]
     config["endpoints"] = [each for each in config["endpoints"]
-                           if each["type"] != "custom" and each.get("handoff", True) and each.get("instance") in kept]
+                           if each.get("handoff", True) and {each.get("instance"), *each.get("members", ())} <= set(kept)]
 
 
 def connect(address, user="admin", password="secret", dbname="postgres", **options):
@@ -53,6 +54,19 @@ def query(address, *statements, **options):
         for statement in statements:
             cursor.execute(statement)
         return cursor.fetchall() if cursor.description else None
+
+
+def await_replay(writer, reader, timeout_s=60, **options):
+    """Waits until the reader shows all that the writer has committed."""
+    [(position,)] = query(writer, "SELECT pg_current_wal_insert_lsn()", **options)
+    query(writer, "SELECT pg_logical_emit_message(true, '', '')", **options)  # Its commit flushes the WAL.
+    eventually(lambda: query(reader, f"SELECT pg_last_wal_replay_lsn() > '{position}'", **options)[0][0], timeout_s, "the replay", interval_s=0.05)
+
+
+def dump_of(address, *arguments, **options):
+    """Omits the random key that guards the output, and the sequences, which are ahead on a reader."""
+    done = run_client(address, "pg_dump", "--no-unlogged-table-data", *arguments, check=True, errors="replace", **options)
+    return [line for line in done.stdout.splitlines() if not line.startswith(("\\restrict", "\\unrestrict", "SELECT pg_catalog.setval"))]
 
 
 def run_client(address, name, *arguments, password="secret", timeout_s=600, **options):
@@ -87,6 +101,20 @@ class PostgresqlAccess:
 
     def await_writer(self):
         eventually(lambda: self.query("SELECT 1"), 120 * self.slow, "a writer")
+
+    def readers(self):
+        return [each["id"] for each in self.status()["instances"] if each["role"] == "reader"]
+
+    def await_replay(self, reader, timeout_s=60):
+        await_replay(self.address(), self.address(reader), timeout_s * self.slow)
+
+    def metric(self, name, instance):
+        return float(re.search(rf'^sixfold_{name}{{.*instance="{instance}".*}} (.*)$', self.api_text("GET", "/metrics")[1], re.M)[1])
+
+    def await_rebase(self, reader):
+        """Waits for a rebase that has begun after this call."""
+        goal = eventually(lambda: self.metric("standby_rebases_total", reader) + 2)
+        eventually(lambda: self.metric("standby_rebases_total", reader) >= goal, 60 * self.slow, "a rebase", interval_s=0.1)
 
 
 class PostgresqlCluster(PostgresqlAccess, Cluster):

@@ -12,10 +12,13 @@ function groupPath({ name, type }) {
 }
 
 function createGroup() {
+  // A new group is a copy of a default group. The list has those of PostgreSQL once a cluster has that engine.
+  const families = [...new Set(groups.value.groups.filter(({ engine }) => engine !== "aurora-mysql").map((one) => one.engine + one.engine_version))];
   showDialog({
     title: "Create a parameter group", ok: "Create", text: "The group starts without parameters. Choose it on the Parameters page of a cluster.",
     fields: [{ name: "name", label: "Group name", required: true },
       { name: "type", label: "Type", choices: [["cluster", "for clusters"], ["instance", "for single instances"]] },
+      { name: "source", label: "Engine", choices: [["", "MySQL"], ...families.map((family) => [`default.${family}`, family])], when: () => families.length > 0 },
       { name: "description", label: "Description (optional)" }],
     act: (group) => callOwner("POST", "/v1/parameter_groups", group),
   });

@@ -30,7 +30,8 @@ async function chooseGroup() {
   const places = scopes();
   const groupField = ({ type, group }, i) => ({
     name: `group${i}`, label: "Parameter group", value: group, when: ({ scope }) => Number(scope) === i,
-    choices: [["", "the default group"], ...groups.filter((one) => one.type === type && !one.name.startsWith("default.")).map(({ name }) => name)],
+    choices: [["", "the default group"], ...groups.filter((one) => one.type === type && one.engine === state.status.engine && !one.name.startsWith("default."))
+      .map(({ name }) => name)],
   });
   showDialog({
     title: "Choose a parameter group", ok: "Use the group", text: "The group's values apply now, and whenever the group is changed.",

@@ -7,11 +7,11 @@
 
 #include "core/base/status.h"
 
-namespace sixfold::server {
+namespace sixfold::instance {
 
 /// Fails with Aborted if the process that started the job no longer reads its output.
 Status PrintProgress(std::string_view phase, uint64_t done, uint64_t total);
 /// Prints the result or the error, and returns the exit status.
 int PrintOutcome(const StatusOr<nlohmann::json>& result);
 
-}  // namespace sixfold::server
+}  // namespace sixfold::instance

@@ -1,11 +1,11 @@
-#include "cmd/sixfold-compute/job_output.h"
+#include "core/instance/job_output.h"
 
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
 
-namespace sixfold::server {
+namespace sixfold::instance {
 namespace {
 
 bool PrintJobLine(const char* key, const nlohmann::json& value) {
@@ -29,4 +29,4 @@ int PrintOutcome(const StatusOr<nlohmann::json>& result) {
   return 1;
 }
 
-}  // namespace sixfold::server
+}  // namespace sixfold::instance
