@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Compares a PostgreSQL cluster with the same PostgreSQL on local files, with two synchronous standbys. Needs root.
 
-Both servers have the same shared_buffers, and keep their other defaults. The runs alternate, and each figure is the median of
+The cluster has two readers. Both servers have the same shared_buffers, and keep their other defaults. The runs alternate, and each figure is the median of
 the rounds. The clients do not use TLS. The exit status is 1 if a floor is missed.
 """
 import argparse
@@ -29,17 +29,19 @@ MIB_PER_SCALE = 15
 # The title, the options of pgbench, and the floor for the ratio.
 WORKLOADS = (("pgbench, 1 client", ("-c", 1), 0.6), ("pgbench, 16 clients", ("-c", 16, "-j", 2), 0.6),
              ("cached reads, 4 clients", ("-S", "-c", 4, "-j", 2), 0.85))
-LOAD_FLOOR, LIGHT_FAILOVER_FLOOR_S, FULL_FAILOVER_FLOOR_S, CLONE_FLOOR_S = 0.25, 2, 30, 5
-SECTIONS = ("throughput", "failover", "clone", "memory")
+LOAD_FLOOR, LIGHT_FAILOVER_FLOOR_S, FULL_FAILOVER_FLOOR_S, CLONE_FLOOR_S, LAG_FLOOR_MS = 0.25, 2, 30, 5, 10
+SECTIONS = ("throughput", "failover", "clone", "lag", "memory")
 
 
 @contextlib.contextmanager
 def sixfold(build, memory_mib, launcher=()):
-    cluster = PostgresqlCluster(build, change=lambda config: config.update(
+    cluster = PostgresqlCluster(build, instances=3, change=lambda config: config.update(
         settings={"memory_bytes": memory_mib << 20, "max_connections": 100, **({"recent_bytes": memory_mib << 15} if launcher else {})}))
     cluster.launcher = list(launcher)
     cluster.allow_error("promotion failed")
     with cluster:
+        for reader in cluster.readers():
+            cluster.await_replay(reader)
         yield cluster
 
 
@@ -73,6 +75,15 @@ def pgbench(address, *options, check=True):
     return run_client(address, "pgbench", *options, "sslmode=disable", check=check, timeout_s=3600).stdout
 
 
+@contextlib.contextmanager
+def load(address, *options):
+    """Runs pgbench in the background, and waits for its end after the block."""
+    clients = threading.Thread(target=pgbench, args=(address, "-n", *options), kwargs={"check": False})
+    clients.start()
+    yield
+    clients.join()
+
+
 def load_rate(address, scale):
     """Loads the tables of pgbench, and returns MiB per second."""
     return scale * MIB_PER_SCALE / timed(pgbench, address, "--initialize", "--scale", scale)
@@ -104,28 +115,55 @@ def measure_throughput(options):
             yield report_ratio(title, *medians(lambda address: transaction_rate(address, options.seconds, *words)), "per second", floor)
 
 
-def failover_time(cluster, seconds, *load):
+def failover_time(cluster, seconds, *options):
     """Kills the writer after `seconds` of load, and returns the time until the next commit."""
     cluster.wait(120)
     address, writer = cluster.address(), cluster.writer()
-    clients = threading.Thread(target=pgbench, args=(address, "-n", "-T", seconds + 5, *load), kwargs={"check": False})
-    clients.start()
-    time.sleep(seconds)
-    begun = time.monotonic()
-    cluster.kill(writer)
-    eventually(lambda: query(address, "INSERT INTO pgbench_history DEFAULT VALUES RETURNING 1"), 300, "a commit")
-    seconds = time.monotonic() - begun
-    clients.join()
-    return seconds
+    with load(address, "-T", seconds + 5, *options):
+        time.sleep(seconds)
+        begun = time.monotonic()
+        cluster.kill(writer)
+        eventually(lambda: query(address, "INSERT INTO pgbench_history DEFAULT VALUES RETURNING 1"), 300, "a commit")
+        return time.monotonic() - begun
 
 
 def measure_failover(options):
     with sixfold(options.build, 2048) as cluster:
         load_rate(cluster.address(), 16)
         query(cluster.address(), "CHECKPOINT")
-        for title, seconds, load, floor_s in (("failover at 100 transactions per second", options.seconds, ("-R", 100), LIGHT_FAILOVER_FLOOR_S),
+        for title, seconds, words, floor_s in (("failover at 100 transactions per second", options.seconds, ("-R", 100), LIGHT_FAILOVER_FLOOR_S),
                                               ("failover under full load", 3 * options.seconds, ("-c", 16, "-j", 2), FULL_FAILOVER_FLOOR_S)):
-            yield report_times(title, [failover_time(cluster, seconds, *load) for _ in range(options.rounds)], floor_s)
+            yield report_times(title, [failover_time(cluster, seconds, *words) for _ in range(options.rounds)], floor_s)
+
+
+def new_reader_time(cluster):
+    """Adds an instance at 100 transactions per second, and returns the time until it answers a query."""
+    with load(cluster.address(), "-T", 8, "-R", 100):
+        begun = time.monotonic()
+        cluster.ctl("instance", "create", "new", "--az", "az-a")
+        eventually(lambda: query(cluster.address("main-ro"), "SELECT aurora_db_instance_identifier() FROM pgbench_branches LIMIT 1") == [("new",)], 120)
+        seconds = time.monotonic() - begun
+    cluster.ctl("instance", "delete", "new")
+    return seconds
+
+
+def measure_lag(options):
+    """Measures the time from the acknowledgment of a commit until a query on a reader sees it."""
+    with sixfold(options.build, 2048) as cluster:
+        load_rate(cluster.address(), 16)
+        cluster.query("CREATE TABLE marks AS SELECT 0 AS mark")
+        cluster.await_replay("db-2")
+        lags_ms = []
+        with load(cluster.address(), "-T", options.seconds + 1, "-R", 500, "-c", 4), contextlib.closing(cluster.connect()) as writer, \
+                contextlib.closing(cluster.connect("db-2")) as reader, reader.cursor() as cursor:
+            for mark in range(1, 20 * options.seconds):
+                time.sleep(0.04)
+                writer.cursor().execute(f"UPDATE marks SET mark = {mark}")
+                begun = time.monotonic()
+                eventually(lambda: cursor.execute("TABLE marks") or cursor.fetchone() == (mark,), interval_s=0.0002)
+                lags_ms.append(1000 * (time.monotonic() - begun))
+        print(f"lag at 500 transactions per second: median {statistics.median(lags_ms):.1f} ms, longest {max(lags_ms):.1f} ms (floor {LAG_FLOOR_MS} ms)")
+        yield statistics.median(lags_ms) <= LAG_FLOOR_MS
 
 
 def measure_clone(options):
@@ -137,6 +175,7 @@ def measure_clone(options):
     with sixfold(options.build, 2048) as cluster:
         load_rate(cluster.address(), scale)
         query(cluster.address(), "CHECKPOINT")
+        yield report_times(f"new reader of {options.large_mib} MiB", [new_reader_time(cluster) for _ in range(options.rounds)], CLONE_FLOOR_S)
         yield report_times(f"clone of {options.large_mib} MiB", [timed(clone, f"{cluster.id}-{n}") for n in range(options.rounds)], CLONE_FLOOR_S)
 
 
