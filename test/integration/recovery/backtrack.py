@@ -4,6 +4,7 @@ import json
 import os
 import signal
 import threading
+from time import sleep
 
 import pymysql
 
@@ -271,10 +272,16 @@ class Backtrack(IntegrationTest):
             snapshot = cluster.ctl("snapshot", "create", "waiting", "--no-wait").stdout.strip()
 
             def snapshot_waits():
-                # The backup reads a batch only after the writer has run long enough to declare it durable.
+                # The backup reads a batch only after the writer has run long enough to declare it durable. The writer never runs
+                # together with a quorum, because it would finish the backtrack if this process were delayed.
+                for pid in paused:
+                    os.kill(pid, signal.SIGSTOP)
                 os.kill(writer, signal.SIGCONT)
+                sleep(0.1)
                 os.kill(writer, signal.SIGSTOP)
-                return "waiting for the backtrack" in cluster.ctl("operation", "show", snapshot).stdout
+                for pid in paused:
+                    os.kill(pid, signal.SIGCONT)
+                return eventually(lambda: "waiting for the backtrack" in cluster.ctl("operation", "show", snapshot).stdout, 3)
 
             eventually(snapshot_waits, 60, "the snapshot to wait")
             total, output = restored_sum("latest", "--latest")
