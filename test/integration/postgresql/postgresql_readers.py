@@ -7,6 +7,7 @@ import pathlib
 import shutil
 import signal
 import threading
+import time
 
 from lib.cluster import eventually
 from lib.postgresql.bank import WRONG_BALANCES, Bank
@@ -250,7 +251,9 @@ class Consistency(PostgresqlTest):
         with bank, concurrent.futures.ThreadPoolExecutor() as executor, contextlib.ExitStack() as stack:
             churning = executor.submit(churn)
             stack.callback(stopping.set)
-            for _ in range(10_000):
+            deadline = time.monotonic() + 200 * cluster.slow  # The load writes gigabytes to the disk in that time.
+            while True:
+                self.assertLess(time.monotonic(), deadline, f"the reader has not completed {rebases} checks and rebases")
                 try:
                     if wrong := self.wrong_results(cluster):
                         return wrong
