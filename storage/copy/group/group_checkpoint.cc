@@ -325,6 +325,7 @@ Status GroupCheckpoint::RemoveRow(std::string_view user_key) {
     return OkStatus();
   }
   CHECK(row_found_);
+  ahead_.Advance(txn_.get(), "rows", user_key);
   if (int code = GuardedCursorDel(rows_, 0)) return LmdbStatus(code, "checkpoint: delete row");
   row_found_ = false;
   return OkStatus();
@@ -380,6 +381,7 @@ Status GroupCheckpoint::TrimHistory() {
   ASSIGN_OR_RETURN(const auto any_retained,
                    RetainedTombstones(txn_.get(), group_.tables()).FirstIn("", ""));
   std::string updated;  // The last stored key whose retained tombstones were updated.
+  ScanAhead ahead;
   Status failed;
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(txn_.get(), group_.tables().history, &cursor)) {
@@ -389,6 +391,7 @@ Status GroupCheckpoint::TrimHistory() {
   int code = GuardedCursorGet(cursor, &key, &value, MDB_FIRST);
   for (size_t i = 0; code == MDB_SUCCESS && i < trim_entries_max(); ++i) {
     if (LoadBigEndian64(key.mv_data) > history_floor().value()) break;
+    ahead.Advance(txn_.get(), "history", ViewOf(key));
     if (any_retained.has_value() && key.mv_size > 2 * kVersionBytes) {
       const std::string_view stored = WithoutVersion(ViewOf(key)).substr(kVersionBytes);
       if (stored != updated) failed = UpdateRetainedTombstones(updated = stored, nullptr);
@@ -416,6 +419,7 @@ Status GroupCheckpoint::TrimChangeIndex() {
 }
 
 Status GroupCheckpoint::TrimTombstones() {
+  ahead_.Reset();
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(txn_.get(), group_.tables().tombstones, &cursor)) {
     return LmdbStatus(code, "open tombstones");
@@ -506,6 +510,7 @@ Status GroupCheckpoint::TrimDeadPrefixes() {
     if (RemovableFrom(dropped) > history_floor()) continue;
     ASSIGN_OR_RETURN(const bool runs_are_trimmed, TrimRuns(dropped));
     if (!runs_are_trimmed) break;
+    ahead_.Reset();
     MDB_val key = ValOf(dropped.prefix), value;
     int code = GuardedCursorGet(rows_, &key, &value, MDB_SET_RANGE);
     while (code == MDB_SUCCESS && ViewOf(key).starts_with(dropped.prefix)) {
@@ -515,6 +520,7 @@ Status GroupCheckpoint::TrimDeadPrefixes() {
       }
       if (removed == kDeadRows) return OkStatus();
       position.assign(ViewOf(key));
+      ahead_.Advance(txn_.get(), "rows", position);
       code = GuardedCursorDel(rows_, 0);
       ++removed;
       ++result_.trimmed;
