@@ -63,6 +63,7 @@ Status ChangeRouter::Add(std::string_view key, std::vector<CheckpointVersion>& v
   if (!writer_.has_value()) return WriteRow(key, versions);
   if (!changes_.leaf.has_value() || !changes_.leaf->Reaches(key)) {
     RETURN_IF_ERROR(EndLeaf());
+    changes_.adjoins_previous = changes_.leaf.has_value() && key == changes_.leaf->end;
     ASSIGN_OR_RETURN(changes_.leaf, FindLeaf(before_->get(), "rows", key));
   }
   if (changes_.rewritten || !FitsInRun(key, versions)) {
@@ -75,7 +76,9 @@ Status ChangeRouter::Add(std::string_view key, std::vector<CheckpointVersion>& v
 }
 
 Status ChangeRouter::EndLeaf() {
-  if (changes_.deletions >= std::max(changes_.held.size(), kDeletionsThatRewriteLeaf))
+  const bool only_deletions = changes_.deletions == changes_.held.size();
+  if (only_deletions &&
+      (changes_.deletions >= kDeletionsThatRewriteLeaf || changes_.adjoins_previous))
     RETURN_IF_ERROR(RewriteLeaf());
   for (const LeafChanges::Held& change : changes_.held) {
     const RunEntry entry = changes_.EntryOf(change);

@@ -5,7 +5,10 @@
 // A leaf is rewritten if one of these applies:
 // 1. Its changes are dense, as in a bulk load or for a table that is updated often.
 // 2. Its changes are several deletions and nothing else. Scans would have to skip those rows.
-// 3. A change is of a kind that runs do not hold: a long key, a local key or MutationKind::kMax.
+// 3. Its changes are only deletions, they begin with its lowest key, and the previous leaf has
+//    changed too. This finds a deleted range of rows that are too large for rule 2. Their
+//    tombstones are so small that no merge would become due to free the space.
+// 4. A change is of a kind that runs do not hold: a long key, a local key or MutationKind::kMax.
 //
 // The keys of such a leaf are taken out of the older runs at the same time.
 #pragma once
@@ -47,6 +50,7 @@ class ChangeRouter {
     std::string bytes;
     std::vector<Held> held;
     size_t deletions = 0;
+    bool adjoins_previous = false;  // The first change is at the end of the previous changed leaf.
 
     void Hold(std::string_view key, std::span<const CheckpointVersion> versions);
     RunEntry EntryOf(const Held& change) const;

@@ -230,6 +230,25 @@ TEST_F(DefaultRunsTest, BulkChangesBypassTheRuns) {
             3 * run_options_.dense_leaf_bytes);  // The ends of the ranges.
 }
 
+TEST_F(DefaultRunsTest, AQueueOfLargeRowsReusesItsSpace) {
+  constexpr uint64_t kQueueRows = 2'000, kRounds = 10;
+  const std::string value(1'500, 'v');
+  const auto key_of = [](uint64_t row) { return fmt::format("0-queue{:08}", row); };
+  const uint64_t loaded_bytes = FileBytes();
+  for (uint64_t row = 0; row < kRounds * kQueueRows; ++row) {
+    Log(Lsn(++lsn_), {{kPut, key_of(row), value}});
+    if (row >= kQueueRows) Log(Lsn(++lsn_), {{kDelete, key_of(row - kQueueRows), ""}});
+    if ((row + 1) % kQueueRows == 0) CheckpointAll();
+  }
+  EXPECT_LT(FileBytes() - loaded_bytes, kRounds / 2 * kQueueRows * 4'096);
+}
+
+TEST_F(DefaultRunsTest, ScatteredDeletionsGoToARun) {
+  for (int i = 0; i < 300; ++i) Change(kDelete, random_.Uniform(kRows));
+  CheckpointAll();
+  EXPECT_GT(store_->totals().run_bytes, 250u * 8);
+}
+
 TEST_F(DefaultRunsTest, SamplesCountTheKeysThatOnlyRunsHave) {
   for (int run = 0; run < 2; ++run) {
     for (uint64_t i = 0; i < kRows; i += 4) Change(kPut, i, "+");
