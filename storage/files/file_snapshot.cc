@@ -23,7 +23,26 @@ StatusOr<FileInfo> ReadFileRow(ReadView& view, FileId id) {
 
 }  // namespace
 
-StatusOr<std::vector<LogEnd>> ReadLogEnds(ReadView& view, size_t limit) {
+StatusOr<std::vector<LogEnd>> ReadLogEnds(ReadView& view) {
+  ASSIGN_OR_RETURN(const FileSystemState state, ReadState(view));
+  ASSIGN_OR_RETURN(FileTree tree, FileTree::Load(view, state));
+  std::vector<LogEnd> ends;
+  for (const FileId id : tree.Ids()) {
+    const FileInfo& file = (*tree.Find(id))->info;
+    if (file.kind != FileKind::kLog || file.parent == kNoParent) continue;
+    const std::string first = BlockKey(file, 0);
+    const std::string end = BlockKey({.id = FileId(id.value() + 1), .kind = file.kind}, 0);
+    const auto cursor = view.NewCursor(first, end);
+    RETURN_IF_ERROR(cursor->SeekBackward(""));
+    if (!cursor->Valid()) continue;
+    ASSIGN_OR_RETURN(const uint64_t bytes, EndOfLogBlock(cursor->row()));
+    ends.push_back({file.name, bytes});
+  }
+  RETURN_IF_ERROR(view.Verify());
+  return ends;
+}
+
+StatusOr<std::vector<LogEnd>> ReadNewestLogEnds(ReadView& view, size_t limit) {
   std::vector<LogEnd> ends;
   const auto cursor = view.NewCursor(kLogKeysBegin, kLogKeysEnd);
   for (std::string before; ends.size() < limit;) {

@@ -16,11 +16,16 @@ namespace sixfold::storage::files {
 struct LogEnd {
   std::string name;
   uint64_t bytes = 0;  // The position after its last byte that is not zero.
+
+  bool operator==(const LogEnd&) const = default;
 };
 
-/// Returns the ends of up to `limit` log files that have contents, the newest file first. Omits
-/// files that have been removed but are still open.
-StatusOr<std::vector<LogEnd>> ReadLogEnds(ReadView& view, size_t limit);
+/// Returns the ends of all log files that have contents. Omits files that have been removed but are
+/// still open. Its cost grows with the number of files of all kinds.
+StatusOr<std::vector<LogEnd>> ReadLogEnds(ReadView& view);
+/// Returns those ends for the `limit` files that were created last. If there are fewer, it steps
+/// over every block that has been deleted since the last checkpoint.
+StatusOr<std::vector<LogEnd>> ReadNewestLogEnds(ReadView& view, size_t limit);
 
 class FileSnapshot {
  public:

@@ -35,6 +35,12 @@ std::vector<uint64_t> BlocksThatMayDiffer(const OverlayFile& file, const Changed
   return blocks;
 }
 
+/// Returns true for a log file of which the reader has written every block.
+bool IsCompleteLog(const OverlayFile& file) {
+  const FileInfo& info = file.info();
+  return info.kind == FileKind::kLog && file.private_blocks().size() == info.BlocksFor(info.size);
+}
+
 }  // namespace
 
 /// Rebases one file. It holds the mutex for one batch of blocks at a time, and reads the new
@@ -80,7 +86,8 @@ class OverlayFiles::FileRebase {
   Status Switch(OverlayFile& file) {
     file.FinishRebase();
     const auto& blocks = file.private_blocks();
-    blocks_.assign(blocks.begin(), blocks.lower_bound(file.base().limit));
+    blocks_.clear();
+    if (!IsCompleteLog(file)) blocks_.assign(blocks.begin(), blocks.lower_bound(file.base().limit));
     return OkStatus();
   }
 

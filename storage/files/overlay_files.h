@@ -6,7 +6,9 @@
 //
 // 1. The blocks in which the two bases are not equivalent become private, with their old bytes.
 // 2. The file switches to the new base.
-// 3. The private blocks that are equivalent to those of the new base are dropped.
+// 3. The private blocks that are equivalent to those of the new base are dropped. A log file
+//    that is entirely private stays so. It is short-lived, and step 1 would copy it back if the
+//    writer removed it first.
 //
 // Guarantee: a rebase changes no name and no size, and replaces a block only by an equivalent one.
 // This holds after each step, also if the files are changed meanwhile or the rebase fails.

@@ -137,9 +137,35 @@ TEST_F(OverlayFilesTest, AppendsToALogAreFoundWithoutRowsOfTheirOwn) {
   Write(*writer_, "log", 5'000, "second");
   const auto view = *Snapshot().OpenView();
   EXPECT_EQ(ReadChangeListEnd(*view)->number, 1u);
-  EXPECT_EQ(ReadLogEnds(*view, 5)->at(0).bytes, 5'006u);
+  EXPECT_EQ(ReadLogEnds(*view)->at(0).bytes, 5'006u);
+  EXPECT_EQ(ReadNewestLogEnds(*view, 5)->at(0).bytes, 5'006u);
   ASSERT_EQ(Rebase(), OkStatus());
   EXPECT_EQ(Contents(*reader_, "log"), before);
+}
+
+TEST_F(OverlayFilesTest, LogEndsOmitEmptyAndRemovedFiles) {
+  Write(*writer_, "log1", 0, "removed");
+  Write(*writer_, "log2", 0, Pages("ab"));
+  Write(*writer_, "log3", 0, "short");
+  Write(*writer_, "log4", 0, std::string(10, '\0'));
+  Write(*writer_, "table", 0, "not a log");
+  ASSERT_EQ(writer_->Remove(kRootId, "log1"), OkStatus());
+  const auto view = *Snapshot().OpenView();
+  EXPECT_EQ(*ReadLogEnds(*view), (std::vector<LogEnd>{{"log2", 2 * kPageBytes}, {"log3", 5}}));
+  EXPECT_EQ(*ReadNewestLogEnds(*view, 1), (std::vector<LogEnd>{{"log3", 5}}));
+}
+
+TEST_F(OverlayFilesTest, OnlyACompleteLogStaysInTheOverlay) {
+  StartReader();
+  for (FileSystem* const files : std::initializer_list<FileSystem*>{&*writer_, &*reader_}) {
+    Write(*files, "log1", 0, Pages("abc"));
+    Write(*files, "log2", 0, Pages("d"));
+    Resize(*files, "log2", 3 * kPageBytes);
+  }
+  ASSERT_EQ(Rebase(), OkStatus());
+  EXPECT_EQ(reader_->OverlayBytes(), 3 * kPageBytes);
+  ASSERT_EQ(reader_->Remove(kRootId, "log1"), OkStatus());
+  EXPECT_EQ(reader_->OverlayBytes(), 0u);
 }
 
 TEST_F(OverlayFilesTest, RebaseFailsOnceTheChangeListHasExpired) {

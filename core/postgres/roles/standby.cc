@@ -24,8 +24,6 @@ constexpr uint64_t kFilesCheckUs = 1'000'000;
 constexpr uint64_t kReplayStatementTimeoutMs = 5'000;
 constexpr uint64_t kMinRebasePauseUs = 1'000'000, kMaxRebasePauseUs = 10'000'000;
 constexpr uint64_t kRebasePauseFactor = 20;  // The pause as a multiple of the last rebase's time.
-/// Two processes of PostgreSQL can create neighboring segments in the wrong order.
-constexpr size_t kNewestWalFiles = 3;
 
 Status RemoveEntries(storage::files::FileSystem& files, FileId directory) {
   ASSIGN_OR_RETURN(const auto entries, files.List(directory));
@@ -43,9 +41,10 @@ Status MarkAsStandby(storage::files::FileSystem& files) {
   return files.CreateFile(kRootId, "standby.signal", 0600).status();
 }
 
-StatusOr<WalRange> NewestWalRange(storage::VolumeReader& reader, size_t max_files) {
+StatusOr<WalRange> CurrentWalRange(storage::VolumeReader& reader,
+                                   StatusOr<WalRange> (*read)(storage::ReadView&)) {
   ASSIGN_OR_RETURN(const auto view, reader.OpenView(reader.Progress().applied));
-  return ReadWalRange(*view, max_files);
+  return read(*view);
 }
 
 StatusOr<uint64_t> WalEndOf(const FileSnapshot& snapshot) {
@@ -177,7 +176,7 @@ StatusOr<ReplayState> Standby::ReadReplayState() {
 }
 
 Status Standby::ObserveReplay(ReplayLag& lag) {
-  const auto volume = NewestWalRange(parts_.reader, kNewestWalFiles);
+  const auto volume = CurrentWalRange(parts_.reader, ReadNewestWalRange);
   const auto state = volume.ok() ? ReadReplayState() : volume.status();
   // The reported lag grows while it cannot be measured, which ends a standby that stays that way.
   if (!state.ok()) return has_served_ ? OkStatus() : state.status();
@@ -194,9 +193,11 @@ Status Standby::ObserveReplay(ReplayLag& lag) {
 }
 
 Status Standby::CheckWalIsAvailable(const ReplayState& state) {
-  const auto volume = NewestWalRange(parts_.reader, SIZE_MAX);
-  if (!volume.ok() || volume->begin <= std::max({initial_wal_end_, state.replayed, state.received}))
-    return OkStatus();
+  const uint64_t needed = std::max({initial_wal_end_, state.replayed, state.received});
+  for (const auto read : {ReadNewestWalRange, ReadWalRange}) {
+    const auto volume = CurrentWalRange(parts_.reader, read);
+    if (!volume.ok() || volume->begin <= needed) return OkStatus();
+  }
   return Aborted("the writer has removed WAL that it needs. A larger wal_keep_size prevents that");
 }
 

@@ -8,6 +8,7 @@ namespace sixfold::postgres {
 namespace {
 
 constexpr uint64_t kSegmentBytes = 16 << 20;  // The default of initdb.
+constexpr size_t kNewestSegments = 3;
 
 /// The name of a segment has three hexadecimal numbers of eight digits: the timeline, the upper
 /// half of the position, and the number of the segment within that.
@@ -32,8 +33,13 @@ WalRange WalRangeOf(std::span<const storage::files::LogEnd> files) {
   return range;
 }
 
-StatusOr<WalRange> ReadWalRange(storage::ReadView& view, size_t max_files) {
-  ASSIGN_OR_RETURN(const auto files, storage::files::ReadLogEnds(view, max_files));
+StatusOr<WalRange> ReadWalRange(storage::ReadView& view) {
+  ASSIGN_OR_RETURN(const auto files, storage::files::ReadLogEnds(view));
+  return WalRangeOf(files);
+}
+
+StatusOr<WalRange> ReadNewestWalRange(storage::ReadView& view) {
+  ASSIGN_OR_RETURN(const auto files, storage::files::ReadNewestLogEnds(view, kNewestSegments));
   return WalRangeOf(files);
 }
 

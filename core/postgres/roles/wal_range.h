@@ -16,7 +16,10 @@ struct WalRange {
 
 /// Ignores the files that are not segments.
 WalRange WalRangeOf(std::span<const storage::files::LogEnd> files);
-/// Returns the range of the newest `max_files` files.
-StatusOr<WalRange> ReadWalRange(storage::ReadView& view, size_t max_files = SIZE_MAX);
+/// Returns the range of all segments.
+StatusOr<WalRange> ReadWalRange(storage::ReadView& view);
+/// Returns the range of the segments that were created last, which is cheaper. It can end too
+/// early, because processes of PostgreSQL can create segments in the wrong order.
+StatusOr<WalRange> ReadNewestWalRange(storage::ReadView& view);
 
 }  // namespace sixfold::postgres
