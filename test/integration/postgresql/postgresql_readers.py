@@ -199,6 +199,28 @@ class Recovery(PostgresqlTest):
             eventually(lambda: cluster.query(WHO, endpoint="main-ro") == [("db-2",)])
             eventually(lambda: cluster.instance("db-2")["pending_reboot"] == [])
 
+    @slow
+    def test_a_reboot_of_all_instances_stops_at_a_reader_that_cannot_start(self):
+        with self.cluster(instances=3) as cluster:
+            cluster.allow_error('this reader cannot serve clients.*could not access file "missing"')
+            cluster.ctl("parameter", "set", "shared_preload_libraries=missing")
+            before = cluster.pids()
+            self.assertNotEqual(cluster.ctl("instance", "reboot", "--all", check=False).returncode, 0)
+            self.assertEqual(sum(cluster.pids()[each] != before[each] for each in ("db-1", "db-2", "db-3")), 1)
+            self.assertEqual(cluster.query(WHO), [("db-1",)])
+            self.assertNotEqual(cluster.query(WHO, endpoint="main-ro"), [("db-1",)])
+
+    def test_a_hung_reader_does_not_prevent_a_failover(self):
+        with self.cluster(instances=3) as cluster:
+            cluster.await_replay("db-3")
+            [pid] = [pid for pid in descendants_of(cluster.pids()["db-3"]) if b"walreceiver" in pathlib.Path(f"/proc/{pid}/cmdline").read_bytes()]
+            os.kill(pid, signal.SIGSTOP)
+            cluster.query("CREATE TABLE t AS SELECT 1")
+            cluster.ctl("failover", "--to", "db-2")
+            self.assertEqual(cluster.query(WHO + " FROM t"), [("db-2",)])
+            os.kill(pid, signal.SIGCONT)
+            cluster.await_replay("db-3")
+
     def test_a_clone_has_its_own_password(self):
         read = "SELECT pg_read_file('/etc/sixfold/replication.pgpass')"
         with self.cluster() as cluster:
@@ -251,7 +273,7 @@ class Consistency(PostgresqlTest):
         with bank, concurrent.futures.ThreadPoolExecutor() as executor, contextlib.ExitStack() as stack:
             churning = executor.submit(churn)
             stack.callback(stopping.set)
-            deadline = time.monotonic() + 200 * cluster.slow  # The load writes gigabytes to the disk in that time.
+            deadline = time.monotonic() + 15 * (rebases + 10) * cluster.slow  # A busy reader pauses for ten seconds between rebases.
             while True:
                 self.assertLess(time.monotonic(), deadline, f"the reader has not completed {rebases} checks and rebases")
                 try:
@@ -283,7 +305,7 @@ class Consistency(PostgresqlTest):
 
     @slow
     def test_a_reader_passes_the_consistency_checks_of_postgresql(self):
-        with self.lagging_cluster(wal_consistency_checking="all", wal_keep_size="2GB") as cluster:
+        with self.lagging_cluster(wal_consistency_checking="all", wal_keep_size="512MB") as cluster:
             self.assertEqual(self.problems_under_load(cluster, rebases=25), [])
 
     @slow
