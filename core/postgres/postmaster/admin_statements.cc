@@ -8,10 +8,14 @@
 namespace sixfold::postgres {
 namespace {
 
-/// The line breaks of json_agg() must go, because a reply is one line.
+/// The line breaks of json_agg() must go, because a reply is one line. The name of a role or a
+/// database has the encoding of the database in which it was created, so it may be invalid.
 StatusOr<std::string> AsReply(const StatusOr<std::string>& json) {
   RETURN_IF_ERROR(json.status());
-  return FormatJsonLossy(TryParseJsonText<nlohmann::ordered_json>(*json));
+  const std::string valid = ParseJsonText(FormatJsonLossy(nlohmann::json(*json)));
+  const auto reply = TryParseJsonText<nlohmann::ordered_json>(valid);
+  if (reply.is_discarded()) return Internal("PostgreSQL has returned invalid JSON");
+  return FormatJson(reply);
 }
 
 /// They read a file that the instance keeps current. pg_dump ignores them, as it does all objects
@@ -88,7 +92,7 @@ StatusOr<std::string> ResetMasterPassword(AdminSession& session, const std::stri
 StatusOr<std::string> ListSessions(AdminSession& session, uint64_t after) {
   return AsReply(session.Execute(R"(
       WITH page AS (
-        SELECT pid AS id, usename AS "user",
+        SELECT pid AS id, coalesce(usename, '') AS "user",
                coalesce(host(client_addr) || ':' || client_port, 'localhost') AS host,
                datname AS database, state AS command,
                greatest(0, extract(epoch FROM now() - state_change))::bigint AS time_s,
@@ -101,10 +105,14 @@ StatusOr<std::string> ListSessions(AdminSession& session, uint64_t after) {
                 FROM pg_locks l WHERE wait_event_type = 'Lock' AND l.pid = a.pid AND NOT granted
                 LIMIT 1) AS lock_wait,
                CASE WHEN state = 'idle' THEN ''
-                    ELSE regexp_replace(left(query, 500), '(password).*', '\1 <secret>', 'i')
+                    ELSE regexp_replace(left(readable, 500), '(password).*', '\1 <secret>', 'i')
                END AS statement
-        FROM pg_stat_activity a
-        WHERE backend_type = 'client backend' AND pid > $1::numeric AND usename <> user
+        FROM pg_stat_activity a,
+             LATERAL (SELECT CASE WHEN (SELECT pg_encoding_to_char(encoding) = 'UTF8'
+                                        FROM pg_database WHERE oid = datid) THEN query
+                                  ELSE encode(textsend(query), 'escape') END AS readable) q
+        WHERE backend_type = 'client backend' AND pid > $1::numeric
+              AND usename IS DISTINCT FROM user
         ORDER BY pid LIMIT 200)
       SELECT json_build_object('ok', true, 'sessions', coalesce(json_agg(page), '[]'),
                                'more', count(*) = 200)
@@ -113,11 +121,11 @@ StatusOr<std::string> ListSessions(AdminSession& session, uint64_t after) {
 }
 
 StatusOr<std::string> KillSession(AdminSession& session, uint64_t id, bool query_only) {
-  ASSIGN_OR_RETURN(
-      const std::string signaled,
-      session.Execute(fmt::format("SELECT {}(pid) FROM pg_stat_activity WHERE pid = {} AND "
-                                  "backend_type = 'client backend' AND usename <> user",
-                                  query_only ? "pg_cancel_backend" : "pg_terminate_backend", id)));
+  ASSIGN_OR_RETURN(const std::string signaled,
+                   session.Execute(fmt::format(
+                       "SELECT {}(pid) FROM pg_stat_activity WHERE pid = {} AND "
+                       "backend_type = 'client backend' AND usename IS DISTINCT FROM user",
+                       query_only ? "pg_cancel_backend" : "pg_terminate_backend", id)));
   if (signaled != "t")
     return NotFound("there is no session {}; `sixfoldctl session list` lists them", id);
   return FormatJson(
@@ -125,9 +133,10 @@ StatusOr<std::string> KillSession(AdminSession& session, uint64_t id, bool query
 }
 
 StatusOr<bool> HasOpenTransactions(AdminSession& session) {
-  ASSIGN_OR_RETURN(const std::string count,
-                   session.Execute("SELECT count(xact_start) FROM pg_stat_activity WHERE "
-                                   "backend_type = 'client backend' AND usename <> user"));
+  ASSIGN_OR_RETURN(
+      const std::string count,
+      session.Execute("SELECT count(xact_start) FROM pg_stat_activity WHERE "
+                      "backend_type = 'client backend' AND usename IS DISTINCT FROM user"));
   return count != "0";
 }
 
@@ -141,7 +150,8 @@ StatusOr<std::string> ReadCounters(AdminSession& session) {
       FROM (SELECT sum(xact_commit) commits, sum(deadlocks) deadlocks,
                    sum(sessions_abandoned) aborted_clients FROM pg_stat_database) totals,
            (SELECT count(xact_start) active, count(*) FILTER (WHERE wait_event_type = 'Lock') blocked
-            FROM pg_stat_activity WHERE backend_type = 'client backend' AND usename <> user) sessions
+            FROM pg_stat_activity
+            WHERE backend_type = 'client backend' AND usename IS DISTINCT FROM user) sessions
       )");
 }
 

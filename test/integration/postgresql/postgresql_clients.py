@@ -108,6 +108,20 @@ class Clients(PostgresqlTest):
             self.server.ctl("session", "kill", str(holder.get_backend_pid()))
             waiting.result(30)
 
+    def test_a_session_of_a_dropped_role_is_listed_and_ended(self):
+        self.server.query("CREATE ROLE dropped LOGIN PASSWORD 'secret'")
+        with contextlib.closing(self.server.connect(user="dropped")) as connection:
+            self.server.query("DROP ROLE dropped")
+            self.assertIn(f"{connection.get_backend_pid()} ", self.server.ctl("session", "list").stdout)
+            self.server.ctl("session", "kill", str(connection.get_backend_pid()))
+            eventually(lambda: self.server.query(f"SELECT FROM pg_stat_activity WHERE pid = {connection.get_backend_pid()}") in ([], None))
+
+    def test_a_session_with_another_encoding_is_listed(self):
+        self.server.query("CREATE DATABASE latin TEMPLATE template0 ENCODING LATIN1 LOCALE 'C'")
+        with contextlib.closing(self.server.connect(dbname="latin")) as connection:
+            connection.cursor().execute("BEGIN; SELECT 1 AS café")
+            self.assertIn("BEGIN; SELECT 1 AS caf\\351", [each["statement"] for each in ctl_json(self.server, "session", "list")["sessions"]])
+
     def test_the_master_password_is_reset(self):
         def reset(password):
             subprocess.run([self.server.programs / "sixfoldctl", "--config", self.server.config_path, "password", "set"], input=password, text=True,
