@@ -11,8 +11,9 @@ uint64_t ReplayLag::Observe(uint64_t now_us, uint64_t volume_end, const ReplaySt
   const uint64_t end = std::max(volume_end, state.received);
   if (pending_.empty() || pending_.back().end < end) pending_.push_back({now_us, end});
   // The writer divides a record only at the end of a page.
-  const bool awaits_rest = state.awaits_wal && state.received % kWalPageBytes == 0;
-  const uint64_t done = std::max({initial_end_, state.replayed, awaits_rest ? state.received : 0});
+  if (state.received % kWalPageBytes != 0) record_end_ = state.received;
+  uint64_t done = std::max(initial_end_, state.replayed);
+  if (state.awaits_wal && done >= record_end_) done = std::max(done, state.received);
   while (!pending_.empty() && pending_.front().end <= done) pending_.pop_front();
   return pending_.empty() ? 0 : now_us - pending_.front().time_us;
 }

@@ -3,7 +3,8 @@
 // period. If the stream hangs within a page, the error can be the interval between keepalives.
 //
 // The WAL in the volume may end with a part of a record, or with records that PostgreSQL has
-// written but does not yet regard as flushed. Neither can be replayed, so neither counts as lag.
+// written but does not yet regard as flushed. Neither can be replayed, so neither counts as lag
+// while the standby is streaming.
 #pragma once
 
 #include <cstdint>
@@ -35,6 +36,7 @@ class ReplayLag {
   };
 
   const uint64_t initial_end_;
+  uint64_t record_end_ = 0;     // The last received position that is known to end a record.
   std::deque<Sample> pending_;  // The positions that have not been replayed, in ascending order.
 };
 

@@ -28,6 +28,8 @@ TEST(ReplayLag, GrowsIfTheReplayHangsWhileItWaits) {
   const ReplayState state{.replayed = 10, .received = 90, .is_streaming = true, .awaits_wal = true};
   EXPECT_EQ(lag.Observe(100, 90, state), 0u);
   EXPECT_EQ(lag.Observe(600, 90, state), 500u);
+  const ReplayState at_page_end{10, 16'384, /*is_streaming=*/true, /*awaits_wal=*/true};
+  EXPECT_EQ(lag.Observe(900, 16'384, at_page_end), 800u);
 }
 
 TEST(ReplayLag, GrowsIfTheVolumeHasWalThatDoesNotArrive) {
