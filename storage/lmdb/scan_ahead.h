@@ -38,7 +38,7 @@ class ScanAhead {
     page_ = page;
     Advance(txn, table, key);
   }
-  /// Reports the position as that of another leaf. A scan that deletes must call this for each
+  /// Counts one step, even within a leaf. A scan that deletes must call this instead for each
   /// entry, because LMDB copies the next leaf out of the map when it rebalances. In a table with
   /// another key order, the prefetched leaves are only a guess.
   void Advance(MDB_txn* txn, std::string_view table, std::string_view key) {
