@@ -12,10 +12,10 @@ timeout_s=1200
 new_debian
 echo "127.0.0.1 localhost" >"$root/etc/hosts" # debootstrap omits this file, which Debian's own etcd.service needs.
 cp "$packages"/sixfold-server_*.deb "$packages"/sixfold-client_*.deb "$packages"/sixfold-postgresql_*.deb "$here/systemd_checks.py" "$root/packages"
-apt_install $(cd "$root" && printf '/%s ' packages/*.deb) systemd-sysv python3-pymysql python3-cryptography etcd-server kmod
+apt_install $(cd "$root" && printf '/%s ' packages/*.deb) systemd-sysv python3-pymysql python3-cryptography etcd-server kmod udev
 inside systemctl --quiet disable postgresql
 mkdir -p "$root/lib/modules"
-cp -r /usr/lib/uml/modules/* "$root/lib/modules" # PostgreSQL needs the module fuse.
+cp -r /usr/lib/uml/modules/* "$root/lib/modules" # PostgreSQL needs the module fuse, whose device udev opens to all users.
 
 cat >"$root/etc/systemd/system/checks.service" <<end
 [Unit]
