@@ -3,7 +3,7 @@
 #
 # Boots a Debian virtual machine with the packages in DIRECTORY installed, and runs systemd_checks.py in it. In the
 # machine, systemd runs the cluster and the kernel enforces memory and CPU limits. The kernel is User Mode Linux, which
-# runs as an ordinary process, needs no KVM and executes programs at native speed.
+# runs as an ordinary process and needs no KVM. Its system calls are slow.
 set -eu
 packages="$(realpath "$1")"
 here="$(dirname "$(realpath "$0")")"
@@ -39,8 +39,10 @@ mkdir "$machine"
 truncate -s 8G "$machine/disk"
 mkfs.ext4 -q -d "$root" "$machine/disk"
 
+# Each system call in the machine switches between two processes of the host, which is four times as fast on a single CPU.
+cpu="$(sed -n 's/^Cpus_allowed_list:\s*\([0-9]*\).*/\1/p' /proc/self/status)"
 while :; do
-  timeout --foreground "$timeout_s" linux.uml mem=2G ubd0="$machine/disk" root=/dev/ubda rw quiet loglevel=0 \
+  timeout --foreground "$timeout_s" taskset --cpu-list "$cpu" linux.uml mem=2G ubd0="$machine/disk" root=/dev/ubda rw quiet loglevel=0 \
     systemd.show_status=false con=null con0=null,fd:1 </dev/null 2>&1 | tee "$machine/results"
   grep -q "^reboot requested" "$machine/results" || break
 done
