@@ -81,6 +81,17 @@ def alive(pid):
         return False
 
 
+def request_on_socket(socket_path, method, path, body=None, timeout_s=None):
+    """Sends a request to an API socket and returns the HTTP status and the body as text."""
+    with contextlib.closing(http.client.HTTPConnection("sixfold")) as connection:
+        connection.sock = socket.socket(socket.AF_UNIX)
+        connection.sock.settimeout(timeout_s)
+        connection.sock.connect(str(socket_path))
+        connection.request(method, path, None if body is None else json.dumps(body))
+        response = connection.getresponse()
+        return response.status, response.read().decode()
+
+
 def exported(manager, cluster_id=None):
     """Returns the cluster's entry in the output of `sixfoldctl config export`. `manager` is a Cluster or a Host."""
     return yaml.safe_load(manager.ctl(*(("--cluster", cluster_id) if cluster_id else ()), "config", "export").stdout)["clusters"][0]
@@ -262,13 +273,7 @@ class Cluster:
 
     def api_text(self, method, path, body=None):
         """Sends a request to the API socket and returns the HTTP status and the body as text."""
-        connection = http.client.HTTPConnection("sixfold", timeout=90)
-        connection.sock = socket.socket(socket.AF_UNIX)
-        connection.sock.connect(str(self.run / "api.sock"))
-        with contextlib.closing(connection):
-            connection.request(method, path, None if body is None else json.dumps(body))
-            response = connection.getresponse()
-            return response.status, response.read().decode()
+        return request_on_socket(self.run / "api.sock", method, path, body)
 
     def instance(self, name):
         return next(entry for entry in self.status()["instances"] if entry["id"] == name)

@@ -63,10 +63,14 @@ def one_way_link(cluster, host):
 
 
 def signal_program(host, program, number):
+    """Sends a signal to the host's processes of a program, and returns their PIDs."""
+    pids = []
     for pid in host.processes():
         with contextlib.suppress(OSError):
             if os.path.basename(os.readlink(f"/proc/{pid}/exe")) == program:
                 os.kill(pid, number)
+                pids.append(pid)
+    return pids
 
 
 @contextlib.contextmanager

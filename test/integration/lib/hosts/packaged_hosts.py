@@ -3,7 +3,7 @@
 Each host has its own /etc, /var/lib, /var/log and /mnt, the user `sixfold`, the packaged configuration file, and the
 programs in its PATH. It has no systemd; packaging/systemd_checks.py covers that.
 
-If SIXFOLD_PACKAGES names a directory, as in `make test-deb`, dpkg installs the packages in it on each host.
+If SIXFOLD_PACKAGES (as in `make test-deb`) or the argument `packages` names a directory, dpkg installs the packages in it on each host.
 """
 import contextlib
 import os
@@ -11,11 +11,13 @@ import pathlib
 import re
 import shlex
 import shutil
+import signal
 import subprocess
 import tempfile
 import unittest
 
-from lib.cluster import ROOT, Failure
+from lib.cluster import ROOT, Failure, alive, eventually
+from lib.hosts.host_faults import signal_program
 from lib.hosts.host_machine import permitted_namespaces
 from lib.skips import MachineLimit
 from lib.three_hosts_cluster import HOSTS, Host, Switch, ThreeHosts, three_hosts_skip_reason
@@ -34,23 +36,30 @@ id sixfold || useradd --system --user-group sixfold
 install -d -o sixfold -g sixfold -m 700 /var/lib/sixfold /var/log/sixfold
 """
 
-INSTALL_PACKAGES = """
+PREPARE_FOR_PACKAGES = """
 for path in /usr /var/cache /var/lib/dpkg; do
   mkdir -p upper$path work$path && mount -t overlay -o lowerdir=$path,upperdir=upper$path,workdir=work$path overlay $path
 done
 mkdir -p lib/dpkg && mount --bind /var/lib/dpkg lib/dpkg
-""" + ISOLATE + """
-DEBIAN_FRONTEND=noninteractive dpkg --no-triggers --install {packages}/sixfold-client_*.deb {packages}/sixfold-server_*.deb
-"""
+""" + ISOLATE
+
+
+def quoted(path):
+    return shlex.quote(os.path.realpath(path))
 
 
 class PackagedHost(Host):
     def install(self):
         self.config_path = "/etc/sixfold/sixfold.yaml"
         self.data_dir = self.directory / "lib/sixfold"  # As the test sees it.
-        paths = {"programs": self.programs, "root": ROOT, "packages": PACKAGES or "."}
-        script = (INSTALL_PACKAGES if PACKAGES else INSTALL_BUILD).replace(" && ", "\n") + "mount --bind mnt /mnt"
-        self.shell(script.format(**{name: shlex.quote(os.path.realpath(path)) for name, path in paths.items()}))
+        script = (PREPARE_FOR_PACKAGES if self.cluster.packages else INSTALL_BUILD).replace(" && ", "\n") + "mount --bind mnt /mnt"
+        self.shell(script.format(programs=quoted(self.programs), root=quoted(ROOT)))
+        if self.cluster.packages:
+            self.install_packages(self.cluster.packages)
+
+    def install_packages(self, directory):
+        packages = " ".join(f"{quoted(directory)}/sixfold-{name}_*.deb" for name in ("client", "server"))
+        self.shell(f"DEBIAN_FRONTEND=noninteractive dpkg --no-triggers --install {packages}")
 
     def shell(self, script, check=True, stdin=subprocess.DEVNULL):
         """Runs a shell script as root, and returns the completed process."""
@@ -72,8 +81,16 @@ class PackagedHost(Host):
             raise MachineLimit("no loop devices with encryption")
 
     def start(self):
+        self.start_daemon()  # It starts etcd itself.
+
+    def kill_daemon(self):
+        """Kills only sixfoldd, which `sixfoldctl init` or `join` may have started."""
+        killed = signal_program(self, "sixfoldd", signal.SIGKILL)
+        eventually(lambda: not any(map(alive, killed)), 20, f"sixfoldd of {self.name} to exit")
+
+    def start_daemon(self):
         """Starts sixfoldd as the service does."""
-        program = "/usr/sbin/sixfoldd" if PACKAGES else "/usr/local/bin/sixfoldd"
+        program = "/usr/sbin/sixfoldd" if self.cluster.packages else "/usr/local/bin/sixfoldd"
         self.daemon = self.spawn("sixfoldd", "env", "--chdir=/", "setpriv", "--reuid=sixfold", "--regid=sixfold", "--init-groups", program)
 
     def etcdctl(self, arguments, check=True, member=None):
@@ -88,13 +105,13 @@ class PackagedHost(Host):
 class PackagedHosts(ThreeHosts):
     """Three such hosts, for use as a context manager. No process runs until the test starts one."""
 
-    def __init__(self, build):
+    def __init__(self, build, packages=PACKAGES):
         if reason := three_hosts_skip_reason():
             raise unittest.SkipTest(reason)
         if "mount" not in permitted_namespaces():
             raise MachineLimit("no mount namespaces")
         Switch.create()
-        self.build = pathlib.Path(build)
+        self.build, self.packages = pathlib.Path(build), packages
         self.slow = 4 if any(word in self.build.name for word in ("asan", "tsan")) else 1
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="sixfold-h-"))
         self.id, self.user, self.config_path, self.allowed, self.hosts = self.directory.name, "admin", None, [], {}

@@ -100,9 +100,9 @@ class MySqlReplica(mysql_server.MySqlServer):
         with self.connect() as connection:
             return run(connection, *statements)
 
-    def follow(self, port, start="SOURCE_AUTO_POSITION = 1"):
-        self.execute("STOP REPLICA", f"CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = {port}, SOURCE_USER = 'admin', "
-                     f"SOURCE_PASSWORD = 'secret', GET_SOURCE_PUBLIC_KEY = 1, SOURCE_CONNECT_RETRY = 1, {start}", "START REPLICA")
+    def follow(self, port, start="SOURCE_AUTO_POSITION = 1", host="127.0.0.1", password="secret"):
+        self.execute("STOP REPLICA", f"CHANGE REPLICATION SOURCE TO SOURCE_HOST = '{host}', SOURCE_PORT = {port}, SOURCE_USER = 'admin', "
+                     f"SOURCE_PASSWORD = '{password}', GET_SOURCE_PUBLIC_KEY = 1, SOURCE_CONNECT_RETRY = 1, {start}", "START REPLICA")
 
     def errors(self):
         """Returns the errors that have stopped replication."""
