@@ -32,6 +32,9 @@ struct BatchEntry {
   Epoch epoch;
   uint64_t checksum = 0;
 
+  static BatchEntry Of(const BatchHeader& header) {
+    return {header.prev_end, header.first_lsn, header.end_lsn, header.epoch, header.checksum};
+  }
   bool opens_epoch() const { return first != prev_end; }
 };
 

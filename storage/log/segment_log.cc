@@ -87,9 +87,8 @@ void SegmentLog::Append(std::shared_ptr<const AlignedBuffer> padded, const Batch
   CHECK(tail_.Accepts(header), "batch at {} after a log that ends at {}", header.first_lsn,
         tail_.end);
   CHECK_EQ(padded->size(), header.end_lsn - header.first_lsn);
-  index_.push_back(
-      {header.prev_end, header.first_lsn, header.end_lsn, header.epoch, header.checksum});
-  tail_ = {header.end_lsn, header.epoch, header.first_lsn, header.checksum};
+  index_.push_back(BatchEntry::Of(header));
+  tail_ = LogTail::After(header);
   tail_stamp_ = header.stamp();
   vdl_seen_ = std::max(vdl_seen_, header.vdl);
   unwritten_bytes_ += padded->size();
@@ -342,9 +341,8 @@ void SegmentLog::TruncateTo(Lsn end) {
     tail_ = LogTail{.end = end};
     return;
   }
-  const BatchEntry& last = index_.back();
-  CHECK_EQ(last.end, end);
-  tail_ = {last.end, last.epoch, last.first, last.checksum};
+  CHECK_EQ(index_.back().end, end);
+  tail_ = LogTail::After(index_.back());
 }
 
 /// Turns the segments that start at or after `lsn` into spare files.

@@ -57,6 +57,12 @@ struct LogTail {
   Lsn last_lsn;  // The position of the last batch; 0 if it is unknown or there is none.
   uint64_t last_checksum = 0;
 
+  /// Returns the tail of a log that ends with the batch `last`.
+  static LogTail After(const BatchEntry& last) {
+    return {last.end, last.epoch, last.first, last.checksum};
+  }
+  static LogTail After(const BatchHeader& last) { return After(BatchEntry::Of(last)); }
+
   /// Sets the chain fields of `*next` so that it follows this tail.
   void Chain(BatchHeader* next) const {
     next->prev_lsn = last_lsn;

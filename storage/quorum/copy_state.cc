@@ -9,10 +9,6 @@ namespace sixfold::storage {
 
 namespace {
 
-LogTail TailAt(const BatchEntry& entry) {
-  return {entry.end, entry.epoch, entry.first, entry.checksum};
-}
-
 /// Returns true if `next` may follow `tail` in a log that is verified up to `verified` (rule 4).
 bool MayFollow(const LogTail& tail, const BatchHeader& next, Lsn verified) {
   const bool matches_by_position = next.prev_lsn == Lsn() && tail.last_lsn != Lsn();
@@ -85,8 +81,6 @@ CopyState::AppendVerdict CopyState::OnPeerBatch(const BatchHeader& header, Lsn v
   return verdict;
 }
 
-/// Decides where a batch fits into the log, and updates the state. Never truncates the log below
-/// `truncation_floor`.
 CopyState::AppendVerdict CopyState::Place(const BatchHeader& header, Lsn truncation_floor) {
   if (header.end_lsn <= anchor_.end) return AppendVerdict::kDuplicate;
   if (header.first_lsn < tail_.end && MatchesHeld(header)) return AppendVerdict::kDuplicate;
@@ -105,7 +99,7 @@ CopyState::AppendVerdict CopyState::Place(const BatchHeader& header, Lsn truncat
   // may have a newer epoch than this batch, if they are an opening that never reached its quorum.
   size_t keep = tracked_.size();
   while (keep > 0 && tracked_[keep - 1].entry.end > header.prev_end) --keep;
-  const LogTail cut = keep > 0 ? TailAt(tracked_[keep - 1].entry) : anchor_;
+  const LogTail cut = keep > 0 ? LogTail::After(tracked_[keep - 1].entry) : anchor_;
   if (!MayFollow(cut, header, truncation_floor)) {
     // The batch's predecessor is missing here. A different batch is in its place, and will be
     // truncated when the predecessor arrives.
@@ -135,9 +129,8 @@ bool CopyState::MatchesHeld(const BatchHeader& header) const {
 }
 
 void CopyState::Push(const BatchHeader& header) {
-  tracked_.push_back(
-      {{header.prev_end, header.first_lsn, header.end_lsn, header.epoch, header.checksum}, false});
-  tail_ = TailAt(tracked_.back().entry);
+  tracked_.push_back({BatchEntry::Of(header), false});
+  tail_ = LogTail::After(tracked_.back().entry);
   corrupt_tail_ = false;
 }
 
@@ -180,7 +173,7 @@ void CopyState::LearnVdl(Lsn vdl) {
   vdl_ = std::max(vdl_, std::min(vdl, verified_));
   while (!tracked_.empty() && tracked_.front().written &&
          tracked_.front().entry.end <= std::min(vdl_, durable_)) {
-    anchor_ = TailAt(tracked_.front().entry);
+    anchor_ = LogTail::After(tracked_.front().entry);
     tracked_.pop_front();
   }
   CheckInvariants();

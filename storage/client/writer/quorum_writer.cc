@@ -165,7 +165,7 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
   volume_ = opened->volume;
   epoch_ = opened->epoch;
   const BatchHeader header = opened->opening.header;
-  tail_ = {header.end_lsn, header.epoch, header.first_lsn, header.checksum};
+  tail_ = LogTail::After(header);
   last_placement_ = header.end_lsn;
   tracker_.emplace(opened->membership, header.end_lsn);
   durable_.store(header.end_lsn.value());
@@ -401,7 +401,7 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   if (options_.indexes_commit_times && (commits > 0 || !segments.empty()))
     builder.Append(EncodeCommitTimeRecord(epoch_, batch.header.commit_time_us, segments));
   batch.padded = builder.Finish(&batch.header, sequence_.segment().offset_us());
-  tail_ = {batch.header.end_lsn, epoch_, batch.header.first_lsn, batch.header.checksum};
+  tail_ = LogTail::After(batch.header);
   tracker_->OnSent(tail_.end);
   space_.Spend(batch.padded.size());
   if (open_batches_.empty()) progress_ms_ = clock_.MonotonicMillis();
