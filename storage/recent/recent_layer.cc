@@ -264,7 +264,7 @@ void RecentLayer::MakeRoom(uint64_t more_bytes) {
 
 std::optional<Medium> RecentLayer::ChooseSuccessor() const {
   const size_t live_bytes = writer_->live_bytes();
-  const bool wasteful = writer_->IsWasteful(options_.full_bytes);
+  const bool wasteful = writer_->IsWasteful();
   if (!wasteful && live_bytes > kMaxBytesToMove) return std::nullopt;
   const Medium preferred = options_.space.preferred;
   // The margin keeps the layer from moving back and forth.

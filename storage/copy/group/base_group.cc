@@ -48,9 +48,7 @@ uint64_t StateChecksum(const GroupState& state) {
 Status PutDeadPrefixes(MDB_txn* txn, const GroupTables& tables,
                        const std::vector<DroppedPrefix>& dead) {
   for (const DroppedPrefix& dropped : dead) {
-    std::string name(kDeadKey);
-    PutBigEndian64(&name, dropped.lsn.value());
-    name += dropped.prefix;
+    const std::string name = DeadPrefixKey(dropped);
     MDB_val key = ValOf(name), value{0, nullptr};
     if (int code = GuardedPut(txn, tables.meta, &key, &value, 0))
       return LmdbStatus(code, "put dead prefix");
@@ -285,6 +283,12 @@ StatusOr<bool> BaseGroup::Rewind(MDB_txn* txn, std::string_view user_key, Lsn ls
   auto existed = FindInHistory(history, user_key, version->previous, lsn, version);
   mdb_cursor_close(history);
   return existed;
+}
+
+std::string DeadPrefixKey(const DroppedPrefix& dropped) {
+  std::string key(kDeadKey);
+  PutBigEndian64(&key, dropped.lsn.value());
+  return key.append(dropped.prefix);
 }
 
 Lsn RemovableFrom(const DroppedPrefix& dropped) {

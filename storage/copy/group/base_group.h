@@ -339,6 +339,8 @@ StatusOr<bool> VisitStored(std::string_view stored, std::string_view bytes,
 StatusOr<size_t> GroupBytes(MDB_txn* txn, const GroupTables& tables);
 /// Returns the part of those bytes that holds history, tombstones and the change index.
 StatusOr<size_t> GroupHistoryBytes(MDB_txn* txn, const GroupTables& tables);
+/// Returns the key under which the table `meta` records a dropped prefix.
+std::string DeadPrefixKey(const DroppedPrefix& dropped);
 /// Returns the LSN that both floors must reach before the rows under a prefix may be removed. The
 /// commit time index is read only at its newest state, so its rows may be removed at once.
 Lsn RemovableFrom(const DroppedPrefix& dropped);

@@ -17,8 +17,6 @@
 namespace sixfold::storage {
 namespace {
 
-constexpr std::string_view kDeadMark = "dead";
-
 Status PutAll(MDB_txn* txn, unsigned table, std::string_view key, std::string_view bytes,
               unsigned flags) {
   MDB_val stored = ValOf(key), value = ValOf(bytes);
@@ -371,10 +369,7 @@ Status GroupCheckpoint::AddDeadPrefix(const DroppedPrefix& dropped) {
     return Corrupt("dropped prefix has an invalid size ({} bytes) at LSN {}", dropped.prefix.size(),
                    dropped.lsn);
   }
-  std::string key(kDeadMark);
-  PutBigEndian64(&key, dropped.lsn.value());
-  key += dropped.prefix;
-  return PutAll(txn_.get(), group_.tables().meta, key, {}, 0);
+  return PutAll(txn_.get(), group_.tables().meta, DeadPrefixKey(dropped), {}, 0);
 }
 
 Status GroupCheckpoint::TrimHistory() {
@@ -530,9 +525,7 @@ Status GroupCheckpoint::TrimDeadPrefixes() {
     if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "drop rows");
     if (removed > 0) SIM_MARK("the rows of a dropped table are removed");
 
-    std::string mark(kDeadMark);
-    PutBigEndian64(&mark, dropped.lsn.value());
-    mark += dropped.prefix;
+    const std::string mark = DeadPrefixKey(dropped);
     MDB_val name = ValOf(mark);
     if (int gone = GuardedDel(txn_.get(), group_.tables().meta, &name, nullptr)) {
       return LmdbStatus(gone, "forget dead prefix");

@@ -48,8 +48,6 @@ class GroupSplit {
   /// Makes into() durable and readable under the new map. Requires complete(). It can be called
   /// again after a failure.
   Status Seal();
-  /// Transfers ownership of the group that a split has created. Returns null for a merge.
-  std::unique_ptr<BaseGroup> TakeNewGroup() { return std::move(new_group_); }
 
  private:
   GroupSplit(BaseGroup& from, BaseGroup& into, std::string begin, std::string end,

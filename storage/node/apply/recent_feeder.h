@@ -71,8 +71,7 @@ class RecentFeeder {
   /// Returns true if no further round may begin until a checkpoint has made room.
   bool MustWait() const { return IsOverflowing() && overflow_.exhausted() && !in_round(); }
   const RecentOverflow& overflow() const { return overflow_; }
-  /// Returns the lowest LSN of the log that a restart needs, regardless of the base stores.
-  Lsn log_needed_from() const { return checkpoint_limit(); }
+
   /// Returns the lowest LSN that a base store must have to be checkpointed from the recent layer.
   /// Above it the layer has every row, and Dropped() and GroupChanges() are complete. A base store
   /// that is further behind needs its own log.

@@ -549,7 +549,7 @@ void Checkpointer::RecycleLogs() {
     slot->host->log().SetCompact(releases);
     const Lsn needed = slot->log_only()
                            ? slot->needed_by_full_copies
-                           : std::min(slot->host->base_applied(), feeder_.log_needed_from());
+                           : std::min(slot->host->base_applied(), feeder_.checkpoint_limit());
     const Lsn unneeded = std::min(needed, pin_);
     const Lsn end = std::min(slot->host->log().tail().end, slot->slowest_member);
     const Lsn retained_for_peers = end.value() > keep_bytes ? end - keep_bytes : Lsn();

@@ -94,7 +94,6 @@ class CopyHost {
   /// Records in the superblock how far the log reaches, after a new segment or a checkpoint.
   void RecordLogExtent();
   /// Records in the superblock how far the log is known to be durable, and then calls `done`.
-  /// Records nothing while another write of the superblock is under way.
   void RecordDurableLsn(std::function<void()> done);
   /// Returns true while the log ends below the extent that the superblock records, because files
   /// or parts of them were lost. The copy then keeps a new epoch from opening below that extent.

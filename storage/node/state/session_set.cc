@@ -124,9 +124,7 @@ void SessionSet::SendSpaceReport(const SpaceReport& report) {
 }
 
 void SessionSet::RequestGroupChanges(const GroupChangeRequest& wanted) {
-  if (writer_ == nullptr) return;
-  writer_->connection->Send(static_cast<uint16_t>(MessageType::kGroupChangeRequest),
-                            wanted.Encode());
+  SendToWriter(MessageType::kGroupChangeRequest, wanted.Encode());
 }
 
 /// A peer fetches for its two copies, which may be at different positions. The lower one counts.

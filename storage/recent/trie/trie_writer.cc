@@ -179,7 +179,7 @@ size_t TrieWriter::GrowthFor(size_t log_bytes) const {
   return log_bytes + std::min(kTrieBytesPerLogByte * log_bytes, kMaxOverheadBytes);
 }
 
-bool TrieWriter::IsWasteful(size_t) const {
+bool TrieWriter::IsWasteful() const {
   const size_t trimmed_bytes = trimmed_.bytes() - Extent().bytes();
   return trimmed_bytes > 0 && trimmed_bytes >= live_bytes();
 }

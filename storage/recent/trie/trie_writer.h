@@ -70,8 +70,8 @@ class TrieWriter {
   /// Estimates by how much the files can grow for mutations that take `log_bytes` in the log.
   size_t GrowthFor(size_t log_bytes) const;
   /// Returns true if the files hold so much unused space that the versions should be copied to a
-  /// new environment. `full_bytes` is the size limit of the layer.
-  bool IsWasteful(size_t full_bytes) const;
+  /// new environment.
+  bool IsWasteful() const;
 
  private:
   /// The state of the files at one moment.
