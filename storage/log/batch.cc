@@ -153,6 +153,7 @@ AlignedBuffer BatchBuilder::Finish(BatchHeader* header, int64_t clock_offset_us)
   header->checksum = BatchChecksum(buffer_.view());
   StoreFixed(buffer_.data() + kBatchChecksumOffset, header->checksum);
   buffer_.PadToBlock();
+  CHECK_EQ(buffer_.size(), header->end_lsn - header->first_lsn);  // Invariant 1.
   return std::exchange(buffer_, AlignedBuffer());
 }
 

@@ -329,6 +329,7 @@ void SegmentLog::RecordCreationResult(const Status& result) {
 
 void SegmentLog::TruncateTo(Lsn end) {
   CHECK_LE(end, tail_.end);
+  CHECK_GE(end, start());
   while (!index_.empty() && index_.back().end > end) index_.pop_back();
   std::erase_if(waiting_, [&](const Waiting& write) {
     if (write.first < end) return false;
@@ -362,9 +363,11 @@ void SegmentLog::RestartAt(const LogTail& tail) {
   corrupt_at_tail_ = false;
 }
 
-SegmentLog::Segment* SegmentLog::SegmentOf(Lsn lsn) {
-  auto it = segments_.upper_bound(lsn);
-  return it == segments_.begin() ? nullptr : &std::prev(it)->second;
+SegmentLog::Segment& SegmentLog::SegmentOf(Lsn lsn) {
+  CHECK_LT(lsn, PlacedEnd());
+  const auto next = segments_.upper_bound(lsn);
+  CHECK(next != segments_.begin(), "no segment holds LSN {}", lsn);
+  return std::prev(next)->second;
 }
 
 Status SegmentLog::Read(Lsn from, Lsn limit, size_t max_bytes, std::string* out) {
@@ -382,8 +385,7 @@ Status SegmentLog::Read(Lsn from, Lsn limit, size_t max_bytes, std::string* out)
   for (; entry != index_.end() && entry->end <= limit; ++entry) {
     bytes += entry->end - entry->first;
     if (!out->empty() && bytes > max_bytes) break;
-    Segment* holds = SegmentOf(entry->first);
-    CHECK(holds != nullptr);
+    Segment* const holds = &SegmentOf(entry->first);
     if (holds != segment) reader.emplace(*(segment = holds)->file);
     auto batch = BatchAt(*reader, kBlockBytes + (entry->first - segment->start));
     const bool intact = batch.ok() && batch->header().checksum == entry->checksum;
@@ -405,7 +407,7 @@ LogPiece SegmentLog::PieceAt(Lsn from, Lsn limit, size_t bytes) {
   auto entry = std::lower_bound(index_.begin(), index_.end(), from,
                                 [](const BatchEntry& e, Lsn lsn) { return e.first < lsn; });
   for (size_t taken = 0; entry != index_.end() && entry->end <= limit && taken < bytes; ++entry) {
-    const Segment& segment = *SegmentOf(entry->first);
+    const Segment& segment = SegmentOf(entry->first);
     if (piece.file == nullptr) piece = {segment.file, volume_, segment.start, {}};
     if (piece.segment_start != segment.start) break;
     piece.batches.push_back(*entry);
@@ -425,7 +427,7 @@ void SegmentLog::RepairBatch(std::shared_ptr<const AlignedBuffer> padded, const 
                              Done done) {
   CHECK(Holds(entry));
   CHECK_EQ(padded->size(), entry.end - entry.first);
-  const Segment& segment = *SegmentOf(entry.first);
+  const Segment& segment = SegmentOf(entry.first);
   Rewrite(segment.file, kBlockBytes + (entry.first - segment.start), std::move(padded),
           std::move(done));
 }

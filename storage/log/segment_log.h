@@ -237,7 +237,8 @@ class SegmentLog {
   void Rewrite(const std::shared_ptr<File>& file, uint64_t offset,
                std::shared_ptr<const AlignedBuffer> padded, Done done);
   void DropSegmentsFrom(Lsn lsn);
-  Segment* SegmentOf(Lsn lsn);
+  /// Returns the segment of the batch at `lsn`, which must be in the index and have been placed.
+  Segment& SegmentOf(Lsn lsn);
   /// Returns the LSN up to which the batches of the index have a place in a segment file.
   Lsn PlacedEnd() const { return waiting_.empty() ? tail_.end : waiting_.front().first; }
 

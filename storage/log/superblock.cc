@@ -148,10 +148,13 @@ bool SuperblockFile::IsOnDisk() {
 void SuperblockFile::StartNext() {
   Superblock& next = queue_.front().superblock;
   CHECK(next.copy == current_.copy && next.volume == current_.volume);
+  CHECK(next.lineage == current_.lineage && next.role == current_.role);
+  CHECK_GE(next.promised, current_.promised);  // A promise is never taken back.
   next.sequence = current_.sequence + 1;
   next.clean_stop = Lsn();
   buffer_.Clear();
   buffer_.Append(next.Encode());
+  CHECK(Superblock::Decode(buffer_.view()).ok(), "a restart could not read the new superblock");
   file_->SubmitWrite((next.sequence % 2) * kBlockBytes, buffer_.view(), [this](Status status) {
     Queued finished = std::move(queue_.front());
     queue_.erase(queue_.begin());

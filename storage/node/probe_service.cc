@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
+
 namespace sixfold::storage {
 namespace {
 
@@ -58,6 +60,7 @@ ProbeReply ProbeService::Answer(const Probe& probe) {
 }
 
 bool ProbeService::GrantLease(const Probe& probe, uint64_t now_ms) {
+  CHECK_GE(probe.epoch, std::max(epoch_, lease_epoch_));  // Invariant 1.
   if (now_ms < started_ms_ + probe.lease_ms + kLeaseMarginMs) return false;
   if (probe.epoch != lease_epoch_ && now_ms < lease_end_ms_) return false;
   lease_epoch_ = probe.epoch;

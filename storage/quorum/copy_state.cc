@@ -82,6 +82,7 @@ CopyState::AppendVerdict CopyState::OnPeerBatch(const BatchHeader& header, Lsn v
 }
 
 CopyState::AppendVerdict CopyState::Place(const BatchHeader& header, Lsn truncation_floor) {
+  CHECK_GE(truncation_floor, vdl_);  // Rule 3: the log is never truncated below the known VDL.
   if (header.end_lsn <= anchor_.end) return AppendVerdict::kDuplicate;
   if (header.first_lsn < tail_.end && MatchesHeld(header)) return AppendVerdict::kDuplicate;
   if (MayFollow(tail_, header, truncation_floor)) {
@@ -109,7 +110,7 @@ CopyState::AppendVerdict CopyState::Place(const BatchHeader& header, Lsn truncat
   if (!header.opens_epoch() && cut.last_lsn != Lsn() && cut.epoch != header.epoch)
     return AppendVerdict::kDiverged;
   SIM_MARK("a tail is truncated");
-  CHECK_GE(cut.end, vdl_);  // Rule 3: the log is never truncated below the known VDL.
+  CHECK_GE(cut.end, truncation_floor);
   tracked_.resize(keep);
   tail_ = cut;
   durable_ = std::min(durable_, cut.end);
@@ -129,6 +130,7 @@ bool CopyState::MatchesHeld(const BatchHeader& header) const {
 }
 
 void CopyState::Push(const BatchHeader& header) {
+  CHECK(tail_.Accepts(header));  // Rule 3.
   tracked_.push_back({BatchEntry::Of(header), false});
   tail_ = LogTail::After(tracked_.back().entry);
   corrupt_tail_ = false;
@@ -192,6 +194,7 @@ void CopyState::CheckInvariants() const {
   CHECK_LE(promised_, requested_);
   CHECK_LE(vdl_, verified_);
   CHECK_LE(vdl_, known_vdl_);
+  CHECK_LE(anchor_.end, durable_);  // A batch is tracked until it is on disk.
   CHECK_LE(durable_, tail_.end);
 }
 

@@ -126,6 +126,7 @@ void RecoverySession::OnOpening(Lsn end) {
 }
 
 void RecoverySession::CheckCaughtUp() {
+  CHECK(step_ == Step::kShip);
   if (membership_.IsWriteQuorum(caught_up_) || SIM_BROKEN(kOpenedEarly)) step_ = Step::kOpen;
 }
 

@@ -183,6 +183,7 @@ bool CopyHost::HasWriteBacklog(Epoch sender) const {
 
 void CopyHost::Write(const SharedBatch& batch, CopyState::AppendVerdict verdict) {
   using Verdict = CopyState::AppendVerdict;
+  CHECK(health_.ok(), "a failed copy accepts no writes");
   if (verdict == Verdict::kDiverged) {
     log::Error(
         "copy {}: refused the batch at LSN {} of epoch {}, because it conflicts with the copy's "
@@ -297,6 +298,7 @@ void CopyHost::OnRebuilt(Lsn applied) {
 }
 
 CopyReport CopyHost::Report() const {
+  CHECK_LE(state_->promised(), superblock().promised);  // A promise is on disk before the reply.
   CopyReport report = state_->Report();
   report.log_start = log_->start();
   report.applied = base_applied_;
