@@ -29,6 +29,7 @@ LogShipper::LogShipper(TaskLoop& loop, const Clock& clock,
 
 void LogShipper::Start(SentBatch opening) {
   CHECK(retained_.empty());
+  CHECK(opening.header.opens_epoch());
   epoch_ = opening.header.epoch;
   vdl_ = opening.header.end_lsn;
   retained_bytes_ = opening.padded.size();
@@ -36,7 +37,9 @@ void LogShipper::Start(SentBatch opening) {
 }
 
 void LogShipper::Ship(SentBatch batch) {
-  CHECK_EQ(batch.header.prev_end, retained_.back().header.end_lsn);  // Invariant 1.
+  CHECK(LogTail::After(retained_.back().header).Accepts(batch.header));  // Invariant 1.
+  CHECK_EQ(batch.header.epoch, epoch_);
+  CHECK_LE(batch.header.vdl, batch.header.prev_end);
   const uint64_t now_us = NowUs();
   interval_us_ = now_us - std::exchange(shipped_us_, now_us);
   const bool may_defer =
@@ -55,6 +58,7 @@ void LogShipper::Ship(SentBatch batch) {
 
 void LogShipper::OnDurable(Lsn vdl) {
   CHECK_GE(vdl, vdl_);
+  CHECK_LE(vdl, retained_.back().header.end_lsn);
   vdl_ = vdl;
   if (deferred_ != nullptr)
     deferred_az_.OnDurable(WasNeededForQuorum(*deferred_), NowUs() - shipped_us_, NowUs());
@@ -78,6 +82,7 @@ void LogShipper::TrimRetainedBatches() {
     retained_bytes_ -= retained_.front().padded.size();
     retained_.pop_front();
   }
+  CHECK_LE(retained_.front().header.prev_end, vdl_);  // Invariant 1.
 }
 
 void LogShipper::AnnounceVdl() {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/check.h"
 #include "storage/client/commit_chain.h"
 #include "storage/client/volume.h"
 #include "storage/log/batch.h"
@@ -35,6 +36,7 @@ struct PendingCommit {
   bool handed_over() const { return next > 0; }
   /// Breaks the commit's chain, if it has one, and reports the commit as refused.
   void Refuse() const {
+    CHECK(!handed_over(), "a commit that has an LSN cannot be refused");
     if (chain != nullptr) chain->Break();
     if (done) done(CommitOutcome::kRefused, Lsn());
   }

@@ -380,7 +380,7 @@ void QuorumWriter::BuildAndSendBatch() {
       trailer = std::move(commit.trailer);
       trailer->Add(commit.trailer_entry, commit.depends_on_chain, clock_.WallMicros());
     }
-    DCHECK(in_flight_.empty() || in_flight_.back().lsn < lsn);
+    CHECK(in_flight_.empty() || in_flight_.back().lsn < lsn);
     in_flight_.push_back({commit.txn, lsn, now_ms, std::move(commit.done)});
     waiting_.pop_front();
     ++commits;
@@ -390,6 +390,8 @@ void QuorumWriter::BuildAndSendBatch() {
 }
 
 void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commits) {
+  CHECK(!builder.empty());
+  CHECK_EQ(tracker_->sent(), tail_.end);
   SentBatch batch;
   batch.header.flags = flags;
   batch.header.volume = volume_;
@@ -520,6 +522,7 @@ void QuorumWriter::OnDurable() {
 
 void QuorumWriter::DecideInFlight() {
   const Lsn vdl = tracker_->vdl();
+  CHECK_EQ(vdl, durable());  // A session must find its commit in the next snapshot.
   while (!in_flight_.empty() && in_flight_.front().lsn <= vdl) {
     InFlight commit = std::move(in_flight_.front());
     in_flight_.pop_front();

@@ -298,6 +298,7 @@ Status VolumeOpener::TimeoutStatus() const {
 void VolumeOpener::Finish(Status status) {
   finished_ = true;
   if (!status.ok()) return done_(std::move(status));
+  CHECK(session_->step() == RecoverySession::Step::kDone && opening_.has_value());
   done_(Opened{volume_, session_->epoch(), session_->membership(), std::move(*opening_)});
 }
 
