@@ -9,8 +9,7 @@ namespace sixfold::storage {
 
 /// A split, merge or move may have copied rows that are about to change, so it starts over.
 Status BaseStore::InterruptGroupCopies() {
-  CHECK(!has_new_map(), "InstallMap() must be called first");
-  RETURN_IF_ERROR(groups_->Settle());
+  RETURN_IF_ERROR(PrepareChange());
   AbortSplit();
   mover_.Abort();
   return OkStatus();
@@ -75,6 +74,7 @@ StatusOr<std::optional<std::string>> BaseStore::DeleteLeftovers(std::string_view
 }
 
 StatusOr<bool> BaseStore::DeleteLeftoversOfGroup(size_t index, const KeySpan& span, size_t bytes) {
+  CHECK(map_.held().keys().Intersect(KeySet(span)).empty(), "held rows must not be deleted");
   ASSIGN_OR_RETURN(const auto group, OpenGroup(index));
   ASSIGN_OR_RETURN(const bool found, group->HasRows(span.begin, span.end));
   if (!found) return false;

@@ -53,8 +53,7 @@ MountLabel BaseStore::MountOfNewGroup(size_t index) const {
 }
 
 StatusOr<size_t> BaseStore::SplitStep(size_t bytes) {
-  CHECK(!has_new_map());
-  RETURN_IF_ERROR(groups_->Settle());
+  RETURN_IF_ERROR(PrepareChange());
   ASSIGN_OR_RETURN(const bool removed, obsolete_.RemoveOne());
   if (removed) return 0;
   if (const auto index = totals().with_rows_beyond_end) return DeleteRowsBeyondEnd(*index, bytes);
@@ -101,7 +100,7 @@ StatusOr<size_t> BaseStore::ReleaseFreeSpace() {
 
 Status BaseStore::BeginSplit(const GroupChange& change) {
   CHECK(!split_.has_value());
-  DCHECK(map_.Allows(change));
+  CHECK(map_.Allows(change));
   const size_t index = map_.IndexOfGroup(change.group);
   if (const GroupMove* const move = mover_.move()) {
     const size_t moved = map_.IndexOfGroup(move->from().id());
@@ -180,6 +179,7 @@ Status BaseStore::FinishSplit() {
 
 Status BaseStore::InstallMap() {
   CHECK(has_new_map());
+  CHECK_EQ(next_manifest_->map.changes(), map_.changes() + 1);
   if (!split_.has_value()) {  // Only the held ranges have changed.
     map_ = next_manifest_->map;
     groups_->Install(*std::exchange(next_manifest_, std::nullopt));

@@ -74,6 +74,11 @@ std::string BaseStore::ImportDirectory(const std::string& directory) {
   return StagedBase::StagingDirectory(directory);
 }
 
+Status BaseStore::PrepareChange() {
+  CHECK(!has_new_map(), "InstallMap() must be called first");
+  return groups_->Settle();
+}
+
 Status BaseStore::ChangeGroup(size_t index, const std::function<Status(BaseGroup&)>& change) {
   ASSIGN_OR_RETURN(const auto group, groups_->Write(index));
   Status status = change(*group);
@@ -218,9 +223,8 @@ StatusOr<CheckpointResult> BaseStore::WriteCheckpoint(CheckpointBatch& batch, Ls
                                                       const CheckpointFloors& floors,
                                                       BackgroundWorker* worker) {
   DCHECK(std::is_sorted(floors.snapshots.begin(), floors.snapshots.end()));
-  CHECK(!has_new_map(), "InstallMap() must be called first");
   if (to <= applied_lsn()) return CheckpointResult();
-  RETURN_IF_ERROR(groups_->Settle());
+  RETURN_IF_ERROR(PrepareChange());
   if (split_.has_value() && split_->copy->out_of_sync()) AbortSplit();
   if (mover_.move() != nullptr && mover_.move()->copy().out_of_sync()) mover_.Abort();
   ASSIGN_OR_RETURN(const Lsn logged_floor, LoggedWindowFloor());
@@ -232,6 +236,8 @@ StatusOr<CheckpointResult> BaseStore::WriteCheckpoint(CheckpointBatch& batch, Ls
   CheckpointMove(batch, to, window_floors);
   RETURN_IF_ERROR(result.status());
   if (result->rows_lost > 0) RETURN_IF_ERROR(MarkWindowLost());
+  // Invariant 1 of the manifest.
+  for (const auto& [index, task] : tasks) CHECK_GE(groups_->entry(index).written, to);
   const Status recorded = RecordCheckpoint(to);
   // If every group has the checkpoint, a disk that has no room for the manifest can recycle its
   // log.
@@ -247,7 +253,7 @@ bool BaseStore::HasUntrimmed(const CheckpointFloors& floors) const {
 
 /// Trims by running empty checkpoints.
 Status BaseStore::TrimMore(const CheckpointFloors& floors, BackgroundWorker& worker) {
-  RETURN_IF_ERROR(groups_->Settle());
+  RETURN_IF_ERROR(PrepareChange());
   const CheckpointFloors window_floors = WithWindow(floors);
   const std::vector<size_t> indexes = GroupsToTrim(manifest(), window_floors.Lowest(applied_lsn()));
   std::vector<Status> results(indexes.size());
@@ -268,8 +274,7 @@ Status BaseStore::TrimMore(const CheckpointFloors& floors, BackgroundWorker& wor
 
 StatusOr<MergeSlice> BaseStore::MergeRuns(const PlannedMerge& merge,
                                           const CheckpointFloors& floors) {
-  CHECK(!has_new_map(), "InstallMap() must be called first");
-  RETURN_IF_ERROR(groups_->Settle());
+  RETURN_IF_ERROR(PrepareChange());
   const CheckpointFloors window_floors = WithWindow(floors);
   MergeSlice slice;
   RETURN_IF_ERROR(ChangeGroup(merge.index, [&](BaseGroup& group) -> Status {
@@ -285,7 +290,7 @@ StatusOr<MergeSlice> BaseStore::MergeRuns(const PlannedMerge& merge,
 /// The floor in the manifest covers all groups that are not ahead of the applied LSN, so a large
 /// base store does not have to write each of them.
 Status BaseStore::RaiseFloor() {
-  RETURN_IF_ERROR(groups_->Settle());
+  RETURN_IF_ERROR(PrepareChange());
   const bool each = map_.size() <= options_.open_groups_max;
   for (size_t i = 0; i < map_.size(); ++i) {
     if (!each && groups_->entry(i).written <= applied_lsn()) continue;

@@ -243,6 +243,8 @@ class BaseStore {
   Status WriteRows(const KeySpan& span, const std::vector<BaseGroup::ImportedRow>& rows,
                    const BaseGroup::ImportedWindow* window);
   StatusOr<bool> DeleteLeftoversOfGroup(size_t index, const KeySpan& span, size_t bytes);
+  /// Makes sure that the layout in memory is the one on disk, before groups are written.
+  Status PrepareChange();
   /// Calls `change` with a group, and updates the group's entry in memory.
   Status ChangeGroup(size_t index, const std::function<Status(BaseGroup&)>& change);
   StatusOr<GroupTasks> PlanGroupTasks(CheckpointBatch& batch, Lsn to,

@@ -459,6 +459,7 @@ StatusOr<size_t> GroupHistoryBytes(MDB_txn* txn, const GroupTables& tables) {
 }
 
 Status BaseGroup::BeginAsSplitTarget(const BaseGroup& from) {
+  CHECK(applied() == Lsn() && runs_.empty(), "the target of a split must be a new group");
   ASSIGN_OR_RETURN(const auto read, from.BeginRead());
   ASSIGN_OR_RETURN(const auto dead, ReadDeadPrefixes(read->get(), from.tables()));
   ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
@@ -572,6 +573,8 @@ Status BaseGroup::CommitEmpty() {
 
 /// Stores its arguments as the last changes of the transaction, and commits it.
 Status BaseGroup::Commit(LmdbWriteTxn txn, GroupState state, Lsn window_floor, RunList runs) {
+  CHECK_EQ(state.group, state_.group);
+  CHECK_GE(state.applied, state_.applied);  // Invariant 2.
   RETURN_IF_ERROR(runs.Store({txn.get(), tables_.meta}));
   state.version = runs.empty() ? GroupState::kWithoutRuns : GroupState::kWithRuns;
   RETURN_IF_ERROR(PutWindowFloor(txn.get(), tables_, state, window_floor));

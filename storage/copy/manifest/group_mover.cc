@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/sim_hooks.h"
 
@@ -85,6 +86,7 @@ StatusOr<MoveStep> GroupMover::Advance(size_t bytes) {
 }
 
 Status GroupMover::Finish() {
+  CHECK(move_->complete(), "the copy of a group must be verified before it is used");
   RETURN_IF_ERROR(move_->Seal());
   RETURN_IF_ERROR(SyncDirectory(directory_));
   Manifest next = groups_.manifest();
@@ -144,6 +146,9 @@ Status GroupMover::BuildReplacement(size_t index, const GroupBuilder& build, Man
 
 Status GroupMover::CommitSwitch(Manifest next, const std::vector<size_t>& indexes) {
   const Manifest before = groups_.manifest();
+  // Invariant 2 of the manifest: it must cease to name the directories that become obsolete.
+  for (const size_t index : indexes)
+    CHECK_NE(next.groups[index].incarnation, before.groups[index].incarnation);
   RETURN_IF_ERROR(next.ResolveMounts(mounts()));
   RETURN_IF_ERROR(groups_.Commit(std::move(next), /*new_layout=*/true));
   for (const size_t index : indexes) obsolete_.Add(before.DirectoryOf(options_.directory, index));

@@ -223,6 +223,8 @@ Manifest GroupTable::manifest() const {
 }
 
 Status GroupTable::Store(Manifest* next, bool new_layout) {
+  CHECK_GE(next->clean_through, applied());  // Invariant 3.
+  CHECK(new_layout || next->map.changes() == map().changes(), "readers would miss the new map");
   next->sequence = ++sequence_;
   if (new_layout || unsettled_) next->layout = next->sequence;
   next->marks_writes = next->map.size() > options_.open_groups_max;

@@ -76,6 +76,7 @@ size_t RunBlockBuilder::BytesWith(const RunEntry& entry) const {
 }
 
 std::string_view RunBlockBuilder::last_key() const {
+  CHECK(!empty());
   const char* const entry = &entries_[offsets_.back()];
   return {entry + sizeof(uint16_t), LoadFixed<uint16_t>(entry)};
 }

@@ -1,5 +1,6 @@
 #include "storage/copy/split/group_move.h"
 
+#include "core/base/check.h"
 #include "core/base/checksum.h"
 #include "core/base/sim_hooks.h"
 
@@ -52,6 +53,7 @@ StatusOr<size_t> GroupMove::Step(size_t bytes) {
 }
 
 StatusOr<size_t> GroupMove::VerifySome(size_t bytes) {
+  CHECK(copy_->complete() && !copy_->out_of_sync());
   ASSIGN_OR_RETURN(const MovedSlice source, HashMovedSlice(*from_, position_, end_, bytes));
   ASSIGN_OR_RETURN(const MovedSlice copied,
                    HashMovedSlice(copy_->into(), position_, LowerEnd(end_, source.next), SIZE_MAX));
