@@ -309,6 +309,7 @@ StatusOr<bool> RecentLayer::CopyToSuccessor(Medium medium, size_t entries) {
     ASSIGN_OR_RETURN(auto writer, NewEnvironment(medium));
     successor_ = Successor{std::move(writer), medium, {}};
   }
+  CHECK(successor_->medium == medium);
   TrieWriter& target = *successor_->writer;
   auto complete = writer_->CopyTo(target, covered_from(), entries, &successor_->position);
   target.TakeDigestChanges();  // The digests already include these versions.

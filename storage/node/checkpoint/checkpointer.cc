@@ -448,6 +448,9 @@ std::vector<CopyCheckpoint> Checkpointer::PrepareCopies(Lsn target) {
 }
 
 void Checkpointer::Start(Lsn target, bool paced) {
+  CHECK(!busy_ && !checkpointing_);
+  CHECK_LE(target, feeder_.checkpoint_limit());
+  CHECK_LE(target, limit_);
   busy_ = true;
   checkpointing_ = true;
   last_log_interval_ = LogInterval();
@@ -523,6 +526,7 @@ void Checkpointer::Report(CopySlot& slot, const Status& status) {
 }
 
 void Checkpointer::FinishCheckpoint() {
+  CHECK(busy_ && checkpointing_);
   busy_ = false;
   checkpointing_ = false;
   pace_.reset();

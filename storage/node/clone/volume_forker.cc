@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/check.h"
 #include "core/base/log.h"
 #include "storage/copy/clone/base_clone.h"
 #include "storage/log/system_keys.h"
@@ -120,6 +121,7 @@ StatusOr<ForkReply> VolumeForker::Prepare(const ForkRequest& request) {
                                 slot->base->applied_lsn(), slot->host->state().tail().end});
   }
   if (reply.copies == 0) return reply;
+  CHECK(!attempt_.has_value(), "only one attempt may run at a time");
   attempt_ = {.request = request, .limit = limit, .deadline_ms = now_ms() + kForkSilenceMs};
   serving_.checkpointer().LimitTo(limit, /*force=*/false);
   return reply;
@@ -166,6 +168,8 @@ void VolumeForker::TryClone() {
 }
 
 void VolumeForker::CloneBaseStores() {
+  CHECK(attempt_->stage == Stage::kCheckpointing);
+  CHECK_EQ(attempt_->limit, attempt_->request.point.lsn);  // Invariant 2.
   attempt_->stage = Stage::kCloning;
   auto parts = std::make_shared<std::vector<Part>>();
   for (const auto& slot : copies_.slots()) {
@@ -199,6 +203,7 @@ void VolumeForker::CloneBaseStores() {
 }
 
 StatusOr<ForkReply> VolumeForker::SeedCopies(const std::vector<Part>& parts) {
+  CHECK(attempt_.has_value() && attempt_->stage == Stage::kCloning);
   const auto& [step, attempt, target, point] = attempt_->request;
   ForkReply reply;
   for (const Part& part : parts) {

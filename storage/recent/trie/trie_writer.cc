@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
+
 namespace sixfold::storage {
 namespace {
 
@@ -193,6 +195,7 @@ void TrieWriter::Trim(Lsn up_to) {
 StatusOr<bool> TrieWriter::CopyTo(TrieWriter& target, Lsn above, size_t entries,
                                   CopyPosition* position) const {
   if (position->copied == 0) *position = {trimmed_.log_bytes, end_.log_bytes};
+  CHECK_LE(position->seen_end, end_.log_bytes);
   // The log that has arrived since the last step is copied in addition, so that the copy ends.
   const size_t extra_end = position->copied + (end_.log_bytes - position->seen_end);
   position->seen_end = end_.log_bytes;
