@@ -155,6 +155,7 @@ StatusOr<uint64_t> BacktrackDriver::ServeStart(ReadView& view,
 }
 
 StatusOr<uint64_t> BacktrackDriver::Begin(ReadView& view) {
+  CHECK(phase_ == Phase::kKeeping);
   const int64_t now_us = parts_.clock.WallMicros();
   // Without a configured window, the floor row is about to be deleted.
   const StatusOr<Lsn> target = ResolveBacktrackTarget(
@@ -237,6 +238,7 @@ StatusOr<uint64_t> BacktrackDriver::ServeCancel(ReadView& view,
 }
 
 StatusOr<uint64_t> BacktrackDriver::Rewind(Lsn now) {
+  CHECK(phase_ == Phase::kRewinding);  // Invariant 3.
   ASSIGN_OR_RETURN(const SystemCommit commit, rewinder_->NextCommit(now));
   return Submit(commit);
 }
@@ -259,6 +261,7 @@ StatusOr<uint64_t> BacktrackDriver::Finish(ReadView& view, BacktrackRecord marke
 }
 
 StatusOr<uint64_t> BacktrackDriver::KeepWindow(ReadView& view) {
+  CHECK(phase_ == Phase::kKeeping);  // Invariant 2.
   ASSIGN_OR_RETURN(const SystemCommit commit, keeper_.NextCommit(view));
   if (!commit.empty()) return Submit(commit);
   error_ = OkStatus();
@@ -269,6 +272,7 @@ StatusOr<uint64_t> BacktrackDriver::KeepWindow(ReadView& view) {
 }
 
 uint64_t BacktrackDriver::Submit(const SystemCommit& commit) {
+  CHECK(!awaits_outcome_);  // Invariant 1.
   committer_.Submit(commit);
   awaits_outcome_ = true;
   waiting_since_ns_ = parts_.clock.MonotonicNanos();

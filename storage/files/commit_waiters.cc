@@ -15,6 +15,7 @@ void CommitWaiters::OnDurable(uint64_t number, Lsn lsn) {
   MutexLock lock(mutex_);
   CHECK(number > durable_ && number <= submitted());
   Commit& commit = unapplied_[number - applied_ - 1];
+  CHECK(!commit.lsn.has_value(), "commit {} became durable twice", number);
   commit.lsn = lsn;
   undecided_bytes_ -= commit.bytes;
   while (durable_ < submitted() && unapplied_[durable_ - applied_].lsn) ++durable_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/backtrack/system_commit.h"
@@ -77,6 +78,7 @@ Status Applier::AwaitRemovalOfDroppedRows(Lsn own_drops) {
 }
 
 Status Applier::ContinueClearing() {
+  CHECK(clearing());
   if (!writer_.settled()) return OkStatus();
   MemberState next = writer_.submitted();
   Seeding& seeding = *next.seeding;

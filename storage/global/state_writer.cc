@@ -1,5 +1,6 @@
 #include "storage/global/state_writer.h"
 
+#include "core/base/check.h"
 #include "storage/client/writer/quorum_writer.h"
 #include "storage/log/system_keys.h"
 
@@ -113,6 +114,7 @@ void StateWriter::OnDecided(CommitOutcome outcome) {
                                : ResourceExhausted("the disk of {} is full", full_disk);
     return;
   }
+  CHECK(!undecided_.empty());
   Undecided commit = std::move(undecided_.front());
   undecided_.pop_front();
   durable_ = std::move(commit.state);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
 #include "core/base/sim_hooks.h"
 #include "storage/log/system_keys.h"
 
@@ -84,6 +85,7 @@ Status LogReplay::AddBatch(const BatchView& batch) {
 }
 
 Status LogReplay::Checkpoint(Lsn to) {
+  CHECK_LE(to, target_);  // Invariant 1.
   ChangesAfterExport changes(*changes_, manifest_);
   RETURN_IF_ERROR(base_.Checkpoint(changes, to, CheckpointFloors()).status());
   changes_ = std::make_unique<LogCheckpointBatch>();

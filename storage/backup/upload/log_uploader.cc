@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/backup/catalog/recovery_points.h"
@@ -154,6 +155,7 @@ void LogUploader::OnResumed(Resumed&& resumed) {
 }
 
 void LogUploader::StartRound() {
+  CHECK(resumed_ && !standby_.has_value());  // Invariant 4.
   if (!abandon_reason_.ok()) EndTimeline(std::exchange(abandon_reason_, OkStatus()));
   fruitless_fetches_ = 0;
   survey_ns_ = clock_.MonotonicNanos();
@@ -180,6 +182,7 @@ void LogUploader::OnSurvey(Survey survey) {
 }
 
 Status LogUploader::StartTimeline() {
+  CHECK(!buffer_.has_value() && pending_ == nullptr, "the previous timeline must have ended");
   const CopyReport* best = nullptr;
   for (const CopyReport& copy : survey_.copies) {
     if (CanStartTimeline(copy) && (best == nullptr || copy.applied > best->applied)) best = &copy;
@@ -329,6 +332,7 @@ void LogUploader::StoreHeadWithoutLog(const Status& no_space) {
 }
 
 void LogUploader::OnUploaded(const Head& head) {
+  CHECK(head.timeline == next_head_.timeline);
   const bool progressed = std::exchange(pending_, nullptr) != nullptr;
   if (!has_stored_log()) log::Info("started backup {}/{}", store_.url(), head.timeline.prefix());
   stored_head_ = head;

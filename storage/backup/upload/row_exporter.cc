@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
 #include "core/base/log.h"
 #include "storage/backup/catalog/timeline_index.h"
 #include "storage/backup/source/agreed_hash.h"
@@ -223,6 +224,8 @@ void RowExporter::StoreChunk(ExportManifest::Chunk chunk, std::string rows) {
 }
 
 void RowExporter::AddChunk(ExportManifest::Chunk chunk) {
+  CHECK(!covers_all_keys());
+  CHECK_GE(chunk.lsn, std::max(start_.complete_from, start_.last_manifest.lsn));  // Invariant 1.
   manifest_.chunks.push_back(std::move(chunk));
   failures_ = nodes_asked_ = 0;
   if (!measures_only()) error_ = OkStatus();
@@ -234,6 +237,7 @@ void RowExporter::AddChunk(ExportManifest::Chunk chunk) {
 }
 
 void RowExporter::StoreManifest(const Head& head) {
+  CHECK(covers_all_keys() && !measures_only() && IsReachedBy(head));  // Invariant 2.
   const int64_t time_us = ManifestTime(head, start_.last_manifest, with_.writer_clock.NowUs());
   const auto store = [&store = with_.store, &clock = with_.clock, &options = with_.options, head,
                       time_us, manifest = manifest_]() -> StatusOr<ManifestName> {

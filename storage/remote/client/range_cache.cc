@@ -188,6 +188,7 @@ void RangeCache::EnforceLimit() {
   if (block_bytes_ + replay_bytes_ <= max_bytes_) return;
   auto hand = blocks_.lower_bound(clock_hand_);
   while (block_bytes_ + replay_bytes_ > max_bytes_) {
+    CHECK(!blocks_.empty(), "the cache counts {} bytes, but has no blocks", block_bytes_);
     if (hand == blocks_.end()) hand = blocks_.begin();
     if (hand->second->referenced()) {
       (hand++)->second->set_referenced(false);
