@@ -81,8 +81,8 @@ BANNED_IN_QUORUM = ("core/base/clock.h", "core/base/disk/", "core/base/net/", "c
 BANNED_IN_HEADERS = re.compile(r"<(iostream|sstream|regex|future|filesystem|thread|chrono|lmdb\.h|yaml-cpp/.*|event2/.*|"
                                r"nlohmann/json\.hpp)>")
 # Only the source files of the same module include these headers, so they may expose a library.
-PRIVATE_HEADERS = ("core/cluster/config/yaml_reader.h", "core/cluster/config/layout_parser.h",
-                   "core/cluster/config/cluster_settings_parse.h", "core/control/api/api_exchange.h",
+PRIVATE_HEADERS = ("core/cluster/config/parse/yaml_reader.h", "core/cluster/config/parse/layout_parser.h",
+                   "core/cluster/config/parse/sections.h", "core/control/api/api_exchange.h",
                    "core/rds/protocol/json.h")
 # A spec is a JSON value. Each unit of the control plane compiles the JSON library anyway.
 JSON_HEADERS = ("core/cluster/messages/json_struct.h", "core/control/store/spec/cluster_spec.h")

@@ -14,12 +14,12 @@
 #include "core/base/random.h"
 #include "core/base/versions/engine_version.h"
 #include "core/cluster/config/cluster_config.h"
-#include "core/cluster/config/cluster_settings_parse.h"
 #include "core/cluster/config/endpoints/endpoint_addresses.h"
 #include "core/cluster/config/feature_conflicts.h"
-#include "core/cluster/config/layout_parser.h"
+#include "core/cluster/config/parse/layout_parser.h"
+#include "core/cluster/config/parse/sections.h"
+#include "core/cluster/config/parse/yaml_reader.h"
 #include "core/cluster/config/password_file.h"
-#include "core/cluster/config/yaml_reader.h"
 
 namespace sixfold {
 namespace {

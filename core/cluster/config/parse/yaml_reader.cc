@@ -1,4 +1,4 @@
-#include "core/cluster/config/yaml_reader.h"
+#include "core/cluster/config/parse/yaml_reader.h"
 
 #include <algorithm>
 #include <cctype>

@@ -1,6 +1,6 @@
 // Parses a cluster's `backup` and `runtime_clusters` sections.
 #include "core/cluster/config/address_pool.h"
-#include "core/cluster/config/cluster_settings_parse.h"
+#include "core/cluster/config/parse/sections.h"
 
 namespace sixfold {
 

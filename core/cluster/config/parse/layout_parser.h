@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/cluster/config/cluster_config.h"
-#include "core/cluster/config/yaml_reader.h"
+#include "core/cluster/config/parse/yaml_reader.h"
 
 namespace sixfold {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "core/cluster/config/cluster_settings_parse.h"
+#include "core/cluster/config/parse/sections.h"
 #include "core/cluster/config/services/event_categories.h"
 
 namespace sixfold {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/cluster/config/cluster_settings_parse.h"
+#include "core/cluster/config/parse/sections.h"
 
 namespace sixfold {
 namespace {

@@ -1,7 +1,7 @@
-#include "core/cluster/config/cluster_settings_parse.h"
-
 #include <algorithm>
 #include <iterator>
+
+#include "core/cluster/config/parse/sections.h"
 
 namespace sixfold {
 

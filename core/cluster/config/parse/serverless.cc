@@ -2,7 +2,7 @@
 #include <charconv>
 #include <cmath>
 
-#include "core/cluster/config/cluster_settings_parse.h"
+#include "core/cluster/config/parse/sections.h"
 
 namespace sixfold {
 namespace {

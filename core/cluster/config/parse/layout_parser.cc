@@ -1,4 +1,4 @@
-#include "core/cluster/config/layout_parser.h"
+#include "core/cluster/config/parse/layout_parser.h"
 
 #include <algorithm>
 #include <map>

@@ -1,7 +1,7 @@
 // Parses the top-level section `rds_api`, except for its address.
 #include <algorithm>
 
-#include "core/cluster/config/cluster_settings_parse.h"
+#include "core/cluster/config/parse/sections.h"
 
 namespace sixfold {
 namespace {

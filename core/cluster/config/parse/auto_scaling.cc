@@ -1,5 +1,5 @@
 // Parses a cluster's `auto_scaling` section, and the `class` key that it shares with `instances`.
-#include "core/cluster/config/cluster_settings_parse.h"
+#include "core/cluster/config/parse/sections.h"
 #include "core/cluster/config/size_class.h"
 
 namespace sixfold {
