@@ -122,7 +122,7 @@ StatusOr<std::vector<std::string>> LayoutParser::ParseMounts(const Location& loc
   for (const Location& entry : entries) {
     if (!entry.node.IsScalar() || entry.node.Scalar().empty())
       return yaml_.Expected(entry, "a directory");
-    const std::string mount = absolute_(entry.node.Scalar());
+    const std::string mount = yaml_.AbsolutePath(entry.node.Scalar());
     bool taken = std::ranges::count(mounts, mount) != 0;
     for (const StorageNodeConfig& other : others)
       taken |= other.host == host && std::ranges::count(other.mounts, mount) != 0;

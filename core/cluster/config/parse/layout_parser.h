@@ -2,7 +2,6 @@
 // storage nodes, the host and the role of each instance, and their ports.
 #pragma once
 
-#include <functional>
 #include <string>
 #include <vector>
 
@@ -14,13 +13,11 @@ namespace sixfold {
 class LayoutParser {
  public:
   using Location = YamlReader::Location;
-  using MakeAbsolute = std::function<std::string(const std::string& path)>;
 
   /// Prepares to complete `cluster`, whose hosts must have been parsed. The default ports are
   /// counted from `first_port`.
-  LayoutParser(const YamlReader& yaml, MakeAbsolute absolute, uint64_t first_port,
-               ClusterConfig* cluster)
-      : yaml_(yaml), absolute_(std::move(absolute)), first_port_(first_port), cluster_(*cluster) {}
+  LayoutParser(const YamlReader& yaml, uint64_t first_port, ClusterConfig* cluster)
+      : yaml_(yaml), first_port_(first_port), cluster_(*cluster) {}
 
   /// Parses `azs` and `full_copies` of the cluster at `location`, and appends to `warnings`.
   Status ParseStorage(const Location& location, std::vector<std::string>* warnings);
@@ -48,7 +45,6 @@ class LayoutParser {
   Status CheckHostAzs(const Location& location) const;
 
   const YamlReader& yaml_;
-  const MakeAbsolute absolute_;
   const uint64_t first_port_;
   ClusterConfig& cluster_;
 };

@@ -1,4 +1,4 @@
-// Parses the top-level section `rds_api`, except for its address.
+// Parses the top-level section `rds_api`.
 #include <algorithm>
 
 #include "core/cluster/config/parse/sections.h"
@@ -62,8 +62,8 @@ Status ParseApiTls(const YamlReader& yaml, const YamlReader::Location& location,
   }
   if (tls.node.IsScalar() && tls.node.Scalar() == "false") return OkStatus();
   RETURN_IF_ERROR(yaml.CheckMap(tls, {"cert", "key"}));
-  ASSIGN_OR_RETURN(api->tls_cert, yaml.Text(tls, "cert", "a PEM file"));
-  ASSIGN_OR_RETURN(api->tls_key, yaml.Text(tls, "key", "a PEM file"));
+  ASSIGN_OR_RETURN(api->tls_cert, yaml.Path(tls, "cert", "a PEM file"));
+  ASSIGN_OR_RETURN(api->tls_key, yaml.Path(tls, "key", "a PEM file"));
   return OkStatus();
 }
 
@@ -78,8 +78,10 @@ Status ParseAccountId(const YamlReader& yaml, const YamlReader::Location& locati
 
 }  // namespace
 
-StatusOr<RdsApiConfig> ParseRdsApi(const YamlReader& yaml, const YamlReader::Location& location,
-                                   const ListenAddress& listen) {
+StatusOr<RdsApiConfig> ParseRdsApi(const YamlReader& yaml, const YamlReader::Location& location) {
+  RETURN_IF_ERROR(
+      yaml.CheckMap(location, {"listen", "credentials", "tls", "region", "account_id"}));
+  ASSIGN_OR_RETURN(const ListenAddress listen, ParseListenAddress(yaml, location, "listen"));
   if (!listen.unix_path.empty())
     return yaml.Expected(yaml.Key(location, "listen"), "\"host:port\"");
   RdsApiConfig api{.listen = listen};

@@ -1,4 +1,4 @@
-// Parses the section `region`, except for its address.
+// Parses the section `region`.
 #include <absl/strings/numbers.h>
 
 #include <algorithm>
@@ -48,20 +48,15 @@ Status ParsePeerRegions(const YamlReader& yaml, const YamlReader::Location& loca
 
 }  // namespace
 
-StatusOr<RegionConfig> ParseRegion(const YamlReader& yaml, const YamlReader::Location& location,
-                                   const ListenAddress& listen) {
+StatusOr<RegionConfig> ParseRegion(const YamlReader& yaml, const YamlReader::Location& location) {
+  if (!location.node.IsDefined()) return RegionConfig();
+  RETURN_IF_ERROR(yaml.CheckMap(location, {"name", "listen", "tls", "peers"}));
+  ASSIGN_OR_RETURN(const ListenAddress listen, ParseListenAddress(yaml, location, "listen"));
   if (!listen.unix_path.empty() || listen.port == 0)
     return yaml.Expected(yaml.Key(location, "listen"), "\"host:port\" with a port other than 0");
   RegionConfig region{.listen = listen};
   ASSIGN_OR_RETURN(region.name, yaml.Id(location, "name", "a region such as us-east-1"));
-  const auto tls = yaml.Key(location, "tls");
-  if (!tls.node.IsDefined())
-    return yaml.Missing(location, "tls",
-                        "a mapping with ca, cert and key, because regions communicate over TLS");
-  RETURN_IF_ERROR(yaml.CheckMap(tls, {"ca", "cert", "key"}));
-  ASSIGN_OR_RETURN(region.tls.ca, yaml.Text(tls, "ca", "a PEM file"));
-  ASSIGN_OR_RETURN(region.tls.cert, yaml.Text(tls, "cert", "a PEM file"));
-  ASSIGN_OR_RETURN(region.tls.key, yaml.Text(tls, "key", "a PEM file"));
+  ASSIGN_OR_RETURN(region.tls, ParseTlsFiles(yaml, location, "regions"));
   RETURN_IF_ERROR(ParsePeerRegions(yaml, location, &region));
   return region;
 }

@@ -74,8 +74,6 @@ class ServicesParser : private YamlReader {
                    std::optional<Names>* names) const;
   Status Choices(const Location& parent, const char* key, std::span<const std::string_view> known,
                  Names* chosen) const;
-  Status OptionalText(const Location& parent, const char* key, std::string_view what,
-                      std::string* text) const;
   Status Flag(const Location& location, bool* flag) const;
 };
 
@@ -85,8 +83,8 @@ Status ServicesParser::Aws(const Location& location, AwsConfig* aws) const {
                           "allowed_buckets", "allowed_functions", "function_urls", "timeout_ms"}));
   RETURN_IF_ERROR(Url(Key(location, "endpoint"), /*may_have_query=*/false, &aws->endpoint));
   RETURN_IF_ERROR(Name(Key(location, "region"), kRegionSyntax, &aws->region));
-  RETURN_IF_ERROR(OptionalText(location, "access_key", "a key ID", &aws->access_key));
-  RETURN_IF_ERROR(OptionalText(location, "secret_key", "a key", &aws->secret_key));
+  ASSIGN_OR_RETURN(aws->access_key, OptionalText(location, "access_key", "a key ID"));
+  ASSIGN_OR_RETURN(aws->secret_key, OptionalText(location, "secret_key", "a key"));
   if (aws->access_key.empty() != aws->secret_key.empty())
     return Error(location, "access_key and secret_key must be set together");
   RETURN_IF_ERROR(Endpoints(Key(location, "endpoints"), aws));
@@ -131,13 +129,13 @@ Status ServicesParser::FunctionUrls(const Location& location, AwsConfig* aws) co
 Status ServicesParser::Encryption(const Location& location, EncryptionConfig* encryption) const {
   RETURN_IF_ERROR(CheckMap(location, {"key_file", "kms_key", "vault_key", "vault_address",
                                       "vault_token_file", "vault_mount"}));
-  RETURN_IF_ERROR(OptionalText(location, "key_file", "a file", &encryption->key_file));
+  ASSIGN_OR_RETURN(encryption->key_file, OptionalText(location, "key_file", "a file"));
   RETURN_IF_ERROR(Name(Key(location, "kms_key"), kKmsKeySyntax, &encryption->kms_key));
   RETURN_IF_ERROR(Name(Key(location, "vault_key"), kVaultKeySyntax, &encryption->vault_key));
   RETURN_IF_ERROR(
       Url(Key(location, "vault_address"), /*may_have_query=*/false, &encryption->vault_address));
-  RETURN_IF_ERROR(
-      OptionalText(location, "vault_token_file", "a file", &encryption->vault_token_file));
+  ASSIGN_OR_RETURN(encryption->vault_token_file,
+                   OptionalText(location, "vault_token_file", "a file"));
   RETURN_IF_ERROR(Name(Key(location, "vault_mount"), kVaultMountSyntax, &encryption->vault_mount));
   const int keys =
       !encryption->key_file.empty() + !encryption->kms_key.empty() + !encryption->vault_key.empty();
@@ -259,13 +257,6 @@ Status ServicesParser::Choices(const Location& parent, const char* key,
       return Expected(entry, fmt::format("one of {}", fmt::join(known, ", ")));
     if (std::ranges::count(*chosen, choice) == 0) chosen->push_back(choice);
   }
-  return OkStatus();
-}
-
-Status ServicesParser::OptionalText(const Location& parent, const char* key, std::string_view what,
-                                    std::string* text) const {
-  if (!Key(parent, key).node.IsDefined()) return OkStatus();
-  ASSIGN_OR_RETURN(*text, Text(parent, key, what));
   return OkStatus();
 }
 

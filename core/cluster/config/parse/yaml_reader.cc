@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <charconv>
+#include <filesystem>
 #include <set>
 
 #include "core/base/input/spelling.h"
@@ -47,6 +48,24 @@ StatusOr<std::string> YamlReader::Text(const Location& parent, const char* key,
   if (!location.node.IsDefined()) return Missing(parent, key, what);
   if (!location.node.IsScalar() || location.node.Scalar().empty()) return Expected(location, what);
   return location.node.Scalar();
+}
+
+StatusOr<std::string> YamlReader::OptionalText(const Location& parent, const char* key,
+                                               std::string_view what) const {
+  if (!Key(parent, key).node.IsDefined()) return std::string();
+  return Text(parent, key, what);
+}
+
+StatusOr<std::string> YamlReader::Path(const Location& parent, const char* key,
+                                       std::string_view what) const {
+  ASSIGN_OR_RETURN(const std::string text, Text(parent, key, what));
+  return AbsolutePath(text);
+}
+
+std::string YamlReader::AbsolutePath(const std::string& path) const {
+  auto full = (std::filesystem::path(base_dir_) / path).lexically_normal().string();
+  while (full.size() > 1 && full.back() == '/') full.pop_back();
+  return full;
 }
 
 StatusOr<std::string> YamlReader::Id(const Location& parent, const char* key,

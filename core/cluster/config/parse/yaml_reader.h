@@ -27,8 +27,10 @@ class YamlReader {
     std::string path;
   };
 
-  /// Creates a reader. `file` is used only in error messages.
-  explicit YamlReader(std::string file) : file_(std::move(file)) {}
+  /// Creates a reader. `file` is used only in error messages. The paths in the document are
+  /// relative to `base_dir`.
+  YamlReader(std::string file, std::string base_dir)
+      : file_(std::move(file)), base_dir_(std::move(base_dir)) {}
   const std::string& file() const { return file_; }
 
   /// Returns an error with a formatted message, prefixed with the file, line and key path.
@@ -58,6 +60,11 @@ class YamlReader {
   }
   /// Returns the value of a required key, which must be a non-empty scalar.
   StatusOr<std::string> Text(const Location& parent, const char* key, std::string_view what) const;
+  /// Returns an empty string if the key is absent, and otherwise the result of Text().
+  StatusOr<std::string> OptionalText(const Location& parent, const char* key,
+                                     std::string_view what) const;
+  /// Returns the value of a required key as an absolute path.
+  StatusOr<std::string> Path(const Location& parent, const char* key, std::string_view what) const;
   /// Returns the value of a required key, which must be an identifier: a letter followed by
   /// letters, digits, hyphens or underscores, at most 63 characters in all.
   StatusOr<std::string> Id(const Location& parent, const char* key, std::string_view what) const;
@@ -69,6 +76,9 @@ class YamlReader {
   StatusOr<std::vector<Location>> List(const Location& parent, const char* key,
                                        std::string_view what) const;
 
+  /// Returns a path of the document as an absolute path in normal form, without a trailing slash.
+  std::string AbsolutePath(const std::string& path) const;
+
  private:
   static std::string Found(const YAML::Node& node);
   static std::string PathOf(const Location& parent, std::string_view key) {
@@ -76,6 +86,7 @@ class YamlReader {
   }
 
   std::string file_;
+  std::string base_dir_;
 };
 
 }  // namespace sixfold
