@@ -1,7 +1,16 @@
 #include "core/cluster/config/feature_conflicts.h"
 
+#include <string_view>
+
 namespace sixfold {
 namespace {
+
+struct FeatureConflict {
+  Feature one;
+  Feature other;
+  std::string_view reason;
+  std::string_view remedy;
+};
 
 constexpr FeatureConflict kFeatureConflicts[] = {
     {Feature::kGlobalMember, Feature::kBacktrack,
@@ -103,8 +112,6 @@ FeatureSet EnabledFeatures(const ClusterConfig& cluster) {
 }
 
 }  // namespace
-
-std::span<const FeatureConflict> FeatureConflicts() { return kFeatureConflicts; }
 
 FeatureSet FeaturesOf(const ClusterConfig& cluster) {
   FeatureSet features = FeaturesOfEngine(*cluster.engine);

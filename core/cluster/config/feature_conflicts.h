@@ -3,8 +3,6 @@
 #pragma once
 
 #include <set>
-#include <span>
-#include <string_view>
 
 #include "core/cluster/config/cluster_config.h"
 
@@ -36,15 +34,6 @@ enum class Feature {
 };
 
 using FeatureSet = std::set<Feature>;
-
-struct FeatureConflict {
-  Feature one;
-  Feature other;
-  std::string_view reason;
-  std::string_view remedy;
-};
-
-std::span<const FeatureConflict> FeatureConflicts();
 
 /// Returns the features that a configuration uses, even if they take effect only after a restart.
 FeatureSet FeaturesOf(const ClusterConfig& cluster);
