@@ -20,6 +20,9 @@ struct EngineTraits {
   ClientProtocol protocol;
   uint16_t default_port;
   bool has_child_processes;  // If true, they do most of the work of an instance.
+  /// If true, the engine keeps the last few hundred MiB of a disk for its own log, and so stops
+  /// extending tables while the copies are still healthy.
+  bool reserves_disk_space;
   /// The oldest major version, or 0 if the engine's versions are those of EngineVersion.
   uint32_t oldest_major_version;
 
@@ -34,6 +37,7 @@ inline constexpr EngineTraits kMysqlEngine{.name = "aurora-mysql",
                                            .protocol = ClientProtocol::kMysql,
                                            .default_port = 3306,
                                            .has_child_processes = false,
+                                           .reserves_disk_space = false,
                                            .oldest_major_version = 0};
 
 inline constexpr EngineTraits kPostgresqlEngine{.name = "aurora-postgresql",
@@ -43,6 +47,7 @@ inline constexpr EngineTraits kPostgresqlEngine{.name = "aurora-postgresql",
                                                 .protocol = ClientProtocol::kPostgresql,
                                                 .default_port = 5432,
                                                 .has_child_processes = true,
+                                                .reserves_disk_space = true,
                                                 .oldest_major_version = 15};
 
 /// The engine of a configuration, volume or backup that names none.

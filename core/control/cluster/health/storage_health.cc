@@ -147,15 +147,15 @@ void StorageHealth::Report(Health* health) const {
   for (size_t i = 0; i < azs_.size(); ++i) ReportAz(config_.azs[i].name, azs_[i], health);
 }
 
-/// PostgreSQL keeps the last few hundred MiB for its WAL, while the copies are still healthy.
-static void WarnOfShortSpace(const std::string& name, const StorageStatus& status, Health* health) {
+static void WarnOfShortSpace(const std::string& name, const StorageStatus& status,
+                             const EngineTraits& engine, Health* health) {
   constexpr uint64_t kShortSpaceBytes = uint64_t{1} << 30;
   for (const auto& disk : status.disks)
     if (disk.state == "ok" && disk.available_bytes < kShortSpaceBytes)
       health->warnings.push_back(
-          fmt::format("{}: the disk of {} has less than 1 GiB free, so PostgreSQL may be unable to "
+          fmt::format("{}: the disk of {} has less than 1 GiB free, so {} may be unable to "
                       "extend tables; free some space",
-                      name, disk.path));
+                      name, disk.path, engine.title));
 }
 
 void StorageHealth::ReportAz(const std::string& name, const Az& az, Health* health) const {
@@ -183,8 +183,8 @@ void StorageHealth::ReportAz(const std::string& name, const Az& az, Health* heal
   if (!az.reachable) return;
   for (const std::string& warning : az.status->warnings)
     health->warnings.push_back(fmt::format("{}: {}", name, warning));
-  if (config_.engine->protocol == ClientProtocol::kPostgresql)
-    WarnOfShortSpace(name, *az.status, health);
+  if (config_.engine->reserves_disk_space)
+    WarnOfShortSpace(name, *az.status, *config_.engine, health);
 }
 
 /// Returns the AZ index and the ID of each log-only copy.
