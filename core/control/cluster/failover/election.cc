@@ -354,6 +354,11 @@ void Election::Promote(const std::string& id) {
   log::Info("{} {}", replaced_writer_ ? "returning the writer role to" : "promoting", id);
   candidate_ = id;
   phase_ = Phase::kPromoting;
+  is_promotion_slow_ = false;
+  RequestPromotion(id);
+}
+
+void Election::RequestPromotion(const std::string& id) {
   messages::PromoteCommand command{NewestEpoch(topology_, instances_).value()};
   if (config_.is_multi_host()) {  // A later writer may be working where this host cannot see it.
     command.stall_ms = config_.settings.host_timeout_ms;
@@ -382,12 +387,14 @@ void Election::OnPromoted(const std::string& id, const StatusOr<std::string>& re
 }
 
 void Election::RetryPromotionLater(const std::string& id, const Status& why) {
-  log::Warning("the promotion of {} has not finished yet, still waiting: {}", id, MessageOf(why));
+  if (!std::exchange(is_promotion_slow_, true))
+    log::Warning("the promotion of {} has not finished yet, still waiting: {}", id, MessageOf(why));
   if (planned_reply_)
-    FinishPlannedFailover(
-        Unavailable("the promotion of {} has not finished yet: {}", id, MessageOf(why)));
+    FinishPlannedFailover(Unavailable(
+        "the promotion of {} has not finished yet: {}. It continues; see `sixfoldctl status`", id,
+        MessageOf(why)));
   retry_timer_ = loop_.After(kResendPromoteMs * 1000, [this, id] {
-    if (phase_ == Phase::kPromoting && candidate_ == id) Promote(id);
+    if (phase_ == Phase::kPromoting && candidate_ == id) RequestPromotion(id);
   });
 }
 

@@ -72,9 +72,9 @@ class Election {
   /// Starts a planned failover to the instance `to`, or to the best reader if `to` is empty. Open
   /// transactions get `drain_timeout_ms` to finish, and clients are served meanwhile.
   ///
-  /// `reply` receives OK once there is a new writer, Unavailable if this host is not the leader or
-  /// another failover is in progress, NotFound if there is no such instance, and FailedPrecondition
-  /// if the target cannot take over.
+  /// `reply` receives OK once there is a new writer, Unavailable if this host is not the leader,
+  /// another failover is in progress or the promotion outlasts `promote_timeout_ms`, NotFound if
+  /// there is no such instance, and FailedPrecondition if the target cannot take over.
   void Failover(const std::string& to, uint64_t drain_timeout_ms, Reply reply);
   /// Announces that the process of the writer `id` is about to be replaced. When it has exited, its
   /// host promotes its successor, unless that fails to start within a few seconds. Returns
@@ -141,6 +141,8 @@ class Election {
   /// are given time to become ready.
   bool MayChooseNow();
   void Promote(const std::string& id);
+  /// Sends the promote request. It is repeated for as long as the promotion is in progress.
+  void RequestPromotion(const std::string& id);
   void OnPromoted(const std::string& id, const StatusOr<std::string>& reply);
   void RetryPromotionLater(const std::string& id, const Status& why);
   void PromotionFailed(const std::string& id, const Status& why);
@@ -168,7 +170,8 @@ class Election {
   bool stopped_ = false;
   bool follows_replicator_ = false;  // True if the cluster was a secondary after its last writer.
   WriterPolicy policy_ = WriterPolicy::kElect;
-  std::string candidate_;  // The instance that is being promoted.
+  std::string candidate_;           // The instance that is being promoted.
+  bool is_promotion_slow_ = false;  // True once the delay of this promotion has been logged.
   /// The writer that a backtrack has restarted. It keeps its role if it is ready again soon.
   std::string restarting_writer_;
   struct ReplacedWriter {
