@@ -50,6 +50,14 @@ BackupJobRequest PlanRestoreRequest(const RestorePoint& point, bool live, const 
           .encryption = key};
 }
 
+/// Returns the part of a request that can be checked before the restore plan has named the engine.
+/// Create() checks the whole request afterward.
+NewClusterRequest WithoutEngineKeys(NewClusterRequest request) {
+  for (const char* key : {"engine_version", "parameters", "parameter_group"})
+    if (request.config.contains(key)) request.config.erase(key);
+  return request;
+}
+
 /// Completes the request for a restore with the result of the job `plan_restore`.
 Status AddRestorePlan(NewClusterRequest& request, const ClusterConfig& cluster,
                       const StatusOr<JsonObject>& result) {
@@ -250,11 +258,7 @@ void ClusterLifecycle::Restore(NewClusterRequest request, const RestorePoint& po
       request.source = point.backup_source;
     request.node_shares = ChooseNodesForRestore(request);
     request.origin = kRestoredOrigin;
-    // Only the plan will name the engine. Create() checks the keys that depend on it.
-    NewClusterRequest unplanned = request;
-    for (const char* key : {"engine_version", "parameters", "parameter_group"})
-      if (unplanned.config.contains(key)) unplanned.config.erase(key);
-    const auto cluster = CheckNewCluster(unplanned);
+    const auto cluster = CheckNewCluster(WithoutEngineKeys(request));
     if (!cluster.ok()) return done(cluster.status());
     const std::string source = SourceOf(request);
     const bool is_own = point.url.empty() && records.contains(source) &&
