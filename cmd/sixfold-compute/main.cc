@@ -18,6 +18,7 @@
 #include "core/base/stack_guard.h"
 #include "core/cluster/config/cluster_config.h"
 #include "core/cluster/release/feature_level.h"
+#include "core/instance/command_line.h"
 #include "core/instance/startup.h"
 #include "core/server/server.h"
 #include "core/server/variables/parameters.h"
@@ -26,13 +27,12 @@
 namespace {
 
 /// Prepares the process for a job, which needs no password, and returns the cluster.
-sixfold::StatusOr<sixfold::ClusterConfig> PrepareJob(const std::string& config_path,
-                                                     const std::string& cluster_id,
-                                                     const std::string& host) {
+sixfold::StatusOr<sixfold::ClusterConfig> PrepareJob(
+    const sixfold::instance::CommandLine& options) {
   ASSIGN_OR_RETURN(const auto config,
-                   sixfold::LoadConfig(config_path, sixfold::MissingPassword::kIgnore));
-  ASSIGN_OR_RETURN(auto cluster, config.Cluster(cluster_id));
-  RETURN_IF_ERROR(cluster.SelectHost(host));
+                   sixfold::LoadConfig(options.config_path, sixfold::MissingPassword::kIgnore));
+  ASSIGN_OR_RETURN(auto cluster, config.Cluster(options.cluster_id));
+  RETURN_IF_ERROR(cluster.SelectHost(options.host));
   RETURN_IF_ERROR(sixfold::CheckThisRelease(cluster.id, cluster.data_dir));
   sixfold::log::Init("export", sixfold::log::LevelOf(cluster.settings.log_level));
   sixfold::InstallCrashHandler("export");
@@ -42,15 +42,15 @@ sixfold::StatusOr<sixfold::ClusterConfig> PrepareJob(const std::string& config_p
   return cluster;
 }
 
-int Run(const std::string& config_path, const std::string& cluster_id, const std::string& host,
-        const std::string& instance_id) {
-  const auto cluster = sixfold::instance::LoadCluster(config_path, cluster_id, host, instance_id);
+int Run(const sixfold::instance::CommandLine& options) {
+  const auto cluster = sixfold::instance::LoadCluster(options.config_path, options.cluster_id,
+                                                      options.host, options.instance_id);
   if (!cluster.ok()) return sixfold::instance::ReportCannotWork(cluster.status());
-  const sixfold::InstanceConfig* self = cluster->FindInstance(instance_id);
+  const sixfold::InstanceConfig* self = cluster->FindInstance(options.instance_id);
   const sixfold::Status parameters =
       sixfold::server::Parameters::Check({cluster->parameters, self->parameters});
   if (!parameters.ok()) return sixfold::instance::ReportCannotWork(parameters);
-  sixfold::instance::PrepareProcess(*cluster, instance_id);
+  sixfold::instance::PrepareProcess(*cluster, options.instance_id);
   sixfold::UseStatementThreadStacks();
   sixfold::server::Server server(*cluster, *self);
   if (const sixfold::Status started = server.Start(); !started.ok())
@@ -64,26 +64,14 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
 int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
   CLI::App app{"Run one DB instance of a Sixfold cluster. Normally started by sixfoldd."};
-  app.set_version_flag("--version", sixfold::ThisRelease().ToString());
-  std::string config_path, cluster_id, host, instance_id;
-  app.add_option("--config", config_path, "Path of the configuration file");
-  app.add_option("--cluster", cluster_id, "Cluster ID, if the file defines several clusters");
-  app.add_option("--host", host, "Name of this host, if the cluster has several hosts");
-  app.add_option("--instance", instance_id, "ID of the instance to run");
-  const auto* const describe =
-      app.add_flag("--describe-parameters")
-          ->description("Print the variables that can be parameters, then exit");
-  std::string values;
-  const auto* const check = app.add_option("--check-parameters", values,
-                                           "Validate a JSON object of parameters, then exit");
+  sixfold::instance::CommandLine options(app);
   std::string job;
   app.add_option("--job", job, "Run the step of a snapshot export that this JSON object describes");
   CLI11_PARSE(app, argc, argv);
-  if (*describe) return sixfold::server::DescribeParametersJob();
-  if (*check) return sixfold::server::CheckParametersJob(values);
-  if (config_path.empty()) return app.exit(CLI::RequiredError("--config"));
-  if (!job.empty())
-    return sixfold::server::RunExportJob(PrepareJob(config_path, cluster_id, host), job);
-  if (instance_id.empty()) return app.exit(CLI::RequiredError("--instance"));
-  return Run(config_path, cluster_id, host, instance_id);
+  if (*options.describe_parameters) return sixfold::server::DescribeParametersJob();
+  if (*options.check_parameters) return sixfold::server::CheckParametersJob(options.parameters);
+  if (options.config_path.empty()) return app.exit(CLI::RequiredError("--config"));
+  if (!job.empty()) return sixfold::server::RunExportJob(PrepareJob(options), job);
+  if (options.instance_id.empty()) return app.exit(CLI::RequiredError("--instance"));
+  return Run(options);
 }

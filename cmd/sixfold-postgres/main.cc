@@ -12,7 +12,7 @@
 #include "cmd/sixfold-postgres/embedded_library.h"
 #include "cmd/sixfold-postgres/parameter_jobs.h"
 #include "core/base/disk/private_files.h"
-#include "core/cluster/release/release.h"
+#include "core/instance/command_line.h"
 #include "core/instance/startup.h"
 #include "core/postgres/sandbox/sandbox_init.h"
 #include "core/postgres/server.h"
@@ -29,13 +29,13 @@ void IgnoreClientEnvironment() {
   for (const std::string& name : names) ::unsetenv(name.c_str());
 }
 
-int Run(const std::string& config_path, const std::string& cluster_id, const std::string& host,
-        const std::string& instance_id) {
-  const auto cluster = instance::LoadCluster(config_path, cluster_id, host, instance_id);
+int Run(const instance::CommandLine& options) {
+  const auto cluster = instance::LoadCluster(options.config_path, options.cluster_id, options.host,
+                                             options.instance_id);
   if (!cluster.ok()) return instance::ReportCannotWork(cluster.status());
   IgnoreClientEnvironment();
-  instance::PrepareProcess(*cluster, instance_id);
-  Server server(*cluster, *cluster->FindInstance(instance_id));
+  instance::PrepareProcess(*cluster, options.instance_id);
+  Server server(*cluster, *cluster->FindInstance(options.instance_id));
   if (const Status started = server.Start(); !started.ok())
     return instance::ReportFailedStart(started);
   std::_Exit(server.Run());
@@ -50,24 +50,14 @@ int main(int argc, char** argv) {
   if (argc > 3 && argv[1] == std::string_view(kSandboxOption))
     std::_Exit(RunSandbox(argv[2], argv + 3, EmbeddedHandoffLibrary()));
   CLI::App app{"Run one PostgreSQL instance of a Sixfold cluster. Normally started by sixfoldd."};
-  app.set_version_flag("--version", sixfold::ThisRelease().ToString());
-  std::string config_path, cluster_id, host, instance_id;
-  app.add_option("--config", config_path, "Path of the configuration file");
-  app.add_option("--cluster", cluster_id, "Cluster ID, if the file defines several clusters");
-  app.add_option("--host", host, "Name of this host, if the cluster has several hosts");
-  app.add_option("--instance", instance_id, "ID of the instance to run");
-  const auto* const describe = app.add_flag("--describe-parameters")
-                                   ->description("Print the possible parameters, then exit");
-  std::string values;
-  const auto* const check = app.add_option("--check-parameters", values,
-                                           "Validate a JSON object of parameters, then exit");
+  sixfold::instance::CommandLine options(app);
   uint32_t version = 0;
   app.add_option("--engine-version", version,
                  "Major version for these two options (default: the newest installed one)");
   CLI11_PARSE(app, argc, argv);
-  if (*describe) return DescribeParametersJob(version);
-  if (*check) return CheckParametersJob(version, values);
-  if (config_path.empty()) return app.exit(CLI::RequiredError("--config"));
-  if (instance_id.empty()) return app.exit(CLI::RequiredError("--instance"));
-  return Run(config_path, cluster_id, host, instance_id);
+  if (*options.describe_parameters) return DescribeParametersJob(version);
+  if (*options.check_parameters) return CheckParametersJob(version, options.parameters);
+  if (options.config_path.empty()) return app.exit(CLI::RequiredError("--config"));
+  if (options.instance_id.empty()) return app.exit(CLI::RequiredError("--instance"));
+  return Run(options);
 }
