@@ -52,9 +52,9 @@ int ResetPassword(const ClusterConfig& cluster, bool as_json) {
 }
 
 int ListTokens(const ClusterConfig& cluster, bool as_json) {
-  const auto response = SendApiRequest(cluster, "GET", "/v1/tokens", "", kAccessTimeoutMs);
+  const auto response = RequestJson(cluster, "GET", "/v1/tokens", nullptr, kAccessTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json json = ParseJsonText<Json>(*response);
+  const Json& json = *response;
   if (as_json) return ReportSuccess(as_json, json, "");
   std::vector<std::vector<std::string>> rows = {{"ID", "ROLE", "EXPIRES (UTC)"}};
   for (const Json& token : json.at("tokens"))
@@ -109,10 +109,10 @@ int AccessCommands::RevokeTokens(const ClusterConfig& cluster, bool as_json) con
   if (!all_tokens_ && token_id_.empty())
     return ReportFailure("token delete: specify a token id or --all");
   const std::string path = all_tokens_ ? "/v1/tokens" : "/v1/tokens/" + token_id_;
-  const auto response = SendApiRequest(cluster, "DELETE", path, "", kAccessTimeoutMs);
+  const auto response = RequestJson(cluster, "DELETE", path, nullptr, kAccessTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   return ReportSuccess(
-      as_json, ParseJsonText<Json>(*response),
+      as_json, *response,
       all_tokens_ ? "Revoked all tokens." : fmt::format("Revoked token {}.", token_id_));
 }
 

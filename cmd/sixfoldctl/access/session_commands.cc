@@ -35,9 +35,8 @@ StatusOr<Json> FetchSessions(const ClusterConfig& cluster, std::string instance)
     const uint64_t after = sessions.empty() ? 0 : sessions.back().at("id").get<uint64_t>();
     const std::string path =
         fmt::format("/v1/sessions?instance={}&after={}", PercentEncode(instance), after);
-    ASSIGN_OR_RETURN(const std::string response,
-                     SendApiRequest(cluster, "GET", path, "", kSessionTimeoutMs));
-    const Json page = ParseJsonText<Json>(response);
+    ASSIGN_OR_RETURN(const Json page,
+                     RequestJson(cluster, "GET", path, nullptr, kSessionTimeoutMs));
     instance = page.at("instance").get<std::string>();
     for (const Json& session : page.at("sessions")) sessions.push_back(session);
     more = page.at("more").get<bool>();
@@ -105,11 +104,10 @@ int SessionCommands::Run(const Invocation& call) {
 
 int SessionCommands::Kill(const Invocation& call) const {
   const Json body{{"instance", instance_}, {"query_only", query_only_}};
-  const auto response =
-      SendApiRequest(call.cluster, "POST", fmt::format("/v1/sessions/{}/kill", session_),
-                     FormatJson(body), kSessionTimeoutMs);
+  const auto response = RequestJson(
+      call.cluster, "POST", fmt::format("/v1/sessions/{}/kill", session_), body, kSessionTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json json = ParseJsonText<Json>(*response);
+  const Json& json = *response;
   return ReportSuccess(
       call.as_json, json,
       fmt::format("Killed {}session {} on {}.", query_only_ ? "the statement of " : "", session_,

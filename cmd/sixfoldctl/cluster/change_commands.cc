@@ -6,7 +6,6 @@
 #include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/progress.h"
-#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -175,11 +174,10 @@ int ChangeCommands::Reboot(const ClusterConfig& cluster, bool as_json) {
     return ReportFailure("instance reboot: specify either an instance id or --all");
   std::vector<std::string> ids = {name_};
   if (all_) {
-    const auto status = SendApiRequest(cluster, "GET", "/v1/status", "", kStatusTimeoutMs);
+    const auto status = RequestJson(cluster, "GET", "/v1/status", nullptr, kStatusTimeoutMs);
     if (!status.ok()) return ReportFailure(MessageOf(status.status()));
     ids.clear();
-    const Json result = ParseJsonText<Json>(*status);
-    for (const Json& instance : result.at("instances"))
+    for (const Json& instance : status->at("instances"))
       ids.insert(
           instance.value("coordinator", instance.at("role") == "writer") ? ids.end() : ids.begin(),
           instance.at("id"));
@@ -187,9 +185,9 @@ int ChangeCommands::Reboot(const ClusterConfig& cluster, bool as_json) {
   Progress progress(cluster);
   for (const std::string& id : ids) {
     const auto response =
-        SendApiRequest(cluster, "POST", fmt::format("/v1/instances/{}/reboot", id),
-                       FormatJson(Json{{"drain_timeout_s", drain_timeout_s_}}),
-                       drain_timeout_s_ * 1000 + kRebootTimeoutMs, std::ref(progress));
+        RequestJson(cluster, "POST", fmt::format("/v1/instances/{}/reboot", id),
+                    Json{{"drain_timeout_s", drain_timeout_s_}},
+                    drain_timeout_s_ * 1000 + kRebootTimeoutMs, std::ref(progress));
     if (!response.ok())
       return ReportFailure(fmt::format("{}{}", MessageOf(response.status()),
                                        SuggestResource(cluster, kInstanceKind, id)));

@@ -34,9 +34,10 @@ void PrintClusterNotes(const Json& cluster) {
 }
 
 int PrintClusters(const ClusterConfig& owner, bool as_json) {
-  const auto response = SendApiRequest(owner, "GET", "/v1/clusters", "", kClusterRequestTimeoutMs);
+  const auto response =
+      RequestJson(owner, "GET", "/v1/clusters", nullptr, kClusterRequestTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json json = ParseJsonText<Json>(*response);
+  const Json& json = *response;
   if (as_json) return ReportSuccess(as_json, json, "");
   std::vector<std::vector<std::string>> rows{
       {"CLUSTER", "STATE", "ORIGIN", "SOURCE", "CREATED", "DELETION PROTECTION", "ENDPOINT"}};
@@ -225,10 +226,10 @@ int ClusterCommands::Modify(const ClusterConfig& owner, bool as_json) const {
   if (body.empty())
     return ReportFailure("specify what to change; see `sixfoldctl cluster modify --help`");
   if (dry_run_) body["dry_run"] = true;
-  const auto response = SendApiRequest(owner, "PUT", "/v1/clusters/" + id_, FormatJsonLossy(body),
-                                       kModifyClusterTimeoutMs);
+  const auto response =
+      RequestJson(owner, "PUT", "/v1/clusters/" + id_, body, kModifyClusterTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  Json json = ParseJsonText<Json>(*response);
+  Json json = *response;
   if (deletion_protection_ && !as_json)
     json["changes"].push_back(fmt::format("deletion protection of cluster {} is {}", id_,
                                           *deletion_protection_ ? "on" : "off"));

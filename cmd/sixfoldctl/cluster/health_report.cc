@@ -17,11 +17,11 @@ namespace {
 constexpr uint64_t kHealthTimeoutMs = 5'000;
 constexpr unsigned kWaitStepUs = 25'000;
 
-std::vector<std::string> StringsOf(const nlohmann::ordered_json& health, const char* key) {
+std::vector<std::string> StringsOf(const Json& health, const char* key) {
   return health.value(key, std::vector<std::string>());
 }
 
-std::string_view WritabilityText(const nlohmann::ordered_json& health) {
+std::string_view WritabilityText(const Json& health) {
   if (health.value("secondary", false)) return "read-only secondary of a global cluster";
   if (!health.value("writable", false)) return "NOT WRITABLE";
   return health.value("standby", false) ? "read-only standby of a blue/green deployment"
@@ -30,8 +30,7 @@ std::string_view WritabilityText(const nlohmann::ordered_json& health) {
 
 }  // namespace
 
-std::string HealthText(const std::string& health_json) {
-  const auto health = ParseJsonText<nlohmann::ordered_json>(health_json);
+std::string HealthText(const Json& health) {
   std::string text = fmt::format("health: {}, {}", health.value("ok", false) ? "ok" : "DEGRADED",
                                  WritabilityText(health));
   for (const std::string& reason : StringsOf(health, "reasons")) text += "\n  - " + reason;
@@ -45,12 +44,12 @@ int WaitForCluster(const ClusterConfig& cluster, double timeout_s, bool healthy,
     // If the cluster is degraded, the error message is the body of the response.
     const auto response = SendApiRequest(cluster, "GET", "/v1/health", "", kHealthTimeoutMs);
     std::string text = response.ok() ? *response : std::string(MessageOf(response.status()));
-    const auto health = TryParseJsonText<nlohmann::ordered_json>(text);
+    const auto health = TryParseJsonText<Json>(text);
     if (response.ok()) return ReportSuccess(as_json, health, "");
     if (health.is_object()) {
       const bool serves = health.value("writable", false) || health.value("secondary", false);
       if (!healthy && serves && StringsOf(health, "missing").empty())
-        return ReportSuccess(as_json, health, HealthText(text));
+        return ReportSuccess(as_json, health, HealthText(health));
       text = fmt::format("{}", fmt::join(StringsOf(health, "reasons"), "; "));
     }
     if (clock.MonotonicMillis() >= deadline_ms)

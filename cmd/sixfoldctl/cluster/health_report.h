@@ -3,12 +3,13 @@
 
 #include <string>
 
+#include "cmd/sixfoldctl/command/api_request.h"
 #include "core/cluster/config/cluster_config.h"
 
 namespace sixfold::control {
 
 /// Formats the API's `Health` object: the state, then one line for each reason and warning.
-std::string HealthText(const std::string& health_json);
+std::string HealthText(const Json& health);
 
 /// Waits until every process is up and a commit would succeed; with `healthy`, also until the
 /// cluster is not degraded. Returns the exit status.

@@ -4,7 +4,6 @@
 
 #include "cmd/sixfoldctl/command/change_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
-#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -12,17 +11,17 @@ namespace {
 constexpr uint64_t kShowWindowTimeoutMs = 10'000;
 
 int ShowMaintenanceWindow(const ClusterConfig& cluster, bool as_json) {
-  const auto response = SendApiRequest(cluster, "GET", "/v1/status", "", kShowWindowTimeoutMs);
+  const auto response = RequestJson(cluster, "GET", "/v1/status", nullptr, kShowWindowTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   const std::string text = MaintenanceWindowText(*response);
-  return ReportSuccess(as_json, ParseJsonText<Json>(*response).value("maintenance_window", Json()),
+  return ReportSuccess(as_json, response->value("maintenance_window", Json()),
                        text.empty() ? "no maintenance window" : text);
 }
 
 }  // namespace
 
-std::string MaintenanceWindowText(const std::string& status) {
-  const std::string window = ParseJsonText<Json>(status).value("maintenance_window", "");
+std::string MaintenanceWindowText(const Json& status) {
+  const std::string window = status.value("maintenance_window", "");
   return window.empty() ? "" : fmt::format("maintenance window: {}, UTC", window);
 }
 

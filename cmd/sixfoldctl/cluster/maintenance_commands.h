@@ -5,13 +5,14 @@
 #include <CLI/CLI.hpp>
 #include <string>
 
+#include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/command.h"
 
 namespace sixfold::control {
 
 /// Returns one line that describes the maintenance window, or an empty string if there is none.
 /// `status` is the response to `GET /v1/status`.
-std::string MaintenanceWindowText(const std::string& status);
+std::string MaintenanceWindowText(const Json& status);
 
 class MaintenanceCommands final : public Command {
  public:

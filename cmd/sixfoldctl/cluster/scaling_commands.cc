@@ -5,7 +5,6 @@
 #include "cmd/sixfoldctl/command/change_request.h"
 #include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
-#include "core/base/json_text.h"
 #include "core/control/cluster/reconfigure/config_change.h"
 
 namespace sixfold::control {
@@ -31,17 +30,17 @@ constexpr ScalingOption kScalingOptions[] = {
 };
 
 int ShowScaling(const ClusterConfig& cluster, bool as_json) {
-  const auto response = SendApiRequest(cluster, "GET", "/v1/status", "", kShowScalingTimeoutMs);
+  const auto response = RequestJson(cluster, "GET", "/v1/status", nullptr, kShowScalingTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   const std::string text = ScalingText(*response);
-  return ReportSuccess(as_json, ParseJsonText<Json>(*response).value("auto_scaling", Json()),
+  return ReportSuccess(as_json, response->value("auto_scaling", Json()),
                        text.empty() ? "auto scaling is disabled" : text);
 }
 
 }  // namespace
 
-std::string ScalingText(const std::string& status) {
-  const Json scaling = ParseJsonText<Json>(status).value("auto_scaling", Json::object());
+std::string ScalingText(const Json& status) {
+  const Json scaling = status.value("auto_scaling", Json::object());
   if (scaling.empty()) return "";
   return fmt::format("auto scaling: {} to {} readers, target {} {} per reader; current average {}",
                      scaling.value("min", 0), scaling.value("max", 0), scaling.value("target", 0),

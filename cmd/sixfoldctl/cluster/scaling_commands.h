@@ -5,13 +5,14 @@
 #include <map>
 #include <string>
 
+#include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/command.h"
 
 namespace sixfold::control {
 
 /// Returns one line that describes auto scaling, or an empty string if it is disabled. `status` is
 /// the response to `GET /v1/status`.
-std::string ScalingText(const std::string& status);
+std::string ScalingText(const Json& status);
 
 class ScalingCommands final : public Command {
  public:

@@ -17,7 +17,6 @@
 #include "cmd/sixfoldctl/recovery/backup_report.h"
 #include "cmd/sixfoldctl/storage/encryption_commands.h"
 #include "cmd/sixfoldctl/storage/node_commands.h"
-#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -102,14 +101,13 @@ int ShowStatus(const ClusterConfig& cluster, bool verbose, bool as_json) {
   if (!response.ok()) return ReportFailure(response.status());
   const Json& json = *response;
   if (as_json) return ReportSuccess(as_json, json, "");
-  if (json.contains("health")) PrintMessage(HealthText(FormatJson(json["health"])) + "\n");
+  if (json.contains("health")) PrintMessage(HealthText(json["health"]) + "\n");
   PrintVolume(json, verbose);
   PrintEndpoints(json.at("endpoints"));
   PrintInstances(json.at("instances"), json.value("engine_mode", "") == "multimaster", verbose);
   for (const std::string& text :
-       {PauseText(json), BackupSummaryText(FormatJson(json)), EncryptionText(json),
-        ServerlessText(json), ScalingText(FormatJson(json)),
-        MaintenanceWindowText(FormatJson(json)), BacktrackText(FormatJson(json))})
+       {PauseText(json), BackupSummaryText(json), EncryptionText(json), ServerlessText(json),
+        ScalingText(json), MaintenanceWindowText(json), BacktrackText(json)})
     if (!text.empty()) PrintMessage(text + "\n");
   if (json.contains("hosts"))
     PrintList(json.at("hosts"),

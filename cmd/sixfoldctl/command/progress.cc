@@ -4,7 +4,6 @@
 
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "core/base/clock.h"
-#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -17,9 +16,9 @@ Progress::Progress(const ClusterConfig& cluster)
     : cluster_(cluster), printed_until_ms_(SystemClock().WallMicros() / 1000) {}
 
 void Progress::operator()() {
-  const auto response = SendApiRequest(cluster_, "GET", "/v1/events", "", kEventsTimeoutMs);
+  const auto response = RequestJson(cluster_, "GET", "/v1/events", nullptr, kEventsTimeoutMs);
   if (!response.ok()) return;  // The command itself reports the failure.
-  const auto result = ParseJsonText(*response);
+  const Json& result = *response;
   for (const auto& event : result.at("events")) {
     const int64_t at_ms = event.value("at_ms", int64_t{0});
     if (at_ms <= printed_until_ms_) continue;

@@ -5,7 +5,6 @@
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
-#include "core/base/json_text.h"
 #include "core/cluster/messages/table_sizes.h"
 
 namespace sixfold::control {
@@ -23,10 +22,10 @@ ListTablesCommand::ListTablesCommand(CLI::App& app)
 
 int ListTablesCommand::Run(const Invocation& call) {
   constexpr uint64_t kTimeoutMs = 70'000;  // Longer than sixfoldd waits for an instance.
-  const auto response = SendApiRequest(call.cluster, "GET",
-                                       fmt::format("/v1/tables?limit={}", limit_), "", kTimeoutMs);
+  const auto response = RequestJson(call.cluster, "GET", fmt::format("/v1/tables?limit={}", limit_),
+                                    nullptr, kTimeoutMs);
   if (!response.ok()) return ReportFailure(response.status());
-  const Json json = ParseJsonText<Json>(*response);
+  const Json& json = *response;
   const auto result = json.get<messages::TablesResult>();
   if (call.as_json || result.tables.empty())
     return ReportSuccess(call.as_json, json, "The cluster has no tables.");

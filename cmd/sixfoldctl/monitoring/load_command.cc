@@ -8,7 +8,6 @@
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
 #include "core/base/clock.h"
-#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -49,9 +48,9 @@ int LoadCommand::Run(const Invocation& call) {
   for (size_t i = 0; i < filters_.size(); ++i)
     if (!filters_[i].empty())
       path += fmt::format("&{}={}", kDimensions[i], PercentEncode(filters_[i]));
-  const auto response = SendApiRequest(call.cluster, "GET", path, "", kLoadTimeoutMs);
+  const auto response = RequestJson(call.cluster, "GET", path, nullptr, kLoadTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json json = ParseJsonText<Json>(*response);
+  const Json& json = *response;
   if (call.as_json) return ReportSuccess(call.as_json, json, "");
   std::string heading = by_;
   for (char& c : heading) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));

@@ -57,10 +57,10 @@ OsMetricsCommand::OsMetricsCommand(CLI::App& app)
 }
 
 int OsMetricsCommand::Run(const Invocation& call) {
-  const auto response =
-      SendApiRequest(call.cluster, "GET", OnHost("/v1/os-metrics", host_), "", kOsMetricsTimeoutMs);
+  const auto response = RequestJson(call.cluster, "GET", OnHost("/v1/os-metrics", host_), nullptr,
+                                    kOsMetricsTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json json = ParseJsonText<Json>(*response);
+  const Json& json = *response;
   const uint64_t interval_s = json.at("interval_s").get<uint64_t>();
   if (interval_s == 0)
     return ReportFailure("OS metrics are disabled because settings.os_metrics_interval_s is 0");

@@ -20,9 +20,9 @@ constexpr uint64_t kListBacktracksTimeoutMs = 15'000;
 
 int ShowBacktracks(const ClusterConfig& cluster, bool as_json) {
   const auto response =
-      SendApiRequest(cluster, "GET", "/v1/backtracks", "", kListBacktracksTimeoutMs);
+      RequestJson(cluster, "GET", "/v1/backtracks", nullptr, kListBacktracksTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const auto json = ParseJsonText<nlohmann::ordered_json>(*response);
+  const Json& json = *response;
   if (as_json) return ReportSuccess(as_json, json, "");
   fmt::print("{}\n\n", BacktrackText(*response));
   std::vector<std::vector<std::string>> rows{
@@ -41,7 +41,7 @@ int ShowBacktracks(const ClusterConfig& cluster, bool as_json) {
 /// Explains the consequences of a backtrack that would be accepted, and asks for confirmation.
 Status ConfirmBacktrack(const ClusterConfig& cluster, const std::string& to) {
   RETURN_IF_ERROR(
-      SendApiRequest(cluster, "GET", "/v1/backtracks?to=" + to, "", kListBacktracksTimeoutMs)
+      RequestJson(cluster, "GET", "/v1/backtracks?to=" + to, nullptr, kListBacktracksTimeoutMs)
           .status());
   fmt::print(stderr,
              "This returns all databases and accounts of cluster {} to their state at {}.\n"
@@ -65,7 +65,7 @@ std::string DescribeBacktrackResult(const JsonObject& result) {
       json.value("to", ""), json.value("keys", uint64_t{0}), json.value("undo_time", ""));
 }
 
-std::string BacktrackWindowText(const nlohmann::json& json) {
+std::string BacktrackWindowText(const Json& json) {
   const uint64_t window_s = json.at("window_s");
   if (!json.contains("earliest_time")) {
     return window_s == 0
@@ -109,8 +109,8 @@ int BacktrackCommand::Run(const Invocation& call) {
                       {call.as_json, no_wait_}, DescribeBacktrackResult);
 }
 
-std::string BacktrackText(const std::string& response) {
-  const auto json = ParseJsonText(response).value("backtrack", nlohmann::json());
+std::string BacktrackText(const Json& response) {
+  const Json json = response.value("backtrack", Json());
   if (json.is_null()) return "";
   std::string text = "backtrack window: " + BacktrackWindowText(json);
   if (json.contains("running")) {

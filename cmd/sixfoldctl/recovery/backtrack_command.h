@@ -4,6 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <string>
 
+#include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/resource_commands.h"
 
 namespace sixfold::control {
@@ -27,6 +28,6 @@ class BacktrackCommand final : public Command {
 
 /// Returns the lines about the backtrack window for a response to GET /v1/status or /v1/backtracks.
 /// Returns an empty string if the response has no such information.
-std::string BacktrackText(const std::string& response);
+std::string BacktrackText(const Json& response);
 
 }  // namespace sixfold::control

@@ -24,10 +24,10 @@ std::string WithLocation(const std::string& path, const std::string& url) {
 
 /// Sends a GET request, and prints the response as JSON or with `print`.
 int ShowBackupDocument(const ClusterConfig& cluster, const std::string& path, bool as_json,
-                       void (*print)(const std::string& response)) {
-  const auto response = SendApiRequest(cluster, "GET", path, "", kBackupRequestTimeoutMs);
+                       void (*print)(const Json& response)) {
+  const auto response = RequestJson(cluster, "GET", path, nullptr, kBackupRequestTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  if (as_json) return ReportSuccess(as_json, ParseJsonText<nlohmann::ordered_json>(*response), "");
+  if (as_json) return ReportSuccess(as_json, *response, "");
   print(*response);
   return 0;
 }

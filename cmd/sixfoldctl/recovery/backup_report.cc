@@ -14,8 +14,8 @@ namespace {
 
 using ReportRows = std::vector<std::vector<std::string>>;
 
-StatusOr<BackupStatus> BackupStatusIn(const std::string& response) {
-  return ParseStruct<BackupStatus>(FormatJson(ParseJsonText(response)["backup"]),
+StatusOr<BackupStatus> BackupStatusIn(const Json& response) {
+  return ParseStruct<BackupStatus>(FormatJson(response.value("backup", Json())),
                                    "the status of the backup");
 }
 
@@ -80,12 +80,12 @@ void PrintSnapshotTable(const std::vector<messages::SnapshotDescription>& snapsh
 
 }  // namespace
 
-std::string BackupSummaryText(const std::string& response) {
+std::string BackupSummaryText(const Json& response) {
   const StatusOr<BackupStatus> status = BackupStatusIn(response);
   return status.ok() ? SummarizeBackup(*status) : "";
 }
 
-void PrintBackupDetails(const std::string& response) {
+void PrintBackupDetails(const Json& response) {
   const StatusOr<BackupStatus> status = BackupStatusIn(response);
   if (!status.ok()) return PrintMessage(MessageOf(status.status()));
   PrintMessage(SummarizeBackup(*status));
@@ -101,8 +101,8 @@ void PrintBackupDetails(const std::string& response) {
   PrintTable(rows);
 }
 
-void PrintBackupListing(const std::string& response) {
-  const auto listing = ParseJsonText(response).get<messages::BackupListing>();
+void PrintBackupListing(const Json& response) {
+  const auto listing = nlohmann::json(response).get<messages::BackupListing>();
   if (listing.volumes) PrintVolumeTable(*listing.volumes);
   if (listing.snapshots.empty()) {
     fmt::print("no snapshots in {}\n", listing.url.value_or("the backup location"));

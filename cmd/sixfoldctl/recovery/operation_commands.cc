@@ -39,9 +39,9 @@ std::string CommandOfOperation(const std::string& kind) {
 
 int PrintOperations(const ClusterConfig& cluster, bool as_json) {
   const auto response =
-      SendApiRequest(cluster, "GET", "/v1/operations", "", kListOperationsTimeoutMs);
+      RequestJson(cluster, "GET", "/v1/operations", nullptr, kListOperationsTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const auto json = ParseJsonText<nlohmann::ordered_json>(*response);
+  const Json& json = *response;
   if (as_json) return ReportSuccess(as_json, json, "");
   std::vector<std::vector<std::string>> rows{
       {"OPERATION", "TYPE", "CLUSTER", "STATE", "STARTED", "DETAIL"}};

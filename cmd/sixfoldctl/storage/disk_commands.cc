@@ -15,9 +15,9 @@ namespace {
 constexpr uint64_t kListDisksTimeoutMs = 10'000;
 
 int PrintDisks(const ClusterConfig& cluster, bool as_json) {
-  const auto response = SendApiRequest(cluster, "GET", "/v1/disks", "", kListDisksTimeoutMs);
+  const auto response = RequestJson(cluster, "GET", "/v1/disks", nullptr, kListDisksTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const auto json = ParseJsonText<nlohmann::ordered_json>(*response);
+  const Json& json = *response;
   if (as_json) return ReportSuccess(as_json, json, "");
   std::vector<std::vector<std::string>> rows{
       {"AZ", "PATH", "STATE", "DIRECTORY", "HOLDS LOG", "GROUPS", "DATA", "FREE"}};
