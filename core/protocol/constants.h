@@ -160,8 +160,7 @@ inline constexpr uint16_t kInTransactionReadOnly = 0x2000;
 inline constexpr uint16_t kSessionStateChanged = 0x4000;
 }  // namespace server_status
 
-/// The collation IDs that the protocol itself needs.
-inline constexpr uint16_t kCollationBinary = 63;
+/// The default collation of the greeting and of a column definition.
 inline constexpr uint16_t kCollationUtf8mb4 = 255;  // utf8mb4_0900_ai_ci
 
 }  // namespace sixfold::protocol

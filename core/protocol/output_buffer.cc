@@ -33,13 +33,6 @@ void OutputBuffer::SplitPacket() {
   }
 }
 
-void OutputBuffer::Consume(size_t count) {
-  CHECK_LE(count, size_);
-  CHECK(packet_start_ == kNoPacket);
-  std::memmove(data_, data_ + count, size_ - count);
-  size_ -= count;
-}
-
 void OutputBuffer::Clear() {
   size_ = 0;
   packet_start_ = kNoPacket;

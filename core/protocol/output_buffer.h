@@ -51,7 +51,6 @@ class OutputBuffer {
     size_ = packet_start_;
     packet_start_ = kNoPacket;
   }
-  bool in_packet() const { return packet_start_ != kNoPacket; }
 
   void PutU8(uint8_t v) { *Extend(1) = static_cast<char>(v); }
   void PutU16(uint16_t v) { std::memcpy(Extend(2), &v, 2); }
@@ -111,8 +110,6 @@ class OutputBuffer {
   std::string_view view() const { return {data_, size_}; }
   size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
-  /// Removes `count` sent bytes from the front. It must not be called inside a packet.
-  void Consume(size_t count);
   /// Empties the buffer, and frees its memory if it has grown beyond kKeepBytes.
   void Clear();
   /// Discards everything after `position`, such as a result that failed halfway, and restores the

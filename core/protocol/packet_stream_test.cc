@@ -103,7 +103,7 @@ TEST(PacketStream, RefusesOutOfOrder) {
   EXPECT_EQ(broken.Next(&payload), PacketStream::Result::kBroken);
 }
 
-TEST(OutputBuffer, ConsumeAndTruncateKeepTheRest) {
+TEST(OutputBuffer, TruncateKeepsEarlierPackets) {
   OutputBuffer out;
   out.BeginPacket();
   out.PutBytes("one");
@@ -116,8 +116,7 @@ TEST(OutputBuffer, ConsumeAndTruncateKeepTheRest) {
   out.BeginPacket();
   out.PutBytes("three");
   out.EndPacket();
-  out.Consume(4 + 3);
-  EXPECT_EQ(out.view(), std::string_view("\x05\0\0\x01three", 9));
+  EXPECT_EQ(out.view(), std::string_view("\x03\0\0\0one\x05\0\0\x01three", 16));
 }
 
 }  // namespace

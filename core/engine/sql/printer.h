@@ -90,10 +90,6 @@ std::string PrintStatement(const Statement& statement, const PrintOptions& optio
 std::string PrintType(const TypeSyntax& type);
 /// Returns a column definition as it appears in CREATE TABLE.
 std::string PrintColumnDefinition(const ColumnDefinition& column, const PrintOptions& options = {});
-/// Returns an index or foreign key definition as it appears in CREATE TABLE.
-std::string PrintKeyDefinition(const KeyDefinition& key, const PrintOptions& options = {});
-/// Returns the SQL text of a PARTITION BY clause.
-std::string PrintPartitioning(const PartitionClause& clause, const PrintOptions& options = {});
 
 /// Appends `name` to `out`, quoted as `quoting` specifies. Quote characters in it are doubled.
 void AppendIdentifier(std::string* out, std::string_view name, NameQuoting quoting = {});

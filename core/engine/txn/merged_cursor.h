@@ -46,8 +46,6 @@ class MergedCursor {
   bool Valid() const { return valid_; }
   std::string_view key() const { return from_changes_ ? entry_->key : base_->row().key; }
   std::string_view value() const { return value_; }
-  /// Returns true if the current row is an uncommitted change of the transaction.
-  bool from_changes() const { return from_changes_; }
 
  private:
   /// SettleForward() and SettleBackward() make the nearer of `base_` and `entry_` the current row,

@@ -37,7 +37,6 @@ struct SourceDialect {
 
 /// One event that changes data.
 struct SourceChange {
-  uint64_t end_offset = 0;  // The end of the event in its file, for error messages.
   /// The statement is held by pointer to keep rows events small.
   std::variant<RowsEvent, const QueryEvent*> event;
 };

@@ -220,7 +220,7 @@ bool TransactionDecoder::AddQuery(const EventHeader& header, std::string_view bo
   query.inputs = std::exchange(inputs_, {});
   open_->has_statements = true;
   open_->thread_id = query.thread_id;
-  open_->changes.push_back({event_end_, open_->arena.New<QueryEvent>(std::move(query))});
+  open_->changes.push_back({open_->arena.New<QueryEvent>(std::move(query))});
   return ends;
 }
 
@@ -230,7 +230,7 @@ bool TransactionDecoder::AddRows(const EventHeader& header, std::string_view bod
   rows->sql_mode = sql_mode_;
   rows->time_zone = time_zone_;
   open_->image_bytes += (rows->before.capacity() + rows->after.capacity()) * sizeof(types::Value);
-  open_->changes.push_back({event_end_, std::move(*rows)});
+  open_->changes.push_back({std::move(*rows)});
   return false;
 }
 

@@ -103,15 +103,14 @@ struct DerivedTable : TableReference {
 
 enum class JoinType : uint8_t { kInner, kCross, kLeft, kRight, kStraight };
 
-/// A join of two table references. A comma is a kCross join with `from_comma` set. JOIN and INNER
-/// JOIN are kInner even if they have no condition.
+/// A join of two table references. A comma is a kCross join. JOIN and INNER JOIN are kInner even if
+/// they have no condition.
 struct JoinTable : TableReference {
   static constexpr Kind kKind = Kind::kJoin;
   JoinTable() : TableReference(kKind) {}
 
   JoinType type = JoinType::kInner;
   bool natural = false;
-  bool from_comma = false;
   bool parenthesized = false;
   TableReference* left = nullptr;
   TableReference* right = nullptr;

@@ -141,8 +141,6 @@ struct InsertStatement : Statement {
   /// The rows of the VALUES clause, in which an item may be a Default node. Empty if `query` is
   /// set.
   List<RowExpression*> rows;
-  /// True for INSERT ... SET.
-  bool set_form = false;
   QueryExpression* query = nullptr;
   std::string_view row_alias;  // The alias in VALUES ... AS alias(a, b).
   List<std::string_view> row_alias_columns;
@@ -174,7 +172,6 @@ struct DeleteStatement : Statement {
   bool low_priority = false;
   bool quick = false;
   bool ignore = false;
-  bool using_form = false;  // True for DELETE FROM t1 USING ...
   List<TableName> targets;  // The tables to delete from in the multiple-table form.
   TableReference* tables = nullptr;
   Expression* where = nullptr;

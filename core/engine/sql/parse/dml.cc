@@ -119,7 +119,6 @@ void Parser::ParseInsertSource(InsertStatement* insert) {
     }
   };
   if (Accept(K::kSet)) {
-    insert->set_form = true;
     insert->has_column_list = true;
     RowExpression* row = New<RowExpression>();
     for (const Assignment& assignment : ParseAssignments()) {
@@ -214,7 +213,6 @@ Statement* Parser::ParseDelete() {
   table->name = QualifiedNameWithStar();
   const bool star = lexer_.text()[previous_end_ - 1] == '*';
   if (star || Is(T::kComma) || Is(K::kUsing)) {  // DELETE FROM t1, t2 USING …
-    remove->using_form = true;
     Add(&remove->targets, table->name);
     if (Accept(T::kComma)) targets();
     Expect(K::kUsing);

@@ -36,7 +36,6 @@ TableReference* Parser::ParseTableListFrom(TableReference* first) {
     JoinTable* join = arena_->New<JoinTable>();
     join->span.begin = left->span.begin;
     join->type = JoinType::kCross;
-    join->from_comma = true;
     Advance();
     join->left = left;
     join->right = ParseJoins(ParseTableFactor());

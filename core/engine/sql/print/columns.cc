@@ -66,12 +66,6 @@ std::string PrintColumnDefinition(const ColumnDefinition& column, const PrintOpt
   return printer.Take();
 }
 
-std::string PrintKeyDefinition(const KeyDefinition& key, const PrintOptions& options) {
-  Printer printer(options);
-  printer.Print(key);
-  return printer.Take();
-}
-
 void Printer::Print(const TypeSyntax& type) {
   if (type.national) Text("national ");
   Text(kTypeNames[static_cast<size_t>(type.keyword)]);

@@ -40,12 +40,6 @@ constexpr std::string_view kOptionNames[] = {
 
 }  // namespace
 
-std::string PrintPartitioning(const PartitionClause& clause, const PrintOptions& options) {
-  Printer printer(options);
-  printer.Print(clause);
-  return printer.Take();
-}
-
 void Printer::PrintTableOption(const TableOption& option) {
   Text(kOptionNames[static_cast<size_t>(option.kind)]);
   using O = TableOptionKind;

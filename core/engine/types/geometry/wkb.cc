@@ -170,9 +170,4 @@ uint32_t SridOfValue(std::string_view bytes) {
   return bytes.size() < kSridBytes ? 0 : LoadFixed<uint32_t>(bytes.data());
 }
 
-GeometryKind KindOfValue(std::string_view bytes) {
-  if (bytes.size() < kSridBytes + kHeaderBytes) return GeometryKind::kGeometry;
-  return static_cast<GeometryKind>(bytes[kSridBytes + 1] & 7);
-}
-
 }  // namespace sixfold::geometry

@@ -38,9 +38,6 @@ std::string EncodeValue(const Geometry& geometry, uint32_t srid);
 /// Returns the SRID of a value in the internal format without parsing the geometry, or 0 if the
 /// value is too short.
 uint32_t SridOfValue(std::string_view bytes);
-/// Returns the kind of a value in the internal format without parsing the geometry, or kGeometry if
-/// the value is too short.
-GeometryKind KindOfValue(std::string_view bytes);
 
 /// Returns true if `geometry` satisfies the rules at the top of this file. Use it for geometries
 /// that were not parsed from WKB or WKT.

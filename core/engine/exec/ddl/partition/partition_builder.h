@@ -76,7 +76,6 @@ class PartitionBuilder {
                        catalog::PartitionFunction* function, const Names& names) const;
   /// Computes the keys of new bounds, and of existing ones if a column's type has changed.
   void ResolveValues(SessionContext& session, const catalog::TableDef& table);
-  void CheckCounts() const;
   void CheckUniqueKeys(const catalog::TableDef& table) const;
   /// Checks that partition names and LIST values are unique, and that RANGE bounds increase.
   void CheckValues() const;

@@ -52,8 +52,6 @@ class RowStore {
     __builtin_prefetch(reinterpret_cast<const void*>(address));
     __builtin_prefetch(reinterpret_cast<const void*>(address + kCacheLineBytes));
   }
-  /// Removes the last row. Its memory is not freed until Clear().
-  void PopBack() { rows_.pop_back(); }
   void Clear() {
     rows_.clear();
     arena_.Reset();
