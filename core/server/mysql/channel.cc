@@ -8,7 +8,9 @@
 
 #include "core/base/blocking.h"
 #include "core/base/check.h"
+#include "core/engine/types/error/sql_error.h"
 #include "core/protocol/compression.h"
+#include "core/protocol/reply.h"
 #include "core/protocol/tls_session.h"
 
 namespace sixfold::server {
@@ -23,6 +25,10 @@ Channel::Channel(UniqueFd socket, size_t max_payload)
     : socket_(std::move(socket)), in_(max_payload) {}
 
 Channel::~Channel() = default;
+
+void Channel::WriteError(const SqlError& error) {
+  protocol::WriteError(&out_, error.number(), error.sqlstate(), error.message());
+}
 
 StatusOr<UniqueFd> Channel::DuplicateSocket() const {
   UniqueFd copy(::fcntl(fd(), F_DUPFD_CLOEXEC, 0));

@@ -18,6 +18,10 @@
 
 struct ssl_ctx_st;
 
+namespace sixfold {
+class SqlError;
+}
+
 namespace sixfold::protocol {
 class Compression;
 class TlsSession;
@@ -37,6 +41,8 @@ class Channel {
   StatusOr<UniqueFd> DuplicateSocket() const;
   protocol::PacketStream& in() { return in_; }
   protocol::OutputBuffer& out() { return out_; }
+  /// Appends an ERR packet to out(). The message is not converted to the client's character set.
+  void WriteError(const SqlError& error);
 
   /// Reads from the socket once, without blocking, and appends the data to in().
   ReadResult Read();

@@ -13,8 +13,6 @@
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/instance/server_state.h"
-#include "core/protocol/output_buffer.h"
-#include "core/protocol/reply.h"
 #include "core/server/connection_registry.h"
 #include "core/server/handoff/session_state.h"
 #include "core/server/instance.h"
@@ -30,7 +28,7 @@ namespace {
 /// Sends an error in place of the greeting. The empty socket buffer has room for it.
 void RefuseClient(UniqueFd socket, const SqlError& error) {
   Channel channel(std::move(socket), /*max_payload=*/0);
-  protocol::WriteError(&channel.out(), error.number(), error.sqlstate(), error.message());
+  channel.WriteError(error);
   channel.Flush();
 }
 

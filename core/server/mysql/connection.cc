@@ -2,37 +2,24 @@
 
 #include <algorithm>
 
-#include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/base/log.h"
 #include "core/base/memory_account.h"
 #include "core/base/net/tcp_options.h"
 #include "core/base/net/trusted_hosts.h"
-#include "core/base/random.h"
-#include "core/base/versions/version_differences.h"
 #include "core/cluster/topology/instance_status.h"
-#include "core/engine/exec/ddl/version_rules.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/instance/server_state.h"
-#include "core/protocol/handshake.h"
-#include "core/protocol/key_pair.h"
+#include "core/protocol/constants.h"
 #include "core/protocol/proxy_header.h"
-#include "core/protocol/reply.h"
-#include "core/protocol/server_auth.h"
 #include "core/protocol/tls_session.h"
-#include "core/server/admin/connection_limit.h"
-#include "core/server/auth/accounts.h"
-#include "core/server/auth/iam_authentication.h"
 #include "core/server/connection_registry.h"
-#include "core/server/dispatch/writer_lease.h"
 #include "core/server/handoff/graceful_shutdown.h"
 #include "core/server/handoff/handoff_port.h"
 #include "core/server/handoff/session_move.h"
 #include "core/server/handoff/session_state.h"
 #include "core/server/instance.h"
-#include "core/server/logs/audit_log.h"
-#include "core/server/logs/query_log.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/monitoring.h"
 #include "core/server/mysql/command_runner.h"
@@ -50,7 +37,6 @@
 namespace sixfold::server {
 namespace {
 
-namespace capability = protocol::capability;
 using protocol::PacketStream;
 
 // The packet size limit before the client has authenticated.
@@ -58,14 +44,6 @@ constexpr size_t kLoginPayloadBytes = 256 * 1024;
 // The time for which a statement may continue to wait after its client has disconnected. As in
 // MySQL, a short SLEEP() or lock wait still completes and the statement's changes are kept.
 constexpr uint64_t kAbandonedWaitMs = 5'000;
-
-std::string PluginOfGreeting(const SessionSettings& settings) {
-  static const VariableIndex policy = FindVariable("authentication_policy");
-  static const VariableIndex plugin = FindVariable("default_authentication_plugin");
-  return exec::DefaultAuthenticationPlugin(
-      settings.engine_version(), settings.Variable(policy).text,
-      VariableText(AllVariables()[plugin], settings.Variable(plugin)));
-}
 
 }  // namespace
 
@@ -80,6 +58,7 @@ Connection::Connection(Server& server, LoopSlot& slot, ConnectionId id, UniqueFd
       in_transit_(origin_.has_session) {
   session_ = std::make_unique<Session>(server, id, ClientAddress::Parse(origin_.address));
   commands_ = std::make_unique<CommandRunner>(server, *session_, channel_, *this);
+  login_ = std::make_unique<Login>(server, *session_, channel_, *commands_, origin_);
   last_active_ms_ = server.clock().MonotonicMillis();
   session_->activity().set_last_active_ms(last_active_ms_);
   slot_.attached.fetch_add(1);
@@ -87,29 +66,12 @@ Connection::Connection(Server& server, LoopSlot& slot, ConnectionId id, UniqueFd
 
 Connection::~Connection() { slot_.attached.fetch_sub(1); }
 
-bool Connection::IsSecure() const {
-  return channel_.tls() != nullptr || (origin_.local_socket && origin_.address == "localhost");
-}
-
 void Connection::Start() {
   if (origin_.forwarding_socket) {
     phase_ = Phase::kForwarded;
     return ResumeReading();
   }
-  challenge_ = protocol::NewChallenge(&server_.random());
-  const std::string version = ServerVersionText(session_->settings().engine_version());
-  const std::string plugin = PluginOfGreeting(session_->settings());
-  protocol::Greeting greeting;
-  greeting.server_version = version;
-  greeting.connection_id = static_cast<uint32_t>(id_.value());
-  greeting.scramble = challenge_;
-  greeting.capabilities =
-      protocol::kServerCapabilities | (server_.keys() != nullptr ? capability::kSsl : 0);
-  greeting.collation = protocol::kCollationUtf8mb4;
-  greeting.status = protocol::server_status::kAutocommit;
-  greeting.auth_plugin = plugin;
-  channel_.out().set_sequence(0);
-  protocol::WriteGreeting(&channel_.out(), greeting);
+  login_->WriteGreeting();
   ResumeReading();
   if (!channel_.Flush()) {
     writable_ = slot_.events().WatchFd(channel_.fd(), EventLoop::kWrite,
@@ -122,10 +84,9 @@ void Connection::FinishEviction() {
   if (logged_in()) evicted_ = false;
   if (logged_in() || closing_) return;
   StatusCounters::Add(server_.monitoring().counters().max_connections_errors);
-  const SqlError error = MakeError(ErrorCode::kConCountError);
   // The client reads this as the answer to its next packet.
   channel_.out().set_sequence(static_cast<uint8_t>(channel_.out().sequence() + 1));
-  protocol::WriteError(&channel_.out(), error.number(), error.sqlstate(), error.message());
+  channel_.WriteError(MakeError(ErrorCode::kConCountError));
   channel_.Flush();
   Close();
 }
@@ -162,8 +123,6 @@ void Connection::OnReadable() {
   if (result == Channel::ReadResult::kData) ScheduleIfPacketReady();
 }
 
-// Consumes the PROXY header that a relaying proxy may send before the client's first packet.
-// Returns false if the header is still incomplete.
 bool Connection::TakeProxyHeader() {
   if (!proxy_header_possible_) return true;
   std::string bytes = channel_.in().TakeRest();
@@ -250,12 +209,10 @@ void Connection::Run() {
       return;
     case PacketStream::Result::kTooLarge:
       channel_.out().set_sequence(static_cast<uint8_t>(channel_.in().sequence() + 1));
-      return Fail(static_cast<uint16_t>(ErrorCode::kNetPacketTooLarge), "08S01",
-                  "Got a packet bigger than 'max_allowed_packet' bytes");
+      return Fail(MakeError(ErrorCode::kNetPacketTooLarge));
     case PacketStream::Result::kBroken:
       channel_.out().set_sequence(static_cast<uint8_t>(channel_.in().sequence() + 1));
-      return Fail(static_cast<uint16_t>(ErrorCode::kNetPacketsOutOfOrder), "08S01",
-                  "Got packets out of order");
+      return Fail(MakeError(ErrorCode::kNetPacketsOutOfOrder));
   }
   channel_.out().set_sequence(static_cast<uint8_t>(channel_.in().sequence() + 1));
   switch (phase_) {
@@ -263,7 +220,7 @@ void Connection::Run() {
       HandleHandshakeResponse(payload);
       break;
     case Phase::kAuthentication:
-      ContinueAuthentication(payload);
+      AdvanceLogin(login_->Continue(payload));
       break;
     case Phase::kForwarded:
       RunForwarded(payload);
@@ -273,7 +230,8 @@ void Connection::Run() {
       break;
     case Phase::kCommand:
       if (!payload.empty() && payload[0] == static_cast<char>(protocol::Command::kChangeUser)) {
-        ChangeUser(payload.substr(1));
+        phase_ = Phase::kAuthentication;
+        AdvanceLogin(login_->ChangeUser(payload.substr(1)));
         break;
       }
       received_quit_ = payload.starts_with(static_cast<char>(protocol::Command::kQuit));
@@ -365,9 +323,8 @@ uint64_t Connection::IdleTimeoutMs() const {
 // The client reads the error in place of its next reply. The server does not wait for that.
 void Connection::CloseIdle() {
   if (logged_in() && !channel_.wants_write()) {
-    const SqlError error = MakeError(ErrorCode::kClientInteractionTimeout);
     channel_.out().set_sequence(0);
-    Fail(static_cast<uint16_t>(error.code()), error.sqlstate(), error.message());
+    Fail(MakeError(ErrorCode::kClientInteractionTimeout));
     channel_.Flush();
   }
   Close();
@@ -389,13 +346,12 @@ void Connection::End() {
   CountTraffic();
   if (logged_in() && !received_quit_ && !in_transit_ && phase_ != Phase::kForwarded)
     StatusCounters::Add(server_.monitoring().counters().aborted_clients);
-  if (logged_in() && server_.monitoring().audit_log().wants(AuditLog::kConnect))
-    server_.monitoring().audit_log().RecordConnection(*session_, "DISCONNECT", 0);
+  if (logged_in()) login_->LogDisconnect();
   readable_.Cancel();
   writable_.Cancel();
   dump_timer_.Cancel();
   reading_ = false;
-  if (std::exchange(admitted_, false)) server_.connections().limit().Release();
+  login_->ReleaseAdmission();
   server_.state().status_page().EndSession(origin_.endpoint_index);
   server_.connections().RemoveLater(*this);
 }
@@ -415,7 +371,7 @@ void Connection::Restore() {
       incoming_->verdict = topology::HandoffVerdict::kNotReady;
       return;
     }
-    if (!TryAdmit()) {
+    if (!login_->TryAdmit()) {
       incoming_->verdict = topology::HandoffVerdict::kTooMany;
       return;
     }
@@ -426,8 +382,8 @@ void Connection::Restore() {
               refusal != nullptr ? refusal->message() : error.what());
     return;
   }
-  challenge_ = incoming_->state->challenge;
-  LogConnect("");
+  login_->set_challenge(incoming_->state->challenge);
+  login_->LogConnect();
   channel_.in().set_max_payload(session_->settings().max_allowed_packet());
   channel_.StartCompression(session_->settings().capabilities());
   phase_ = Phase::kCommand;
@@ -489,7 +445,7 @@ void Connection::CheckHandoff() {
 
 void Connection::ReturnToProxy() {
   SessionState state;
-  state.challenge = challenge_;
+  state.challenge = login_->challenge();
   SaveSession(*session_, &state);
   commands_->prepared().Save(&state);
   const std::string bytes = EncodeSessionState(state);
@@ -511,7 +467,7 @@ void Connection::ReturnToProxy() {
 void Connection::StartForwardingTls() {
   const TlsIdentity* identity = server_.instance().tls();
   if (identity == nullptr || channel_.tls() != nullptr)
-    return Fail(static_cast<uint16_t>(ErrorCode::kHandshakeError), "08S01", "Bad handshake");
+    return Fail(MakeError(ErrorCode::kHandshakeError));
   channel_.StartTls(identity->context().get());
   phase_ = Phase::kForwarded;
 }
@@ -521,7 +477,7 @@ void Connection::SwitchToLockService() {
   StatusOr<UniqueFd> socket = channel_.DuplicateSocket();
   if (writers == nullptr || server_.instance().tls() == nullptr || channel_.tls() != nullptr ||
       !socket.ok())
-    return Fail(static_cast<uint16_t>(ErrorCode::kHandshakeError), "08S01", "Bad handshake");
+    return Fail(MakeError(ErrorCode::kHandshakeError));
   closing_ = true;
   channel_.out().BeginPacket();
   channel_.out().PutBytes(kAttachRequest);
@@ -539,146 +495,47 @@ bool Connection::IsTrustedPeer() const {
 
 void Connection::RunForwarded(std::string_view payload) {
   if (forwarded_ == nullptr) {
-    if (!IsTrustedPeer())
-      return Fail(static_cast<uint16_t>(ErrorCode::kHandshakeError), "08S01", "Bad handshake");
+    if (!IsTrustedPeer()) return Fail(MakeError(ErrorCode::kHandshakeError));
     forwarded_ = std::make_unique<ForwardedSession>(commands_->statements(), channel_);
   }
   const ForwardedSession::Outcome outcome = forwarded_->Run(payload);
   parked_ = outcome == ForwardedSession::Outcome::kParked;
   if (outcome == ForwardedSession::Outcome::kClose) closing_ = true;
   if (!forwarded_->is_open() || logged_in()) return;
-  LogConnect("");
+  login_->LogConnect();
   logged_in_.store(true, std::memory_order_relaxed);
 }
 
 // ---- Login ----
 
-void Connection::Fail(uint16_t number, std::string_view sqlstate, std::string_view message) {
-  protocol::WriteError(&channel_.out(), number, sqlstate, message);
+void Connection::Fail(const SqlError& error) {
+  channel_.WriteError(error);
   closing_ = true;
 }
 
 void Connection::HandleHandshakeResponse(std::string_view payload) {
   if (payload == forwarding::kTlsRequest) return StartForwardingTls();
   if (payload == kAttachRequest) return SwitchToLockService();
-  const auto response = protocol::ParseHandshakeResponse(payload);
-  if (!response.ok()) {
-    return Fail(static_cast<uint16_t>(ErrorCode::kHandshakeError), "08S01", "Bad handshake");
-  }
-  if (response->ssl_request) {
-    if (channel_.tls() != nullptr || server_.keys() == nullptr) {
-      return Fail(static_cast<uint16_t>(ErrorCode::kHandshakeError), "08S01", "Bad handshake");
-    }
-    channel_.StartTls(server_.keys()->tls_context());
-    session_->security().set_tls(channel_.tls());
-    return;
-  }
-  session_->settings().set_capabilities(response->capabilities &
-                                        (protocol::kServerCapabilities | capability::kSsl));
-  session_->activity().set_connect_attributes(response->attributes);
-  BeginAuthentication(
-      (response->capabilities & capability::kPluginAuth) ? response->auth_plugin : std::string(),
-      response->auth_response, response->user, response->database, response->collation);
+  AdvanceLogin(login_->HandleHandshakeResponse(payload));
 }
 
-void Connection::ChangeUser(std::string_view body) {
-  const auto request = protocol::ParseChangeUser(body, session_->settings().capabilities());
-  if (!request.ok()) {
-    return Fail(static_cast<uint16_t>(ErrorCode::kMalformedPacket), "HY000",
-                "Malformed communication packet.");
-  }
-  session_->Reset();
-  session_->SetSchema("", nullptr);
-  commands_->Reset();
-  session_->activity().set_connect_attributes(request->attributes);
-  BeginAuthentication(request->auth_plugin, request->auth_response, request->user,
-                      request->database, request->collation);
-}
-
-void Connection::BeginAuthentication(std::string_view plugin, std::string_view response,
-                                     std::string_view user, std::string_view database,
-                                     uint16_t collation) {
-  session_->security().set_user(std::string(user));
-  pending_database_ = database;
-  phase_ = Phase::kAuthentication;
-  protocol::AuthAccount account;
-  try {
-    session_->settings().SetClientCollation(collation);
-    AwaitWriterLease(*session_);  // A newer writer may have dropped the account.
-    account = server_.accounts().Login(*session_);
-  } catch (const SqlError& error) {
-    // Any error refuses the login and is sent to the client.
-    return Fail(error.number(), error.sqlstate(), error.message());
-  }
-  if (account.plugin == protocol::kIamPlugin)
-    account.check_token =
-        MakeIamTokenCheck(server_.instance().cluster(), server_.clock(), *session_);
-  auth_ = std::make_unique<protocol::ServerAuth>(std::move(account), challenge_, IsSecure(),
-                                                 server_.keys(), &server_.sha2_cache());
-  switch (auth_->Start(plugin, response, &channel_.out())) {
-    case protocol::ServerAuth::Step::kWrotePacket:
-      return;
-    case protocol::ServerAuth::Step::kAllowed:
-      return FinishAuthentication(true);
-    case protocol::ServerAuth::Step::kDenied:
-      return FinishAuthentication(false);
+void Connection::AdvanceLogin(Login::Outcome outcome) {
+  switch (outcome) {
+    case Login::Outcome::kStartedTls:
+      break;
+    case Login::Outcome::kWrotePacket:
+      phase_ = Phase::kAuthentication;
+      break;
+    case Login::Outcome::kAccepted:
+      CompleteLogin();
+      break;
+    case Login::Outcome::kRefused:
+      closing_ = true;
+      break;
   }
 }
 
-void Connection::ContinueAuthentication(std::string_view payload) {
-  CHECK(auth_ != nullptr);
-  switch (auth_->Continue(payload, &channel_.out())) {
-    case protocol::ServerAuth::Step::kWrotePacket:
-      return;
-    case protocol::ServerAuth::Step::kAllowed:
-      return FinishAuthentication(true);
-    case protocol::ServerAuth::Step::kDenied:
-      return FinishAuthentication(false);
-  }
-}
-
-void Connection::LogConnect(std::string_view refusal, uint16_t error) {
-  if (server_.monitoring().audit_log().wants(AuditLog::kConnect))
-    server_.monitoring().audit_log().RecordConnection(
-        *session_, error == 0 ? "CONNECT" : "FAILED_CONNECT", error);
-  if (!server_.monitoring().query_log().wants_commands()) return;
-  std::string text(refusal);
-  if (text.empty()) {
-    const char* transport = session_->security().tls() != nullptr      ? "SSL/TLS"
-                            : session_->security().client().ip.empty() ? "Socket"
-                                                                       : "TCP/IP";
-    text = fmt::format("{}@{} on {} using {}", session_->user(), session_->host(),
-                       session_->current_schema(), transport);
-  }
-  server_.monitoring().query_log().RecordCommand(*session_, "Connect", text);
-}
-
-bool Connection::TryAdmit() {
-  admitted_ = server_.connections().limit().TryAdmit(server_.accounts().IsAdministrator(*session_));
-  return admitted_;
-}
-
-void Connection::FinishAuthentication(bool allowed) {
-  const bool used_password = auth_->used_password();
-  auth_.reset();
-  try {
-    if (!allowed) {
-      server_.accounts().RecordFailedLogin(*session_);
-      throw MakeError(ErrorCode::kAccessDeniedError, session_->user(), session_->host(),
-                      used_password ? "YES" : "NO");
-    }
-    server_.accounts().Admit(*session_);
-    if (!admitted_ && !TryAdmit()) throw MakeError(ErrorCode::kConCountError);
-    if (!pending_database_.empty()) commands_->UseSchema(pending_database_);
-  } catch (const SqlError& error) {
-    // Any error refuses the login and is sent to the client.
-    if (error.code() == ErrorCode::kConCountError)
-      StatusCounters::Add(server_.monitoring().counters().max_connections_errors);
-    StatusCounters::Add(server_.monitoring().counters().aborted_connects);
-    LogConnect(error.message(), error.number());
-    return Fail(error.number(), error.sqlstate(), error.message());
-  }
-  LogConnect("");
+void Connection::CompleteLogin() {
   channel_.in().set_max_payload(session_->settings().max_allowed_packet());
   const bool first_login = !logged_in();
   phase_ = Phase::kCommand;
@@ -701,10 +558,9 @@ void Connection::InitializeSession() {
 
 void Connection::ReplyAborted() {
   const std::string& schema = session_->current_schema();
-  const SqlError error = MakeError(ErrorCode::kNewAbortingConnection, id_.value(),
-                                   schema.empty() ? "unconnected" : schema, session_->user(),
-                                   session_->host(), "init_connect command failed");
-  Fail(error.number(), error.sqlstate(), error.message());
+  Fail(MakeError(ErrorCode::kNewAbortingConnection, id_.value(),
+                 schema.empty() ? "unconnected" : schema, session_->user(), session_->host(),
+                 "init_connect command failed"));
 }
 
 }  // namespace sixfold::server

@@ -1,6 +1,6 @@
 // Connection represents one MySQL client from accept to close. Its event loop performs the I/O and
-// detects complete packets. A worker processes one packet at a time in Run(): first those of the
-// login, then commands.
+// detects complete packets. A worker processes one packet at a time in Run(). It passes the first
+// ones to Login, and the commands that follow to CommandRunner.
 //
 //   greeting --> kHandshakeResponse --> kAuthentication --> kCommand
 //                  |            ^              ^               |
@@ -32,12 +32,9 @@
 #include "core/base/runtime/event_loop.h"
 #include "core/server/dispatch/committer.h"
 #include "core/server/mysql/channel.h"
+#include "core/server/mysql/client_origin.h"
+#include "core/server/mysql/login.h"
 #include "core/server/worker_pool.h"
-
-namespace sixfold::protocol {
-class ServerAuth;
-struct HandshakeResponse;
-}  // namespace sixfold::protocol
 
 namespace sixfold::topology {
 enum class HandoffVerdict : uint16_t;
@@ -50,19 +47,6 @@ class ForwardedSession;
 class Server;
 class Session;
 struct SessionState;
-
-/// Describes how a client reached this instance.
-struct ClientOrigin {
-  std::string endpoint;        // The name of the endpoint, or empty for the instance's own sockets.
-  std::string address;         // For example "10.0.0.1:4711", or "localhost" for a Unix socket.
-  bool local_socket = false;   // True if passwords may be sent in clear text.
-  bool accepts_proxy = false;  // True if a PROXY v2 header may precede the first packet.
-  int endpoint_index = -1;     // The index of the endpoint in the status page.
-  /// True if the session began in another process, which may still own it.
-  bool has_session = false;
-  /// True if the peer has opened the private socket for write forwarding.
-  bool forwarding_socket = false;
-};
 
 /// Distinguishes KILL QUERY from KILL CONNECTION. A higher value overrides a lower one.
 enum class KillKind : int { kNone = 0, kQuery = 1, kConnection = 2 };
@@ -173,20 +157,13 @@ class Connection final : public Task, public CommitListener {
   uint64_t IdleTimeoutMs() const;
 
   void HandleHandshakeResponse(std::string_view payload);
-  void BeginAuthentication(std::string_view plugin, std::string_view response,
-                           std::string_view user, std::string_view database, uint16_t collation);
-  void ContinueAuthentication(std::string_view payload);
-  void FinishAuthentication(bool allowed);
+  /// Enters the phase that follows a step of the login.
+  void AdvanceLogin(Login::Outcome outcome);
+  void CompleteLogin();
   void InitializeSession();
   void ReplyAborted();
-  /// Counts this connection against max_connections. Returns false if there is no room.
-  bool TryAdmit();
-  /// Writes a login attempt to the audit log and the general query log. `refusal` is the error
-  /// message, or empty if the login succeeded.
-  void LogConnect(std::string_view refusal, uint16_t error = 0);
-  void ChangeUser(std::string_view body);
-  void Fail(uint16_t number, std::string_view sqlstate, std::string_view message);
-  bool IsSecure() const;
+  /// Writes `error` and marks the connection to be closed once it has been sent.
+  void Fail(const SqlError& error);
 
   Server& server_;
   LoopSlot& slot_;
@@ -195,19 +172,14 @@ class Connection final : public Task, public CommitListener {
   Channel channel_;
   std::unique_ptr<Session> session_;
   std::unique_ptr<CommandRunner> commands_;
+  std::unique_ptr<Login> login_;
   std::unique_ptr<ForwardedSession> forwarded_;  // Set in Phase::kForwarded, for a trusted peer.
 
   Phase phase_ = Phase::kHandshakeResponse;
-  /// The random scramble that was sent in the greeting.
-  std::string challenge_;
-  std::unique_ptr<protocol::ServerAuth> auth_;
-  /// The database to select once authentication has succeeded.
-  std::string pending_database_;
   bool proxy_header_possible_ = false;
   std::atomic<bool> logged_in_{false};
   std::atomic<bool> responded_{false};
   std::atomic<bool> evicted_{false};
-  bool admitted_ = false;  // True if the connection counts against max_connections.
 
   struct IncomingSession {
     std::unique_ptr<SessionState> state;

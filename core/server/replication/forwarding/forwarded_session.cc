@@ -10,7 +10,6 @@
 #include "core/engine/sql/parser.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/instance/server_state.h"
-#include "core/protocol/reply.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
 #include "core/server/dispatch/writer_lease.h"
@@ -71,7 +70,7 @@ ForwardedSession::Outcome ForwardedSession::Run(std::string_view payload) {
     // Any error is sent to the reader. If the statement has begun, the reader has already received
     // a kBeginReply message, and does not take this for a refusal.
     channel_.out().AbandonPacket();
-    protocol::WriteError(&channel_.out(), error.number(), error.sqlstate(), error.message());
+    channel_.WriteError(error);
   } catch (const std::exception& error) {
     log::Warning("closing the forwarded session {}: {}", session_.connection_id(), error.what());
     channel_.out().AbandonPacket();
