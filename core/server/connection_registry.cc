@@ -114,7 +114,7 @@ bool ConnectionRegistry::Kill(ConnectionId id, KillKind kind) {
   }
   const auto event = std::ranges::find(event_sessions_, id, &Session::connection_id);
   if (event == event_sessions_.end()) return false;
-  (*event)->activity().Interrupt(static_cast<int>(kind));
+  (*event)->activity().Interrupt(kind);
   return true;
 }
 

@@ -21,7 +21,6 @@
 #include "core/server/connection_registry.h"
 #include "core/server/instance.h"
 #include "core/server/logs/logged_text.h"
-#include "core/server/mysql/connection.h"
 #include "core/server/replication/blue_green/blue_green_side.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"

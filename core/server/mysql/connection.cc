@@ -267,8 +267,7 @@ void Connection::Finished() {
                                        [this](unsigned) { OnWritable(); });
     return;
   }
-  if (channel_.broken() || closing_ ||
-      session_->activity().killed() == static_cast<int>(KillKind::kConnection)) {
+  if (channel_.broken() || closing_ || session_->activity().killed() == KillKind::kConnection) {
     return Close();
   }
   FinishEviction();
@@ -292,7 +291,7 @@ void Connection::CommitDone() {
 }
 
 void Connection::Kill(KillKind kind) {
-  session_->activity().Interrupt(static_cast<int>(kind));
+  session_->activity().Interrupt(kind);
   if (kind == KillKind::kConnection && !in_transit_) channel_.Shutdown();
 }
 
@@ -394,8 +393,7 @@ void Connection::Restore() {
 void Connection::TakeOwnership() {
   in_transit_ = false;
   last_active_ms_ = server_.clock().MonotonicMillis();
-  if (closing_ || session_->activity().killed() == static_cast<int>(KillKind::kConnection))
-    return Close();
+  if (closing_ || session_->activity().killed() == KillKind::kConnection) return Close();
   ResumeReading();
 }
 

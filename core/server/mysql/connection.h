@@ -47,9 +47,7 @@ class ForwardedSession;
 class Server;
 class Session;
 struct SessionState;
-
-/// Distinguishes KILL QUERY from KILL CONNECTION. A higher value overrides a lower one.
-enum class KillKind : int { kNone = 0, kQuery = 1, kConnection = 2 };
+enum class KillKind : int;
 
 /// Lists the reasons why a client cannot be handed off during a graceful shutdown.
 enum class HandoffBlocker : uint8_t {

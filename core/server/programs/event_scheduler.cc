@@ -21,7 +21,6 @@
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/instance.h"
 #include "core/server/limits/statement_crash_context.h"
-#include "core/server/mysql/connection.h"
 #include "core/server/programs/program_cache.h"
 #include "core/server/programs/session_programs.h"
 #include "core/server/replication/blue_green/blue_green_side.h"
@@ -62,8 +61,7 @@ EventScheduler::~EventScheduler() {
     MutexLock lock(mutex_);
     stopping_ = true;
     for (Run& run : runs_) {
-      if (run.session != nullptr)
-        run.session->activity().Interrupt(static_cast<int>(KillKind::kConnection));
+      if (run.session != nullptr) run.session->activity().Interrupt(KillKind::kConnection);
     }
     wake_.NotifyAll();
   }

@@ -65,7 +65,8 @@ ProgramRun::Match ProgramRun::FindHandler(std::string_view sqlstate, uint32_t nu
 }
 
 bool ProgramRun::Handle(const SqlError& error, uint32_t resume) {
-  if (runner_.committer().outcome_unknown() || session_.activity().killed() != 0) return false;
+  if (runner_.committer().outcome_unknown() || session_.activity().killed() != KillKind::kNone)
+    return false;
   if (error.code() == ErrorCode::kQueryInterrupted || error.code() == ErrorCode::kQueryTimeout) {
     return false;
   }

@@ -47,7 +47,7 @@ Status ServiceCaller::Block(std::string_view state,
   };
   const BlockingScope blocking;
   return work({.cancelled = [&session = session_] {
-    return session.activity().killed() != 0 || session.statement().TimedOut();
+    return session.activity().killed() != KillKind::kNone || session.statement().TimedOut();
   }});
 }
 

@@ -163,7 +163,7 @@ void Session::CheckKilledOrTimedOut() {
   if (auto* progress = server_.state().worker_progress(); progress != nullptr) {
     progress->fetch_add(1, std::memory_order_relaxed);
   }
-  if (activity_.killed() != 0) throw MakeError(ErrorCode::kQueryInterrupted);
+  if (activity_.killed() != KillKind::kNone) throw MakeError(ErrorCode::kQueryInterrupted);
   if (statement_.TimedOut()) throw MakeError(ErrorCode::kQueryTimeout);
 }
 

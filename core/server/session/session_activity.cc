@@ -92,15 +92,16 @@ SessionActivity::SessionActivity(ConnectionId id, Clock& clock) : clock_(clock),
   process_.since_ms = clock.MonotonicMillis();
 }
 
-void SessionActivity::Interrupt(int kind) {
+void SessionActivity::Interrupt(KillKind kind) {
+  const int wanted = static_cast<int>(kind);
   int seen = killed_.load();
-  while (seen < kind && !killed_.compare_exchange_weak(seen, kind)) {
+  while (seen < wanted && !killed_.compare_exchange_weak(seen, wanted)) {
   }
 }
 
 void SessionActivity::ClearQueryKill() {
-  int expected = 1;  // KILL QUERY
-  killed_.compare_exchange_strong(expected, 0);
+  int expected = static_cast<int>(KillKind::kQuery);
+  killed_.compare_exchange_strong(expected, static_cast<int>(KillKind::kNone));
 }
 
 ProcessInfo SessionActivity::Describe() const {

@@ -29,6 +29,9 @@ namespace sixfold::server {
 
 class SecurityContext;
 
+/// Distinguishes KILL QUERY from KILL CONNECTION. A higher value overrides a lower one.
+enum class KillKind : int { kNone = 0, kQuery = 1, kConnection = 2 };
+
 /// Describes a session as one row of SHOW PROCESSLIST.
 struct ProcessInfo {
   uint64_t id = 0;
@@ -63,10 +66,10 @@ class SessionActivity {
 
   // Functions for any thread.
 
-  /// Asks the session to stop. `kind` is a KillKind. KILL QUERY never overrides KILL CONNECTION.
-  void Interrupt(int kind);
-  /// Returns the pending KillKind, or 0 if the session has not been killed.
-  int killed() const { return killed_.load(std::memory_order_relaxed); }
+  /// Asks the session to stop. KILL QUERY never overrides KILL CONNECTION.
+  void Interrupt(KillKind kind);
+  /// Returns the pending request, or kNone if the session has not been killed.
+  KillKind killed() const { return static_cast<KillKind>(killed_.load(std::memory_order_relaxed)); }
   /// Returns the flag behind killed(), for lock waits to poll.
   const std::atomic<int>* killed_flag() const { return &killed_; }
 

@@ -14,7 +14,6 @@
 #include "core/server/dispatch/with_catalog.h"
 #include "core/server/instance.h"
 #include "core/server/monitor/status_counters.h"
-#include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"

@@ -8,7 +8,6 @@
 #include "core/engine/types/error/error_codes.h"
 #include "core/server/handoff/session_move.h"
 #include "core/server/instance.h"
-#include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 
@@ -197,7 +196,8 @@ Status RemoteSession::SendLocalFile(std::string_view request) {
 }
 
 Status RemoteSession::CheckWait(uint64_t deadline_ms) const {
-  if (session_.activity().killed() != 0) return Unavailable("the statement was killed");
+  if (session_.activity().killed() != KillKind::kNone)
+    return Unavailable("the statement was killed");
   if (session_.clock().MonotonicMillis() < deadline_ms) return OkStatus();
   return DeadlineExceeded("the writer does not respond");
 }
@@ -208,7 +208,7 @@ Status RemoteSession::WatchStatement() {
 }
 
 Status RemoteSession::ForwardKill() {
-  const auto kind = static_cast<KillKind>(session_.activity().killed());
+  const KillKind kind = session_.activity().killed();
   if (kind == KillKind::kNone) return OkStatus();
   const bool ends_session = kind == KillKind::kConnection;
   if (!ends_session && session_.clock().MonotonicMillis() < next_kill_ms_) return OkStatus();

@@ -14,7 +14,6 @@
 #include "core/server/dispatch/statements.h"
 #include "core/server/handoff/session_move.h"
 #include "core/server/instance.h"
-#include "core/server/mysql/connection.h"
 #include "core/server/programs/session_programs.h"
 #include "core/server/replication/forwarding/forwarding_steps.h"
 #include "core/server/replication/multi_writer/coordinator_route.h"

@@ -7,9 +7,9 @@
 #include "core/engine/types/error/sql_error.h"
 #include "core/server/connection_registry.h"
 #include "core/server/instance.h"
-#include "core/server/mysql/connection.h"
 #include "core/server/replication/replica/applier_session.h"
 #include "core/server/server.h"
+#include "core/server/session/session_activity.h"
 #include "core/server/variables/variable_ids.h"
 
 namespace sixfold::server {
@@ -108,7 +108,8 @@ bool Applier::Step(Transactions queued) {
     if (lost_position_)
       log::Warning("replication applier: the outcome of a commit is unknown; restarting");
     // A KILL is not a failure of the transaction, so nobody should be led to skip it.
-    if (lost_position_ || stop_.raised() || session.session().activity().killed() != 0)
+    if (lost_position_ || stop_.raised() ||
+        session.session().activity().killed() != KillKind::kNone)
       return false;
     group_limit_ = std::max<size_t>(current, 1);
     return current > 0 || Retries(error, first);
@@ -193,8 +194,7 @@ bool Applier::Retries(const SqlError& error, const SourceTransaction& transactio
 
 bool Applier::WasKilled() const {
   const auto is_killed = [](const std::unique_ptr<ApplierSession>& session) {
-    return session != nullptr &&
-           session->session().activity().killed() == static_cast<int>(KillKind::kConnection);
+    return session != nullptr && session->session().activity().killed() == KillKind::kConnection;
   };
   return is_killed(shared_session_) ||
          std::ranges::any_of(temporary_table_sessions_,

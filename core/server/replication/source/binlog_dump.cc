@@ -154,7 +154,8 @@ std::optional<uint64_t> BinlogDump::Continue(OutputBuffer* out) {
 }
 
 BinlogDump::Progress BinlogDump::ReadPortion(OutputBuffer* out) {
-  if (session_.activity().killed() != 0) throw MakeError(ErrorCode::kQueryInterrupted);
+  if (session_.activity().killed() != KillKind::kNone)
+    throw MakeError(ErrorCode::kQueryInterrupted);
   const size_t start = out->position();
   Progress progress = Progress::kAtEnd;
   if (!cursor_ || session_.server().instance().Progress().applied != read_to_) {
