@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/engine/catalog/builtin_roles.h"
-#include "core/engine/types/text/charset.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::catalog {
 namespace {
@@ -245,7 +245,7 @@ AccountSet::AccountSet(std::vector<Account> accounts) : accounts_(std::move(acco
 
 const Account* AccountSet::Find(std::string_view user, std::string_view host) const {
   for (const Account& account : accounts_) {
-    if (account.user == user && types::EqualsIgnoreAsciiCase(account.host, host)) return &account;
+    if (account.user == user && EqualNames(account.host, host)) return &account;
   }
   return FindBuiltinRole(user, host);
 }
@@ -307,8 +307,7 @@ bool AccountSet::Has(const Account& account, const std::vector<AccountName>& rol
     if (grant == a.tables.end()) return false;
     if (grant->second.privileges.Has(privilege)) return true;
     for (const auto& [name, set] : grant->second.columns) {
-      if (!column.empty() && set.Has(privilege) && types::EqualsIgnoreAsciiCase(name, column))
-        return true;
+      if (!column.empty() && set.Has(privilege) && EqualNames(name, column)) return true;
     }
     return false;
   });

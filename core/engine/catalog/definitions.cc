@@ -2,12 +2,11 @@
 
 #include <algorithm>
 
+#include "core/engine/types/names.h"
 #include "core/engine/types/sql_mode.h"
 
 namespace sixfold::catalog {
 namespace {
-
-char AsciiLower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; }
 
 void AppendQuoted(std::string_view text, char quote, std::string* out) {
   out->push_back(quote);
@@ -57,14 +56,6 @@ std::string RoutineDef::CreateText() const {
   return text.append(body);
 }
 
-bool SameName(std::string_view a, std::string_view b) {
-  if (a.size() != b.size()) return false;
-  for (size_t i = 0; i < a.size(); ++i) {
-    if (AsciiLower(a[i]) != AsciiLower(b[i])) return false;
-  }
-  return true;
-}
-
 const ColumnDef* TableDef::FindColumn(std::string_view column) const {
   const int i = ColumnOrdinal(column);
   return i < 0 ? nullptr : &columns[i];
@@ -72,14 +63,14 @@ const ColumnDef* TableDef::FindColumn(std::string_view column) const {
 
 int TableDef::ColumnOrdinal(std::string_view column) const {
   for (size_t i = 0; i < columns.size(); ++i) {
-    if (!columns[i].hidden && SameName(columns[i].name, column)) return static_cast<int>(i);
+    if (!columns[i].hidden && EqualNames(columns[i].name, column)) return static_cast<int>(i);
   }
   return -1;
 }
 
 const IndexDef* TableDef::FindIndex(std::string_view index) const {
   for (const IndexDef& def : indexes) {
-    if (!def.name.empty() && SameName(def.name, index)) return &def;
+    if (!def.name.empty() && EqualNames(def.name, index)) return &def;
   }
   return nullptr;
 }

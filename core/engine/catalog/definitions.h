@@ -19,10 +19,6 @@
 
 namespace sixfold::catalog {
 
-/// Returns true if two column, index or constraint names are equal, ignoring the case of ASCII
-/// letters.
-bool SameName(std::string_view a, std::string_view b);
-
 /// The definition of a table column.
 struct ColumnDef {
   std::string name;

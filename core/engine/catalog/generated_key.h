@@ -3,6 +3,7 @@
 #pragma once
 
 #include "core/engine/catalog/definitions.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::catalog {
 
@@ -12,7 +13,7 @@ inline bool HasGeneratedPrimaryKey(const TableDef& table) {
   if (table.implicit_row_id || table.columns.empty() || table.indexes.empty()) return false;
   const ColumnDef& first = table.columns[0];
   return first.invisible && first.auto_increment && first.type.id == types::TypeId::kBigInt &&
-         first.type.is_unsigned && SameName(first.name, "my_row_id") &&
+         first.type.is_unsigned && EqualNames(first.name, "my_row_id") &&
          table.indexes[0].kind == IndexKind::kPrimary && table.indexes[0].parts[0].column == 0;
 }
 

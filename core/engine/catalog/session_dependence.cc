@@ -4,6 +4,7 @@
 
 #include "core/base/arena.h"
 #include "core/engine/sql/lexer.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::catalog {
 
@@ -21,7 +22,7 @@ bool DependsOnSession(const TableDef& table, std::string_view expression) {
     const ColumnDef* column = table.FindColumn(name);
     if (column != nullptr && column->type.id == types::TypeId::kTimestamp) return true;
     if (!is_quoted && std::ranges::any_of(kFunctions, [&](std::string_view function) {
-          return SameName(function, name);
+          return EqualNames(function, name);
         }))
       return true;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/engine/catalog/definitions.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::catalog {
 namespace {
@@ -29,7 +30,7 @@ std::span<const StorageEngine> StorageEngines() { return kEngines; }
 
 const StorageEngine* FindStorageEngine(std::string_view name) {
   const auto found = std::find_if(std::begin(kEngines), std::end(kEngines), [&](const auto& e) {
-    return SameName(e.name, name) || (!e.synonym.empty() && SameName(e.synonym, name));
+    return EqualNames(e.name, name) || (!e.synonym.empty() && EqualNames(e.synonym, name));
   });
   return found == std::end(kEngines) ? nullptr : found;
 }

@@ -4,6 +4,7 @@
 
 #include "core/engine/replication/row_placement.h"
 #include "core/engine/sql/token_editor.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::replication {
 namespace {
@@ -65,7 +66,7 @@ std::string_view UnrepeatableDefaultFunction(const sql::ColumnDefinition& column
   for (size_t i = 0; i < tokens.size(); ++i) {
     if (!tokens.Is(i + 1, "(")) continue;
     for (const std::string_view function : kUnsafeFunctions)
-      if (catalog::SameName(tokens.Unquoted(i), function)) return function;
+      if (EqualNames(tokens.Unquoted(i), function)) return function;
   }
   return {};
 }

@@ -6,14 +6,15 @@
 
 #include "core/engine/sql/ast/ddl.h"
 #include "core/engine/sql/printer.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/sql_mode.h"
 
 namespace sixfold::replication {
 namespace {
 
 bool HasNamed(const auto& objects, std::string_view name) {
-  return std::ranges::any_of(
-      objects, [&](const auto& object) { return catalog::SameName(object.name, name); });
+  return std::ranges::any_of(objects,
+                             [&](const auto& object) { return EqualNames(object.name, name); });
 }
 
 /// The functions take ranges [first, end) of tokens.
@@ -170,7 +171,7 @@ class MariaDbTranslator {
     const std::string expression = fmt::format(
         "json_valid({})", sql::PrintIdentifier(tokens_.Unquoted(name + ConditionSize(name))));
     for (const catalog::CheckDef& check : table_->checks) {
-      if (!catalog::SameName(check.expression, expression)) continue;
+      if (!EqualNames(check.expression, expression)) continue;
       tokens_.Surround(
           first, end - 1, fmt::format("DROP CHECK {}, ", sql::PrintIdentifier(check.name)),
           renames ? fmt::format(", ADD CHECK (json_valid({}))", tokens_.Text(end - 1)) : "");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/collation.h"
 
 namespace sixfold::replication {
@@ -48,10 +49,9 @@ bool PartitionsCanDiffer(const catalog::TableDef& table, const sql::List<std::st
   if (names.empty()) return false;
   const catalog::Partitioning& partitioning = table.partitioning;
   const auto is_whole_partition = [&](std::string_view name) {
-    return std::ranges::any_of(partitioning.partitions,
-                               [&](const catalog::PartitionDef& partition) {
-                                 return catalog::SameName(partition.name, name);
-                               });
+    return std::ranges::any_of(
+        partitioning.partitions,
+        [&](const catalog::PartitionDef& partition) { return EqualNames(partition.name, name); });
   };
   return PlacesRowsDifferently(table, partitioning.by) ||
          (!std::ranges::all_of(names, is_whole_partition) &&

@@ -1,6 +1,6 @@
 #include "core/engine/types/sql_mode.h"
 
-#include "core/engine/types/text/charset.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::types {
 namespace {
@@ -56,10 +56,10 @@ std::optional<uint64_t> ParseSqlMode(std::string_view text, std::string* bad) {
   while (!text.empty()) {
     const std::string_view name = text.substr(0, text.find(','));
     text.remove_prefix(std::min(text.size(), name.size() + 1));
-    if (name.empty() || EqualsIgnoreAsciiCase(name, kObsoleteMode)) continue;
+    if (name.empty() || EqualNames(name, kObsoleteMode)) continue;
     uint64_t bit = 0;
     for (const ModeName& known : kModeNames) {
-      if (EqualsIgnoreAsciiCase(name, known.name)) bit = known.bit;
+      if (EqualNames(name, known.name)) bit = known.bit;
     }
     if (bit == 0) {
       if (bad != nullptr) *bad = name;
@@ -73,7 +73,7 @@ std::optional<uint64_t> ParseSqlMode(std::string_view text, std::string* bad) {
 bool ContainsObsoleteSqlMode(std::string_view text) {
   while (!text.empty()) {
     const std::string_view name = text.substr(0, text.find(','));
-    if (EqualsIgnoreAsciiCase(name, kObsoleteMode)) return true;
+    if (EqualNames(name, kObsoleteMode)) return true;
     text.remove_prefix(std::min(text.size(), name.size() + 1));
   }
   return false;

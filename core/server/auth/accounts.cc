@@ -14,7 +14,6 @@
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/names.h"
-#include "core/engine/types/text/charset.h"
 #include "core/protocol/constants.h"
 #include "core/protocol/password.h"
 #include "core/protocol/tls_session.h"
@@ -375,7 +374,7 @@ bool Accounts::CanSeeViewDefinition(Session& session, const catalog::ViewDef& vi
 
 void Accounts::RequireVirtualTableReadable(Session& session, std::string_view schema,
                                            std::string_view table) {
-  if (types::EqualsIgnoreAsciiCase(schema, "information_schema")) {
+  if (EqualNames(schema, "information_schema")) {
     if (table.starts_with("INNODB_") || table == "FILES")
       RequireGlobal(session, Privilege::kProcess);
     return;
@@ -439,7 +438,7 @@ void Accounts::Require(Session& session, std::string_view name, std::string_view
   if (IsVirtualSchema(schema)) {
     if (*privilege == Privilege::kSelect)
       return RequireVirtualTableReadable(session, schema, table);
-    if (table.empty() || types::EqualsIgnoreAsciiCase(schema, "information_schema"))
+    if (table.empty() || EqualNames(schema, "information_schema"))
       throw MakeError(ErrorCode::kDbaccessDeniedError, account.user, account.host, schema);
     DenyOnTable(session, catalog::PrivilegeName(*privilege), table);
   }

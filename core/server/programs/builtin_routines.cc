@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "core/engine/types/names.h"
 #include "core/engine/types/sql_mode.h"
 #include "core/server/replication/replica/replica_statements.h"
 
@@ -80,7 +81,7 @@ catalog::RoutinePtr FindBuiltinRoutine(std::string_view schema, catalog::Routine
   static const std::vector<catalog::RoutinePtr> kRds = MakeRdsProcedures();
   for (const catalog::RoutinePtr& routine :
        schema == "mysql" ? std::span(kRds) : ListBuiltinRoutines(schema)) {
-    if (routine->type == type && catalog::SameName(routine->name, name)) return routine;
+    if (routine->type == type && EqualNames(routine->name, name)) return routine;
   }
   return nullptr;
 }

@@ -5,6 +5,7 @@
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/collation.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
@@ -23,10 +24,6 @@ namespace sixfold::server {
 namespace {
 
 using sql::Statement;
-
-bool EqualsIgnoringCase(std::string_view a, std::string_view b) {
-  return types::EqualsIgnoreAsciiCase(a, b);
-}
 
 }  // namespace
 
@@ -58,7 +55,7 @@ exec::StatementResult Savepoints(StatementContext& context, const Statement& tre
 AccessibleSchema RequireAccessibleSchema(Session& session, std::string_view schema) {
   if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
   for (std::string_view virtual_schema : {"information_schema", "performance_schema"}) {
-    if (EqualsIgnoringCase(schema, virtual_schema)) {
+    if (EqualNames(schema, virtual_schema)) {
       return {std::string(virtual_schema), &types::kUtf8mb3Collation};
     }
   }

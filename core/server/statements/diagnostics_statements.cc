@@ -2,6 +2,7 @@
 #include "core/engine/sql/printer.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/sql_mode.h"
 #include "core/engine/types/text/collation.h"
 #include "core/engine/types/text/message_text.h"
@@ -15,8 +16,6 @@
 
 namespace sixfold::server {
 namespace {
-
-bool NameIs(std::string_view a, std::string_view b) { return types::EqualsIgnoreAsciiCase(a, b); }
 
 /// Puts a value into a user variable or a variable of the running program.
 void Store(StatementContext& context, const sql::Expression& target, const types::Value& value,
@@ -48,23 +47,23 @@ void StoreNumber(StatementContext& context, const sql::Expression& target, int64
 std::string_view SignalledItem(const types::Condition& condition, std::string_view name) {
   if (condition.items == nullptr) return {};
   for (const auto& [item, value] : *condition.items) {
-    if (NameIs(item, name)) return value;
+    if (EqualNames(item, name)) return value;
   }
   return {};
 }
 
 void StoreItem(StatementContext& context, const sql::DiagnosticsItem& item,
                const types::Condition& condition) {
-  if (NameIs(item.name, "MYSQL_ERRNO")) {
+  if (EqualNames(item.name, "MYSQL_ERRNO")) {
     return StoreNumber(context, *item.target, static_cast<int64_t>(condition.code));
   }
   std::string text(SignalledItem(condition, item.name));
-  if (NameIs(item.name, "RETURNED_SQLSTATE")) {
+  if (EqualNames(item.name, "RETURNED_SQLSTATE")) {
     text = condition.sqlstate;
-  } else if (NameIs(item.name, "MESSAGE_TEXT")) {
+  } else if (EqualNames(item.name, "MESSAGE_TEXT")) {
     text = types::WellFormedMessage(condition.message);
   } else if (text.empty() &&
-             (NameIs(item.name, "CLASS_ORIGIN") || NameIs(item.name, "SUBCLASS_ORIGIN"))) {
+             (EqualNames(item.name, "CLASS_ORIGIN") || EqualNames(item.name, "SUBCLASS_ORIGIN"))) {
     text = "ISO 9075";
   }
   StoreText(context, *item.target, text);
@@ -82,7 +81,7 @@ exec::StatementResult GetDiagnostics(StatementContext& context,
       statement.stacked ? handled->conditions : context.session.diagnostics().conditions();
   if (statement.condition == nullptr) {
     for (const sql::DiagnosticsItem& item : statement.items) {
-      const bool number = NameIs(item.name, "NUMBER");
+      const bool number = EqualNames(item.name, "NUMBER");
       StoreNumber(context, *item.target,
                   number ? static_cast<int64_t>(conditions.size()) : context.session.row_count());
     }
@@ -111,7 +110,7 @@ constexpr size_t kMaxItemCharacters = 64;
 /// and is otherwise truncated with a warning.
 std::string ItemText(Session& session, std::string_view name, std::string text) {
   const size_t max_characters =
-      NameIs(name, "MESSAGE_TEXT") ? kMaxMessageCharacters : kMaxItemCharacters;
+      EqualNames(name, "MESSAGE_TEXT") ? kMaxMessageCharacters : kMaxItemCharacters;
   if (types::CharLength(types::kUtf8mb4Charset, text) <= max_characters) return text;
   if ((session.sql_mode() & types::kSqlModeStrict) != 0) {
     throw MakeError(ErrorCode::kCondItemTooLong, name);
@@ -144,16 +143,16 @@ SqlError WithItems(StatementContext& context, const sql::SignalStatement& statem
   for (const sql::SignalItem& item : statement.items) {
     const ConstantValue value = EvaluateExpression(context.runner, *item.value, context.text);
     if (value.is_null()) throw MakeError(ErrorCode::kWrongValueForVar, item.name, "NULL");
-    if (NameIs(item.name, "MESSAGE_TEXT")) {
+    if (EqualNames(item.name, "MESSAGE_TEXT")) {
       message = ItemText(context.session, item.name, value.AsText());
-    } else if (NameIs(item.name, "MYSQL_ERRNO")) {
+    } else if (EqualNames(item.name, "MYSQL_ERRNO")) {
       const uint64_t number = value.AsUint();
       if (number == 0 || number > UINT16_MAX) {
         throw MakeError(ErrorCode::kWrongValueForVar, item.name, value.AsText());
       }
       code = static_cast<ErrorCode>(number);
     } else {
-      std::erase_if(items, [&](const auto& other) { return NameIs(other.first, item.name); });
+      std::erase_if(items, [&](const auto& other) { return EqualNames(other.first, item.name); });
       items.emplace_back(item.name, ItemText(context.session, item.name, value.AsText()));
     }
   }

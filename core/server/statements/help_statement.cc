@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/charset.h"
 #include "core/engine/types/text/collation.h"
 #include "core/server/dispatch/result_rows.h"
@@ -11,12 +12,6 @@
 
 namespace sixfold::server {
 namespace {
-
-std::string UpperCased(std::string_view text) {
-  std::string upper(text);
-  for (char& c : upper) c = static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
-  return upper;
-}
 
 /// Returns true if `text` matches `pattern`, in which '%' and '_' are wildcards as in LIKE.
 bool IsLike(std::string_view text, std::string_view pattern) {
@@ -45,7 +40,7 @@ exec::StatementResult ShowContents(StatementContext& context) {
 }  // namespace
 
 exec::StatementResult Help(StatementContext& context, const sql::HelpStatement& statement) {
-  const std::string topic_pattern = UpperCased(statement.topic);
+  const std::string topic_pattern = UpperName(statement.topic);
   if (topic_pattern == "CONTENTS") return ShowContents(context);
   std::vector<const HelpTopic*> found;
   for (const HelpTopic& topic : HelpTopics()) {
@@ -58,7 +53,7 @@ exec::StatementResult Help(StatementContext& context, const sql::HelpStatement& 
   }
   if (found.empty()) {
     for (const HelpTopic& topic : HelpTopics()) {
-      if (IsLike(UpperCased(topic.category), topic_pattern))
+      if (IsLike(UpperName(topic.category), topic_pattern))
         return ShowCategory(context, topic.category);
     }
   }

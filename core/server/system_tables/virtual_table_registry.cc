@@ -311,8 +311,7 @@ bool VirtualHints::Reads(std::string_view column) const {
 }
 
 bool IsVirtualSchema(std::string_view schema) {
-  return types::EqualsIgnoreAsciiCase(schema, "information_schema") ||
-         types::EqualsIgnoreAsciiCase(schema, "performance_schema");
+  return EqualNames(schema, "information_schema") || EqualNames(schema, "performance_schema");
 }
 
 std::unique_ptr<plan::VirtualTables> MakeVirtualTables(const TableNameCase& names) {

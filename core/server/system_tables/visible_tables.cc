@@ -4,6 +4,7 @@
 #include "core/engine/exec/statement.h"
 #include "core/engine/sql/parser.h"
 #include "core/engine/sql/printer.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::server {
 
@@ -15,7 +16,7 @@ std::vector<std::string> SchemaNames(Session& session, std::string_view wanted) 
     return session.server().accounts().CanSeeSchema(session, schema);
   };
   for (const std::string_view schema : {"information_schema", "performance_schema"}) {
-    if (wanted.empty() || types::EqualsIgnoreAsciiCase(wanted, schema)) names.emplace_back(schema);
+    if (wanted.empty() || EqualNames(wanted, schema)) names.emplace_back(schema);
   }
   if (!wanted.empty()) {
     if (!names.empty()) return names;

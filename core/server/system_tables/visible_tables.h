@@ -10,6 +10,7 @@
 #include "core/engine/plan/virtual_table.h"
 #include "core/engine/txn/catalog/catalog_view.h"
 #include "core/engine/txn/transaction.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/collation.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/server.h"
@@ -56,7 +57,7 @@ void ForEachTable(Session& session, const NameFilter& schemas, const NameFilter&
     const bool all_virtual = IsVirtualSchema(schema);
     for (const plan::VirtualTable* table : session.server().virtual_tables().List(schema)) {
       const catalog::TableDef& definition = *table->definition();
-      if (!wanted_table.empty() && !types::EqualsIgnoreAsciiCase(wanted_table, definition.name)) {
+      if (!wanted_table.empty() && !EqualNames(wanted_table, definition.name)) {
         continue;
       }
       // The virtual tables of `mysql` and `sys` share their schema with stored tables, and are

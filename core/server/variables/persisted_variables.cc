@@ -7,6 +7,7 @@
 #include "core/base/log.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/collation.h"
 #include "core/server/instance.h"
 #include "core/server/session/session.h"
@@ -133,7 +134,7 @@ void PersistedVariables::Reset(Session& session, std::string_view name, bool if_
   auto all = txn::ReadPersistedVariables(manager);
   if (!name.empty()) {
     std::erase_if(all, [name](const txn::PersistedVariable& variable) {
-      return !types::EqualsIgnoreAsciiCase(variable.name, name);
+      return !EqualNames(variable.name, name);
     });
     if (all.empty()) {
       if (!if_exists) throw MakeError(ErrorCode::kVarDoesNotExist, name);

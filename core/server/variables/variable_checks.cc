@@ -16,6 +16,7 @@
 #include "core/engine/txn/binlog/binary_log.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/temporal/locale.h"
 #include "core/engine/types/temporal/time_zone.h"
 #include "core/engine/types/text/collation.h"
@@ -156,7 +157,7 @@ void CheckTimeZone(const VariableDef& def, VariableValue* value) {
     throw MakeError(ErrorCode::kUnknownTimeZone, value->text);
   }
   if (!offset.empty()) value->text = offset;
-  if (types::EqualsIgnoreAsciiCase(value->text, "SYSTEM")) value->text = "SYSTEM";
+  if (EqualNames(value->text, "SYSTEM")) value->text = "SYSTEM";
 }
 
 /// ft_boolean_syntax must be 14 non-alphanumeric ASCII characters, with a space as the first or

@@ -11,8 +11,6 @@
 namespace sixfold::server {
 namespace {
 
-char LowerAscii(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
 using VariableIndexes = absl::flat_hash_map<std::string_view, VariableIndex>;
 
 VariableIndexes IndexVariablesByName() {
@@ -20,11 +18,6 @@ VariableIndexes IndexVariablesByName() {
   for (const VariableDef& def : AllVariables())
     indexes.emplace(def.name, static_cast<VariableIndex>(indexes.size()));
   return indexes;
-}
-
-bool SameName(std::string_view a, std::string_view b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                    [](char x, char y) { return LowerAscii(x) == LowerAscii(y); });
 }
 
 std::vector<std::string_view> SplitNames(std::string_view list) {
@@ -41,7 +34,7 @@ std::vector<std::string_view> SplitNames(std::string_view list) {
 int NameIndex(std::string_view list, std::string_view name) {
   const auto names = SplitNames(list);
   for (size_t i = 0; i < names.size(); ++i) {
-    if (SameName(names[i], name)) return static_cast<int>(i);
+    if (EqualNames(names[i], name)) return static_cast<int>(i);
   }
   return -1;
 }
@@ -161,8 +154,8 @@ bool ParseVariable(const VariableDef& def, std::string_view text, VariableValue*
   *value = {};
   switch (def.type) {
     case VariableType::kBool:
-      value->integer = SameName(text, "ON");
-      return value->integer != 0 || SameName(text, "OFF");
+      value->integer = EqualNames(text, "ON");
+      return value->integer != 0 || EqualNames(text, "OFF");
     case VariableType::kInt:
       return ParseNumber(text, &value->integer);
     case VariableType::kUint: {
@@ -195,22 +188,22 @@ bool ChangeFlags(const VariableDef& def, std::string_view text, VariableValue* v
   for (const std::string_view item : SplitNames(text)) {
     const size_t equals = item.find('=');
     if (equals == std::string_view::npos) {
-      if (!SameName(item, "default")) return false;
+      if (!EqualNames(item, "default")) return false;
       bits = defaults();
       continue;
     }
     const std::string_view name = item.substr(0, equals), state = item.substr(equals + 1);
-    const bool to_default = SameName(state, "default");
-    if (!to_default && !SameName(state, "on") && !SameName(state, "off")) return false;
+    const bool to_default = EqualNames(state, "default");
+    if (!to_default && !EqualNames(state, "on") && !EqualNames(state, "off")) return false;
     const int index = NameIndex(def.values, name);
     if (index < 0) {
       // MySQL 8.4 has one more flag, which could have no effect here either.
-      if (NameIndex(kMariadbSwitches, name) < 0 && !SameName(name, "hash_set_operations"))
+      if (NameIndex(kMariadbSwitches, name) < 0 && !EqualNames(name, "hash_set_operations"))
         return false;
       continue;
     }
     const uint64_t bit = uint64_t{1} << index;
-    const bool on = to_default ? (defaults() & bit) != 0 : SameName(state, "on");
+    const bool on = to_default ? (defaults() & bit) != 0 : EqualNames(state, "on");
     bits = on ? bits | bit : bits & ~bit;
   }
   value->integer = static_cast<int64_t>(bits);

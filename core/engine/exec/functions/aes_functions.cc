@@ -12,7 +12,7 @@
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
-#include "core/engine/types/text/charset.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::exec {
 namespace {
@@ -109,9 +109,9 @@ bool MakeKey(const FunctionCall& call, EvalContext& context, string_view passwor
   if (!BytesArg(call, 3, context, &name)) return false;
   if (call.args().size() > 4 && !BytesArg(call, 4, context, &salt)) return false;
   if (call.args().size() > 5 && !BytesArg(call, 5, context, &last)) return false;
-  if (types::EqualsIgnoreAsciiCase(name, "hkdf")) {
+  if (EqualNames(name, "hkdf")) {
     *key = HkdfKey(password, salt, last, key_bytes);
-  } else if (types::EqualsIgnoreAsciiCase(name, "pbkdf2_hmac")) {
+  } else if (EqualNames(name, "pbkdf2_hmac")) {
     *key = Pbkdf2Key(password, salt, last, key_bytes);
   } else {
     throw MakeError(ErrorCode::kAesInvalidKdfName);

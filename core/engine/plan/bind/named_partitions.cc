@@ -5,6 +5,7 @@
 
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::plan {
 
@@ -18,8 +19,7 @@ std::vector<uint32_t> StoresOf(const catalog::TableDef& table,
     for (uint32_t i = 0; i < partitioning.store_count(); ++i) {
       const catalog::PartitionDef& of =
           partitioning.partitions[i / partitioning.stores_per_partition()];
-      if (!catalog::SameName(of.name, name) &&
-          !catalog::SameName(partitioning.store(i).name, name)) {
+      if (!EqualNames(of.name, name) && !EqualNames(partitioning.store(i).name, name)) {
         continue;
       }
       stores.insert(i);

@@ -9,6 +9,7 @@
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::txn {
 namespace {
@@ -166,8 +167,7 @@ WriteResult MergeWriter::Insert(std::span<const Value> row, Arena* arena) {
   // Report the duplicate under the MERGE table's index of the same name. Its index 0 is the row id.
   const std::string& name = underlying_[into]->indexes[result.duplicate_index].name;
   for (size_t i = 1; i < table_->indexes.size(); ++i) {
-    if (catalog::SameName(table_->indexes[i].name, name))
-      result.duplicate_index = static_cast<int>(i);
+    if (EqualNames(table_->indexes[i].name, name)) result.duplicate_index = static_cast<int>(i);
   }
   const uint64_t id =
       result.existing_row_id.is_null() ? 0 : result.existing_row_id.uint_value() & kRowMask;

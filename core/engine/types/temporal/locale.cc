@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "core/engine/types/text/charset.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::types {
 namespace {
@@ -377,9 +377,8 @@ constexpr NumberStyleEntry kNumberStyles[] = {
 std::span<const Locale> Locales() { return kLocales; }
 
 const Locale* FindLocale(std::string_view name) {
-  const auto found =
-      std::find_if(std::begin(kLocales), std::end(kLocales),
-                   [name](const Locale& l) { return EqualsIgnoreAsciiCase(l.name, name); });
+  const auto found = std::find_if(std::begin(kLocales), std::end(kLocales),
+                                  [name](const Locale& l) { return EqualNames(l.name, name); });
   return found == std::end(kLocales) ? nullptr : found;
 }
 

@@ -8,7 +8,7 @@
 #include <optional>
 
 #include "core/base/mutex.h"
-#include "core/engine/types/text/charset.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::types {
 namespace {
@@ -79,7 +79,7 @@ std::string FindInstalledZoneName(std::string_view name) {
     std::error_code ignored;
     std::string match;
     for (const auto& entry : std::filesystem::directory_iterator(root / found, ignored)) {
-      if (EqualsIgnoreAsciiCase(entry.path().filename().string(), part.string()))
+      if (EqualNames(entry.path().filename().string(), part.string()))
         match = entry.path().filename().string();
     }
     if (match.empty()) return "";
@@ -111,7 +111,7 @@ const TimeZone* FindOrLoadZone(std::string_view name) {
   MutexLock lock(cache.mutex);
   if (const auto found = cache.zones.find(name); found != cache.zones.end())
     return found->second.get();
-  const std::string key = EqualsIgnoreAsciiCase(name, "SYSTEM") ? "SYSTEM" : std::string(name);
+  const std::string key = EqualNames(name, "SYSTEM") ? "SYSTEM" : std::string(name);
   std::unique_ptr<TimeZone> zone = MakeZone(key);
   if (zone == nullptr) return nullptr;
   return cache.zones.emplace(std::string(name), std::move(zone)).first->second.get();

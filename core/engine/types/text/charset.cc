@@ -12,6 +12,7 @@
 #include <mutex>
 
 #include "core/base/check.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/charset_table.h"
 #include "core/engine/types/text/eight_bit.h"
 #include "core/engine/types/text/multibyte.h"
@@ -196,19 +197,10 @@ char MapAsciiCase(char c, CaseMapping mapping) {
 constinit const Charset& kUtf8mb4Charset = *CharsetNamed("utf8mb4");
 constinit const Charset& kBinaryCharset = *CharsetNamed("binary");
 
-bool EqualsIgnoreAsciiCase(std::string_view a, std::string_view b) {
-  if (a.size() != b.size()) return false;
-  for (size_t i = 0; i < a.size(); ++i) {
-    if (MapAsciiCase(a[i], CaseMapping::kLower) != MapAsciiCase(b[i], CaseMapping::kLower))
-      return false;
-  }
-  return true;
-}
-
 const Charset* FindCharset(std::string_view name) {
-  if (EqualsIgnoreAsciiCase(name, "utf8")) name = "utf8mb3";
+  if (EqualNames(name, "utf8")) name = "utf8mb3";
   for (const Charset& charset : kCharsets) {
-    if (EqualsIgnoreAsciiCase(name, charset.name)) return &charset;
+    if (EqualNames(name, charset.name)) return &charset;
   }
   return nullptr;
 }

@@ -92,7 +92,4 @@ void MapCase(const Charset& charset, std::string_view text, CaseMapping mapping,
 /// Returns `text` without trailing spaces. A space is `mbminlen` bytes long.
 std::string_view TrimTrailingSpaces(const Charset& charset, std::string_view text);
 
-/// Returns true if the strings are equal apart from the case of ASCII letters.
-bool EqualsIgnoreAsciiCase(std::string_view a, std::string_view b);
-
 }  // namespace sixfold::types

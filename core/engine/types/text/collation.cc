@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "core/base/check.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/charset_table.h"
 #include "core/engine/types/text/collation_ops.h"
 
@@ -366,12 +367,12 @@ bool Collation::SameChar(uint32_t a, uint32_t b) const { return ops->same_char(*
 
 const Collation* FindCollation(std::string_view name) {
   std::string with_new_prefix;
-  if (name.size() > 5 && EqualsIgnoreAsciiCase(name.substr(0, 5), "utf8_")) {
+  if (name.size() > 5 && EqualNames(name.substr(0, 5), "utf8_")) {
     with_new_prefix = "utf8mb3_" + std::string(name.substr(5));
     name = with_new_prefix;
   }
   for (const Collation& collation : kCollations) {
-    if (EqualsIgnoreAsciiCase(name, collation.name)) return &collation;
+    if (EqualNames(name, collation.name)) return &collation;
   }
   return nullptr;
 }

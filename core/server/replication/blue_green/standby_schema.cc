@@ -16,6 +16,7 @@
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/metadata.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/sql_mode.h"
 #include "core/engine/types/text/charset.h"
 #include "core/engine/types/text/collation.h"
@@ -38,7 +39,7 @@ bool AlterationChangesRows(const sql::AlterItem* item) {
                                            kExchangePartition};
   const bool changes_engine =
       item->action == kOption && item->option.kind == sql::TableOptionKind::kEngine &&
-      !catalog::SameName(item->option.text, "InnoDB");  // BLACKHOLE would discard the rows.
+      !EqualNames(item->option.text, "InnoDB");  // BLACKHOLE would discard the rows.
   return changes_engine || std::ranges::count(kActions, item->action) != 0;
 }
 
@@ -81,7 +82,7 @@ bool TypeHoldsEveryValue(const types::DataType& from, const types::DataType& to)
 /// Returns the name that a column has after a statement.
 std::string_view AlteredColumnName(const sql::AlterTableStatement& alter, std::string_view name) {
   for (const sql::AlterItem* item : alter.items) {
-    if (!catalog::SameName(item->old_name, name)) continue;
+    if (!EqualNames(item->old_name, name)) continue;
     if (item->action == sql::AlterAction::kChangeColumn) return item->column->name;
     if (item->action == sql::AlterAction::kRenameColumn) return item->new_name;
   }

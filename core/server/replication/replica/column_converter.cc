@@ -8,6 +8,7 @@
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/json/json_view.h"
 #include "core/engine/types/metadata.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/set_value.h"
 #include "core/engine/types/sql_mode.h"
 #include "core/engine/types/store.h"
@@ -123,7 +124,7 @@ ColumnConverter::ColumnConverter(const binlog::SourceColumn& source,
       column_(table.columns[ordinal]),
       ordinal_(ordinal),
       foreign_collation_(ForeignCollation(details, column_.type)) {
-  if (!details.name.empty() && !catalog::SameName(details.name, column_.name)) {
+  if (!details.name.empty() && !EqualNames(details.name, column_.name)) {
     throw MakeError(ErrorCode::kReplicaFatalError,
                     fmt::format("column {} is '{}' on the source and '{}' on the replica; give "
                                 "both tables the same columns in the same order",

@@ -12,6 +12,7 @@
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/sql_mode.h"
 #include "core/engine/types/temporal/temporal.h"
 #include "core/engine/types/text/collation.h"
@@ -84,8 +85,8 @@ void RequireSameEngine(Session& session, const binlog::SourceDialect& dialect,
   if (option.kind != sql::TableOptionKind::kEngine ||
       (session.sql_mode() & types::kSqlModeNoEngineSubstitution) != 0)
     return;
-  if (catalog::SameName(option.text, "BLACKHOLE") ||
-      catalog::SameName(option.text, dialect.is_mariadb ? "ARCHIVE" : "Aria"))
+  if (EqualNames(option.text, "BLACKHOLE") ||
+      EqualNames(option.text, dialect.is_mariadb ? "ARCHIVE" : "Aria"))
     ThrowDivergentStatement(
         fmt::format("the source may have substituted another engine for {}, because the SQL mode "
                     "lacks NO_ENGINE_SUBSTITUTION",

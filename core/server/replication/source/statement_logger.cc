@@ -104,7 +104,7 @@ void EvaluateSchedule(Session& session, const sql::EventStatement& statement,
   const FullName name =
       ResolvedName(session, statement.rename ? statement.new_name : statement.name);
   for (const catalog::EventPtr& event : session.transaction().catalog().ListEvents(name.first)) {
-    if (catalog::SameName(event->name, name.second))
+    if (EqualNames(event->name, name.second))
       tokens->Replace(tokens->Find("ON", 0), end, ScheduleClause(*event));
   }
 }

@@ -14,6 +14,7 @@
 #include "core/engine/txn/lock/definition_hold.h"
 #include "core/engine/types/error/error_classes.h"
 #include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/sql_mode.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
@@ -34,8 +35,7 @@ std::vector<uint32_t> SelectedStores(const catalog::TableDef& table,
     bool known = false;
     for (uint32_t i = 0; i < partitioning.store_count(); ++i) {
       const auto& partition = partitioning.partitions[i / partitioning.stores_per_partition()];
-      if (catalog::SameName(partition.name, name) ||
-          catalog::SameName(partitioning.store(i).name, name))
+      if (EqualNames(partition.name, name) || EqualNames(partitioning.store(i).name, name))
         known = selected[i] = true;
     }
     if (!known)

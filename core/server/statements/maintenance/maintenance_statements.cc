@@ -6,6 +6,7 @@
 #include "core/engine/sql/ast/ast.h"
 #include "core/engine/types/error/error_classes.h"
 #include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/collation.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
@@ -36,7 +37,7 @@ std::string_view MaintenanceName(MaintainKind operation) {
 std::optional<MaintainKind> PartitionOperation(const sql::AlterItem& item) {
   if (item.action != sql::AlterAction::kMaintainPartition) return std::nullopt;
   for (const auto& [kind, name] : kMaintenanceNames) {
-    if (types::EqualsIgnoreAsciiCase(item.new_name, name)) return kind;
+    if (EqualNames(item.new_name, name)) return kind;
   }
   return std::nullopt;
 }

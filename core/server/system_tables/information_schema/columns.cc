@@ -179,7 +179,7 @@ void FillColumns(Session& session, const VirtualHints& hints, VirtualRow& row) {
   ForEachTable(session, schema, name, [&](const TableDef& table, bool) {
     for (uint32_t i = HidesGeneratedKey(session, table) ? 1 : 0; i < table.columns.size(); ++i) {
       if (table.columns[i].hidden) continue;
-      if (!wanted.empty() && !types::EqualsIgnoreAsciiCase(wanted, table.columns[i].name)) continue;
+      if (!wanted.empty() && !EqualNames(wanted, table.columns[i].name)) continue;
       const std::string privileges =
           ColumnPrivileges(session, table.schema, table.name, table.columns[i].name);
       if (table.temporary || !privileges.empty()) FillColumn(table, i, privileges, row);
@@ -189,7 +189,7 @@ void FillColumns(Session& session, const VirtualHints& hints, VirtualRow& row) {
     size_t position = 0;
     for (const plan::ResultColumn& column : ViewColumns(session, view)) {
       ++position;
-      if (!wanted.empty() && !types::EqualsIgnoreAsciiCase(wanted, column.name)) continue;
+      if (!wanted.empty() && !EqualNames(wanted, column.name)) continue;
       const std::string privileges = ColumnPrivileges(session, view.schema, view.name, column.name);
       if (!privileges.empty()) FillViewColumn(view, column, position, privileges, row);
     }

@@ -1,4 +1,5 @@
 // information_schema.STATISTICS and the tables that describe constraints.
+#include "core/engine/types/names.h"
 #include "core/server/system_tables/information_schema/columns.h"
 #include "core/server/system_tables/size_estimates.h"
 #include "core/server/system_tables/visible_tables.h"
@@ -199,8 +200,7 @@ std::string ReferencedKey(Session& session, const catalog::ForeignKeyDef& key) {
     if (!index.unique() || index.parts.size() < key.parent_columns.size()) continue;
     bool same = true;
     for (size_t i = 0; i < key.parent_columns.size(); ++i) {
-      same = same && types::EqualsIgnoreAsciiCase(parent->columns[index.parts[i].column].name,
-                                                  key.parent_columns[i]);
+      same = same && EqualNames(parent->columns[index.parts[i].column].name, key.parent_columns[i]);
     }
     if (same) return index.name;
   }

@@ -9,6 +9,7 @@
 #include "core/cluster/topology/instance_status.h"
 #include "core/cluster/topology/topology.h"
 #include "core/engine/catalog/storage_engines.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/temporal/time_zone.h"
 #include "core/engine/types/text/collation.h"
 #include "core/instance/running_instances.h"
@@ -37,12 +38,6 @@ constexpr std::string_view kMaster = "MASTER_SESSION_ID";
 constexpr Column kVariableColumns[] = {{"VARIABLE_NAME", Type::kText, 64, false},
                                        {"VARIABLE_VALUE", Type::kText, 1024}};
 
-std::string ToUpperCase(std::string_view name) {
-  std::string upper_case(name);
-  for (char& c : upper_case) c = static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
-  return upper_case;
-}
-
 /// Sends the global or session variables. With `upper_case`, the names are in upper case, as in the
 /// information_schema tables of MySQL 5.
 void FillVariablesOf(Session& session, bool global, bool upper_case, const VirtualHints& hints,
@@ -60,7 +55,7 @@ void FillVariablesOf(Session& session, bool global, bool upper_case, const Virtu
         session.UnsignedVariable("sixfold_validate_password") == 0)
       continue;
     const VariableValue value = session.settings().CurrentValue(index, global);
-    row.Text(upper_case ? ToUpperCase(def.name) : std::string(def.name));
+    row.Text(upper_case ? UpperName(def.name) : std::string(def.name));
     row.Text(value.null ? std::string() : VariableText(def, value)).Send();
   }
 }

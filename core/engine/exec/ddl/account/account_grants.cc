@@ -12,6 +12,7 @@
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/collation.h"
 
 namespace sixfold::exec {
@@ -23,18 +24,6 @@ using catalog::PrivilegeSet;
 using catalog::RoutineName;
 using sql::GrantLevel;
 using sql::GrantObject;
-
-std::string UpperCase(std::string_view text) {
-  std::string upper(text);
-  for (char& c : upper) c = static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
-  return upper;
-}
-
-std::string LowerCase(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) c = static_cast<char>(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
-  return lower;
-}
 
 PrivilegeSet Only(Privilege privilege) {
   PrivilegeSet one;
@@ -64,7 +53,7 @@ struct GrantTarget {
     }
     return {};
   }
-  RoutineName routine() const { return {schema, is_function, LowerCase(name)}; }
+  RoutineName routine() const { return {schema, is_function, LowerName(name)}; }
 };
 
 template <typename Statement>
@@ -77,7 +66,7 @@ GrantTarget ResolveGrantTarget(const SessionContext& session, const Statement& t
   target.schema =
       tree.name.schema.empty() ? std::string_view(session.current_schema()) : tree.name.schema;
   if (target.schema.empty()) throw MakeError(ErrorCode::kNoDbError);
-  if (types::EqualsIgnoreAsciiCase(target.schema, "information_schema")) {
+  if (EqualNames(target.schema, "information_schema")) {
     throw MakeError(ErrorCode::kDbaccessDeniedError, session.user(), session.host(), target.schema);
   }
   target.kind = GrantTarget::Kind::kSchema;
@@ -124,7 +113,7 @@ RequestedPrivileges CollectPrivileges(SessionContext& session, const GrantTarget
   }
   for (const sql::PrivilegeItem& item : tree.privileges) {
     if (item.name == "USAGE") continue;
-    const std::string name = UpperCase(item.name);
+    const std::string name = UpperName(item.name);
     if (const auto privilege = catalog::FindPrivilege(name)) {
       AddStatic(target, *privilege, item, &requested);
       continue;
@@ -145,7 +134,7 @@ RequestedPrivileges CollectPrivileges(SessionContext& session, const GrantTarget
 template <typename Statement>
 void WarnIfSuperListed(SessionContext& session, const Statement& tree) {
   for (const sql::PrivilegeItem& item : tree.privileges) {
-    if (UpperCase(item.name) != "SUPER") continue;
+    if (UpperName(item.name) != "SUPER") continue;
     session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kWarnDeprecatedSyntax,
                               "The SUPER privilege identifier is deprecated");
   }
@@ -155,7 +144,7 @@ void RequireOnRoutine(const Account& grantor, const GrantTarget& target, std::st
   const Privilege privilege = catalog::FindPrivilege(name).value_or(Privilege::kGrantOption);
   if (catalog::AccountSet({}).HasOnRoutine(grantor, {}, privilege, target.routine())) return;
   throw MakeError(ErrorCode::kProcaccessDeniedError,
-                  privilege == Privilege::kGrantOption ? "grant" : LowerCase(name), grantor.user,
+                  privilege == Privilege::kGrantOption ? "grant" : LowerName(name), grantor.user,
                   grantor.host, target.schema + "." + target.name);
 }
 
@@ -201,9 +190,8 @@ void RequireObject(SessionContext& session, const GrantTarget& target,
   if (table != nullptr) {
     for (const auto& [column, set] : requested.columns) {
       const std::string& name = column;
-      const bool known = std::any_of(
-          table->columns.begin(), table->columns.end(),
-          [&name](const auto& c) { return types::EqualsIgnoreAsciiCase(c.name, name); });
+      const bool known = std::any_of(table->columns.begin(), table->columns.end(),
+                                     [&name](const auto& c) { return EqualNames(c.name, name); });
       if (!known) throw MakeError(ErrorCode::kBadFieldError, column, target.name);
     }
     return;

@@ -11,6 +11,7 @@
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/metadata.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/sql_mode.h"
 #include "core/engine/types/text/charset.h"
 #include "core/engine/types/text/collation.h"
@@ -87,11 +88,11 @@ void AlterItemApplier::RenameKeys(AlterItems items) {
   std::vector<std::pair<PendingKey*, std::string_view>> renamed;
   for (const sql::AlterItem* item : items) {
     if (item->action != AlterAction::kRenameKey) continue;
-    if (SameName(item->old_name, "PRIMARY"))
+    if (EqualNames(item->old_name, "PRIMARY"))
       throw MakeError(ErrorCode::kWrongNameForIndex, item->old_name);
     auto& keys = builder_.keys();
     const auto key = std::find_if(keys.begin(), keys.end(), [item](const PendingKey& k) {
-      return SameName(k.index.name, item->old_name);
+      return EqualNames(k.index.name, item->old_name);
     });
     const auto twice = [&](const auto& other) { return other.first == &*key; };
     if (key == keys.end() || std::any_of(renamed.begin(), renamed.end(), twice))
@@ -155,7 +156,7 @@ void AlterItemApplier::UpgradeCollations() {
 
 bool AlterItemApplier::IsAdded(std::string_view column) const {
   return std::any_of(added_.begin(), added_.end(),
-                     [&](std::string_view name) { return SameName(name, column); });
+                     [&](std::string_view name) { return EqualNames(name, column); });
 }
 
 Alteration AlterItemApplier::ApplyAll(AlterItems items) {
@@ -216,7 +217,7 @@ void AlterItemApplier::RecordRedefinition(std::string_view column) {
 
 void AlterItemApplier::RecordColumnChange(std::string_view column) {
   for (const std::string_view other : changed_) {
-    if (SameName(other, column)) throw MakeError(ErrorCode::kBadFieldError, column, table_->name);
+    if (EqualNames(other, column)) throw MakeError(ErrorCode::kBadFieldError, column, table_->name);
   }
   changed_.push_back(column);
 }
@@ -282,7 +283,7 @@ void AlterItemApplier::Apply(const sql::AlterItem& item) {
       return builder_.EnforceCheck(item.old_name, item.flag);
     case AlterAction::kAlterIndexVisibility:
       for (PendingKey& key : builder_.keys()) {
-        if (!SameName(key.index.name, item.old_name)) continue;
+        if (!EqualNames(key.index.name, item.old_name)) continue;
         if (key.index.kind == catalog::IndexKind::kPrimary && !item.flag)
           throw MakeError(ErrorCode::kIndexWrongPkVisibility);
         key.index.visible = item.flag;

@@ -22,6 +22,7 @@
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::exec {
 namespace {
@@ -310,7 +311,7 @@ StatementResult ForceRebuild(SessionContext& session, const TablePtr& table) {
 StatementResult RebuildPartitions(SessionContext& session, const TablePtr& table,
                                   const sql::AlterItem& item) {
   RequireNamedPartitions(*table, item);
-  if (catalog::SameName(item.new_name, "REBUILD")) return ForceRebuild(session, table);
+  if (EqualNames(item.new_name, "REBUILD")) return ForceRebuild(session, table);
   return {.info = FormatError(ErrorCode::kInsertInfo, 0, 0, 0)};
 }
 

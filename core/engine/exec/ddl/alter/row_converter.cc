@@ -17,6 +17,7 @@
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/json/json_numbers.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/sql_mode.h"
 #include "core/engine/types/temporal/time_zone.h"
 #include "core/engine/types/text/collation.h"
@@ -127,8 +128,7 @@ void RowConverter::UseCopyRules() {
 RowConverter::Source RowConverter::SourceOf(const ColumnDef& column, bool by_name) {
   Source source;
   const auto old = std::ranges::find_if(from_->columns, [&](const ColumnDef& other) {
-    return by_name ? catalog::SameName(other.name, column.name)
-                   : other.storage_id == column.storage_id;
+    return by_name ? EqualNames(other.name, column.name) : other.storage_id == column.storage_id;
   });
   if (old != from_->columns.end()) {
     source.old_ordinal = static_cast<int>(old - from_->columns.begin());

@@ -12,13 +12,14 @@
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/collation.h"
 
 namespace sixfold::exec {
 namespace {
 
 bool IsSystemSchema(std::string_view name) {
-  return SameName(name, "information_schema") || SameName(name, "performance_schema") ||
+  return EqualNames(name, "information_schema") || EqualNames(name, "performance_schema") ||
          name == "mysql" || name == "sys";
 }
 
@@ -77,7 +78,7 @@ StatementResult CreateDatabase(SessionContext& session, const sql::CreateDatabas
   txn::Transaction& transaction = session.transaction();
   transaction.catalog_writer().LockTable(tree.name, "");
   const bool reserved =
-      SameName(tree.name, "information_schema") || SameName(tree.name, "performance_schema");
+      EqualNames(tree.name, "information_schema") || EqualNames(tree.name, "performance_schema");
   if (reserved || transaction.catalog().FindSchema(tree.name) != nullptr) {
     if (!tree.if_not_exists) RequireNotSystem(tree.name);
     if (!tree.if_not_exists) throw MakeError(ErrorCode::kDbCreateExists, tree.name);

@@ -11,6 +11,7 @@
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/collation.h"
 
 namespace sixfold::exec {
@@ -36,7 +37,7 @@ std::vector<uint32_t> FindPartitions(const Partitioning& partitioning, const sql
   for (uint32_t p = 0; p < partitioning.partitions.size(); ++p) {
     const bool named = std::any_of(
         item.partitions.begin(), item.partitions.end(),
-        [&](std::string_view name) { return SameName(partitioning.partitions[p].name, name); });
+        [&](std::string_view name) { return EqualNames(partitioning.partitions[p].name, name); });
     if (named || item.all_partitions) found.push_back(p);
   }
   if (!item.all_partitions && found.size() != item.partitions.size())
@@ -142,7 +143,7 @@ bool SameColumnsAndKeys(const TableDef& a, const TableDef& b) {
   if (columns_a.size() != columns_b.size() || a.indexes.size() != b.indexes.size()) return false;
   for (size_t i = 0; i < columns_a.size(); ++i) {
     const catalog::ColumnDef &x = *columns_a[i], &y = *columns_b[i];
-    if (!SameName(x.name, y.name) || !SameStoredValues(x.type, y.type) ||
+    if (!EqualNames(x.name, y.name) || !SameStoredValues(x.type, y.type) ||
         !SameStoredValues(y.type, x.type) || x.type.nullable != y.type.nullable ||
         x.auto_increment != y.auto_increment || x.generated != y.generated ||
         x.generated_stored != y.generated_stored) {
@@ -151,10 +152,10 @@ bool SameColumnsAndKeys(const TableDef& a, const TableDef& b) {
   }
   for (size_t i = 0; i < a.indexes.size(); ++i) {
     const catalog::IndexDef &x = a.indexes[i], &y = b.indexes[i];
-    if (x.kind != y.kind || !SameName(x.name, y.name) || x.parts.size() != y.parts.size())
+    if (x.kind != y.kind || !EqualNames(x.name, y.name) || x.parts.size() != y.parts.size())
       return false;
     for (size_t p = 0; p < x.parts.size(); ++p) {
-      if (!SameName(a.columns[x.parts[p].column].name, b.columns[y.parts[p].column].name) ||
+      if (!EqualNames(a.columns[x.parts[p].column].name, b.columns[y.parts[p].column].name) ||
           x.parts[p].prefix_length != y.parts[p].prefix_length) {
         return false;
       }

@@ -21,6 +21,7 @@
 #include "core/engine/types/error/error_classes.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/sql_mode.h"
 #include "core/engine/types/store.h"
 #include "core/engine/types/temporal/temporal.h"
@@ -121,7 +122,7 @@ void PartitionBuilder::DefineFunction(PartitionFunction* function, Names* names,
                                       const sql::List<std::string_view>& columns) {
   for (const std::string_view name : columns) {
     for (const std::string& other : names->columns) {
-      if (SameName(other, name)) throw MakeError(ErrorCode::kSameNamePartitionField, other);
+      if (EqualNames(other, name)) throw MakeError(ErrorCode::kSameNamePartitionField, other);
     }
     names->columns.emplace_back(name);
   }
@@ -226,7 +227,7 @@ void PartitionBuilder::AddDefaultPartitions(uint64_t count) {
   if (partitioning_.given == PartitionSyntax::kOmitted)
     partitioning_.given = PartitionSyntax::kByCount;
   std::set<std::string> taken;
-  for (const PartitionDef& partition : partitions) taken.insert(LowerPartitionName(partition.name));
+  for (const PartitionDef& partition : partitions) taken.insert(LowerName(partition.name));
   size_t number = partitions.size();
   for (uint64_t i = 0; i < count; ++number) {
     const std::string name = fmt::format("p{}", number);
@@ -240,7 +241,7 @@ void PartitionBuilder::AddDefaultPartitions(uint64_t count) {
 
 bool PartitionBuilder::DependsOn(std::string_view column) const {
   const auto reads = [column](const PartitionFunction& function, const Names& names) {
-    const auto is_match = [column](const std::string& name) { return SameName(name, column); };
+    const auto is_match = [column](const std::string& name) { return EqualNames(name, column); };
     return !function.primary_key && std::ranges::any_of(names.columns, is_match);
   };
   return existing_ && (reads(partitioning_.by, by_) || reads(partitioning_.sub_by, sub_by_));
@@ -273,7 +274,7 @@ void PartitionBuilder::ResolveFunction(SessionContext& session, const TableDef& 
   function->columns.clear();
   const auto ordinal = [&table](std::string_view name) {
     for (size_t i = 0; i < table.columns.size(); ++i) {
-      if (SameName(table.columns[i].name, name)) return static_cast<int>(i);
+      if (EqualNames(table.columns[i].name, name)) return static_cast<int>(i);
     }
     return -1;
   };
@@ -347,11 +348,11 @@ void PartitionBuilder::CheckValues() const {
   const PartitionValue* previous = nullptr;
   bool range_end_changed = false;
   for (const PartitionDef& partition : partitioning_.partitions) {
-    if (!names.insert(LowerPartitionName(partition.name)).second)
+    if (!names.insert(LowerName(partition.name)).second)
       throw MakeError(ErrorCode::kSameNamePartition, partition.name);
     for (const catalog::PartitionStore& store : partition.stores) {
       if (partitioning_.sub_by.method == PartitionMethod::kNone) break;
-      if (!names.insert(LowerPartitionName(store.name)).second)
+      if (!names.insert(LowerName(store.name)).second)
         throw MakeError(ErrorCode::kSameNamePartition, store.name);
     }
     if (partitioning_.by.method == PartitionMethod::kList) {

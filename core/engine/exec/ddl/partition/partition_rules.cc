@@ -60,13 +60,6 @@ std::string_view PartitionMethodName(PartitionMethod method) {
   }
 }
 
-std::string LowerPartitionName(std::string_view name) {
-  std::string lower(name);
-  std::transform(lower.begin(), lower.end(), lower.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return lower;
-}
-
 void CheckPartitionFunction(const sql::Expression& expression) {
   if (!IsAllowed(expression)) throw MakeError(ErrorCode::kPartitionFunctionIsNotAllowed);
   plan::ForEachOperand(expression, CheckPartitionFunction);

@@ -30,7 +30,5 @@ void CheckPartitionedTable(const catalog::TableDef& table);
 
 /// Returns "RANGE", "LIST", "HASH" or "KEY".
 std::string_view PartitionMethodName(catalog::PartitionMethod method);
-/// Returns the name in lower case. Partition names are compared case-insensitively.
-std::string LowerPartitionName(std::string_view name);
 
 }  // namespace sixfold::exec

@@ -7,13 +7,14 @@
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::exec {
 namespace {
 
 bool HasCheckNamed(const catalog::TableDef& table, std::string_view name) {
   return std::ranges::any_of(table.checks, [name](const catalog::CheckDef& check) {
-    return catalog::SameName(check.name, name);
+    return EqualNames(check.name, name);
   });
 }
 

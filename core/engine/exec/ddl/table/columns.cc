@@ -27,6 +27,7 @@
 #include "core/engine/types/geometry/column_type.h"
 #include "core/engine/types/geometry/reference_systems.h"
 #include "core/engine/types/metadata.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/sql_mode.h"
 #include "core/engine/types/text/charset.h"
 #include "core/engine/types/text/collation.h"
@@ -225,7 +226,8 @@ ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& synt
     throw MakeError(ErrorCode::kEngineAttributeNotSupported);
   // InnoDB reserves these names, so a table that used them could not be restored to MySQL.
   for (const std::string_view reserved : {"DB_ROW_ID", "DB_TRX_ID", "DB_ROLL_PTR"})
-    if (SameName(syntax.name, reserved)) throw MakeError(ErrorCode::kWrongColumnName, syntax.name);
+    if (EqualNames(syntax.name, reserved))
+      throw MakeError(ErrorCode::kWrongColumnName, syntax.name);
   ColumnDef column;
   column.name = syntax.name;
   const bool strict = (session.sql_mode() & types::kSqlModeStrict) != 0;
@@ -343,9 +345,9 @@ void TableBuilder::ApplyOption(const sql::TableOption& option) {
                                          name.table);
       return RequireMergePrivileges(session_, table_);
     case Kind::kInsertMethod:
-      table_.merge.insert = SameName(option.text, "FIRST")  ? catalog::MergeInsert::kFirst
-                            : SameName(option.text, "LAST") ? catalog::MergeInsert::kLast
-                                                            : catalog::MergeInsert::kRefused;
+      table_.merge.insert = EqualNames(option.text, "FIRST")  ? catalog::MergeInsert::kFirst
+                            : EqualNames(option.text, "LAST") ? catalog::MergeInsert::kLast
+                                                              : catalog::MergeInsert::kRefused;
       return;
     case Kind::kStorage:
       table_.storage = NormalizeOptionKeyword(option.text);

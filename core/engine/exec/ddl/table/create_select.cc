@@ -16,6 +16,7 @@
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/metadata.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/result_type.h"
 #include "core/engine/types/sql_mode.h"
 #include "core/engine/types/store.h"
@@ -162,7 +163,7 @@ StatementResult CreateTableFromQuery(SessionContext& session, const sql::CreateT
   std::vector<std::string> names;
   for (const ResultColumn& column : prepared->columns()) {
     for (const std::string& other : names) {
-      if (SameName(other, column.name)) throw MakeError(ErrorCode::kDupFieldname, column.name);
+      if (EqualNames(other, column.name)) throw MakeError(ErrorCode::kDupFieldname, column.name);
     }
     names.push_back(column.name);
     std::vector<catalog::ColumnDef>& columns = builder.table().columns;

@@ -17,6 +17,7 @@
 #include "core/engine/sql/printer.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::exec {
 namespace {
@@ -316,7 +317,7 @@ std::vector<std::string> ColumnsIn(std::string_view expression) {
   const auto* tree = sql::ParseExpression(arena.Copy(expression), {}, &arena);
   for (std::string& name : Examine(*tree).columns) {
     const bool known = std::any_of(names.begin(), names.end(), [&](const std::string& other) {
-      return catalog::SameName(other, name);
+      return EqualNames(other, name);
     });
     if (!known) names.push_back(std::move(name));
   }
@@ -326,7 +327,7 @@ std::vector<std::string> ColumnsIn(std::string_view expression) {
 bool ReferencesColumn(std::string_view expression, std::string_view column) {
   const std::vector<std::string> names = ColumnsIn(expression);
   return std::any_of(names.begin(), names.end(),
-                     [column](const auto& name) { return catalog::SameName(name, column); });
+                     [column](const auto& name) { return EqualNames(name, column); });
 }
 
 types::Value EvaluateConstantText(SessionContext& session, std::string_view expression,

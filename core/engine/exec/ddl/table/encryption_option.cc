@@ -8,7 +8,7 @@
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
-#include "core/engine/types/text/charset.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::exec {
 namespace {
@@ -28,9 +28,8 @@ bool DatabaseEncryptsByDefault(SessionContext& session, const catalog::TableDef&
 }  // namespace
 
 bool CheckEncryptionOption(SessionContext& session, std::string_view written) {
-  if (types::EqualsIgnoreAsciiCase(written, "N")) return false;
-  if (!types::EqualsIgnoreAsciiCase(written, "Y"))
-    throw MakeError(ErrorCode::kInvalidEncryptionOption);
+  if (EqualNames(written, "N")) return false;
+  if (!EqualNames(written, "Y")) throw MakeError(ErrorCode::kInvalidEncryptionOption);
   if (!IsEncryptionVariableOn(session, "sixfold_storage_encrypted"))
     throw SqlError(
         ErrorCode::kCannotFindKeyInKeyring, "HY000",
@@ -41,8 +40,8 @@ bool CheckEncryptionOption(SessionContext& session, std::string_view written) {
 
 bool DatabaseDefaultEncryption(SessionContext& session, std::string_view written) {
   if (written.empty()) return IsEncryptionVariableOn(session, "default_table_encryption");
-  const bool encrypted = types::EqualsIgnoreAsciiCase(written, "Y");
-  if (encrypted || types::EqualsIgnoreAsciiCase(written, "N")) return encrypted;
+  const bool encrypted = EqualNames(written, "Y");
+  if (encrypted || EqualNames(written, "N")) return encrypted;
   throw MakeError(ErrorCode::kWrongValue, "argument (should be Y or N)", written);
 }
 

@@ -12,6 +12,7 @@
 #include "core/engine/txn/transaction.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/collation.h"
 
 namespace sixfold::exec {
@@ -66,7 +67,7 @@ const catalog::IndexDef* FindIndexStartingWith(const TableDef& parent,
     if (parts.size() < columns.size()) return false;
     for (size_t i = 0; i < columns.size(); ++i) {
       const catalog::KeyPart& part = parts[i];
-      if (part.prefix_length != 0 || !SameName(parent.columns[part.column].name, columns[i]))
+      if (part.prefix_length != 0 || !EqualNames(parent.columns[part.column].name, columns[i]))
         return false;
     }
     return true;
@@ -131,7 +132,7 @@ void SetReference(SessionContext& session, const TableDef& child, std::string_vi
 
 bool HasForeignKeyWithSameName(const TableDef& table, const ForeignKeyDef& wanted) {
   return std::any_of(table.foreign_keys.begin(), table.foreign_keys.end(),
-                     [&](const auto& key) { return SameName(key.name, wanted.name); });
+                     [&](const auto& key) { return EqualNames(key.name, wanted.name); });
 }
 
 /// Checks that the names of new foreign keys are unique within the schema.

@@ -6,6 +6,7 @@
 #include "core/engine/plan/session_context.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/charset.h"
 #include "core/engine/types/text/collation.h"
 
@@ -35,8 +36,7 @@ types::WordLimits WordLimitsOf(SessionContext& session, std::string_view parser)
   const bool stopwords = number("innodb_ft_enable_stopword") != 0;
   if (parser.empty())
     return {number("innodb_ft_min_token_size"), number("innodb_ft_max_token_size"), stopwords};
-  if (!types::EqualsIgnoreAsciiCase(parser, "ngram"))
-    throw MakeError(ErrorCode::kFunctionNotDefined, parser);
+  if (!EqualNames(parser, "ngram")) throw MakeError(ErrorCode::kFunctionNotDefined, parser);
   return {number("ngram_token_size"), number("ngram_token_size"), stopwords, /*ngrams=*/true};
 }
 
@@ -47,7 +47,7 @@ void CheckFulltextTable(const catalog::TableDef& table) {
                                     [](const auto& index) { return index.is_fulltext(); });
   if (searched && table.temporary) throw MakeError(ErrorCode::kInnodbNoFtTempTable);
   for (const catalog::ColumnDef& column : table.columns) {
-    if (!types::EqualsIgnoreAsciiCase(column.name, kColumn)) continue;
+    if (!EqualNames(column.name, kColumn)) continue;
     const types::DataType& type = column.type;
     if (column.name != kColumn || type.id != types::TypeId::kBigInt || !type.is_unsigned ||
         type.nullable)
@@ -56,7 +56,7 @@ void CheckFulltextTable(const catalog::TableDef& table) {
   }
   if (!searched) return;
   for (const catalog::IndexDef& index : table.indexes) {
-    if (!types::EqualsIgnoreAsciiCase(index.name, kIndex)) continue;
+    if (!EqualNames(index.name, kIndex)) continue;
     if (index.name != kIndex || !index.unique() || index.parts.size() != 1 ||
         index.parts[0].descending || table.columns[index.parts[0].column].name != kColumn)
       throw MakeError(ErrorCode::kInnodbFtWrongDocidIndex, index.name);

@@ -12,7 +12,7 @@
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/geometry/column_type.h"
-#include "core/engine/types/text/charset.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/collation.h"
 
 namespace sixfold::exec {
@@ -20,8 +20,6 @@ namespace sixfold::exec {
 using catalog::ColumnDef;
 using catalog::IndexKind;
 using catalog::TableDef;
-
-bool SameName(std::string_view a, std::string_view b) { return types::EqualsIgnoreAsciiCase(a, b); }
 
 namespace {
 
@@ -83,7 +81,7 @@ TableBuilder::TableBuilder(SessionContext& session, const TableDef& existing)
 
 int TableBuilder::FindColumn(std::string_view name) const {
   for (size_t i = 0; i < table_.columns.size(); ++i) {
-    if (SameName(table_.columns[i].name, name)) return static_cast<int>(i);
+    if (EqualNames(table_.columns[i].name, name)) return static_cast<int>(i);
   }
   return -1;
 }
@@ -96,7 +94,7 @@ ColumnDef& TableBuilder::column(std::string_view name) {
 
 ColumnDef& TableBuilder::OriginalColumn(std::string_view name) {
   for (const auto& [original, storage_id] : originals_) {
-    if (!SameName(original, name)) continue;
+    if (!EqualNames(original, name)) continue;
     for (ColumnDef& column : table_.columns) {
       if (column.storage_id == storage_id) return column;
     }
@@ -132,7 +130,7 @@ void TableBuilder::CheckSpatialKeysOf(const ColumnDef& old, const ColumnDef& cha
       geometry::SridOf(old.type) == geometry::SridOf(changed.type))
     return;
   for (const PendingKey& key : keys_) {
-    if (key.index.is_spatial() && SameName(key.parts.front().column, changed.name))
+    if (key.index.is_spatial() && EqualNames(key.parts.front().column, changed.name))
       throw MakeError(ErrorCode::kCannotAlterSridDueToIndex, old.name);
   }
 }
@@ -151,7 +149,7 @@ void TableBuilder::ChangeColumn(std::string_view old_name, const sql::ColumnDefi
   changed.name = column.name;
   column = std::move(changed);
   AddImplicitDefault(session_, table_, &column);
-  if (!SameName(old_name, syntax.name)) {
+  if (!EqualNames(old_name, syntax.name)) {
     RenameColumn(old_name, syntax.name);
   } else {
     column.name = syntax.name;
@@ -191,7 +189,7 @@ void TableBuilder::DropColumn(std::string_view name, bool readded) {
   removed_.push_back({std::string(name), true});
   for (const PendingForeignKey& foreign_key : foreign_keys_) {
     for (const std::string& used : foreign_key.columns) {
-      if (SameName(used, name))
+      if (EqualNames(used, name))
         throw MakeError(ErrorCode::kFkColumnCannotDrop, name, foreign_key.definition.name);
     }
   }
@@ -199,7 +197,7 @@ void TableBuilder::DropColumn(std::string_view name, bool readded) {
   // Each key on the column loses that part and must be rebuilt. A key with no parts left is
   // dropped.
   for (PendingKey& key : keys_) {
-    const auto uses = [&](const PendingKeyPart& p) { return SameName(p.column, name); };
+    const auto uses = [&](const PendingKeyPart& p) { return EqualNames(p.column, name); };
     if (std::none_of(key.parts.begin(), key.parts.end(), uses)) continue;
     key.index.id = IndexId();
     if (!readded) std::erase_if(key.parts, uses);
@@ -211,7 +209,7 @@ void TableBuilder::RenameColumn(std::string_view old_name, std::string_view new_
   CheckColumnName(new_name);
   ColumnDef& renamed = OriginalColumn(old_name);
   const std::string own = fmt::format("#renamed {}", renamed.storage_id);
-  if (!SameName(old_name, new_name)) removed_.push_back({std::string(old_name), false});
+  if (!EqualNames(old_name, new_name)) removed_.push_back({std::string(old_name), false});
   renames_.emplace_back(own, new_name);
   ReplaceName(std::string(renamed.name), own);
 }
@@ -220,18 +218,18 @@ void TableBuilder::ReplaceName(std::string_view from, std::string_view to) {
   table_.columns[FindColumn(from)].name = to;
   for (PendingKey& key : keys_) {
     for (PendingKeyPart& part : key.parts) {
-      if (SameName(part.column, from)) part.column = to;
+      if (EqualNames(part.column, from)) part.column = to;
     }
   }
   for (PendingForeignKey& foreign_key : foreign_keys_) {
     for (std::string& used : foreign_key.columns) {
-      if (SameName(used, from)) used = to;
+      if (EqualNames(used, from)) used = to;
     }
     catalog::ForeignKeyDef& definition = foreign_key.definition;
     if (definition.parent_table != table_.name || definition.parent_schema != table_.schema)
       continue;
     for (std::string& used : definition.parent_columns) {
-      if (SameName(used, from)) used = to;
+      if (EqualNames(used, from)) used = to;
     }
   }
 }
@@ -264,7 +262,7 @@ void TableBuilder::AddKey(const sql::KeyDefinition& syntax) {
                               !key.index.is_spatial();
   if (key.index.kind == IndexKind::kPrimary) {
     key.index.name = "PRIMARY";
-  } else if (SameName(key.index.name, "PRIMARY")) {
+  } else if (EqualNames(key.index.name, "PRIMARY")) {
     throw MakeError(ErrorCode::kWrongNameForIndex, key.index.name);
   }
   for (const sql::KeyPart& part : syntax.parts) {
@@ -285,7 +283,7 @@ void TableBuilder::AddKey(const sql::KeyDefinition& syntax) {
 
 std::string TableBuilder::UnusedKeyName(const std::string& wanted) const {
   std::string name = wanted;
-  const auto taken = [&](const PendingKey& key) { return SameName(key.index.name, name); };
+  const auto taken = [&](const PendingKey& key) { return EqualNames(key.index.name, name); };
   for (int n = 2; std::any_of(keys_.begin(), keys_.end(), taken); ++n)
     name = fmt::format("{}_{}", wanted, n);
   return name;
@@ -316,7 +314,7 @@ std::string TableBuilder::AddKeyExpression(const PendingKey& key,
 
 void TableBuilder::DropKey(std::string_view name) {
   const auto found = std::find_if(keys_.begin(), keys_.end(), [&](const PendingKey& k) {
-    return SameName(k.index.name, name);
+    return EqualNames(k.index.name, name);
   });
   if (found == keys_.end()) throw MakeError(ErrorCode::kCantDropFieldOrKey, name);
   for (PendingForeignKey& foreign_key : foreign_keys_) {

@@ -235,7 +235,4 @@ enum class CommentTarget : uint8_t { kTable, kColumn, kIndex };
 std::string TruncateComment(SessionContext& session, std::string_view comment, CommentTarget of,
                             std::string_view name);
 
-/// Returns true if the names are equal, ignoring ASCII case.
-bool SameName(std::string_view a, std::string_view b);
-
 }  // namespace sixfold::exec

@@ -11,6 +11,7 @@
 #include "core/engine/exec/ddl/table/table_builder.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::exec {
 
@@ -45,7 +46,7 @@ std::string CheckStem(const TableDef& table) { return table.name + "_chk_"; }
 /// Returns the CHECK constraint with the given name, or null if there is none.
 CheckDef* FindCheck(std::vector<CheckDef>& checks, std::string_view name) {
   const auto found = std::ranges::find_if(
-      checks, [name](const CheckDef& check) { return SameName(check.name, name); });
+      checks, [name](const CheckDef& check) { return EqualNames(check.name, name); });
   return found == checks.end() ? nullptr : &*found;
 }
 
@@ -77,7 +78,7 @@ void TableBuilder::AddCheck(const sql::CheckConstraint& syntax) {
 void TableBuilder::AddColumnCheck(const sql::CheckConstraint& syntax, std::string_view column) {
   AddCheck(syntax);
   const std::string& expression = table_.checks.back().expression;
-  const auto is_own = [column](const std::string& name) { return SameName(name, column); };
+  const auto is_own = [column](const std::string& name) { return EqualNames(name, column); };
   if (misplaced_check_.empty() && !std::ranges::all_of(ColumnsIn(expression), is_own))
     misplaced_check_ = expression;
 }
@@ -94,10 +95,10 @@ void TableBuilder::AddColumnsAndChecks(const sql::CreateTableStatement& syntax) 
 }
 
 void TableBuilder::DropCheck(std::string_view name) {
-  const auto named = [name](const CheckDef& check) { return SameName(check.name, name); };
+  const auto named = [name](const CheckDef& check) { return EqualNames(check.name, name); };
   if (std::erase_if(table_.checks, named) == 0)
     throw MakeError(ErrorCode::kCheckConstraintNotFound, name);
-  std::erase_if(existing_checks_, [name](const std::string& old) { return SameName(old, name); });
+  std::erase_if(existing_checks_, [name](const std::string& old) { return EqualNames(old, name); });
 }
 
 void TableBuilder::EnforceCheck(std::string_view name, bool enforced) {
@@ -109,10 +110,10 @@ void TableBuilder::EnforceCheck(std::string_view name, bool enforced) {
 void TableBuilder::DropConstraint(std::string_view name) {
   const bool is_check = FindCheck(table_.checks, name) != nullptr;
   const bool is_foreign = std::ranges::any_of(foreign_keys_, [name](const PendingForeignKey& key) {
-    return SameName(key.definition.name, name);
+    return EqualNames(key.definition.name, name);
   });
   const bool is_key = std::ranges::any_of(keys_, [name](const PendingKey& key) {
-    return key.index.unique() && SameName(key.index.name, name);
+    return key.index.unique() && EqualNames(key.index.name, name);
   });
   const int found = int{is_check} + int{is_foreign} + int{is_key};
   if (found == 0) throw MakeError(ErrorCode::kConstraintNotFound, name);
@@ -142,7 +143,7 @@ void TableBuilder::NameForeignKeys() {
     while (key.definition.name.empty()) {
       const std::string name = fmt::format("{}{}", stem, ++number);
       const auto has_same_name = [&](const auto& other) {
-        return SameName(other.definition.name, name);
+        return EqualNames(other.definition.name, name);
       };
       if (std::ranges::none_of(foreign_keys_, has_same_name)) key.definition.name = name;
     }
@@ -152,7 +153,7 @@ void TableBuilder::NameForeignKeys() {
 void TableBuilder::RequireDistinctForeignKeyNames() const {
   for (auto key = foreign_keys_.begin(); key != foreign_keys_.end(); ++key) {
     const std::string& name = key->definition.name;
-    const auto same = [&](const auto& other) { return SameName(other.definition.name, name); };
+    const auto same = [&](const auto& other) { return EqualNames(other.definition.name, name); };
     // A table from an earlier release may already have duplicates, and can still be altered.
     if (key->key_name && std::any_of(foreign_keys_.begin(), key, same))
       throw MakeError(ErrorCode::kFkDupName, name);

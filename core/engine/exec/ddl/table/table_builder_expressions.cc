@@ -9,6 +9,7 @@
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/key_array.h"
 #include "core/engine/types/metadata.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::exec {
 
@@ -21,7 +22,7 @@ void TableBuilder::DropUnusedHiddenColumns() {
     if (!column.hidden || partitions_.UsesHidden(column.name)) return false;
     return std::none_of(keys_.begin(), keys_.end(), [&](const PendingKey& key) {
       return std::any_of(key.parts.begin(), key.parts.end(), [&](const PendingKeyPart& part) {
-        return SameName(part.column, column.name);
+        return EqualNames(part.column, column.name);
       });
     });
   });
@@ -32,7 +33,7 @@ void TableBuilder::DropUnusedHiddenColumns() {
 std::string_view TableBuilder::FindKeyNameForColumn(std::string_view column) const {
   for (const PendingKey& key : keys_) {
     for (const PendingKeyPart& part : key.parts)
-      if (SameName(part.column, column)) return key.index.name;
+      if (EqualNames(part.column, column)) return key.index.name;
   }
   return "";
 }

@@ -80,7 +80,9 @@ void TableBuilder::CheckArrayPart(const PendingKey& key, size_t ordinal) const {
 }
 
 void TableBuilder::MakePrimary(ColumnDef* column) const {
-  const auto is_match = [column](const std::string& name) { return SameName(name, column->name); };
+  const auto is_match = [column](const std::string& name) {
+    return EqualNames(name, column->name);
+  };
   if (std::ranges::any_of(declared_nullable_, is_match))
     throw MakeError(ErrorCode::kPrimaryCantHaveNull);
   if (column->generated && !column->generated_stored && !column->hidden) {
@@ -98,7 +100,7 @@ void TableBuilder::CheckKey(PendingKey& key) {
     const int ordinal = FindColumn(part.column);
     if (ordinal < 0) throw MakeError(ErrorCode::kKeyColumnDoesNotExist, part.column);
     for (size_t j = 0; j < i; ++j) {
-      if (SameName(key.parts[j].column, part.column))
+      if (EqualNames(key.parts[j].column, part.column))
         throw MakeError(ErrorCode::kDupFieldname, part.column);
     }
     ColumnDef& column = table_.columns[ordinal];
@@ -147,13 +149,13 @@ void TableBuilder::CheckKey(PendingKey& key) {
 void TableBuilder::NameKeys() {
   const auto taken = [&](std::string_view name, const PendingKey* except) {
     return std::any_of(keys_.begin(), keys_.end(), [&](const PendingKey& k) {
-      return &k != except && SameName(k.index.name, name);
+      return &k != except && EqualNames(k.index.name, name);
     });
   };
   for (PendingKey& key : keys_) {
     if (key.index.kind == IndexKind::kPrimary) key.index.name = "PRIMARY";
     constexpr std::string_view kReservedIndexName = "GEN_CLUST_INDEX";
-    if (SameName(key.index.name, kReservedIndexName)) {
+    if (EqualNames(key.index.name, kReservedIndexName)) {
       session_.diagnostics().Add(types::Severity::kWarning, ErrorCode::kWrongNameForIndex,
                                  "Cannot Create Index with name 'GEN_CLUST_INDEX'. The name is "
                                  "reserved for the system default primary index.");
@@ -166,7 +168,7 @@ void TableBuilder::NameKeys() {
       continue;
     }
     std::string name = key.parts.front().column;
-    if (SameName(name, "PRIMARY")) name += "_2";
+    if (EqualNames(name, "PRIMARY")) name += "_2";
     for (int n = 2; taken(name, &key); ++n)
       name = fmt::format("{}_{}", key.parts.front().column, n);
     key.index.name = name;
@@ -179,14 +181,14 @@ void TableBuilder::WarnAboutDuplicateKeys() {
     return a.index.kind == b.index.kind && !a.index.for_foreign_key && !b.index.for_foreign_key &&
            std::equal(a.parts.begin(), a.parts.end(), b.parts.begin(), b.parts.end(),
                       [](const PendingKeyPart& x, const PendingKeyPart& y) {
-                        return SameName(x.column, y.column) && x.prefix_length == y.prefix_length &&
-                               x.descending == y.descending;
+                        return EqualNames(x.column, y.column) &&
+                               x.prefix_length == y.prefix_length && x.descending == y.descending;
                       });
   };
   for (auto key = keys_.begin(); key != keys_.end(); ++key) {
     const bool known =
         std::any_of(table_.indexes.begin(), table_.indexes.end(),
-                    [&](const auto& i) { return SameName(i.name, key->index.name); });
+                    [&](const auto& i) { return EqualNames(i.name, key->index.name); });
     if (known || std::none_of(keys_.begin(), key, [&](const auto& k) { return same(k, *key); }))
       continue;
     session_.diagnostics().Warn(ErrorCode::kDupIndex, key->index.name, table_.schema, table_.name);
@@ -203,7 +205,7 @@ void TableBuilder::CheckAutoIncrement() {
   if (found == nullptr) return;
   const bool in_groups = table_.engine == "MyISAM" || table_.engine == "MRG_MyISAM";
   const bool counts = std::any_of(keys_.begin(), keys_.end(), [&](const PendingKey& k) {
-    const auto is_match = [&](const auto& part) { return SameName(part.column, found->name); };
+    const auto is_match = [&](const auto& part) { return EqualNames(part.column, found->name); };
     return k.index.stored() &&
            (is_match(k.parts.front()) ||
             (in_groups && std::any_of(k.parts.begin(), k.parts.end(), is_match)));

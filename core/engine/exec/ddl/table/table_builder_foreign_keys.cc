@@ -8,6 +8,7 @@
 #include "core/engine/plan/session_context.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::exec {
 namespace {
@@ -41,7 +42,7 @@ void TableBuilder::AddForeignKey(const sql::KeyDefinition& syntax) {
   pending.key_name = written;
   // The name of a key that this statement drops cannot be reused either, because rows are checked
   // only against keys with new names.
-  const auto same = [&](const auto& old) { return SameName(old.name, pending.definition.name); };
+  const auto same = [&](const auto& old) { return EqualNames(old.name, pending.definition.name); };
   if (session_.UnsignedVariable("foreign_key_checks") != 0 &&
       std::ranges::any_of(table_.foreign_keys, same))
     throw MakeError(ErrorCode::kFkDupName, pending.definition.name);
@@ -61,15 +62,17 @@ void TableBuilder::AddForeignKey(const sql::KeyDefinition& syntax) {
 }
 
 void TableBuilder::DropForeignKey(std::string_view name) {
-  const size_t dropped = std::erase_if(
-      foreign_keys_, [&](const PendingForeignKey& k) { return SameName(k.definition.name, name); });
+  const size_t dropped = std::erase_if(foreign_keys_, [&](const PendingForeignKey& k) {
+    return EqualNames(k.definition.name, name);
+  });
   if (dropped == 0 && SupportsForeignKeys()) throw MakeError(ErrorCode::kCantDropFieldOrKey, name);
 }
 
 bool TableBuilder::Covers(const PendingKey& key, const std::vector<std::string>& columns) const {
   if (!key.index.stored() || key.parts.size() < columns.size()) return false;
   for (size_t i = 0; i < columns.size(); ++i) {
-    if (!SameName(key.parts[i].column, columns[i]) || key.parts[i].prefix_length != 0) return false;
+    if (!EqualNames(key.parts[i].column, columns[i]) || key.parts[i].prefix_length != 0)
+      return false;
   }
   // A multi-valued index can have several entries for one row, so it does not qualify.
   return std::none_of(key.parts.begin(), key.parts.end(), [this](const PendingKeyPart& part) {

@@ -2,7 +2,7 @@
 
 #include "core/base/arena.h"
 #include "core/engine/types/data_type.h"
-#include "core/engine/types/text/charset.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/value.h"
 
 namespace sixfold::exec {
@@ -10,7 +10,7 @@ namespace sixfold::exec {
 std::string_view CollationOrUtf8mb4Default(plan::SessionContext& session, std::string_view charset,
                                            std::string_view collation) {
   constexpr std::string_view kGeneral = "utf8mb4_general_ci";
-  if (!collation.empty() || !types::EqualsIgnoreAsciiCase(charset, "utf8mb4")) return collation;
+  if (!collation.empty() || !EqualNames(charset, "utf8mb4")) return collation;
   Arena arena;
   types::DataType type;
   const types::Value name = session.SystemVariable("default_collation_for_utf8mb4",

@@ -7,6 +7,7 @@
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/json/json_compare.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/charset.h"
 #include "core/engine/types/text/collation.h"
 
@@ -65,8 +66,8 @@ bool JsonOverlaps(JsonView a, JsonView b) {
 bool OneOrAllArg(const FunctionCall& call, size_t i, EvalContext& context, bool* one) {
   std::string_view text;
   if (!Utf8Arg(call, i, context, &text)) return false;
-  *one = types::EqualsIgnoreAsciiCase(text, "one");
-  if (!*one && !types::EqualsIgnoreAsciiCase(text, "all"))
+  *one = EqualNames(text, "one");
+  if (!*one && !EqualNames(text, "all"))
     throw MakeError(ErrorCode::kJsonBadOneOrAllArg, call.def().name);
   return true;
 }

@@ -11,7 +11,6 @@
 #include "core/engine/types/geometry/wkb.h"
 #include "core/engine/types/geometry/wkt.h"
 #include "core/engine/types/names.h"
-#include "core/engine/types/text/charset.h"
 #include "core/engine/types/text/trim_whitespace.h"
 
 namespace sixfold::exec::spatial {
@@ -30,9 +29,9 @@ AxisOrder ParseOptions(const FunctionCall& call, std::string_view options) {
   const std::string key = LowerName(types::TrimWhitespace(trimmed.substr(0, equals)));
   const std::string_view value = types::TrimWhitespace(trimmed.substr(equals + 1));
   if (key != "axis-order") throw MakeError(ErrorCode::kInvalidOptionKey, key, call.def().name);
-  if (types::EqualsIgnoreAsciiCase(value, "lat-long")) return AxisOrder::kLatLong;
-  if (types::EqualsIgnoreAsciiCase(value, "long-lat")) return AxisOrder::kLongLat;
-  if (types::EqualsIgnoreAsciiCase(value, "srid-defined")) return AxisOrder::kDefined;
+  if (EqualNames(value, "lat-long")) return AxisOrder::kLatLong;
+  if (EqualNames(value, "long-lat")) return AxisOrder::kLongLat;
+  if (EqualNames(value, "srid-defined")) return AxisOrder::kDefined;
   throw MakeError(ErrorCode::kInvalidOptionValue, value, key, call.def().name);
 }
 

@@ -8,6 +8,7 @@
 #include "core/engine/types/convert.h"
 #include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
+#include "core/engine/types/names.h"
 #include "core/engine/types/text/charset.h"
 
 namespace sixfold::exec {
@@ -261,9 +262,7 @@ bool FormatReader::ConsumeName(const string_view* names, int count, size_t lengt
   int matches = 0;
   for (int i = 0; i < count && word > 0; ++i) {
     const string_view name = names[i].substr(0, length);
-    if (word > name.size() ||
-        !types::EqualsIgnoreAsciiCase(text_.substr(0, word), name.substr(0, word)))
-      continue;
+    if (word > name.size() || !EqualNames(text_.substr(0, word), name.substr(0, word))) continue;
     *out = i;
     if (word == name.size()) {
       matches = 1;
@@ -529,9 +528,9 @@ Value EvalGetFormat(const FunctionCall& call, EvalContext& context) {
       {"INTERNAL", "%Y%m%d", "%H%i%s", "%Y%m%d%H%i%s"},
   };
   for (const Row& row : kRows) {
-    if (!types::EqualsIgnoreAsciiCase(row.region, region)) continue;
-    if (types::EqualsIgnoreAsciiCase(kind, "date")) return TextResult(context, row.date);
-    if (types::EqualsIgnoreAsciiCase(kind, "time")) return TextResult(context, row.time);
+    if (!EqualNames(row.region, region)) continue;
+    if (EqualNames(kind, "date")) return TextResult(context, row.date);
+    if (EqualNames(kind, "time")) return TextResult(context, row.time);
     return TextResult(context, row.datetime);
   }
   return Value::Null();

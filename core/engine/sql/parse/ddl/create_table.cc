@@ -1,7 +1,7 @@
 // Parses CREATE TABLE: columns, keys, constraints and table options.
 #include "core/engine/sql/parse/grammar.h"
 #include "core/engine/types/error/sql_error.h"
-#include "core/engine/types/text/charset.h"
+#include "core/engine/types/names.h"
 
 namespace sixfold::sql {
 
@@ -611,9 +611,7 @@ Statement* Parser::ParseCreateTable(bool temporary) {
     // MariaDB writes these options for every Aria table, including those of its mysql schema.
     const auto skip_aria_option = [&] {
       const std::string_view word = lexer_.TextOf(token_);
-      if (!types::EqualsIgnoreAsciiCase(word, "PAGE_CHECKSUM") &&
-          !types::EqualsIgnoreAsciiCase(word, "TRANSACTIONAL"))
-        return false;
+      if (!EqualNames(word, "PAGE_CHECKSUM") && !EqualNames(word, "TRANSACTIONAL")) return false;
       Advance();
       SkipEqual();
       TruncatedNumber();
