@@ -182,4 +182,10 @@ class VolumeTransaction final : public Transaction {
   const uint64_t began_ns_;
 };
 
+/// Returns the parts of `transaction`, for use inside core/engine/txn. The cast is safe because
+/// VolumeTransaction is the only implementation.
+inline const TransactionParts& PartsOf(Transaction& transaction) {
+  return static_cast<VolumeTransaction&>(transaction).parts();
+}
+
 }  // namespace sixfold::txn

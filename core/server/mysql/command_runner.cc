@@ -6,6 +6,7 @@
 #include "core/base/versions/version_differences.h"
 #include "core/engine/sql/ast/ast.h"
 #include "core/engine/sql/parser.h"
+#include "core/engine/sql/printer.h"
 #include "core/engine/sql/version_comments.h"
 #include "core/engine/types/error/error_classes.h"
 #include "core/engine/types/error/error_codes.h"
@@ -417,13 +418,9 @@ CommandRunner::Outcome CommandRunner::InitDb(std::string_view name) {
 
 CommandRunner::Outcome CommandRunner::FieldList(std::string_view body) {
   const std::string_view table = body.substr(0, body.find('\0'));
-  std::string quoted;
-  for (char c : table) {
-    quoted += c;
-    if (c == '`') quoted += c;
-  }
   CollectingSink rows;
-  statements_.RunInternal(fmt::format("SELECT * FROM `{}` LIMIT 0", quoted), rows);
+  statements_.RunInternal(fmt::format("SELECT * FROM {} LIMIT 0", sql::PrintIdentifier(table)),
+                          rows);
   auto& out = channel_.out();
   for (const plan::ResultColumn& column : rows.columns()) {
     WriteColumnMetadata(&out, column, session_.results_collation(), /*with_default=*/true);

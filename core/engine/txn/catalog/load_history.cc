@@ -19,11 +19,6 @@ namespace {
 constexpr uint8_t kLoadHistoryVersion = 1;
 constexpr size_t kLoadHistoryRowsPerClear = 10'000;
 
-const TransactionParts& PartsOfLoad(Transaction& transaction) {
-  // The cast is safe because VolumeTransaction is the only implementation.
-  return static_cast<VolumeTransaction&>(transaction).parts();
-}
-
 std::string EncodeLoadedObject(const LoadedObject& object) {
   std::string out(1, static_cast<char>(kLoadHistoryVersion));
   PutVarint(&out, static_cast<uint64_t>(object.time_us));
@@ -73,7 +68,7 @@ size_t ClearOldestLoads(TransactionManager& manager) {
 }  // namespace
 
 void RecordLoad(Transaction& transaction, std::span<const LoadedObject> objects) {
-  const TransactionParts& parts = PartsOfLoad(transaction);
+  const TransactionParts& parts = PartsOf(transaction);
   parts.context.RequireWritable();
   std::string prefix = LoadHistoryPrefix();
   AppendOrderedVarint(&prefix, transaction.id().value());
@@ -87,7 +82,7 @@ void RecordLoad(Transaction& transaction, std::span<const LoadedObject> objects)
 
 void ReadLoadHistory(Transaction& transaction,
                      const std::function<void(const LoadedObject&)>& visit) {
-  const TransactionParts& parts = PartsOfLoad(transaction);
+  const TransactionParts& parts = PartsOf(transaction);
   const std::string prefix = LoadHistoryPrefix();
   // `visit` could release the view, so it runs after the scan.
   std::vector<LoadedObject> objects;

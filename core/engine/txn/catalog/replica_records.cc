@@ -15,11 +15,6 @@ namespace {
 constexpr TableId kReplicaRecordsTable{45};
 constexpr size_t kReplicaPieceBytes = 32 * 1024;
 
-const TransactionParts& PartsOfReplica(Transaction& transaction) {
-  // The cast is safe because VolumeTransaction is the only implementation.
-  return static_cast<VolumeTransaction&>(transaction).parts();
-}
-
 std::string ReplicaNamePrefix(std::string_view name) {
   return IndexPrefix(kReplicaRecordsTable, IndexId(1)).append(name);
 }
@@ -33,7 +28,7 @@ std::string ReplicaPieceKey(std::string_view name, uint64_t piece) {
 }  // namespace
 
 void LockReplicaRecords(Transaction& transaction) {
-  const TransactionParts& parts = PartsOfReplica(transaction);
+  const TransactionParts& parts = PartsOf(transaction);
   parts.context.RequireWritable();
   const LockOutcome outcome =
       parts.row_locks.LockRecord(ReplicaPieceKey("", 0), LockMode::kExclusive, LockWait::kWait);
@@ -41,7 +36,7 @@ void LockReplicaRecords(Transaction& transaction) {
 }
 
 std::optional<std::string> ReadReplicaRecord(Transaction& transaction, std::string_view name) {
-  return ReadReplicaRecord(PartsOfReplica(transaction).views.Snapshot().Use(), name);
+  return ReadReplicaRecord(PartsOf(transaction).views.Snapshot().Use(), name);
 }
 
 // A record ends with its first piece that is not full.
@@ -59,7 +54,7 @@ std::optional<std::string> ReadReplicaRecord(storage::ReadView& view, std::strin
 }
 
 void WriteReplicaRecord(Transaction& transaction, std::string_view name, std::string_view value) {
-  PendingChanges& changes = PartsOfReplica(transaction).changes;
+  PendingChanges& changes = PartsOf(transaction).changes;
   for (uint64_t number = 0; number <= value.size() / kReplicaPieceBytes; ++number) {
     changes.Put(ReplicaPieceKey(name, number),
                 value.substr(number * kReplicaPieceBytes, kReplicaPieceBytes));
@@ -67,7 +62,7 @@ void WriteReplicaRecord(Transaction& transaction, std::string_view name, std::st
 }
 
 void DeleteReplicaRecords(Transaction& transaction, std::string_view prefix) {
-  const TransactionParts& parts = PartsOfReplica(transaction);
+  const TransactionParts& parts = PartsOf(transaction);
   const std::string begin = ReplicaNamePrefix(prefix);
   MergedCursor cursor(parts.views.NewestView(), nullptr, 0, begin, PrefixEnd(begin));
   for (cursor.SeekForward(begin); cursor.Valid(); cursor.Next()) parts.changes.Delete(cursor.key());

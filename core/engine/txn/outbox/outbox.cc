@@ -83,8 +83,7 @@ void DeleteMessage(PendingChanges& changes, const OutboxMessage& message) {
 
 /// Checks that the statement may change shared data, and returns the parts of its transaction.
 const TransactionParts& BeginOutboxChange(Transaction& transaction) {
-  // TransactionManager::Begin() always returns a VolumeTransaction.
-  const TransactionParts& parts = static_cast<VolumeTransaction&>(transaction).parts();
+  const TransactionParts& parts = PartsOf(transaction);
   parts.context.RequireWritable();
   transaction.LockChangeIntention();
   return parts;

@@ -95,18 +95,12 @@ class HistogramSink final : public ResultSink {
   uint64_t rows_ = 0, nulls_ = 0;
 };
 
-std::string QuotedName(std::string_view name) {
-  std::string quoted;
-  sql::AppendIdentifier(&quoted, name);
-  return quoted;
-}
-
 Histogram MakeHistogram(SessionContext& session, const catalog::TableDef& table,
                         const catalog::ColumnDef& column, uint64_t wanted) {
-  const std::string name = QuotedName(column.name);
+  const std::string name = sql::PrintIdentifier(column.name);
   const std::string query =
       fmt::format("SELECT {0}, COUNT(*) FROM {1}.{2} GROUP BY {0} ORDER BY {0}", name,
-                  QuotedName(table.schema), QuotedName(table.name));
+                  sql::PrintIdentifier(table.schema), sql::PrintIdentifier(table.name));
   Arena arena;
   const sql::ParseResult parsed = sql::Parse(query, {}, &arena);
   HistogramSink sink(column.type);

@@ -106,12 +106,6 @@ Value EvalOperation(const FunctionCall& call, EvalContext& context) {
   return WideResult(call, context, Operation::Exact(WideOf(a), WideOf(b)));
 }
 
-void SetNumberType(FunctionCall& call, DataType type) {
-  type.nullable = AnyNullable(call);
-  call.set_type(type);
-  call.set_coercibility(5);
-}
-
 bool EitherUnsigned(const FunctionCall& call) {
   return IsUnsignedNumber(call.arg(0).type()) || IsUnsignedNumber(call.arg(1).type());
 }

@@ -109,6 +109,12 @@ types::DataType RealType(int scale) {
           .length = scale < 31 ? kRealDigits + static_cast<uint32_t>(scale) : kMaxRealLength};
 }
 
+void SetNumberType(FunctionCall& call, types::DataType type) {
+  type.nullable = AnyNullable(call);
+  call.set_type(type);
+  call.set_coercibility(5);
+}
+
 void ThrowOutOfRange(const FunctionCall& call, EvalContext& context, std::string_view type_name) {
   throw MakeError(ErrorCode::kDataOutOfRange, type_name, DescribeCall(call, context));
 }

@@ -34,6 +34,8 @@ types::DataType IntegerOfDigits(int digits, bool is_unsigned);
 types::DataType DecimalType(int integer_digits, int scale);
 /// Returns a DOUBLE type. A scale of 31 means that the number of decimals is not fixed.
 types::DataType RealType(int scale = 31);
+/// Gives `call` the result type `type`, which is nullable if any argument is.
+void SetNumberType(FunctionCall& call, types::DataType type);
 
 /// Throws ER_DATA_OUT_OF_RANGE (1690) with a description of the call, for example "BIGINT value is
 /// out of range in '(9223372036854775807 + 1)'".

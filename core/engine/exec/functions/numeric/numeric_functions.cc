@@ -25,13 +25,7 @@ using types::DecimalRounding;
 using types::TypeId;
 using types::Value;
 
-void SetNumericResultType(FunctionCall& call, DataType type) {
-  type.nullable = AnyNullable(call);
-  call.set_type(type);
-  call.set_coercibility(5);
-}
-
-void BindReal(FunctionCall& call, BindContext&) { SetNumericResultType(call, RealType()); }
+void BindReal(FunctionCall& call, BindContext&) { SetNumberType(call, RealType()); }
 void BindNullableReal(FunctionCall& call, BindContext&) { BindDouble(call); }
 
 // A function of one floating-point argument.
@@ -120,12 +114,12 @@ void BindAbs(FunctionCall& call, BindContext&) {
   switch (RoundingKindOf(a)) {
     case NumberKind::kInteger: {
       const bool is_unsigned = IsUnsignedNumber(a);
-      return SetNumericResultType(call, IntegerOfDigits(types::IntegerDigitsOf(a), is_unsigned));
+      return SetNumberType(call, IntegerOfDigits(types::IntegerDigitsOf(a), is_unsigned));
     }
     case NumberKind::kDecimal:
-      return SetNumericResultType(call, DecimalType(types::IntegerDigitsOf(a), types::ScaleOf(a)));
+      return SetNumberType(call, DecimalType(types::IntegerDigitsOf(a), types::ScaleOf(a)));
     case NumberKind::kReal:
-      return SetNumericResultType(call, RealType(std::min(31, types::ScaleOf(a))));
+      return SetNumberType(call, RealType(std::min(31, types::ScaleOf(a))));
   }
 }
 
@@ -146,9 +140,7 @@ Value EvalAbs(const FunctionCall& call, EvalContext& context) {
   return Value::Int(x < 0 ? -x : x);
 }
 
-void BindSign(FunctionCall& call, BindContext&) {
-  SetNumericResultType(call, IntegerType(false, 21));
-}
+void BindSign(FunctionCall& call, BindContext&) { SetNumberType(call, IntegerType(false, 21)); }
 
 Value EvalSign(const FunctionCall& call, EvalContext& context) {
   double x;
@@ -162,15 +154,15 @@ void BindCeilOrFloor(FunctionCall& call, BindContext&) {
   const DataType& a = call.arg(0).type();
   switch (RoundingKindOf(a)) {
     case NumberKind::kInteger:
-      return SetNumericResultType(call, IntegerType(IsUnsignedNumber(a)));
+      return SetNumberType(call, IntegerType(IsUnsignedNumber(a)));
     case NumberKind::kReal:
-      return SetNumericResultType(call, RealType());
+      return SetNumberType(call, RealType());
     case NumberKind::kDecimal:
       break;
   }
   // The result is a BIGINT if the argument has fewer than 18 integer digits.
-  if (types::IntegerDigitsOf(a) < 18) return SetNumericResultType(call, IntegerType(false));
-  SetNumericResultType(call, DecimalType(types::IntegerDigitsOf(a) + 1, 0));
+  if (types::IntegerDigitsOf(a) < 18) return SetNumberType(call, IntegerType(false));
+  SetNumberType(call, DecimalType(types::IntegerDigitsOf(a) + 1, 0));
 }
 
 template <bool up>
@@ -214,9 +206,9 @@ void BindRound(FunctionCall& call, BindContext&) {
   const DataType& a = call.arg(0).type();
   switch (RoundingKindOf(a)) {
     case NumberKind::kInteger:
-      return SetNumericResultType(call, IntegerType(IsUnsignedNumber(a)));
+      return SetNumberType(call, IntegerType(IsUnsignedNumber(a)));
     case NumberKind::kReal:
-      return SetNumericResultType(call, RealType());
+      return SetNumberType(call, RealType());
     case NumberKind::kDecimal:
       break;
   }
@@ -227,7 +219,7 @@ void BindRound(FunctionCall& call, BindContext&) {
       (call.args().size() == 1 || call.arg(1).type().IsInteger()) && ConstantPlaces(call, &places);
   const int scale = known ? static_cast<int>(std::clamp<int64_t>(places, 0, own_scale)) : own_scale;
   const bool grows = !truncate && (scale < own_scale || call.args().size() == 1);
-  SetNumericResultType(call, DecimalType(types::IntegerDigitsOf(a) + (grows ? 1 : 0), scale));
+  SetNumberType(call, DecimalType(types::IntegerDigitsOf(a) + (grows ? 1 : 0), scale));
 }
 
 double RoundReal(double x, int64_t places, bool truncate) {
