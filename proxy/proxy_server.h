@@ -45,7 +45,6 @@ class ProxyServer {
   /// Admits the clients that sixfoldd accepted while the cluster was paused, by endpoint name.
   void AdmitInherited(std::map<std::string, UniqueFd> clients);
 
-  const topology::Listeners& listeners() const { return listeners_; }
   /// Returns the reply to the `status` command: each endpoint's address, targets and counters.
   std::string StatusJson();
 

@@ -106,7 +106,6 @@ class PreparedPlan final : public PreparedStatement {
     derives_types_ = types.empty() && parameter_count_ > 0;
   }
 
-  uint32_t parameter_count() const override { return parameter_count_; }
   std::span<const ResultColumn> columns() const override { return columns_; }
 
   bool reads_past() const override { return reads_past_; }

@@ -36,7 +36,6 @@ namespace sixfold::exec {
 class PreparedStatement {
  public:
   virtual ~PreparedStatement() = default;
-  virtual uint32_t parameter_count() const = 0;
   /// Returns the result columns, or an empty span if the statement has no result set.
   virtual std::span<const ResultColumn> columns() const = 0;
   /// Returns true if the statement has an AS OF TIMESTAMP clause.

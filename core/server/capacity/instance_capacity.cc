@@ -129,9 +129,4 @@ InstanceResources InstanceCapacity::resources() const {
   return resources_;
 }
 
-bool InstanceCapacity::settled() const {
-  MutexLock lock(mutex_);
-  return !resources_.range || state_.acu == bounds().lowest();
-}
-
 }  // namespace sixfold::server

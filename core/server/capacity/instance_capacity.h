@@ -61,8 +61,6 @@ class InstanceCapacity final : private MemoryProvider {
 
   State state() const;
   InstanceResources resources() const;
-  /// Returns true if Sample() changes nothing for as long as the instance is idle.
-  bool settled() const;
   /// Returns the threads for parallel query, whose number follows that of the workers.
   ParallelThreads& parallel_threads() { return parallel_threads_; }
 

@@ -188,7 +188,6 @@ void WireSink::AddRows(const types::RowBatch& batch) {
 }
 
 void CursorSink::BeginRows(std::span<const plan::ResultColumn> columns) {
-  began_ = true;
   const types::TimeZone* zone = types::TimeZone::Find(session_.time_zone());
   columns_.assign(columns.begin(), columns.end());
   for (const auto& column : columns) {

@@ -105,7 +105,6 @@ class CursorSink final : public exec::ResultSink {
   void EndRows() override {}
 
   const std::vector<plan::ResultColumn>& columns() const { return columns_; }
-  bool began() const { return began_; }
   size_t row_count() const { return ends_.size(); }
   std::string_view row(size_t index) const {
     const size_t begin = index == 0 ? 0 : ends_[index - 1];
@@ -119,7 +118,6 @@ class CursorSink final : public exec::ResultSink {
   protocol::OutputBuffer rows_;
   std::vector<size_t> ends_;
   std::string scratch_;
-  bool began_ = false;
 };
 
 }  // namespace sixfold::server

@@ -195,7 +195,6 @@ const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
   for (Conjunct& conjunct : root_->conjuncts) {
     if (!conjunct.applied) rest->push_back(conjunct.expression);
   }
-  rows_ = root_->rows;
   return root;
 }
 

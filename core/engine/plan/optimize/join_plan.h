@@ -60,8 +60,6 @@ class JoinPlanner {
   bool ordered() const { return ordered_; }
   /// Returns true if the plan returns the rows of each GROUP BY group consecutively.
   bool groups_in_order() const { return groups_in_order_; }
-  /// Returns the estimated number of joined rows.
-  double rows() const { return rows_; }
   /// Returns true if the block's only aggregate is a MIN or MAX that the first row determines.
   bool first_row_suffices() const { return first_row_suffices_; }
   /// Returns true if LIMIT or an enclosing query may need only the first joined rows.
@@ -329,7 +327,6 @@ class JoinPlanner {
   bool groups_in_order_ = false;
   bool first_row_suffices_ = false;
   bool has_later_conditions_ = false;  // True if conditions are evaluated above the joins.
-  double rows_ = 1;
 };
 
 }  // namespace sixfold::plan

@@ -372,9 +372,6 @@ class LockOwner {
   /// Sets the number of changes that the transaction has made. The deadlock victim is the owner
   /// with the lowest sum of changes and locks.
   void set_weight(uint64_t weight) { weight_.store(weight, std::memory_order_relaxed); }
-  /// Returns true if the owner has requested no lock since it was created or last released its
-  /// locks.
-  bool untouched() const { return !touched_; }
   /// Returns the highest submission number of the commits whose locks this owner has passed, or 0.
   /// Only the owner's thread may call it.
   uint64_t last_passed() const { return last_passed_; }

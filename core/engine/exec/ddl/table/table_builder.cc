@@ -86,12 +86,6 @@ int TableBuilder::FindColumn(std::string_view name) const {
   return -1;
 }
 
-ColumnDef& TableBuilder::column(std::string_view name) {
-  const int ordinal = FindColumn(name);
-  if (ordinal < 0) throw MakeError(ErrorCode::kBadFieldError, name, table_.name);
-  return table_.columns[ordinal];
-}
-
 ColumnDef& TableBuilder::OriginalColumn(std::string_view name) {
   for (const auto& [original, storage_id] : originals_) {
     if (!EqualNames(original, name)) continue;

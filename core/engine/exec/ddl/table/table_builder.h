@@ -60,7 +60,6 @@ class TableBuilder {
 
   catalog::TableDef& table() { return table_; }
   std::vector<PendingKey>& keys() { return keys_; }
-  std::vector<PendingForeignKey>& foreign_keys() { return foreign_keys_; }
   PartitionBuilder& partitions() { return partitions_; }
 
   /// Returns the ordinal of the column, or -1 if there is none. Names are case-insensitive.
@@ -162,7 +161,6 @@ class TableBuilder {
   void DropReplacedIndexes();
   void OrderKeys();
   void ChooseClusteredIndex();
-  catalog::ColumnDef& column(std::string_view name);
   /// Returns true if `key` starts with `columns` and can support a foreign key on them.
   bool Covers(const PendingKey& key, const std::vector<std::string>& columns) const;
 
