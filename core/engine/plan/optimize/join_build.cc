@@ -13,6 +13,7 @@
 #include "core/engine/types/compare_values.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
+#include "core/engine/types/format.h"
 
 namespace sixfold::plan {
 

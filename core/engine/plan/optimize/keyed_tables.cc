@@ -15,6 +15,7 @@
 #include "core/engine/plan/session_context.h"
 #include "core/engine/plan/virtual_table.h"
 #include "core/engine/txn/transaction.h"
+#include "core/engine/types/compare_values.h"
 #include "core/engine/types/error/require_stack.h"
 #include "core/engine/types/result_type.h"
 #include "core/engine/types/text/collation.h"

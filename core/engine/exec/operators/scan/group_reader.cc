@@ -4,6 +4,7 @@
 
 #include "core/base/work_monitor.h"
 #include "core/engine/txn/table/index_range.h"
+#include "core/engine/types/compare_values.h"
 
 namespace sixfold::exec {
 
