@@ -56,18 +56,23 @@ class FedLayerTest : public testing::Test {
   /// Appends a batch with one record, and makes it durable. Returns the first LSN of the batch.
   Lsn Append(uint64_t txn, uint16_t flags = 0, uint32_t part = 0, size_t value_bytes = 1,
              MutationKind kind = MutationKind::kPut) {
+    return AppendRecord(Record(txn, flags, part, value_bytes, kind));
+  }
+  static std::string Record(uint64_t txn, uint16_t flags = 0, uint32_t part = 0,
+                            size_t value_bytes = 1, MutationKind kind = MutationKind::kPut) {
     const std::string key = fmt::format("key {:03} of {:03}", part, txn);
     const std::string value(value_bytes, 'v');
     std::string record;
     EncodeRecord({.flags = flags, .txn = TxnId(txn), .epoch = Epoch(1), .part = part},
                  std::vector<Mutation>{{kind, key, value}}, {}, &record);
-    return AppendRecord(record);
+    return record;
   }
-  Lsn AppendRecord(std::string_view record) {
+  Lsn AppendRecord(std::string_view record) { return AppendBatch({record}); }
+  Lsn AppendBatch(std::initializer_list<std::string_view> records) {
     const LogTail tail = host_->state().tail();
     const bool opens = tail.epoch != Epoch(1);
     BatchBuilder builder(tail.end + (opens ? 64 * kBlockBytes : 0));
-    builder.Append(record);
+    for (const std::string_view record : records) builder.Append(record);
     BatchHeader header;
     header.flags = opens ? kBatchOpensEpoch : 0;
     header.volume = kVolume;

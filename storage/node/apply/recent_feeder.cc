@@ -1,5 +1,7 @@
 #include "storage/node/apply/recent_feeder.h"
 
+#include <absl/cleanup/cleanup.h>
+
 #include <cstring>
 #include <span>
 #include <utility>
@@ -116,19 +118,31 @@ Status RecentFeeder::GatherFromLog(CopyHost& copy, Lsn from, Lsn limit) {
 Status RecentFeeder::AddBatch(const BatchView& batch, Lsn end) {
   const size_t before = ready_.records.size();
   const uint64_t part_bytes = assembler_.part_bytes();
+  // The round ends before a batch that fails, so it must not keep any of the batch's records.
+  absl::Cleanup discard = [&] {
+    ready_.records.erase(ready_.records.begin() + static_cast<ptrdiff_t>(before),
+                         ready_.records.end());
+    ready_.group_changes.clear();
+  };
   RETURN_IF_ERROR(assembler_.Add(batch, &ready_));
+  const auto records = std::span(ready_.records).subspan(before);
+  std::vector<DroppedPrefix> dropped;
+  for (const AssembledRecord& each : records) {
+    if (each.record.dropped_count() == 0) continue;
+    ASSIGN_OR_RETURN(const auto prefixes, each.record.DroppedPrefixes());
+    for (const std::string_view prefix : prefixes)
+      dropped.push_back({std::string(prefix), each.lsn});
+  }
+  std::move(discard).Cancel();
+
   // A large transaction is charged part by part, or it would use up the allowance in one step. Its
   // row versions will take about half as much again as its log records.
   if (IsOverflowing()) overflow_.Charge((assembler_.part_bytes() - part_bytes) * 3 / 2);
   for (GroupChange& change : std::exchange(ready_.group_changes, {}))
     group_changes_.push_back(std::move(change));
-  for (const AssembledRecord& each : std::span(ready_.records).subspan(before)) {
+  dropped_.insert(dropped_.end(), dropped.begin(), dropped.end());
+  for (const AssembledRecord& each : records)
     if (each.record.changes_catalog()) NotePlacementRow(each.record);
-    if (each.record.dropped_count() == 0) continue;
-    ASSIGN_OR_RETURN(const auto prefixes, each.record.DroppedPrefixes());
-    for (const std::string_view prefix : prefixes)
-      dropped_.push_back({std::string(prefix), each.lsn});
-  }
   position_ = end;
   const BatchHeader& header = batch.header();
   fingerprint_ = LogFingerprint(header.volume, header.epoch, end, header.checksum);

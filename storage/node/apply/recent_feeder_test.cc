@@ -61,6 +61,17 @@ TEST_F(RecentFeederTest, AFailedSliceIsRetried) {
   EXPECT_TRUE(*cursor->Get("key 000 of 001", &version));
 }
 
+TEST_F(RecentFeederTest, NoRecordOfAMalformedBatchIsApplied) {
+  Append(1);
+  const Lsn intact_end = end();
+  AppendBatch({Record(2), Record(3, kPart | kLastPart, /*part=*/1)});  // Part 0 is missing.
+  for (int i = 0; i < 3; ++i) {
+    EXPECT_EQ(feeder_->Advance(host_).status().code(), StatusCode::kDataLoss);
+    while (feeder_->in_round()) Advance();
+    EXPECT_EQ(feeder_->recent().applied(), intact_end);
+  }
+}
+
 TEST_F(RecentFeederTest, ALayerThatCannotBeResetIsNoLongerRead) {
   Append(1);
   while (Advance()) {
