@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .PHONY: help deps deps-test deps-services deps-drivers deps-clang build programs programs-optimized build-portable-optimized build-single build-slow build-sim build-asan build-tsan build-portable \
   run run-postgresql check test test-full test-status test-slow test-slow-control test-slow-hosts test-slow-postgresql test-slow-replication test-slow-storage test-browser \
-  test-sim test-asan test-asan-unit test-asan-cluster test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential fuzz-replication \
+  test-sim test-asan test-asan-unit test-asan-cluster test-tsan test-fuzz model sim soak soak-cluster fuzz fuzz-short fuzz-sql fuzz-differential fuzz-replication \
   fuzz-plans sanitize lint tidy format bench \
   bench-blue-green bench-control-plane bench-pause bench-insights bench-postgresql bench-recovery bench-replication bench-report bench-scale-out bench-scaling bench-services bench-storage bench-upgrade \
   image test-image bench-image dist test-dist check-debian13 check-arm64 deb test-deb test-systemd rpm test-rpm packages reproducible clean
@@ -119,6 +119,11 @@ soak: deps-test ## Run the larger models, grow a volume to 200 groups of 64 MiB,
 	@ninja -C $(RELEASE) -j$(JOBS) sim integration_growth_test >/dev/null
 	@SIXFOLD_GROUP_MIB=64 $(RELEASE)/bin/integration_growth_test --gtest_filter='SlowGrowth.*' --gtest_brief=1
 	@$(PYTHON) test/sim/soak.py --sim $(RELEASE)/bin/sim --jobs $(JOBS)
+
+soak-cluster: deps-test deb ## Run three hosts with all features under load and faults: MINUTES=n (default: 60), SEED=n, PREVIOUS=directory of older packages (needs root)
+	@packaging/install_packages.sh soak
+	@$(PYTHON) test/integration/run_soak.py --build $(RELEASE)$(OPTIMIZED) --packages build/deb --output build/soak \
+	  $(if $(MINUTES),--minutes $(MINUTES)) $(if $(SEED),--seed $(SEED)) $(if $(PREVIOUS),--previous-packages $(PREVIOUS))
 
 sanitize: test-asan test-tsan ## Run test-asan and test-tsan
 
