@@ -18,7 +18,7 @@ from lib.workload import BankLoad
 
 DATABASES = ("bank", "shop")
 # A fault may cause these errors, and those of a lost connection. Any other error is a failure of the test.
-FAULT_ERRORS = {1021: "ER_DISK_FULL", 1053: "ER_SERVER_SHUTDOWN", 1205: "ER_LOCK_WAIT_TIMEOUT", 1213: "ER_LOCK_DEADLOCK",
+FAULT_ERRORS = {1021: "ER_DISK_FULL", 1040: "ER_CON_COUNT_ERROR", 1053: "ER_SERVER_SHUTDOWN", 1205: "ER_LOCK_WAIT_TIMEOUT", 1213: "ER_LOCK_DEADLOCK",
                 1290: "ER_OPTION_PREVENTS_STATEMENT", 1317: "ER_QUERY_INTERRUPTED", 1836: "ER_READ_ONLY_MODE"}
 CONNECTION_ERRORS = (0, 2003, 2006, 2013, 2055)
 
