@@ -16,6 +16,7 @@ namespace sixfold::types {
 namespace {
 
 constexpr int kMaxReferenceDepth = 64;
+constexpr int kMatchTimeLimit = 800;  // In ICU's units of 10,000 steps, as for REGEXP.
 
 std::u16string Utf16Of(std::string_view text) {
   std::u16string units(text.size(), u'\0');  // UTF-16 needs at most one unit per UTF-8 byte.
@@ -38,8 +39,11 @@ bool MatchesPattern(std::string_view pattern, std::string_view text) {
   if (U_FAILURE(status)) return true;
   uregex_setText(expression, reinterpret_cast<const UChar*>(subject.data()),
                  static_cast<int32_t>(subject.size()), &status);
-  const bool found = uregex_find(expression, 0, &status) || U_FAILURE(status);
+  uregex_setTimeLimit(expression, kMatchTimeLimit, &status);
+  const bool found = uregex_find(expression, 0, &status);
   uregex_close(expression);
+  if (status == U_REGEX_TIME_OUT) throw MakeError(ErrorCode::kRegexpTimeOut);
+  if (U_FAILURE(status)) throw MakeError(ErrorCode::kRegexpStackOverflow);
   return found;
 }
 

@@ -20,7 +20,8 @@ struct SchemaFailure {
 /// keywords.
 ///
 /// Throws ER_NOT_SUPPORTED_YET (1235) if a $ref points outside `schema`, and
-/// ER_JSON_DOCUMENT_TOO_DEEP (3157) if references are nested more than 64 deep.
+/// ER_JSON_DOCUMENT_TOO_DEEP (3157) if references are nested more than 64 deep. A pattern that
+/// backtracks too much causes ER_REGEXP_TIME_OUT (3699) or ER_REGEXP_STACK_OVERFLOW (3698).
 std::optional<SchemaFailure> ValidateJson(const Json& schema, const Json& document);
 
 }  // namespace sixfold::types

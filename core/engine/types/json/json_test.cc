@@ -8,6 +8,7 @@
 #include "core/engine/types/json/json_compare.h"
 #include "core/engine/types/json/json_editor.h"
 #include "core/engine/types/json/json_print.h"
+#include "core/engine/types/json/json_schema.h"
 
 namespace sixfold::types {
 namespace {
@@ -164,6 +165,18 @@ TEST(Json, CorruptBytesThrowOrDecodeSafely) {
     }
   }
   EXPECT_GT(refused, 2 * valid.size());
+}
+
+TEST(JsonSchemaTest, APatternCannotBacktrackForever) {
+  const Json schema = ParsePrintedJson(R"({"pattern": "^(a+)+$"})");
+  EXPECT_FALSE(ValidateJson(schema, ParsePrintedJson(R"("aaaa")")).has_value());
+  EXPECT_TRUE(ValidateJson(schema, ParsePrintedJson(R"("")")).has_value());
+  try {
+    ValidateJson(schema, ParsePrintedJson('"' + std::string(64, 'a') + "b\""));
+    FAIL() << "the match has ended without an error";
+  } catch (const SqlError& error) {
+    EXPECT_EQ(error.code(), ErrorCode::kRegexpTimeOut);
+  }
 }
 
 }  // namespace
