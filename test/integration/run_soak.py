@@ -55,14 +55,15 @@ def main():
     options.output.mkdir(parents=True, exist_ok=True)
 
     with Deployment(options.build.resolve(), options.previous_packages or options.packages) as deployment:
-        with Workloads(deployment.cluster) as workloads, HealthMonitor(deployment.cluster) as monitor:
-            soak = Soak(deployment, workloads, monitor, options.packages)
-            try:
+        soak = Soak(deployment, Workloads(deployment.cluster), HealthMonitor(deployment.cluster), options.packages)
+        try:
+            with soak.workloads, soak.monitor:
                 calm_minute = run_rounds(soak, options)
-                problems = soak.history.problems(calm_minute)
-            except Exception as error:
-                traceback.print_exc()
-                calm_minute, problems = soak.minute(), [str(error)]
+            deployment.ctl(deployment.hosts[0], "copy", "verify")  # It needs a pause of all writes.
+            problems = soak.history.problems(calm_minute)
+        except Exception as error:
+            traceback.print_exc()
+            calm_minute, problems = soak.minute(), [str(error)]
         deployment.save_logs(options.output / "logs")
         soak.history.plot(options.output / "resources.svg", calm_minute)
         write_report(options.output / "report.md", soak, options.seed, problems)

@@ -49,22 +49,13 @@ def restore_to_time(soak, host):
     return check
 
 
-def verify(soak, host, subject):
-    """A verification that a fault prevents is repeated later, but one that finds a difference must not be forgotten."""
+def verify_backup(soak, host):
     try:
-        soak.deployment.ctl(host, subject, "verify")
+        soak.deployment.ctl(host, "backup", "verify")
     except Failure as failure:
-        if "the copies DIFFER" in str(failure) or "not known to be affected" in str(failure):
+        if "not known to be affected" in str(failure):  # Damage must fail the test, even if the backup repairs it later.
             raise RuntimeError(failure) from failure
         raise
-
-
-def verify_backup(soak, host):
-    verify(soak, host, "backup")
-
-
-def verify_copies(soak, host):
-    verify(soak, host, "copy")
 
 
 def scale_out_and_in(soak, host):
@@ -102,5 +93,5 @@ def upgrade(soak, _host):
 
 
 # These restart no process of the cluster, and may run during a fault.
-ROUTINE_OPERATIONS = (clone, restore_snapshot, restore_to_time, verify_backup, verify_copies, scale_out_and_in)
+ROUTINE_OPERATIONS = (clone, restore_snapshot, restore_to_time, verify_backup, scale_out_and_in)
 DISRUPTIVE_OPERATIONS = (fail_over, switch_regions, upgrade)
