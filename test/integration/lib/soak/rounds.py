@@ -41,7 +41,9 @@ class Soak:
 
     def run_round(self, operation, fault=None):
         minute, started_s = self.minute(), time.time()
-        victim, host = random.sample(self.deployment.hosts, 2)
+        cluster = self.deployment.cluster
+        victim = random.choice((self._writers_host(), random.choice(cluster.others())))
+        host = random.choice(cluster.others(victim))
         self.log(f"{name_of(operation)} through {host.name}" + (f", with the fault \"{name_of(fault)}\" on {victim.name}" if fault else ""))
         check, was_repeated = self._run_during_fault(operation, host, fault, victim) if fault else (operation(self, host), False)
         self.deployment.wait_until_healthy()
@@ -50,6 +52,10 @@ class Soak:
         self._delete_derived_clusters(host)
         self.check_everything()
         self.rounds.append(Round(minute, name_of(operation), name_of(fault), was_repeated, self.monitor.longest_outage_s(started_s)))
+
+    def _writers_host(self):
+        status = self.deployment.ctl_json(self.deployment.hosts[0], "status")
+        return self.deployment.cluster.hosts[next(instance["host"] for instance in status["instances"] if instance["role"] == "writer")]
 
     def _run_during_fault(self, operation, host, fault, victim):
         """Returns the check of the operation, and whether the operation had to be repeated after the repair."""
