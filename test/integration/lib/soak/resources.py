@@ -48,13 +48,16 @@ def measure(deployment):
         for pid in host.processes():
             with contextlib.suppress(OSError, TypeError):  # The process has exited.
                 program, status = os.path.basename(os.readlink(f"/proc/{pid}/exe")), pathlib.Path(f"/proc/{pid}/status").read_text()
+                program = program.removesuffix(" (deleted)")  # After an upgrade, an old proxy stays until its connections have ended.
                 if program.startswith(("sixfold-", "sixfoldd", "etcd")):
                     use.update({(MEMORY, program): int(re.search(r"RssAnon:\s*(\d+)", status)[1]) / 1024,
                                 (THREADS, program): int(re.search(r"Threads:\s*(\d+)", status)[1]),
                                 (DESCRIPTORS, program): len(os.listdir(f"/proc/{pid}/fd"))})
         use[SHARED_MEMORY, "/dev/shm"] += used_mib(host.machine.shared_memory)
-        use[DISK, "copies"] += used_mib(host.directory / "mnt")
+        use[DISK, "base stores"] += used_mib(*host.directory.glob("mnt/*/*/copy-*/base"))
+        use[DISK, "rest of the mounts"] += used_mib("--exclude=base", host.directory / "mnt")
         use[DISK, "data_dir without etcd"] += used_mib("--exclude=etcd", host.data_dir)
+    use[DISK, "binary log, in one copy"] = sum(row[1] for row in deployment.cluster.query("SHOW BINARY LOGS")) / MIB
     use[ETCD, "etcd"] = sum(member["bytes"] for member in deployment.ctl_json(deployment.hosts[0], "status")["etcd"]["members"]) / MIB
     return use
 
@@ -81,12 +84,12 @@ class ResourceHistory:
     def plot(self, path, calm_minute):
         """Writes a chart for each resource to an SVG file."""
         import matplotlib.figure
-        figure = matplotlib.figure.Figure(figsize=(11, 10), layout="constrained")
+        figure = matplotlib.figure.Figure(figsize=(11, 12), layout="constrained")
         for resource, axes in zip(RESOURCES, figure.subplots(3, 2).flat):
             for user, points in sorted((user, points) for (of, user), points in self.series.items() if of is resource):
                 axes.plot(*zip(*points), label=user)
             axes.axvline(calm_minute, color="gray", linestyle=":")
             axes.set(title=resource.title, xlabel="Minutes", ylim=(0, None))
-            axes.legend(fontsize="small", ncols=2)
+            axes.legend(fontsize="small", ncols=3, frameon=False, loc="upper center", bbox_to_anchor=(0.5, -0.2))
         with matplotlib.rc_context({"svg.fonttype": "none"}):
             figure.savefig(path, metadata={"Date": None, "Creator": None})
