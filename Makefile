@@ -5,7 +5,7 @@
   test-sim test-asan test-asan-unit test-asan-cluster test-tsan test-fuzz model sim soak soak-cluster fuzz fuzz-short fuzz-sql fuzz-differential fuzz-replication \
   fuzz-plans sanitize lint tidy format bench \
   bench-blue-green bench-control-plane bench-pause bench-insights bench-postgresql bench-recovery bench-replication bench-report bench-scale-out bench-scaling bench-services bench-storage bench-upgrade \
-  image test-image bench-image dist test-dist check-debian13 check-arm64 deb test-deb test-systemd rpm test-rpm packages reproducible clean
+  image test-image bench-image dist test-dist check-first-use check-debian13 check-arm64 deb test-deb test-systemd rpm test-rpm packages reproducible clean
 
 JOBS ?= $(shell nproc)
 CONFIG ?= conf/sixfold.yaml
@@ -275,6 +275,11 @@ dist: build-portable$(OPTIMIZED) ## Build an archive that runs from any director
 test-dist: dist ## Run the archive on fresh systems with Debian 12 and 13 (needs root)
 	@packaging/install_packages.sh image
 	@packaging/test_dist.sh build/dist
+
+check-first-use: ## Run `make run` and `make test` in a new Debian 12 system with only git and make, in build/first-use (needs root)
+	@packaging/install_packages.sh image
+	@rm -rf --one-file-system build/first-use
+	@packaging/platforms/run_in_debian.sh bookworm build/first-use packaging/platforms/check_first_use.sh
 
 check-debian13: ## Build and run `make check` in a Debian 13 system, in build/debian13 (needs root)
 	@packaging/install_packages.sh image

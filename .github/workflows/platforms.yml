@@ -7,7 +7,7 @@ jobs:
   check:
     strategy:
       fail-fast: false
-      matrix: {target: [check-debian13, check-arm64]}
+      matrix: {target: [check-first-use, check-debian13, check-arm64]}
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container:

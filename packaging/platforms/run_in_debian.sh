@@ -10,7 +10,7 @@ shift 2
 if [ ! -d "$root/build" ]; then
   rm -rf --one-file-system "$root"
   mkdir -p "$root" "$sources/build"
-  "$sources/packaging/bootstrap_debian.sh" "$codename" "$root" --include=make,netbase,procps,tzdata
+  "$sources/packaging/bootstrap_debian.sh" "$codename" "$root" --include=git,make
   mkdir -p "$root/usr/src/sixfold" "$root/build"
 fi
 cp /etc/hosts /etc/resolv.conf "$root/etc"
