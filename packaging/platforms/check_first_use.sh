@@ -4,10 +4,6 @@
 # Runs the commands with which the README begins: `make run`, a query and `make test`. They install packages, so run this
 # script through run_in_debian.sh.
 set -eu
-# The sample cluster keeps its data in ./var, where the checkout may have a cluster of its own.
-mkdir -p var build/var
-mount --bind build/var var
-
 setsid make run &
 group=$!
 tries=0

@@ -2,7 +2,7 @@
 # Usage: run_in_debian.sh CODENAME DIRECTORY COMMAND...
 #
 # Runs a command on these sources in another Debian system, which is created in DIRECTORY and kept for the next run.
-# The command has its own build directory, so it changes neither the packages nor the builds of this host. Needs root.
+# The command has its own build and var directories, so it changes no package, build or cluster of this host. Needs root.
 set -eu
 sources="$(cd "$(dirname "$0")/../.." && pwd)"
 codename="$1" root="$(realpath -m "$2")"
@@ -25,6 +25,8 @@ exec unshare --mount --pid --fork --kill-child sh -euc '
   mount --rbind /sys sys
   mount --bind "$1" usr/src/sixfold
   mount --bind build usr/src/sixfold/build
+  mkdir -p build/var usr/src/sixfold/var
+  mount --bind build/var usr/src/sixfold/var
   shift
   # After chroot, a test that enters a mount namespace would see the files of this host.
   mkdir -p mnt
