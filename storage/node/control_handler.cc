@@ -66,7 +66,7 @@ void ControlHandler::Answer(const std::string& request, topology::ControlReply r
 void ControlHandler::AnswerHash(topology::ControlReply reply) {
   auto hashes = std::make_shared<std::vector<CopyHash>>();
   // A split that has just finished replaces the base store's groups on the home thread.
-  serving_.checkpointer().RunExclusiveWhenIdle(
+  serving_.checkpoint_thread().RunExclusiveWhenIdle(
       [this, hashes] {
         for (const auto& slot : copies_.slots()) {
           if (slot->serves()) AppendHashes(*slot, hashes.get());

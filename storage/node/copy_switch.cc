@@ -261,7 +261,7 @@ void CopySwitch::OnDiskProbed(CopySlot& slot, const Status& status) {
   auto verified = std::make_shared<Status>();
   const BaseOptions options = copies_.BaseOptionsOf(slot);
   serving_.checkpointer().Hurry();
-  serving_.checkpointer().RunInBackground(
+  serving_.checkpoint_thread().Run(
       [options, verified] {
         auto base = BaseStore::Open(options);
         *verified = base.ok() ? (*base)->Verify() : base.status();
@@ -309,7 +309,7 @@ void CopySwitch::KeepOffline(CopySlot& slot, const Status& why) {
 void CopySwitch::CloseFiles(CopySlot& slot) {
   Transition& transition = transitions_[slot.number];
   if (transition.closing || !slot.host->idle()) return;
-  if (serving_.started() && serving_.checkpointer().busy()) return;
+  if (serving_.started() && serving_.checkpoint_thread().busy()) return;
   if (!catch_up_.TakeOffline(slot)) return;
   transition.closing = true;
   if (!serving_.started()) {
@@ -319,7 +319,7 @@ void CopySwitch::CloseFiles(CopySlot& slot) {
   // Close it on the checkpoint thread, after the comparisons and scrubs that are still reading it.
   serving_.export_worker().Run([] {},
                                [this, &slot] {
-                                 serving_.checkpointer().RunInBackground(
+                                 serving_.checkpoint_thread().Run(
                                      [&slot] { slot.base.reset(); },
                                      [this, &slot] { OnFilesClosed(slot); });
                                });

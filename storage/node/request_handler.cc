@@ -384,7 +384,7 @@ Status RequestHandler::OnCompare(NodeSession& session, std::string_view body) {
 /// A client sends its next request after the reply, so delaying the reply paces the client.
 void RequestHandler::SendCompareReply(NodeSession& session, const CompareReply& reply,
                                       uint64_t began_us, bool paced) {
-  DiskBudget& budget = serving_.checkpointer().budget();
+  DiskBudget& budget = serving_.checkpoint_thread().budget();
   const uint64_t now_us = seams_.clock.MonotonicNanos() / 1'000;
   budget.Charge(began_us, now_us);
   const uint64_t pause_us = paced ? budget.DeferAfterLastStep() : 0;

@@ -137,7 +137,7 @@ void StorageNode::CreateScheduler() {
       },
   };
   scheduler_ = std::make_unique<JobScheduler>(
-      seams_.clock, [this] { return serving_.checkpointer().busy(); },
+      seams_.clock, [this] { return serving_.checkpoint_thread().busy(); },
       [this] {
         serving_.TickBackgroundWork(
             std::min({catch_up_->LogPin(), sessions_.LogPin(), placement_->LogPin()}));

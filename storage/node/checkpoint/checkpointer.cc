@@ -14,14 +14,7 @@ constexpr size_t kTrimEntriesAtOnce = 2'000;  // Commits are handled between suc
 constexpr size_t kLogPieceBytes = 16 << 20;
 constexpr size_t kFullDiskPieceBytes = 2 << 20;  // The log in one checkpoint on a full disk.
 constexpr uint64_t kLowSpaceIntervalMs = 1'000;
-constexpr uint64_t kFullDiskRetryMs = 500;
 constexpr uint64_t kRecentMoveRetryMs = 5'000;
-constexpr size_t kMaintenanceStepBytes =
-    32 << 20;  // The bytes that one maintenance step copies or removes.
-constexpr size_t kMinMaintenanceStepBytes =
-    1 << 20;  // The least that a step is charged to the budget.
-// The maintenance budget, as a multiple of the last checkpoint's size.
-constexpr uint64_t kMaintenanceBudgetFactor = 2;
 // Beyond either limit, a checkpoint no longer waits for that of another daemon.
 constexpr double kOverdueIntervals = 1.4;
 constexpr double kOverdueRecentFill = 0.7;
@@ -39,16 +32,6 @@ bool HasOnlyOpenParts(std::string_view batches) {
     rest.remove_prefix(batch->bytes().size());
   }
   return assembler.oldest_open_part() <= first;
-}
-
-/// Runs one step of the splits and merges of a base store. Returns the bytes copied and removed.
-StatusOr<size_t> RunSplitStep(BaseStore& base) {
-  size_t bytes = 0;
-  do {
-    ASSIGN_OR_RETURN(const size_t more, base.SplitStep(kMaintenanceStepBytes - bytes));
-    bytes += more;
-  } while (bytes < kMaintenanceStepBytes && !base.has_new_map() && base.can_advance_split());
-  return bytes;
 }
 
 }  // namespace
@@ -73,7 +56,11 @@ Checkpointer::Checkpointer(TaskLoop& loop, const Clock& clock,
       options_(options),
       last_checkpoint_ms_(clock.MonotonicMillis()),
       activity_(options.idle_ms, options.idle_log_bytes, last_checkpoint_ms_),
-      worker_(std::move(worker)) {}
+      maintenance_(
+          clock, thread_, results_, slots,
+          {.prepare_floors = std::bind_front(&Checkpointer::PrepareFloors, this),
+           .on_groups_changed = std::bind_front(&Checkpointer::NotifyGroupsChanged, this)}),
+      thread_(clock, std::move(worker), options.daemons_on_disk) {}
 
 Checkpointer::~Checkpointer() {
   *alive_ = false;
@@ -82,37 +69,6 @@ Checkpointer::~Checkpointer() {
 
 void Checkpointer::Hurry() {
   if (pace_ != nullptr) pace_->pacer.Hurry();
-}
-
-void Checkpointer::RunExclusive(std::function<void()> job, std::function<void()> done) {
-  CHECK(!busy_);
-  busy_ = true;
-  RunInBackground(std::move(job), [this, done = std::move(done)] {
-    done();
-    busy_ = false;
-  });
-}
-
-void Checkpointer::RunExclusiveWhenIdle(std::function<void()> job, std::function<void()> done) {
-  when_idle_.push_back(
-      [this, job = std::move(job), done = std::move(done)] { RunExclusive(job, done); });
-}
-
-void Checkpointer::RunInBackground(std::function<void()> job, std::function<void()> done) {
-  const auto began_us = std::make_shared<uint64_t>();
-  ++jobs_;
-  worker_->Run(
-      [&clock = clock_, began_us, job = std::move(job)] {
-        *began_us = clock.MonotonicNanos() / 1'000;
-        job();
-      },
-      [this, began_us, done = std::move(done), alive = alive_] {
-        if (*alive) {
-          --jobs_;
-          budget_.Charge(*began_us, clock_.MonotonicNanos() / 1'000);
-        }
-        done();
-      });
 }
 
 Lsn Checkpointer::checkpointed() const {
@@ -167,7 +123,7 @@ void Checkpointer::RecordApplied(uint64_t now_ms) {
   const Lsn applied = feeder_.checkpoint_limit();
   if (!samples_.empty() && samples_.back().applied >= applied) return;
   samples_.push_back({now_ms, applied});
-  budget_.OnCommits(now_ms * 1'000);
+  thread_.budget().OnCommits(now_ms * 1'000);
 }
 
 /// Removes the requests of ForceCheckpoint() that a checkpoint up to `target` satisfies, and
@@ -189,13 +145,7 @@ void Checkpointer::Tick(Lsn pin) {
     feeder_.recent().RetryFailedMove();
   }
   TrimRecentLayer();
-  if (busy_) return;
-  // Waiting jobs get every second turn, so that a stream of them cannot hold up checkpoints.
-  ran_waiting_job_ = !when_idle_.empty() && !ran_waiting_job_;
-  if (ran_waiting_job_) {
-    when_idle_.front()();
-    return when_idle_.pop_front();
-  }
+  if (thread_.busy() || thread_.StartWaitingJob()) return;
   RecycleLogs();  // Retained log is released between checkpoints, too.
   const Lsn target = std::min(OldEnoughLsn(now_ms), limit_);
   if (forces_limit_ && target == limit_ && checkpointed() < limit_)
@@ -205,17 +155,10 @@ void Checkpointer::Tick(Lsn pin) {
   const bool forced = !trim_posted_ && limit_ == kMaxLsn && TakeForcedRequests(now_ms, target);
   if (!forced && YieldsToMerges()) return;
   const bool due = any && !trim_posted_ && (forced || ShouldCheckpoint(now_ms, target));
-  if (due && (forced || maintenance_bytes_ == 0)) return Start(target, options_.paced && !forced);
+  if (due && (forced || !maintenance_.has_budget()))
+    return Start(target, options_.paced && !forced);
   host_lock_.Release();
-  if (!StartMaintenanceStep(due)) maintenance_bytes_ = 0;
-}
-
-/// Starts one step of maintenance, alternating between its two kinds. Returns false if there is
-/// nothing to do.
-bool Checkpointer::StartMaintenanceStep(bool checkpoint_waits) {
-  trimmed_last_ = !trimmed_last_;
-  return trimmed_last_ ? TrimBaseStores() || StartSplitStep(checkpoint_waits)
-                       : StartSplitStep(checkpoint_waits) || TrimBaseStores();
+  maintenance_.StartStep(/*checkpoint_waits=*/due);
 }
 
 /// Returns true if checkpoints are held for a comparison. Starts the checkpoint to the agreed LSN
@@ -226,73 +169,6 @@ bool Checkpointer::IsHeldForComparison(Lsn target) {
   if (target < hold_lsn_ || checkpointed() >= hold_lsn_) return true;
   Start(hold_lsn_, /*paced=*/false);
   return true;
-}
-
-/// Starts a step that removes rows of dropped tables and versions that no snapshot needs. Returns
-/// false if there is nothing to remove.
-bool Checkpointer::TrimBaseStores() {
-  may_trim_base_stores_ = true;
-  for (const auto& slot : slots_) {
-    if (!slot->serves() || !slot->base->HasUntrimmed({})) continue;
-    if (clock_.MonotonicMillis() < slot->space.retry_at_ms) continue;
-    const CheckpointFloors floors = PrepareFloors(slot->base->applied_lsn());
-    if (!slot->base->HasUntrimmed(floors)) continue;  // A snapshot still needs the rows.
-    auto status = std::make_shared<Status>();
-    RunExclusive([base = slot->base.get(), floors, status,
-                  worker = worker_.get()] { *status = base->TrimMore(floors, *worker); },
-                 [this, slot = slot.get(), status] {
-                   if (slot->serves()) Report(*slot, *status);
-                   maintenance_bytes_ -=
-                       std::min<uint64_t>(maintenance_bytes_, kMaintenanceStepBytes);
-                 });
-    return true;
-  }
-  may_trim_base_stores_ = false;
-  return false;
-}
-
-/// Starts a step of the pending splits and merges. Returns false if none can make progress.
-bool Checkpointer::StartSplitStep(bool checkpoint_waits) {
-  struct Turn {
-    CopySlot* slot;
-    StatusOr<size_t> bytes = 0;
-  };
-  auto turns = std::make_shared<std::vector<Turn>>();
-  bool splitting = false;
-  for (const auto& slot : slots_) {
-    if (!slot->serves() || clock_.MonotonicMillis() < slot->space.retry_at_ms) continue;
-    splitting |= slot->base->can_advance_split();
-    if (slot->base->can_advance_split() || slot->base->has_reclaimable_space())
-      turns->push_back({slot.get()});
-  }
-  if (!splitting) maintenance_bytes_ = 0;  // Freeing space must not delay a checkpoint.
-  if (turns->empty()) return false;
-  RunExclusive(
-      [turns, checkpoint_waits, worker = worker_.get()] {
-        const NormalIoPriorityScope in_turn(checkpoint_waits);
-        worker->RunParts(turns->size(), [&](size_t i) {
-          (*turns)[i].bytes = RunSplitStep(*(*turns)[i].slot->base);
-        });
-      },
-      [this, turns] {
-        size_t max_bytes = kMinMaintenanceStepBytes;
-        for (const Turn& turn : *turns) {
-          FinishSplitStep(*turn.slot, turn.bytes);
-          max_bytes = std::max(max_bytes, turn.bytes.value_or(kMaintenanceStepBytes));
-        }
-        maintenance_bytes_ -= std::min<uint64_t>(maintenance_bytes_, max_bytes);
-      });
-  return true;
-}
-
-void Checkpointer::FinishSplitStep(CopySlot& slot, const StatusOr<size_t>& bytes) {
-  if (!slot.serves()) return;  // The copy went offline during the step.
-  Report(slot, bytes.status());
-  if (!slot.base->has_new_map()) return;
-  Report(slot, slot.base->InstallMap());
-  log::Info("copy {}: finished a split or merge; its base store now has {} protection groups",
-            slot.id(), slot.base->map().size());
-  NotifyGroupsChanged(slot);
 }
 
 /// Returns the highest LSN that was applied at least `age_min_ms` ago, or 0 if there is none.
@@ -372,7 +248,7 @@ bool Checkpointer::IsAwaited() const {
     return slot->host != nullptr && (!slot->serves() || slot->space.low() || slot->space.lagging);
   };
   // A comparison below the target of the checkpoint cannot take place in any case.
-  return !forced_ms_.empty() || !when_idle_.empty() || hold_lsn_ >= pace_->target ||
+  return !forced_ms_.empty() || thread_.has_waiting_jobs() || hold_lsn_ >= pace_->target ||
          limit_ != kMaxLsn || std::ranges::any_of(slots_, needs_attention);
 }
 
@@ -438,7 +314,7 @@ std::vector<CopyCheckpoint> Checkpointer::PrepareCopies(Lsn target) {
       copies.push_back(std::move(*prepared));
     } else if (prepared.status().code() != StatusCode::kOutOfRange) {
       slot->log_suspect = std::max(slot->host->base_applied(), kFirstLogLsn);
-      Report(*slot, prepared.status());
+      results_.Report(*slot, prepared.status());
     }
   }
   if (copies.size() == 2 && copies[0].range != nullptr && copies[1].range != nullptr &&
@@ -448,13 +324,12 @@ std::vector<CopyCheckpoint> Checkpointer::PrepareCopies(Lsn target) {
 }
 
 void Checkpointer::Start(Lsn target, bool paced) {
-  CHECK(!busy_ && !checkpointing_);
+  CHECK(!thread_.busy() && !checkpointing_);
   CHECK_LE(target, feeder_.checkpoint_limit());
   CHECK_LE(target, limit_);
-  busy_ = true;
   checkpointing_ = true;
   last_log_interval_ = LogInterval();
-  may_trim_base_stores_ = true;
+  maintenance_.OnCheckpointStarted();
   last_checkpoint_ms_ = clock_.MonotonicMillis();
   feeder_.recent().progress().page().checkpoints_unfinished.fetch_add(1);
   const CheckpointFloors floors = PrepareFloors(target);
@@ -470,8 +345,8 @@ void Checkpointer::Start(Lsn target, bool paced) {
   const auto catches_up = [](const CopyCheckpoint& copy) { return copy.range == nullptr; };
   if (!paced || std::ranges::any_of(*copies, catches_up)) Hurry();
   UpdatePace();
-  RunInBackground(
-      [copies, floors, pace = pace_, worker = worker_.get()] {
+  thread_.RunExclusive(
+      [copies, floors, pace = pace_, worker = &thread_.worker()] {
         // The pacer protects the log. In the idle I/O class, a busy log would starve a checkpoint.
         const NormalIoPriorityScope normal_priority(/*enabled=*/true);
         worker->RunParts(copies->size(),
@@ -480,7 +355,7 @@ void Checkpointer::Start(Lsn target, bool paced) {
       [this, copies] {
         uint64_t bytes = 0;
         for (const CopyCheckpoint& copy : *copies) bytes = std::max(bytes, RecordResult(copy));
-        maintenance_bytes_ = kMaintenanceBudgetFactor * bytes;
+        maintenance_.OnCheckpointFinished(bytes);
         FinishCheckpoint();
       });
 }
@@ -492,42 +367,15 @@ uint64_t Checkpointer::RecordResult(const CopyCheckpoint& copy) {
   const uint64_t bytes = slot.base->applied_lsn() - slot.host->base_applied();
   slot.host->set_base_applied(slot.base->applied_lsn());
   if (copy.status.ok() || (copy.base_failed && !feeder_.recent().corrupt())) {
-    RecordWrite(slot, copy.status, copy.rows_lost);
+    results_.Record(slot, copy.status, copy.rows_lost);
   } else {
-    Report(slot, copy.status);
+    results_.Report(slot, copy.status);
   }
   return bytes;
 }
 
-void Checkpointer::RecordWrite(CopySlot& slot, const Status& status, size_t rows_lost) {
-  RecordLostRows(slot, rows_lost);
-  if (status.ok() || absl::IsResourceExhausted(status)) return Report(slot, status);
-  slot.base_suspect = true;
-  slot.host->Fail(WithContext(status, "checkpoint failed"));
-}
-
-void Checkpointer::RecordLostRows(CopySlot& slot, size_t rows) {
-  if (rows == 0) return;
-  slot.corruptions_found += rows;
-  slot.corruptions_repaired += rows;
-  log::Warning("copy {}: a checkpoint found {} corrupt rows and replaced them with newer versions",
-               slot.id(), rows);
-}
-
-void Checkpointer::Report(CopySlot& slot, const Status& status) {
-  if (absl::IsResourceExhausted(status)) {
-    slot.space.write_failed = true;
-    slot.space.retry_at_ms = clock_.MonotonicMillis() + kFullDiskRetryMs;
-  }
-  slot.blocked_reason = status.ok() ? "" : fmt::format("checkpoint failed: {}", MessageOf(status));
-  const std::string message = errors_.Update(slot.id(), slot.directory, status);
-  if (message.empty()) return;
-  log::Write(status.ok() ? log::Level::kInfo : log::Level::kError, message);
-}
-
 void Checkpointer::FinishCheckpoint() {
-  CHECK(busy_ && checkpointing_);
-  busy_ = false;
+  CHECK(thread_.busy() && checkpointing_);
   checkpointing_ = false;
   pace_.reset();
   checkpoint_intervals_ = IntervalsSinceCheckpoint();

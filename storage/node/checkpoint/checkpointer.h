@@ -6,12 +6,8 @@
 // (checkpoint_schedule.h), and when the volume has become idle. It includes only changes that are
 // at least `age_min_ms` old, so that shorter statements need not register their MVCC read
 // snapshots. Before it starts, its target LSN is published and the registered snapshots are read
-// (snapshot_table.h). It is spread over the daemon's turn (checkpoint_pacer.h).
-//
-// Maintenance runs between checkpoints: splitting and merging groups, and removing the rows of
-// dropped tables. Its budget is twice the size of the last checkpoint, which is enough to copy and
-// then remove as much data as continuous writing adds. A checkpoint that is due waits until the
-// budget is spent. Once the recent layer is full, the writer waits too.
+// (snapshot_table.h). It is spread over the daemon's turn (checkpoint_pacer.h). BaseMaintenance
+// runs between checkpoints.
 //
 // The home thread (the thread of the event loop) owns everything except the LMDB write transactions
 // of the base stores.
@@ -28,12 +24,13 @@
 #include "core/base/runtime/background_worker.h"
 #include "core/base/runtime/task_loop.h"
 #include "storage/node/apply/recent_feeder.h"
-#include "storage/node/checkpoint/checkpoint_errors.h"
+#include "storage/node/checkpoint/base_maintenance.h"
+#include "storage/node/checkpoint/checkpoint_thread.h"
 #include "storage/node/checkpoint/checkpoint_turn.h"
 #include "storage/node/checkpoint/copy_checkpoint.h"
-#include "storage/node/checkpoint/disk_budget.h"
 #include "storage/node/checkpoint/host_checkpoint_lock.h"
 #include "storage/node/checkpoint/idle_detector.h"
+#include "storage/node/checkpoint/write_results.h"
 
 namespace sixfold::storage {
 
@@ -70,13 +67,6 @@ class Checkpointer {
   /// because peers or the archive still need it. Call it at least every 100 ms while the log grows
   /// or has_jobs() is true.
   void Tick(Lsn pin);
-  /// Queues `job` on the checkpoint thread, and then calls `done` on the home thread.
-  void RunInBackground(std::function<void()> job, std::function<void()> done);
-  /// Runs a job as RunInBackground() does, but starts no checkpoint or maintenance until `done` has
-  /// returned. Requires that busy() is false.
-  void RunExclusive(std::function<void()> job, std::function<void()> done);
-  /// Calls RunExclusive() at a later tick, when nothing else is running.
-  void RunExclusiveWhenIdle(std::function<void()> job, std::function<void()> done);
   /// Sets a callback for when groups of a base store have been split or merged. Readers of that
   /// base store must then reopen it.
   void set_on_groups_changed(std::function<void(const CopySlot&)> on_groups_changed) {
@@ -86,11 +76,9 @@ class Checkpointer {
   void NotifyGroupsChanged(const CopySlot& slot) const {
     if (on_groups_changed_) on_groups_changed_(slot);
   }
-  /// Returns true while a checkpoint, maintenance or an exclusive job is running.
-  bool busy() const { return busy_; }
   bool checkpointing() const { return checkpointing_; }
   /// Returns true while any job is running or waiting for the checkpoint thread.
-  bool has_jobs() const { return jobs_ > 0 || !when_idle_.empty() || !forced_ms_.empty(); }
+  bool has_jobs() const { return thread_.has_jobs() || !forced_ms_.empty(); }
   /// Makes the running checkpoint, if there is one, continue without pauses. Call it when urgent
   /// work has to wait for the checkpoint thread.
   void Hurry();
@@ -98,7 +86,7 @@ class Checkpointer {
   bool idle() const { return activity_.idle(); }
   /// Returns true from the start of a checkpoint until maintenance has removed the dropped rows and
   /// the old versions that it can remove.
-  bool may_trim_base_stores() const { return may_trim_base_stores_; }
+  bool may_trim_base_stores() const { return maintenance_.may_trim(); }
   /// Forces a checkpoint of everything that is applied now. It starts when that is `age_min_ms`
   /// old, because younger transactions have not registered their snapshots yet.
   void ForceCheckpoint();
@@ -126,16 +114,11 @@ class Checkpointer {
   /// one that has passed, from 0 to 1.
   double ProgressToNextCheckpoint() const;
 
-  /// Returns the budget, to which the jobs of the checkpoint thread are charged.
-  DiskBudget& budget() { return budget_; }
-  /// Returns the worker, with which a job can run its parts in parallel.
-  BackgroundWorker& worker() const { return *worker_; }
   /// Publishes `target`, and returns the snapshots whose versions a write to a base store must
   /// retain.
   CheckpointFloors PrepareFloors(Lsn target);
-  /// Records the result of a write to the base store of a copy. An error takes the copy offline,
-  /// unless its disk is full.
-  void RecordWrite(CopySlot& slot, const Status& status, size_t rows_lost);
+  CheckpointThread& thread() { return thread_; }
+  WriteResults& results() { return results_; }
 
  private:
   /// Records how far the log could be checkpointed at some time.
@@ -169,9 +152,6 @@ class Checkpointer {
   std::vector<CopyCheckpoint> PrepareCopies(Lsn target);
   /// Returns the bytes of log by which the copy's base store has advanced.
   uint64_t RecordResult(const CopyCheckpoint& copy);
-  /// Records and logs the result of a checkpoint or maintenance step of one copy.
-  void Report(CopySlot& slot, const Status& status);
-  void RecordLostRows(CopySlot& slot, size_t rows);
   /// Returns the number of intervals, with its fraction, since the last checkpoint began.
   double IntervalsSinceCheckpoint() const;
   /// Returns true if a merge is overdue, and the next checkpoint is not.
@@ -179,10 +159,6 @@ class Checkpointer {
   void FinishCheckpoint();
   void RecycleLogs();
   void TrimRecentLayer();
-  bool StartMaintenanceStep(bool checkpoint_waits);
-  bool TrimBaseStores();
-  bool StartSplitStep(bool checkpoint_waits);
-  void FinishSplitStep(CopySlot& slot, const StatusOr<size_t>& bytes);
 
   TaskLoop& loop_;
   const Clock& clock_;
@@ -193,23 +169,13 @@ class Checkpointer {
   uint64_t last_checkpoint_ms_ = 0;
   uint64_t last_log_interval_ = options_.bytes;  // LogInterval() when the last checkpoint began.
   double checkpoint_intervals_ = 0;              // The length of the last checkpoint.
-  DiskBudget budget_{options_.daemons_on_disk};
   IdleDetector activity_;
   HostCheckpointLock host_lock_{options_.host_lock_fd};
   struct Pace;
   std::shared_ptr<Pace> pace_;  // Null unless a checkpoint is running.
-  bool busy_ = false;
-  size_t jobs_ = 0;    // The unfinished calls of RunInBackground().
-  Lsn release_until_;  // ReleaseLog() is in effect while the applied LSN is below this.
-  std::deque<std::function<void()>> when_idle_;  // The waiting calls of RunExclusiveWhenIdle().
-  bool ran_waiting_job_ = false;                 // The last idle tick ran one of them.
+  Lsn release_until_;           // ReleaseLog() is in effect while the applied LSN is below this.
   /// When the first and the last request of ForceCheckpoint() are due.
   std::vector<uint64_t> forced_ms_;
-  /// The bytes that maintenance may copy or remove before the next checkpoint.
-  uint64_t maintenance_bytes_ = 0;
-  /// Alternates the two kinds of maintenance.
-  bool trimmed_last_ = false;
-  bool may_trim_base_stores_ = true;
   bool checkpointing_ = false;  // The running job is a checkpoint.
   /// The LSN that HoldAt() has set, or 0.
   Lsn hold_lsn_;
@@ -217,7 +183,6 @@ class Checkpointer {
   bool forces_limit_ = false;
   /// The expired snapshots that have been logged, as (process, connection, LSN).
   std::set<std::tuple<int, uint64_t, Lsn>> too_old_;
-  CheckpointErrors errors_;
   /// The recent layer has been trimmed up to this LSN.
   Lsn trimmed_;
   bool trim_posted_ = false;
@@ -226,7 +191,9 @@ class Checkpointer {
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   /// The `pin` of the last Tick().
   Lsn pin_ = kMaxLsn;
-  std::unique_ptr<BackgroundWorker> worker_;
+  WriteResults results_{clock_};
+  BaseMaintenance maintenance_;
+  CheckpointThread thread_;  // It is destroyed first, because its jobs use the other members.
 };
 
 }  // namespace sixfold::storage

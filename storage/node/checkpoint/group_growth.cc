@@ -41,7 +41,7 @@ std::vector<size_t> GroupsToMerge(const std::vector<uint64_t>& bytes, uint64_t l
 }
 
 void GroupGrowth::Tick(const CopySlot* served, uint64_t now_ms) {
-  if (checkpointer_.busy() || served == nullptr || !served->serves()) return;
+  if (thread_.busy() || served == nullptr || !served->serves()) return;
   if (now_ms < last_check_ms_ + kGroupCheckIntervalMs || served->base->has_pending_splits()) return;
   last_check_ms_ = now_ms;
   CheckGroups(*served->base);
@@ -61,8 +61,7 @@ void GroupGrowth::CheckGroups(BaseStore& base) {
     merges.push_back({base.map().group(i).id, ""});
   if (merges.empty()) settled_ = now;
   if (!merges.empty() && base.map().placed())
-    return checkpointer_.RunExclusive([&base, merges] { ChangeGroupsLocally(base, merges); },
-                                      [] {});
+    return thread_.RunExclusive([&base, merges] { ChangeGroupsLocally(base, merges); }, [] {});
   RequestChanges(base.applied_lsn(), std::move(merges));
 }
 
@@ -77,7 +76,7 @@ void GroupGrowth::PlanSplits(BaseStore& base, const std::vector<uint64_t>& bytes
     if (bytes[i] > limit_bytes_) outgrown.push_back({i, parts});
   }
   auto changes = std::make_shared<std::vector<GroupChangeRequest::Change>>();
-  checkpointer_.RunExclusive(
+  thread_.RunExclusive(
       [&base, outgrown = std::move(outgrown), changes] {
         for (const auto& [index, parts] : outgrown) {
           const auto group = base.OpenGroup(index);

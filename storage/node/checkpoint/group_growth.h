@@ -13,7 +13,8 @@
 #include <functional>
 #include <vector>
 
-#include "storage/node/checkpoint/checkpointer.h"
+#include "storage/node/checkpoint/checkpoint_thread.h"
+#include "storage/node/disk/copy_slot.h"
 #include "storage/quorum/messages.h"
 
 namespace sixfold::storage {
@@ -28,8 +29,8 @@ class GroupGrowth {
 
   /// `limit_bytes` is the size above which a group is split. `request` sends a request to the
   /// writer.
-  GroupGrowth(Checkpointer& checkpointer, uint64_t limit_bytes, RequestCallback request)
-      : checkpointer_(checkpointer), limit_bytes_(limit_bytes), request_(std::move(request)) {}
+  GroupGrowth(CheckpointThread& thread, uint64_t limit_bytes, RequestCallback request)
+      : thread_(thread), limit_bytes_(limit_bytes), request_(std::move(request)) {}
 
   /// Checks the groups of `served`, at most once a second. `served` is null if no copy is served.
   void Tick(const CopySlot* served, uint64_t now_ms);
@@ -47,7 +48,7 @@ class GroupGrowth {
   void PlanSplits(BaseStore& base, const std::vector<uint64_t>& bytes);
   void RequestChanges(Lsn known, std::vector<GroupChangeRequest::Change> changes);
 
-  Checkpointer& checkpointer_;
+  CheckpointThread& thread_;
   const uint64_t limit_bytes_;
   RequestCallback request_;
   uint64_t last_check_ms_ = 0;

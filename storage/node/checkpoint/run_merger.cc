@@ -20,7 +20,7 @@ bool RunMerger::MayStart(const CopySlot& slot, PlannedMerge::Urgency urgency) co
 }
 
 void RunMerger::Tick() {
-  if (checkpointer_.busy()) return;
+  if (checkpointer_.thread().busy()) return;
   std::vector<CopySlice> due;
   for (const auto& slot : slots_) {
     if (!slot->serves()) continue;
@@ -33,8 +33,8 @@ void RunMerger::Tick() {
   }
   if (due.empty()) return;
   const auto slices = std::make_shared<std::vector<CopySlice>>(std::move(due));
-  checkpointer_.RunExclusive(
-      [slices, &worker = checkpointer_.worker()] {
+  checkpointer_.thread().RunExclusive(
+      [slices, &worker = checkpointer_.thread().worker()] {
         // In the idle I/O class, a busy log would starve the merges.
         const NormalIoPriorityScope normal_priority(/*enabled=*/true);
         worker.RunParts(slices->size(), [&](size_t i) {
@@ -48,7 +48,8 @@ void RunMerger::Tick() {
 void RunMerger::Finish(const std::vector<CopySlice>& slices, uint64_t began_us) {
   const uint64_t now_us = NowUs();
   // Commits depend on merges, so these keep at least half of the time.
-  paused_until_us_ = now_us + std::min(checkpointer_.budget().PauseUs(), now_us - began_us);
+  paused_until_us_ =
+      now_us + std::min(checkpointer_.thread().budget().PauseUs(), now_us - began_us);
   for (const CopySlice& slice : slices) {
     const MergeSlice merged = slice.result.value_or(MergeSlice());
     CopyPace& pace = copies_[slice.slot->number];
@@ -59,7 +60,7 @@ void RunMerger::Finish(const std::vector<CopySlice>& slices, uint64_t began_us) 
     }
     const bool failed = !slice.result.ok() && !absl::IsResourceExhausted(slice.result.status());
     if (slice.slot->serves() && (failed || merged.rows_lost > 0))
-      checkpointer_.RecordWrite(*slice.slot, slice.result.status(), merged.rows_lost);
+      checkpointer_.results().Record(*slice.slot, slice.result.status(), merged.rows_lost);
   }
 }
 

@@ -29,7 +29,7 @@ void LayerMonitor::Tick() {
     const GroupTotals totals = slot->base->totals();
     if (!totals.may_need_flattening) {
       slot->layers = {.private_bytes = totals.bytes};
-    } else if (!serving_.checkpointer().busy()) {
+    } else if (!serving_.checkpoint_thread().busy()) {
       Survey(*slot);
     }
   }
@@ -42,7 +42,7 @@ void LayerMonitor::Survey(CopySlot& slot) {
   };
   const auto outcome = std::make_shared<Outcome>();
   const uint64_t interval_ms = kLayerSurveyMs + kLayerSurveyMsPerGroup * slot.base->map().size();
-  serving_.checkpointer().RunExclusive(
+  serving_.checkpoint_thread().RunExclusive(
       [outcome, base = slot.base.get(), may_flatten = !slot.space.low()] {
         outcome->survey = SurveyLayers(*base);
         if (outcome->survey.ok() && outcome->survey->to_flatten.has_value() && may_flatten)

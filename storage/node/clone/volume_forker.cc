@@ -157,7 +157,7 @@ void VolumeForker::TryLocate() {
 }
 
 void VolumeForker::TryClone() {
-  if (serving_.checkpointer().busy()) return;
+  if (serving_.checkpoint_thread().busy()) return;
   size_t arrived = 0, behind = 0;
   for (const auto& slot : copies_.slots()) {
     if (slot->serves()) ++(slot->base->applied_lsn() < attempt_->limit ? behind : arrived);
@@ -188,7 +188,7 @@ void VolumeForker::CloneBaseStores() {
     }
     parts->push_back({slot.get(), std::move(clone)});
   }
-  serving_.checkpointer().RunExclusive(
+  serving_.checkpoint_thread().RunExclusive(
       [parts, volume = copies_.volume(), node = options_.az] {
         const auto clone = [&](Part& part) -> Status {
           ASSIGN_OR_RETURN(part.placement, ReadStoredPlacement(*part.slot->base, volume, node));

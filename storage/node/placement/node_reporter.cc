@@ -18,17 +18,17 @@ constexpr uint64_t kEstimateIntervalMs = 500;
 void NodeReporter::TickSizes() {
   const CopySlot* const served = serving_.served();
   const uint64_t now_ms = seams_.clock.MonotonicMillis();
-  if (served == nullptr || !served->serves() || serving_.checkpointer().busy()) return;
+  if (served == nullptr || !served->serves() || serving_.checkpoint_thread().busy()) return;
   const BaseStore* const base = served->base.get();
   const std::pair state(base, base->totals().version);
   if (state == estimated_ || now_ms < next_estimate_ms_) return;
   estimated_ = state;
   next_estimate_ms_ = now_ms + kEstimateIntervalMs;
   auto sizes = std::make_shared<std::vector<SizedSpan>>();
-  serving_.checkpointer().RunExclusive([base, sizes] { *sizes = EstimateRangeSizes(*base); },
-                                       [this, sizes, alive = alive_] {
-                                         if (*alive) sizes_ = std::move(*sizes);
-                                       });
+  serving_.checkpoint_thread().RunExclusive([base, sizes] { *sizes = EstimateRangeSizes(*base); },
+                                            [this, sizes, alive = alive_] {
+                                              if (*alive) sizes_ = std::move(*sizes);
+                                            });
 }
 
 NodeReport NodeReporter::Build() const {

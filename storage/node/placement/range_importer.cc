@@ -238,17 +238,17 @@ void RangeImporter::OnHash(CompareReply reply) {
 
 /// A full recent layer may have forced a checkpoint since the chunk was requested.
 void RangeImporter::Write() {
-  if (serving_.checkpointer().busy()) return;
+  if (serving_.checkpoint_thread().busy()) return;
   const std::optional<Gap> gap = FindGap(position_);
   if (!gap.has_value() || chunk_->keys.empty() || !KeySet(gap->keys).Covers(chunk_->keys) ||
       !IsAligned(*gap))
     return End();
   for (CopySlot* slot : gap->slots) chunk_->results.emplace_back(slot, OkStatus());
   stage_ = Stage::kWriting;
-  serving_.checkpointer().RunExclusive([chunk = chunk_] { chunk->Write(); },
-                                       [this, chunk = chunk_, alive = alive_] {
-                                         if (*alive) OnWritten(*chunk);
-                                       });
+  serving_.checkpoint_thread().RunExclusive([chunk = chunk_] { chunk->Write(); },
+                                            [this, chunk = chunk_, alive = alive_] {
+                                              if (*alive) OnWritten(*chunk);
+                                            });
 }
 
 void RangeImporter::OnWritten(const Chunk& chunk) {

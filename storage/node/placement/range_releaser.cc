@@ -46,7 +46,8 @@ bool RangeReleaser::has_work() const {
 
 void RangeReleaser::Tick() {
   Checkpointer& checkpointer = serving_.checkpointer();
-  if (!watch_.spread() || checkpointer.busy() || clock_.MonotonicMillis() < retry_at_ms_) return;
+  if (!watch_.spread() || checkpointer.thread().busy() || clock_.MonotonicMillis() < retry_at_ms_)
+    return;
   if (!unassigned_.empty() && checkpointer.checkpointed() < unassigned_since_)
     checkpointer.CheckpointForRebuild();
   for (const auto& slot : copies_.slots()) {
@@ -81,7 +82,7 @@ bool RangeReleaser::StartRelease(CopySlot& slot) {
     return false;
   leaving_ = leaving;
   auto status = std::make_shared<Status>();
-  serving_.checkpointer().RunExclusive(
+  serving_.checkpoint_thread().RunExclusive(
       [base, next, status] { *status = base->StoreHeldRanges(next); },
       [this, &slot, base, status, alive = alive_] {
         if (!*alive) return;
@@ -96,7 +97,7 @@ bool RangeReleaser::StartSweep(CopySlot& slot) {
   Sweep& sweep = sweeps_[slot.number];
   if (!slot.base->map().placed() || !sweep.position.has_value()) return false;
   auto next = std::make_shared<StatusOr<std::optional<std::string>>>();
-  serving_.checkpointer().RunExclusive(
+  serving_.checkpoint_thread().RunExclusive(
       [base = slot.base.get(), from = *sweep.position, bytes = options_.spread.chunk_bytes, next] {
         *next = base->DeleteLeftovers(from, bytes);
       },

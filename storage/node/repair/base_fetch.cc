@@ -96,10 +96,10 @@ void BaseFetch::WriteNext() {
   slot_.base.reset();
   auto part = std::make_shared<const FetchBaseReply>(std::move(parts_.front()));
   parts_.pop_front();
-  serving_.checkpointer().RunInBackground([this, part] { written_ = Write(*part); },
-                                          [this, last = part->last, alive = alive_] {
-                                            if (*alive) OnWritten(last);
-                                          });
+  serving_.checkpoint_thread().Run([this, part] { written_ = Write(*part); },
+                                   [this, last = part->last, alive = alive_] {
+                                     if (*alive) OnWritten(last);
+                                   });
 }
 
 Status BaseFetch::Write(const FetchBaseReply& part) {

@@ -65,7 +65,7 @@ void BaseRebuild::BeginStep() {
 /// takes about as long again as the step.
 void BaseRebuild::Pause(std::function<void()> resume) {
   const uint64_t took_us = NowUs() - step_start_us_;
-  if (serving_.started()) serving_.checkpointer().budget().Charge(step_start_us_, NowUs());
+  if (serving_.started()) serving_.checkpoint_thread().budget().Charge(step_start_us_, NowUs());
   settle_timer_ =
       seams_.loop.After(static_cast<uint64_t>((RebuildThrottle::kInterferenceFactor - 1) *
                                               static_cast<double>(took_us)),

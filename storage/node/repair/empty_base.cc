@@ -43,12 +43,12 @@ bool EmptyBase::OnReply(const Peer& peer, uint64_t tag, std::string_view body) {
                          Fetch{.tag = links_.NewTag(), .from = image_, .max_bytes = 0});
   writing_ = true;
   slot_.base.reset();
-  serving_.checkpointer().RunInBackground([this] { created_ = Create(); },
-                                          [this, alive = alive_] {
-                                            if (!*alive) return;
-                                            writing_ = false;
-                                            End(created_);
-                                          });
+  serving_.checkpoint_thread().Run([this] { created_ = Create(); },
+                                   [this, alive = alive_] {
+                                     if (!*alive) return;
+                                     writing_ = false;
+                                     End(created_);
+                                   });
   return true;
 }
 

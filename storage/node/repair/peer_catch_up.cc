@@ -312,7 +312,7 @@ void PeerCatchUp::BeginRebuild(CopySlot& slot, CatchUp& catch_up) {
   serving_.checkpointer().Hurry();
   if (!slot.rebuilding) {
     // The base store is about to be discarded, so no reader or checkpoint may use it.
-    if (serving_.checkpointer().busy()) return;
+    if (serving_.checkpoint_thread().busy()) return;
     slot.rebuilding = true;
     serving_.ChooseServedCopy();
   }
@@ -321,7 +321,7 @@ void PeerCatchUp::BeginRebuild(CopySlot& slot, CatchUp& catch_up) {
   // than what this copy has acknowledged.
   const CopySlot& sibling = copies_.sibling(slot);
   if (catch_up.bases_begun % 2 == 0 && sibling.serves()) {
-    if (serving_.checkpointer().busy() || WaitsForCheckpoint(sibling, catch_up)) return;
+    if (serving_.checkpoint_thread().busy() || WaitsForCheckpoint(sibling, catch_up)) return;
     ++catch_up.bases_begun;
     if (CopyFrom(sibling, slot, catch_up)) return;
   }

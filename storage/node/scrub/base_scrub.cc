@@ -175,7 +175,7 @@ void BaseScrub::TryAlign() {
   if (own_.empty()) {
     End();
     next_ms_ += kAheadMs;
-  } else if (!serving_.checkpointer().busy()) {
+  } else if (!serving_.checkpoint_thread().busy()) {
     Read();
   }
 }
@@ -193,14 +193,14 @@ Status BaseScrub::LocalCopy::Read(std::string_view begin, const std::string& end
 void BaseScrub::Read() {
   stage_ = Stage::kReading;
   auto status = std::make_shared<Status>();
-  serving_.checkpointer().RunExclusive(
+  serving_.checkpoint_thread().RunExclusive(
       [this, status] {
         for (LocalCopy& own : own_)
           status->Update(own.Read(position_, peer_reply_.end, options_.range_bytes));
       },
       [this, status, alive = alive_] {
         if (!*alive) return;
-        serving_.checkpointer().budget().DeferAfterLastStep();  // The peer paces this session.
+        serving_.checkpoint_thread().budget().DeferAfterLastStep();  // The peer paces this session.
         if (absl::IsUnavailable(*status)) log::Info("scrub: postponed: {}", MessageOf(*status));
         // The next step may need to run an exclusive job, and this one has not ended yet.
         loop_.Post([this, status, alive] {
@@ -288,7 +288,7 @@ struct BaseScrub::RangeRepair {
 };
 
 void BaseScrub::Repair(std::string rows, uint64_t correct_hash) {
-  if (serving_.checkpointer().busy()) return End();  // A later session finds the range again.
+  if (serving_.checkpoint_thread().busy()) return End();  // A later session finds the range again.
   auto repair = std::make_shared<RangeRepair>();
   repair->rows = {position_, peer_reply_.end, correct_hash, std::move(rows)};
   for (const LocalCopy* own : WrongCopies(correct_hash)) {
@@ -304,10 +304,10 @@ void BaseScrub::Repair(std::string rows, uint64_t correct_hash) {
     repair->from = own.slot->base.get();
   }
   stage_ = Stage::kRepairing;
-  serving_.checkpointer().RunExclusive([repair] { repair->Run(); },
-                                       [this, repair, alive = alive_] {
-                                         if (*alive) OnRepaired(*repair);
-                                       });
+  serving_.checkpoint_thread().RunExclusive([repair] { repair->Run(); },
+                                            [this, repair, alive = alive_] {
+                                              if (*alive) OnRepaired(*repair);
+                                            });
 }
 
 void BaseScrub::OnRepaired(const RangeRepair& repair) {

@@ -19,7 +19,8 @@ HistoryScrub::HistoryScrub(const Clock& clock, const ScrubOptions& options, cons
 
 /// Only one step can run at a time, so the copy that has waited longest goes first.
 void HistoryScrub::Tick() {
-  if (!serving_.started() || options_.interval_ms == 0 || serving_.checkpointer().busy()) return;
+  if (!serving_.started() || options_.interval_ms == 0 || serving_.checkpoint_thread().busy())
+    return;
   CopySlot* due = nullptr;
   for (const auto& slot : copies_.slots()) {
     const uint64_t next_ms = passes_[slot->number].next_ms;
@@ -31,7 +32,7 @@ void HistoryScrub::Tick() {
 
 void HistoryScrub::StartStep(CopySlot& slot, Pass& pass) {
   auto step = std::make_shared<StatusOr<HistoryScrubber::Step>>();
-  serving_.checkpointer().RunExclusive(
+  serving_.checkpoint_thread().RunExclusive(
       [step, &pass, base = slot.base.get(), bytes = options_.range_bytes] {
         *step = pass.scrubber.Advance(*base, bytes);
       },
@@ -52,8 +53,9 @@ void HistoryScrub::FinishStep(CopySlot& slot, Pass& pass,
                         rebuilds ? "rebuilding its base store from the other copies"
                                  : "the next scrub pass tries again");
   }
-  const uint64_t pause_ms = std::max(options_.PauseMs(step->bytes),
-                                     serving_.checkpointer().budget().DeferAfterLastStep() / 1'000);
+  const uint64_t pause_ms =
+      std::max(options_.PauseMs(step->bytes),
+               serving_.checkpoint_thread().budget().DeferAfterLastStep() / 1'000);
   pass.next_ms = now_ms + (step->ends_pass ? options_.interval_ms : pause_ms);
   if (step->corruption.ok()) return;
   SIM_MARK("corrupt history is discarded");

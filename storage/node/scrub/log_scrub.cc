@@ -81,12 +81,13 @@ void LogScrub::ReadNext(CopySlot& slot, ScrubProgress& progress, uint64_t now_ms
   progress.reading = true;
   auto corruption = std::make_shared<LogCorruption>();
   // The piece refers to a file of the home thread, so it must be released on that thread.
-  serving_.checkpointer().RunInBackground(
+  serving_.checkpoint_thread().Run(
       [raw = piece.get(), corruption] { *corruption = FindCorruption(*raw); },
       [this, &slot, &progress, piece, corruption, alive = alive_] {
         if (!*alive) return;
         progress.reading = false;
-        const uint64_t pause_ms = serving_.checkpointer().budget().DeferAfterLastStep() / 1'000;
+        const uint64_t pause_ms =
+            serving_.checkpoint_thread().budget().DeferAfterLastStep() / 1'000;
         progress.next_ms = std::max(progress.next_ms, clock_.MonotonicMillis() + pause_ms);
         if (slot.serves_log()) OnRead(slot, progress, *piece, *corruption);
       });

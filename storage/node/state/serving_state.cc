@@ -66,7 +66,7 @@ Status ServingState::Start() {
   merger_ =
       std::make_unique<RunMerger>(seams_.clock, *checkpointer_, copies_.slots(), options_.runs);
   export_worker_ = MakeWorker();
-  growth_ = std::make_unique<GroupGrowth>(*checkpointer_, options_.group_bytes,
+  growth_ = std::make_unique<GroupGrowth>(checkpoint_thread(), options_.group_bytes,
                                           callbacks_.request_group_changes);
   sibling_growth_ = std::make_unique<GroupGrowth>(*growth_);
   if (!options_.archive.directory.empty()) {
@@ -194,7 +194,7 @@ void ServingState::MoveReadersOff(const CopySlot& slot) {
 
 /// Two base stores at the same LSN have the same window floor, unless one has lost history.
 void ServingState::PreferCompleteWindow() {
-  if (checkpointer_->busy() || served_ == nullptr || !served_->serves()) return;
+  if (checkpoint_thread().busy() || served_ == nullptr || !served_->serves()) return;
   const BaseStore& base = *served_->base;
   const CopySlot& sibling = *copies_.slots()[1 - served_->number];
   if (!sibling.serves() || sibling.space.full() || sibling.space.lagging) return;
@@ -212,7 +212,7 @@ void ServingState::PreferCompleteWindow() {
 bool ServingState::PrepareForSnapshots(CopySlot& slot) {
   std::atomic<uint64_t>& keeps = feeder_->recent().progress().page().keeps_snapshots[slot.number];
   if (keeps.load() == slot.id().value()) return true;
-  if (checkpointer_->busy()) return false;
+  if (checkpoint_thread().busy()) return false;
   const Status raised = slot.base->RaiseFloor();
   if (absl::IsResourceExhausted(raised)) {
     slot.space.write_failed = true;  // DiskSpaceMonitor reports it once.
@@ -228,7 +228,7 @@ bool ServingState::PrepareForSnapshots(CopySlot& slot) {
 }
 
 void ServingState::ResetRecentIfStranded() {
-  if (feeder_ == nullptr || checkpointer_->busy() || feeder_->in_round()) return;
+  if (feeder_ == nullptr || checkpoint_thread().busy() || feeder_->in_round()) return;
   const auto sources = copies_.FeedSources();
   if (ChooseFeed(sources, feeder_->position()).has_value()) return;
   const auto start = ChooseStart(sources);

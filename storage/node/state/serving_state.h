@@ -101,7 +101,7 @@ class ServingState {
   /// Publishes how many corruptions the copies have found and repaired. Needs Start().
   void PublishCorruptionCounts();
 
-  /// Both feeder() and checkpointer() need Start().
+  /// feeder(), checkpointer() and checkpoint_thread() need Start().
   RecentFeeder& feeder() const {
     CHECK(feeder_ != nullptr);
     return *feeder_;
@@ -110,6 +110,7 @@ class ServingState {
     CHECK(checkpointer_ != nullptr);
     return *checkpointer_;
   }
+  CheckpointThread& checkpoint_thread() const { return checkpointer().thread(); }
 
   /// Returns the served copy, or null if no copy can serve.
   const CopySlot* served() const { return served_; }

@@ -22,7 +22,7 @@ void DiskBalancer::Tick() {
     copies_.data_mounts().Refresh();
     for (const auto& slot : copies_.slots()) WatchMounts(*slot);
   }
-  if (serving_.checkpointer().busy()) return;
+  if (serving_.checkpoint_thread().busy()) return;
   const auto rebuilding = [](const auto& slot) { return slot->online() && slot->rebuilding; };
   if (now_ms < next_step_ms_ || std::ranges::any_of(copies_.slots(), rebuilding)) return;
   for (const uint32_t number : {1 - last_slot_, last_slot_}) {
@@ -70,7 +70,7 @@ void DiskBalancer::StartStep(CopySlot& slot) {
   const size_t bytes =
       std::clamp<uint64_t>(move_bytes_per_s_ / kMoveStepsPerSecond, 1, kMoveStepBytesMax);
   auto step = std::make_shared<StatusOr<MoveStep>>(MoveStep());
-  serving_.checkpointer().RunExclusive(
+  serving_.checkpoint_thread().RunExclusive(
       [base = slot.base.get(), bytes, step] { *step = base->AdvanceMove(bytes); },
       [this, &slot, step, started_ms = clock_.MonotonicMillis(), changes = mount_changes_] {
         // A verdict on mounts that have changed since is of no use.

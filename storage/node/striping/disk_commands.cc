@@ -141,7 +141,7 @@ bool DiskCommands::MayBeInUse(const DataMounts::Mount& mount) const {
   if (!mount.label.ok()) return UserOf(mount.path) != nullptr;
   const CopySlot& slot = *copies_.slots()[mount.label->copy];
   if (slot.log_only()) return false;
-  if (!slot.serves() || !serving_.started() || serving_.checkpointer().busy()) return true;
+  if (!slot.serves() || !serving_.started() || serving_.checkpoint_thread().busy()) return true;
   const auto mounts = copies_.data_mounts().MountsOfCopy(slot.number, slot.directory);
   return slot.base->UsesMount(*std::ranges::find(mounts, mount.label->id, &DataMount::label));
 }

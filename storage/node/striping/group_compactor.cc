@@ -26,7 +26,7 @@ StatusOr<uint64_t> BeginCompaction(BaseStore& base, size_t index, uint64_t min_s
 }  // namespace
 
 void GroupCompactor::Tick() {
-  if (serving_.checkpointer().busy()) return;
+  if (serving_.checkpoint_thread().busy()) return;
   if (rewrite_.has_value()) return WatchRewrite();
   if (!serving_.checkpointer().idle() || clock_.MonotonicMillis() < next_ms_) return;
   // A group is examined once, so the rows that are about to be removed must be gone by then.
@@ -45,7 +45,7 @@ void GroupCompactor::WatchRewrite() {
   examined_[slot.number].erase(rewrite_->group);
   rewrite_.reset();
   next_ms_ = clock_.MonotonicMillis() + kCompactionRetryMs;
-  serving_.checkpointer().RunExclusive([base = slot.base.get()] { base->AbortMove(); }, [] {});
+  serving_.checkpoint_thread().RunExclusive([base = slot.base.get()] { base->AbortMove(); }, [] {});
 }
 
 std::optional<size_t> GroupCompactor::NextGroup(const CopySlot& slot) {
@@ -66,7 +66,7 @@ std::optional<size_t> GroupCompactor::NextGroup(const CopySlot& slot) {
 
 void GroupCompactor::Examine(CopySlot& slot, size_t index) {
   const auto saving = std::make_shared<StatusOr<uint64_t>>(0);
-  serving_.checkpointer().RunExclusive(
+  serving_.checkpoint_thread().RunExclusive(
       [saving, base = slot.base.get(), index, min_bytes = min_saving_bytes_] {
         *saving = BeginCompaction(*base, index, min_bytes);
       },
