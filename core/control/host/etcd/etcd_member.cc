@@ -16,7 +16,8 @@ namespace {
 
 constexpr uint64_t kEtcdMemberPollUs = 250'000;
 constexpr uint64_t kEtcdCompactionCheckUs = 15'000'000;
-/// The current values are far smaller, and nothing reads earlier ones.
+/// The current values are far smaller, and nothing reads earlier ones. etcd discards those itself,
+/// but its file does not shrink after a burst of changes.
 constexpr uint64_t kEtcdCompactionBytes = 64 << 20;
 
 }  // namespace
@@ -73,7 +74,7 @@ std::vector<std::string> EtcdMember::Arguments() const {
       // A host with several addresses may connect from one that its certificate does not name.
       "--experimental-peer-skip-client-san-verification", "--client-crl-file=" + revocation_file(),
       "--peer-crl-file=" + revocation_file(), "--pre-vote", "--snapshot-count=10000",
-      "--max-txn-ops=4096",
+      "--max-txn-ops=4096", "--auto-compaction-retention=5m",
       "--logger=zap",  // etcd logs a warning for every request through its JSON gateway.
       "--log-level=error"};
   for (const std::string prefix : {"--", "--peer-"})

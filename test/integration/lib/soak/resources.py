@@ -24,7 +24,7 @@ MEMORY = Resource("Private memory (MiB)", 6, True)
 DESCRIPTORS = Resource("File descriptors", 6, True)
 THREADS = Resource("Threads", 3, True)
 SHARED_MEMORY = Resource("Shared memory (MiB)", 16, False)
-ETCD = Resource("Database of etcd (MiB)", 0.5, False)
+ETCD = Resource("Database of etcd (MiB)", 0.1, False)
 DISK = Resource("Disk use (MiB)", 24, False)
 RESOURCES = (MEMORY, DESCRIPTORS, THREADS, SHARED_MEMORY, ETCD, DISK)
 
