@@ -7,6 +7,7 @@ that leaks can show. docs/internals/testing.md describes the checks.
 import argparse
 import pathlib
 import random
+import signal
 import sys
 import traceback
 
@@ -53,6 +54,7 @@ def main():
     parser.add_argument("--seed", type=int, default=random.randrange(10 ** 6), help="determines the order of the rounds")
     options = parser.parse_args()
     options.output.mkdir(parents=True, exist_ok=True)
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # The servers are then stopped, as they are after Ctrl-C.
 
     with Deployment(options.build.resolve(), options.previous_packages or options.packages) as deployment:
         soak = Soak(deployment, Workloads(deployment.cluster), HealthMonitor(deployment.cluster), options.packages)

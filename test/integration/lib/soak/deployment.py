@@ -23,9 +23,11 @@ CLUSTER_ID = "main"
 WAIT_S = 240
 CONNECTIONS_PER_READER = 20
 # The periodic work runs far more often than by default, so that an hour has the checkpoints, exports and scrubs of days.
+# Retained data expires early for the same reason: with the default backtrack window, the volume would grow for two hours.
 # All servers share the CPUs of one machine, so a process may be silent for longer.
 SETTINGS = {"segment_bytes": 4 << 20, "keep_log_bytes": 16 << 20, "recent_bytes": 128 << 20, "checkpoint_interval_ms": 30_000,
-            "backup_export_interval_s": 180, "scrub_interval_ms": 300_000, "hang_after_ms": 4000, "writer_silence_ms": 2000}
+            "backup_export_interval_s": 180, "scrub_interval_ms": 300_000, "backtrack_window_s": 300,
+            "hang_after_ms": 4000, "writer_silence_ms": 2000}
 PARAMETERS = {"binlog_format": "ROW", "max_binlog_size": 4 << 20, "binlog_expire_logs_seconds": 600}
 AUTO_SCALING = {"max": 3, "metric": "connections", "target": CONNECTIONS_PER_READER, "scale_out_cooldown_s": 0, "scale_in_cooldown_s": 5}
 
