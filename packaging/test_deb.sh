@@ -41,6 +41,7 @@ inside sh -c 'dpkg -i /packages/*.deb' >/dev/null || fail "reinstalling while th
 inside sixfoldctl upgrade show | grep -q '^state: pending' || fail "the new programs are not reported"
 inside sixfoldctl upgrade start || fail "upgrading the running cluster"
 [ "$(query 'SELECT id FROM kept.t')" = 42 ] || fail "rows are missing after an upgrade of the running cluster"
+restores_a_table
 stop
 
 inside apt-get remove -y -qq sixfold-server >/dev/null

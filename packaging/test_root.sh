@@ -59,6 +59,13 @@ query() {
   inside mysql -h 127.0.0.1 -u admin -p"$(cat "$root/var/lib/sixfold/master_password")" -N -e "$1"
 }
 
+# Checks that sixfoldd finds sixfold-migrate, which the client package installs in another directory.
+restores_a_table() {
+  inside sixfoldctl snapshot create kept >/dev/null || fail "creating a snapshot"
+  inside sixfoldctl table restore kept.t --snapshot kept --as kept.restored >/dev/null || fail "restoring a table"
+  [ "$(query 'SELECT id FROM kept.restored')" = 42 ] || fail "rows are missing in a restored table"
+}
+
 # Usage: refuses_newer_data COMMAND...
 # Checks that COMMAND, which installs the server package, fails if the existing data has a newer format.
 refuses_newer_data() {

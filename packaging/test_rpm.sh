@@ -36,6 +36,7 @@ on_rpm -U --replacepkgs "$packages"/sixfold-server-*.rpm "$packages"/sixfold-cli
 grep -q "changed here" "$root/etc/sixfold/sixfold.yaml" || fail "an upgrade replaced the configuration"
 start
 [ "$(query 'SELECT id FROM kept.t')" = 42 ] || fail "rows are missing after an upgrade"
+restores_a_table
 stop
 
 on_rpm -e sixfold-server sixfold-client || fail "removing"

@@ -8,7 +8,6 @@
 #include <CLI/CLI.hpp>
 #include <csignal>
 #include <cstdio>
-#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldd/daemon.h"
@@ -18,6 +17,7 @@
 #include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
+#include "core/base/os/program_path.h"
 #include "core/cluster/release/feature_level.h"
 #include "core/control/daemon_restart.h"
 #include "core/control/host/enrollment/host_certificates.h"
@@ -41,8 +41,7 @@ int Main(const std::string& config_path, const std::string& host,
          std::vector<std::string> arguments) {
   std::signal(SIGUSR2, SIG_IGN);
   const ServiceManager service_manager = ServiceManager::FromEnvironment();
-  Launch launch{std::filesystem::read_symlink("/proc/self/exe").parent_path().string(),
-                std::move(arguments), TakeRestartSockets()};
+  Launch launch{OwnProgramDirectory(), std::move(arguments), TakeRestartSockets()};
   auto config = LoadHostConfig(config_path, host, MissingPassword::kCreate);
   if (!config.ok()) {
     fmt::print(stderr, "sixfoldd: {}\n", MessageOf(config.status()));

@@ -12,6 +12,7 @@
 #include "cmd/sixfoldctl/command/options.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/base/json_text.h"
+#include "core/base/os/program_path.h"
 #include "core/cluster/config/feature_conflicts.h"
 #include "core/cluster/config/password_file.h"
 
@@ -177,11 +178,9 @@ int MigrateCommand::Run(const Invocation& call) {
   if (!request.ok()) return ReportFailure(request.status());
   if (const Status passed = ReplaceStandardInput(*request); !passed.ok())
     return ReportFailure(passed);
-  std::error_code error;
-  const auto program =
-      std::filesystem::read_symlink("/proc/self/exe", error).replace_filename("sixfold-migrate");
+  const std::string program = FindSiblingProgram(OwnProgramDirectory(), "sixfold-migrate");
   ::execl(program.c_str(), program.c_str(), nullptr);
-  return ReportFailure(fmt::format("cannot run {}: {}", program.string(), std::strerror(errno)));
+  return ReportFailure(fmt::format("cannot run {}: {}", program, std::strerror(errno)));
 }
 
 }  // namespace sixfold::control

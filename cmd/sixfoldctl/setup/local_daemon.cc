@@ -17,6 +17,7 @@
 #include "core/base/disk/file_system.h"
 #include "core/base/disk/private_files.h"
 #include "core/base/disk/replace_file.h"
+#include "core/base/os/program_path.h"
 #include "core/cluster/topology/instance_status.h"
 #include "core/cluster/topology/unix_socket.h"
 #include "core/control/host/supervisor/process.h"
@@ -115,9 +116,7 @@ bool LocalDaemon::CanWriteTo(const std::string& directory) const {
 }
 
 StatusOr<pid_t> LocalDaemon::StartInBackground(const std::string& log_file) const {
-  std::string program =
-      std::filesystem::read_symlink("/proc/self/exe").replace_filename("sixfoldd");
-  if (!PathExists(program).value_or(false)) program = "/usr/sbin/sixfoldd";
+  std::string program = FindSiblingProgram(OwnProgramDirectory(), "sixfoldd");
   const pid_t pid = ForkChild();
   if (pid < 0) return ErrnoStatus(errno, "start sixfoldd");
   if (pid > 0) return pid;

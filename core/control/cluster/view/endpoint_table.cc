@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <vector>
 
+#include "core/base/os/program_path.h"
 #include "core/base/os/shell_quote.h"
 #include "core/cluster/config/endpoints/client_address.h"
 
@@ -42,7 +43,7 @@ std::string SixfoldctlWords(const Config& file, const std::string& cluster) {
   const std::string selection = file.clusters.size() > 1 ? " --cluster " + cluster : "";
   if (file.path == kInstalledConfig) return "sixfoldctl" + selection;
   std::error_code error;
-  const fs::path sibling = fs::read_symlink("/proc/self/exe", error).replace_filename("sixfoldctl");
+  const fs::path sibling = OwnProgramDirectory() / "sixfoldctl";
   const std::string words = fmt::format(
       "{} --config {}{}", fs::exists(sibling, error) ? ShellQuote(sibling.string()) : "sixfoldctl",
       ShellQuote(file.path), selection);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/os/program_path.h"
 #include "core/cluster/messages/json_struct.h"
 #include "core/cluster/messages/table_restore_job.h"
 #include "core/control/cluster/view/cluster_view.h"
@@ -79,7 +80,7 @@ StatusOr<JobSpec> TableRestorePlan::DescribeJob(const std::string& program_dir,
     request.source_user = source->cluster.config().master_user;
     request.source_password = source->password;
   }
-  return JobSpec{.arguments = {program_dir + "/sixfold-migrate"},
+  return JobSpec{.arguments = {FindSiblingProgram(program_dir, "sixfold-migrate")},
                  .log_file = target.cluster.config().LogFile("backup", "jobs"),
                  .timeout_ms = source ? 0 : kShortTableJobTimeoutMs,
                  .input = EncodeStruct(request)};
