@@ -299,7 +299,8 @@ void ClusterControl::CreateUpgrade(bool adopted) {
   upgrade_ = std::make_unique<ClusterUpgrade>(
       ClusterUpgrade::Dependencies{cluster, context_.host_upgrade, data_dir_->state(), *peers_,
                                    *sockets_, record_event,
-                                   [this] { return pause_->KeepRunning(); }},
+                                   [this] { return pause_->KeepRunning(); },
+                                   [this] { return encryption_->master_key_is_usable(); }},
       feature_level_, adopted);
 }
 

@@ -1,11 +1,13 @@
 """Tests that an operator learns which master keys are still needed, and that the others can be destroyed."""
 import re
 import shutil
+import tempfile
 
 from lib.backups import FREQUENT_UPLOADS, wait_until_backed_up
 from lib.cluster import PROGRAMS, ROOT, eventually
 from lib.encrypted_cluster import ClusterOnDisk
 from lib.encrypted_disk import EncryptedDisk, write_key_file
+from lib.releases import Releases, upgrade_status, wait_for_upgrade
 from lib.runtime_clusters import ctl_json
 from lib.services.vault import Vault
 from lib.test_case import IntegrationTest, slow
@@ -69,6 +71,18 @@ class KeyRetirement(IntegrationTest):
             cluster.start()
             self.assertIn(("kept",), cluster.query("SHOW DATABASES"))
             wait_until_backed_up(cluster)
+
+    def test_an_upgrade_keeps_the_sixfoldd_whose_master_key_is_lost(self):
+        releases = Releases(self.build, self.enterContext(tempfile.TemporaryDirectory(prefix="sixfold-r-")))
+        with releases.prepare(self.encrypted(), releases.current) as cluster:
+            wait_until_backed_up(cluster)
+            moved = self.disk.key_file.rename(self.disk.directory / "moved")
+            eventually(lambda: "do not stop the cluster" in cluster.encryption()["problem"], what="the problem")
+            releases.install(releases.next, cluster.programs)
+            cluster.ctl("upgrade", "start", "--no-wait")
+            eventually(lambda: f"waiting for the master key of cluster {cluster.id}" in upgrade_status(cluster)["step"], what="the upgrade to wait")
+            moved.rename(self.disk.key_file)
+            wait_for_upgrade(cluster, releases.next)
 
     @slow
     def test_rotation_names_the_keys_that_are_still_needed(self):

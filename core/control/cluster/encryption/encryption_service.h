@@ -86,6 +86,8 @@ class EncryptionService {
   EncryptionService(const EncryptionService&) = delete;
 
   EncryptionStatus Describe() const;
+  /// Returns false if the last check has found that the master key cannot unwrap the data key.
+  bool master_key_is_usable() const { return !monitor_ || monitor_->problem().empty(); }
   /// Wraps the data keys with the current version of the configured master key, on all hosts. The
   /// other hosts receive the keys in this host's key file.
   void Rotate(const RotationCallback& done);

@@ -60,6 +60,7 @@ ClusterUpgrade::ClusterUpgrade(const Dependencies& dependencies, uint32_t level,
       sockets_(dependencies.sockets),
       record_event_(dependencies.record_event),
       prevent_pause_(dependencies.prevent_pause),
+      master_key_is_usable_(dependencies.master_key_is_usable),
       outdated_starts_(state_.List(kOutdatedPrefix).value_or(TextMap())),
       level_(level),
       supported_level_(level),
@@ -217,6 +218,8 @@ void ClusterUpgrade::ChooseStep(uint64_t now_ms) {
   // The programs may have been replaced again since the upgrade started.
   if (const Status usable = host_.CheckPrograms(); !usable.ok()) return Fail(usable);
   if (next->program == kDaemonProgram) {
+    activity_ = host_.WaitReason();
+    if (!activity_.empty()) return;
     activity_ = "sixfoldd: starting the new program";
     return host_.ReplaceDaemon(cluster_.config.LogFile("upgrade", ""));
   }

@@ -11,6 +11,8 @@
 // 2. Processes other than sixfoldd are replaced only while this host has the turn (HostTurn).
 // 3. The level rises only if no upgrade is running or has failed, and all processes and installed
 //    programs of all hosts support it. Until then, the previous release can be installed again.
+// 4. sixfoldd is not replaced while a master key is unusable, because it then holds the only usable
+//    form of a data key.
 //
 // After an AZ has moved to another host, the processes that know its former address are outdated
 // too, and are replaced regardless of the policy. The storage daemons come last then, and only they
@@ -95,6 +97,7 @@ class ClusterUpgrade {
     std::function<void(const UpgradeEvent&)> record_event;
     /// Returns a token that keeps the cluster from pausing for as long as it exists.
     std::function<std::shared_ptr<const void>()> prevent_pause = [] { return nullptr; };
+    std::function<bool()> master_key_is_usable = [] { return true; };
   };
 
   /// The dependencies must outlive the object. `level` is the result of OpenFeatureLevel().
@@ -118,6 +121,7 @@ class ClusterUpgrade {
   bool HasOutdatedAddresses() const;
   bool running() const { return running_; }
   bool failed() const { return !failure_.empty(); }
+  bool master_key_is_usable() const { return master_key_is_usable_(); }
   uint32_t level() const { return level_; }
   const std::string& cluster_id() const { return cluster_.config.id; }
   HostUpgrade& host() const { return host_; }
@@ -150,6 +154,7 @@ class ClusterUpgrade {
   const EndpointSockets& sockets_;
   const std::function<void(const UpgradeEvent&)> record_event_;
   const std::function<std::shared_ptr<const void>()> prevent_pause_;
+  const std::function<bool()> master_key_is_usable_;
 
   TextMap outdated_starts_;    // The start times of those processes, by name.
   bool follows_move_ = false;  // The running upgrade has found one of them.

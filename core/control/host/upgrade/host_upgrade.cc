@@ -32,6 +32,15 @@ void HostUpgrade::AnnouncePrograms() {
   for (ClusterUpgrade* const cluster : clusters_) cluster->OnProgramsInstalled();
 }
 
+std::string HostUpgrade::WaitReason() const {
+  const auto locked_out =
+      std::ranges::find_if_not(clusters_, &ClusterUpgrade::master_key_is_usable);
+  if (locked_out == clusters_.end()) return "";
+  return fmt::format(
+      "sixfoldd: waiting for the master key of cluster {} to be restored or replaced",
+      (*locked_out)->cluster_id());
+}
+
 void HostUpgrade::ReplaceDaemon(const std::string& log_file) {
   if (check_ != nullptr) return;
   JobSpec spec{{programs_.PathOf(kDaemonProgram), "--check"}, log_file, "", kDaemonCheckTimeoutMs};

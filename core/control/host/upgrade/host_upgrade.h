@@ -38,6 +38,8 @@ class HostUpgrade {
   Status CheckPrograms() const;
   /// Tells all clusters that programs have been installed. Each follows its policy.
   void AnnouncePrograms();
+  /// Returns what must happen before sixfoldd may be replaced, or an empty string.
+  std::string WaitReason() const;
   /// Checks the installed sixfoldd and then restarts as that program. If the check fails, the
   /// upgrades that are running fail, and `log_file` has the details. Does nothing while a check is
   /// in progress.
