@@ -10,7 +10,8 @@ std::string FormatChanges(const Json& response, bool check_only) {
     text += fmt::format("{}{}{}", text.empty() ? "" : "\n", before, line.get<std::string>());
   };
   for (const Json& line : response.at("changes")) add(check_only ? "would apply: " : "", line);
-  for (const Json& line : response.at("pending")) add("pending: ", line);
+  for (const Json& line : response.at("pending"))
+    add(check_only ? "would be pending: " : "pending: ", line);
   const bool has_changes = !text.empty();
   if (!has_changes) text = "no changes";
   for (const Json& line : response.value("warnings", Json::array())) add("warning: ", line);
