@@ -240,6 +240,36 @@ class SeveralHosts(UpgradeTest):
     def test_hosts_with_only_storage_or_only_an_instance(self):
         self.upgrade_in_turns(functools.partial(ManyHosts, compute_hosts=1))
 
+    @slow
+    def test_a_broken_release_stops_at_the_first_host(self):
+        if reason := three_hosts_skip_reason():
+            self.skipTest(reason)
+        cluster = ThreeHosts(self.build, settings={"hang_after_ms": 10_000, "host_timeout_ms": 10_000})
+        hosts = list(cluster.hosts.values())
+        for host in hosts:
+            self.releases.prepare(host, self.releases.current)
+
+        def outcomes():
+            return sorted((status["state"], "whose upgrade has failed" in status["step"]) for status in map(upgrade_status, hosts))
+
+        with cluster, prepare_load_on_hosts(cluster) as load:
+            for host in hosts:
+                wait_for_upgrade(host, self.releases.current)
+            for host in hosts:
+                self.releases.install(self.releases.next, host.programs)
+                self.releases.install_broken(self.releases.next, host.programs, "sixfold-compute")
+                host.daemon.send_signal(signal.SIGUSR2)
+            eventually(lambda: outcomes() == [("failed", False), ("running", True), ("running", True)], 180, "the other hosts to wait")
+            load.wait_for_progress(20)
+            for host in hosts:
+                self.releases.install(self.releases.next, host.programs)
+            for host in hosts:
+                host.ctl("upgrade", "start", "--no-wait")
+            for host in hosts:
+                wait_for_upgrade(host, self.releases.next)
+            load.stop()
+            self.assert_no_commit_is_lost(cluster, load)
+
     def upgrade_in_turns(self, make_cluster):
         if reason := three_hosts_skip_reason():
             self.skipTest(reason)

@@ -29,6 +29,7 @@ JSON_STRUCT(HostReport) {
   JSON_OPTIONAL(reachable, backup, pause, has_ca_key);
   json.Required("leads", value.is_leader);
   json.Optional("claims_upgrade_turn", value.upgrade.claims_turn);
+  json.Optional("upgrade_has_failed", value.upgrade.has_failed);
   json.Optional("feature_level", value.upgrade.feature_level);
   json.Optional("supported_level", value.upgrade.supported_level);
   json.Optional("memory_bytes", value.resources.memory_bytes);

@@ -55,6 +55,7 @@ struct UpgradeReport {
   bool claims_turn = false;  // The host is replacing its processes, or is about to.
   uint32_t feature_level = 1;
   uint32_t supported_level = 1;  // The highest level that all of its processes support.
+  bool has_failed = false;
 };
 
 /// Describes how far a host has followed the cluster's configuration

@@ -22,9 +22,9 @@ std::vector<PeerClaim> ClaimsOfPeers(const ClusterConfig& config, const PeerHost
   for (const HostConfig& host : config.hosts) {
     if (host.name == config.this_host) continue;
     const HostReport* const report = peers.report(host.name);
-    claims.push_back({host.name, report != nullptr,
-                      report != nullptr && report->upgrade.claims_turn,
-                      peers.report_requested_ms(host.name)});
+    claims.push_back(
+        {host.name, report != nullptr, report != nullptr && report->upgrade.claims_turn,
+         peers.report_requested_ms(host.name), report != nullptr && report->upgrade.has_failed});
   }
   return claims;
 }

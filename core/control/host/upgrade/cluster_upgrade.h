@@ -116,7 +116,7 @@ class ClusterUpgrade {
 
   UpgradeStatus Describe() const;
   /// Returns this cluster's part of the host report.
-  UpgradeReport Report() const { return {turn_.claims(), level_, supported_level_}; }
+  UpgradeReport Report() const { return {turn_.claims(), level_, supported_level_, failed()}; }
   /// Returns true if a process that RecordOutdatedAddresses() has named is still running.
   bool HasOutdatedAddresses() const;
   bool running() const { return running_; }

@@ -58,6 +58,13 @@ void HostUpgrade::ReplaceDaemon(const std::string& log_file) {
 
 std::string HostTurn::Acquire(const std::vector<PeerClaim>& peers, uint64_t now_ms) {
   if (held_) return "";
+  if (const auto failed = std::ranges::find_if(peers, &PeerClaim::has_failed);
+      failed != peers.end()) {
+    Release();
+    return fmt::format(
+        "waiting for host {}, whose upgrade has failed; see `sixfoldctl upgrade show` there",
+        failed->host);
+  }
   const auto other_upgrade = [](const PeerClaim& peer) {
     return fmt::format("waiting for host {} to finish its upgrade", peer.host);
   };

@@ -60,6 +60,7 @@ struct PeerClaim {
   bool reachable = false;
   bool claims = false;
   uint64_t requested_ms = 0;  // When the report was requested.
+  bool has_failed = false;
 };
 
 /// HostTurn lets one host of a cluster at a time replace its processes, so that an upgrade never
@@ -72,7 +73,8 @@ struct PeerClaim {
 /// 3. A host that sees the claim of a host with a smaller name withdraws its own, and starts again
 ///    when that claim has gone.
 ///
-/// No host gets the turn while another is unreachable. A single host always has it.
+/// No host gets the turn while another is unreachable or its upgrade has failed, so a broken
+/// release harms only one host. A single host always has the turn.
 class HostTurn {
  public:
   explicit HostTurn(std::string this_host) : this_host_(std::move(this_host)) {}

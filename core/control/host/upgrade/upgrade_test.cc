@@ -18,6 +18,15 @@ TEST(HostTurn, WaitsForReportsThatFollowItsClaim) {
 }
 
 // Hosts act and fetch each other's reports in random order, so that reports are arbitrarily old.
+TEST(HostTurn, WaitsWhileTheUpgradeOfAnotherHostHasFailed) {
+  HostTurn turn("a");
+  PeerClaim peer{.host = "b", .reachable = true, .requested_ms = 100, .has_failed = true};
+  EXPECT_TRUE(turn.Acquire({peer}, 1).starts_with("waiting for host b, whose upgrade has failed"));
+  EXPECT_FALSE(turn.claims());
+  peer.has_failed = false;
+  EXPECT_EQ(turn.Acquire({peer}, 2), "");
+}
+
 TEST(HostTurn, IsExclusiveAndReachesEveryHost) {
   const std::string names[] = {"a", "b", "c"};
   for (unsigned seed = 0; seed < 200; ++seed) {
