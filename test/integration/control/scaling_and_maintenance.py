@@ -164,7 +164,7 @@ class ManuallyManagedConfiguration(IntegrationTest):
                               ("parameter", "set", "wait_timeout=60"), ("maintenance", "set", "sun:03:00-sun:04:00")):
                 done = cluster.ctl(*arguments, check=False)
                 self.assertEqual(done.returncode, 1, arguments)
-                self.assertIn("is managed manually", done.stderr)
+                self.assertIn("is managed through its file", done.stderr)
             for method, path, body in (("POST", "instances", {"id": "db-4", "az": "az-b"}), ("DELETE", "endpoints/relay", None),
                                        ("PUT", "tags", {"team": "shop"})):
                 status, response = cluster.api(method, f"/v1/{path}", body)

@@ -120,7 +120,7 @@ StatusOr<OperationRecord> DiskService::Remove(const std::string& az, const std::
   RETURN_IF_ERROR(CheckMountsWithLogsRemain(running, wanted));
   if (!config_.settings.api_writes_config && force) {
     return FailedPrecondition(
-        "the configuration file is managed manually (api_writes_config: false); mount an empty "
+        "the cluster is managed through its file (api_writes_config: false); mount an empty "
         "disk at {} and run `sixfoldctl copy replace` instead",
         path);
   }

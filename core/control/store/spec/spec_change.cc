@@ -52,7 +52,8 @@ Status EditSpec(const SpecEdit& edit, const ClusterConfig& cluster, ClusterSpec&
   RETURN_IF_ERROR(edit(spec, cluster));
   if (cluster.settings.api_writes_config || spec == unedited) return OkStatus();
   return FailedPrecondition(
-      "cluster {} is managed manually (settings: api_writes_config: false). Edit the configuration "
+      "cluster {} is managed through its file (settings: api_writes_config: false). Edit the "
+      "configuration "
       "file, then run `sixfoldctl apply`",
       cluster.id);
 }
