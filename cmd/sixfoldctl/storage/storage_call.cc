@@ -12,7 +12,7 @@ StatusOr<std::string> StorageCall(const ClusterConfig& cluster, const std::strin
   ASSIGN_OR_RETURN(const ApiResponse response,
                    CallApi(cluster, {"POST", "/v1/storage/" + node, request}, timeout_ms));
   if (response.http_status != 200)
-    return Unavailable("storage daemon of {}: {}", node, response.body);
+    return Unavailable("storage daemon of {}: {}", node, MessageOf(StatusOfReply(response.body)));
   return response.body;
 }
 

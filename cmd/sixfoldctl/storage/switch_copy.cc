@@ -46,8 +46,9 @@ Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach, bool
     const messages::CopySelection selection{copy, force};
     const std::string request = attach ? EncodeCommand(messages::AttachCommand{selection})
                                        : EncodeCommand(messages::DetachCommand{selection});
-    return StatusOfReply(attach || force ? StorageCall(cluster, az.name, request, kSwitchTimeoutMs)
-                                         : CallThroughApi(cluster, az, request));
+    return messages::ParseStorageOutcome(
+        attach || force ? StorageCall(cluster, az.name, request, kSwitchTimeoutMs)
+                        : CallThroughApi(cluster, az, request));
   }
   return NotFound(
       "no copy {} in cluster {}{}", copy, cluster.id,

@@ -174,11 +174,15 @@ void StorageHealth::ReportAz(const std::string& name, const Az& az, Health* heal
     if (problem.empty() && IsBeingAdmitted(copy, azs_)) problem = "is being admitted to the volume";
     if (problem.empty() && copy.reason.empty()) continue;
     if (problem.empty()) problem = "has a problem";
-    // A rebuilt copy has a new id, so the path identifies it in the events.
-    health->Add({ReasonKind::kCopy, fmt::format("the copy in {} at {}", name, copy.path),
-                 fmt::format("copy {} in {} {}{}", copy.id, name, problem,
-                             copy.reason.empty() || !az.reachable ? "" : ": " + copy.reason),
-                 problem, az.reachable});
+    // A rebuilt copy has a new id, so the path identifies it in the events. The id of a copy that
+    // could not be opened is unknown.
+    const std::string by_path = fmt::format("the copy in {} at {}", name, copy.path);
+    health->Add(
+        {ReasonKind::kCopy, by_path,
+         fmt::format("{} {}{}",
+                     copy.id == 0 ? by_path : fmt::format("copy {} in {}", copy.id, name), problem,
+                     copy.reason.empty() || !az.reachable ? "" : ": " + copy.reason),
+         problem, az.reachable});
   }
   if (!az.reachable) return;
   for (const std::string& warning : az.status->warnings)
