@@ -39,6 +39,15 @@ bool HasNoDatabases(const ClusterConfig& cluster) {
   return rows != nullptr && mysql_num_rows(rows.get()) == 0;
 }
 
+/// Leaves a mount point in place. The same applies to a directory or a locked file on another file
+/// system.
+Status MoveEntry(const std::string& from, const std::string& to) {
+  if (::rename(from.c_str(), to.c_str()) == 0 || errno == EBUSY) return OkStatus();
+  if (errno != EXDEV) return ErrnoStatus(errno, "move " + from);
+  std::error_code error;
+  return std::filesystem::copy_file(from, to, error) ? RemovePath(from).status() : OkStatus();
+}
+
 Status MoveEntries(const std::string& from, const std::string& to,
                    const std::vector<std::string>& kept) try {
   RETURN_IF_ERROR(CreatePrivateDirectories(to));
@@ -51,8 +60,7 @@ Status MoveEntries(const std::string& from, const std::string& to,
     if (name.starts_with(kFormerClusterPrefix) || name == "lost+found" ||
         std::ranges::any_of(kept, is_inside))
       continue;
-    if (::rename(entry.c_str(), (to + "/" + name).c_str()) != 0 && errno != EBUSY && errno != EXDEV)
-      return ErrnoStatus(errno, "move " + entry.string());
+    RETURN_IF_ERROR(MoveEntry(entry, to + "/" + name));
   }
   return SyncDirectory(from);
 } catch (const std::filesystem::filesystem_error& error) {
