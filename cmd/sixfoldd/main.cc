@@ -16,6 +16,7 @@
 #include "core/base/disk/private_files.h"
 #include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/base/net/tls_identity.h"
 #include "core/base/os/crash_handler.h"
 #include "core/base/os/program_path.h"
 #include "core/cluster/release/feature_level.h"
@@ -60,8 +61,10 @@ int Main(const std::string& config_path, const std::string& host,
 Status CheckConfig(const std::string& config_path, const std::string& host) {
   ASSIGN_OR_RETURN(const Config config,
                    LoadHostConfig(config_path, host, MissingPassword::kIgnore));
-  for (const ClusterConfig& cluster : config.clusters)
+  for (const ClusterConfig& cluster : config.clusters) {
     RETURN_IF_ERROR(CheckThisRelease(cluster.id, cluster.data_dir));
+    if (cluster.is_multi_host()) RETURN_IF_ERROR(TlsIdentity::Load(cluster.tls, {}).status());
+  }
   return OkStatus();
 }
 

@@ -62,8 +62,12 @@ class ThreeHostsGuide(IntegrationTest):
             for warning in ("has no backup", "on the same disk", "its files are kept in /var/lib/sixfold/former-cluster-"):
                 self.assertIn(warning, output)
             self.assertEqual(len(list(b.data_dir.glob("former-cluster-*/az-?/disk?/sixfold-main"))), 6)
+            self.assertTrue(list(b.data_dir.glob("former-cluster-*/log_dir/proxy.log")))  # The logs are on another mount.
             self.assertIn("may hold data", a.refusal(INIT))
             self.assertIn("the files of an earlier cluster", a.refusal(INIT + " --force"))
+            b.shell("sixfoldd --check")
+            b.shell("sed s/host.key/absent.key/ /etc/sixfold/sixfold.yaml >/etc/sixfold/broken.yaml")
+            self.assertIn("cannot load tls.key", b.shell("sixfoldd --check --config /etc/sixfold/broken.yaml", check=False).stdout)
             for port in (6306, 6307):
                 b.shell(f"curl -sf http://{c.address}:{port}/")
             b.shell("sixfoldctl cluster clone staging")
