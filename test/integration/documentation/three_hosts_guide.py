@@ -92,6 +92,17 @@ class ThreeHostsGuide(IntegrationTest):
                 self.check_cluster(cluster)
                 lost.shell("sixfoldctl --cluster staging wait --healthy")
 
+    def test_a_member_refuses_the_file_of_a_reinstalled_package(self):
+        with PackagedHosts(self.build) as cluster:
+            self.set_up(cluster)
+            host = cluster.hosts["host-c"]
+            host.kill()
+            host.shell(f"cd /etc/sixfold && cp -p sixfold.yaml kept.yaml && cat {ROOT}/packaging/sixfold.yaml >sixfold.yaml")
+            self.assertIn("belongs to a cluster on several hosts", host.refusal("setpriv --reuid=sixfold --regid=sixfold --init-groups timeout 60 sixfoldd"))
+            host.shell("cd /etc/sixfold && mv kept.yaml sixfold.yaml")
+            host.start()
+            self.check_cluster(cluster)
+
     def test_etcd_accidents(self):
         with PackagedHosts(self.build) as cluster:
             a, b, c = cluster.hosts.values()

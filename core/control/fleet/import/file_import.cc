@@ -71,6 +71,18 @@ bool FileImport::MustApplyEdits(const EncryptionConfig& master_key) const {
          (before->encryption != now.encryption && master_key == now.encryption);
 }
 
+/// The host would change its copy of the store alone. With its own file back, it would take etcd
+/// for rolled back, and write those changes to it, which remove all hosts.
+Status FileImport::CheckKeepsHosts() const {
+  const bool had_hosts =
+      previous_.ok() && std::ranges::any_of(previous_->clusters, &ClusterConfig::is_multi_host);
+  if (!had_hosts || file_.first().is_multi_host()) return OkStatus();
+  return FailedPrecondition(
+      "{} describes a single host, but {} belongs to a cluster on several hosts. Put back this "
+      "host's file, or copy it from another host. For a new cluster, choose another data_dir",
+      file_.path(), file_.first().data_dir);
+}
+
 std::optional<MountSpec> FileImport::Recover() const {
   if (!absl::IsNotFound(specs_.Read(specs_.first_id()).status()))
     return NewerOnMounts(specs_.first_id(), file_.first());
@@ -155,6 +167,7 @@ Status FileImport::MergeEdits(const ClusterSpec& base, StoredSpec& stored) const
 
 StatusOr<DefinedCluster> FileImport::Choose() const {
   RETURN_IF_ERROR(CheckReservedNames(file_.spec()));
+  RETURN_IF_ERROR(CheckKeepsHosts());
   StatusOr<StoredSpec> stored = specs_.Read(specs_.first_id());
   if (absl::IsNotFound(stored.status())) {
     stored = recovered_ ? recovered_->stored

@@ -58,6 +58,8 @@ class FileImport {
   StatusOr<DefinedCluster> Define(const StoredSpec& stored) const {
     return file_.Define(stored.id.empty() ? file_.first().storage_id() : stored.id, stored);
   }
+  /// Refuses to run one of several hosts as a single host.
+  Status CheckKeepsHosts() const;
   bool MustApplyEdits(const EncryptionConfig& master_key) const;
   /// Returns the spec of the first cluster if the store has lost it or has an older one.
   std::optional<MountSpec> Recover() const;
