@@ -156,7 +156,7 @@ std::string EncryptionText(const Json& response) {
   text +=
       status.value("uses_owner_key", false)
           ? " of the cluster in the configuration file"
-          : fmt::format("\nwrapped by the master key {} at {}; {} copies",
+          : fmt::format("\nwrapped by the master key {} at {}; stored in {} files",
                         status.value("master_key_id", ""),
                         FormatUtcSeconds(status.at("wrapped_us")), status.value("key_copies", 0));
   if (const std::string problem = status.value("problem", ""); !problem.empty())

@@ -62,6 +62,7 @@ class KeyRetirement(IntegrationTest):
             write_key_file(self.disk.key_file)
             eventually(lambda: "do not stop the cluster" in cluster.encryption()["problem"], what="the problem")
             self.assertIn("the master key is unusable", cluster.ctl("event", "list").stdout)
+            self.assertIn("warning: the master key is unusable", cluster.ctl("doctor", check=False).stdout)
             cluster.ctl("encryption", "rotate", check=False)
             self.assertIn("the rotation is incomplete", cluster.encryption()["problem"])
             apply(cluster, backup={"url": str(self.disk.path / "new-backup")})

@@ -64,6 +64,7 @@ class LostCopies(IntegrationTest):
             cluster.start_daemon()
 
             eventually(lambda: "run: " + cluster.hint("copy declare-lost 1 2 4") in declare_lost(cluster).stderr, 60, "the missing copies")
+            eventually(lambda: "copy declare-lost" in str(cluster.status()["health"]["warnings"]), what="the advice in the status")
             self.assert_refused(declare_lost(cluster, 1, 2, "--confirm"), "exactly these must be named")
             self.assert_refused(declare_lost(cluster, 1, 2, 4), "nothing was changed")
             self.assertEqual(storage_request(cluster, "az-b", {"cmd": "status"})["membership"]["members"], [1, 2, 3, 4, 5, 6])

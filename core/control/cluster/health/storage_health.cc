@@ -144,6 +144,16 @@ void StorageHealth::Report(Health* health) const {
                  fmt::format("there is no write quorum: {} of 6 copies can acknowledge commits, "
                              "and {} are required",
                              count, WriteQuorum())});
+  const auto has_lost_copy = [](const Az& az) {
+    return az.status && std::ranges::any_of(az.status->copies, [](const CopyStatus& copy) {
+             return copy.state == "empty" || copy.state == "failed" || copy.state == "rebuilding";
+           });
+  };
+  if (!MayHaveWriteQuorum() && std::ranges::any_of(azs_, has_lost_copy))
+    health->warnings.emplace_back(
+        "a replaced disk gets its copy only while there is a write quorum. If three copies are "
+        "lost "
+        "for good, see `sixfoldctl copy declare-lost` in the guide to disaster recovery");
   for (size_t i = 0; i < azs_.size(); ++i) ReportAz(config_.azs[i].name, azs_[i], health);
 }
 

@@ -178,6 +178,14 @@ void ReportHungDisk(const ClusterView::Sources& sources, Health* health) {
   health->writable &= topology::IsSocketInUse(sources.config.ProxyControlSocket());
 }
 
+/// The cluster serves its clients without a backup or a master key, so these do not degrade it.
+void WarnOfRisksToData(const ClusterView::Sources& sources, Health* health) {
+  if (std::string problem = sources.describe_encryption().problem; !problem.empty())
+    health->warnings.push_back(std::move(problem));
+  for (auto& [kind, text] : sources.backup.Describe().Warnings())
+    health->warnings.push_back(std::move(text));
+}
+
 }  // namespace
 
 const std::string& ClusterView::writer() const { return sources_.election.topology().writer; }
@@ -189,7 +197,7 @@ Health ClusterView::CheckHealth() const {
   if (sources_.etcd != nullptr) sources_.etcd->Describe().Report(&health);
   ReportHungDisk(sources_, &health);
   sources_.certificates.Report(&health);
-  for (auto& [kind, text] : DescribeBackup().Warnings()) health.warnings.push_back(std::move(text));
+  WarnOfRisksToData(sources_, &health);
   return health;
 }
 
@@ -222,8 +230,7 @@ Health ClusterView::CheckProcesses() const {
   health.standby = writer != nullptr && writer->standby();
   if (!sources_.config.side_effects && !health.standby)
     health.warnings.push_back(PausedSideEffectsText(sources_.config.id));
-  // The cluster serves its clients without a backup, so these are not reasons for degradation.
-  for (auto& [kind, text] : DescribeBackup().Warnings()) health.warnings.push_back(std::move(text));
+  WarnOfRisksToData(sources_, &health);
   return health;
 }
 
