@@ -9,6 +9,7 @@ from lib.test_case import IntegrationTest
 from lib.upgrade_fixture import CHECKSUMS, PREPARED_XID, fixture_cluster, table_checksums
 
 FIXTURES = pathlib.Path(__file__).parent / "fixtures"
+CURRENT_FORMAT = 4
 
 
 class Upgrade(IntegrationTest):
@@ -18,6 +19,9 @@ class Upgrade(IntegrationTest):
     def test_a_cluster_of_data_format_3_keeps_its_data_and_accepts_writes(self):
         self.take_over(3)
 
+    def test_a_cluster_of_data_format_4_keeps_its_data_and_accepts_writes(self):
+        self.take_over(4)
+
     def take_over(self, data_format):
         cluster = fixture_cluster(self.build)
         with tarfile.open(FIXTURES / f"data_format_{data_format}.tar.xz") as fixture:
@@ -26,8 +30,7 @@ class Upgrade(IntegrationTest):
         with cluster:
             self.assert_every_instance_has(cluster, expected)
             self.assertEqual((cluster.query("SELECT VERSION()")[0][0][:4], cluster.status()["engine_version"]), ("8.0.", "8.0"))
-            eventually(lambda: int((cluster.directory / "var/format").read_text().split()[0]) > data_format, 60,
-                       "the data format to rise")
+            eventually(lambda: int((cluster.directory / "var/format").read_text().split()[0]) == CURRENT_FORMAT, 60, "the current data format")
             self.assert_no_copy_was_rebuilt(cluster)
             self.write(cluster)
             self.assert_built_in_roles_exist(cluster)
