@@ -78,7 +78,14 @@ class Soak:
                 self.deployment.ctl(host, "cluster", "delete", name, "--skip-final-snapshot")
             return not names
         eventually(all_deleted, WAIT_S, "the deletion of the clones and the restored clusters", interval_s=1)
-        eventually(lambda: len(self.deployment.ctl_json(host, "status")["instances"]) == 3, WAIT_S, "the removal of the added reader", interval_s=1)
+        eventually(lambda: self._has_scaled_in(host), WAIT_S, "the removal of the added reader", interval_s=1)
+
+    def _has_scaled_in(self, host):
+        """A fault may have made the added reader the writer, which auto scaling does not remove."""
+        instances = self.deployment.ctl_json(host, "status")["instances"]
+        if any(instance["role"] == "writer" and instance["id"].startswith("scaled-") for instance in instances):
+            self.deployment.ctl(host, "failover")
+        return len(instances) == 3
 
     def check_everything(self):
         self.workloads.bank.wait_for_progress(50)
