@@ -2,17 +2,16 @@
 // directory, but the packages divide them between `bin` and `sbin`.
 #pragma once
 
-#include <filesystem>
 #include <string>
 #include <string_view>
 
 namespace sixfold {
 
 /// Returns the directory of the running program.
-std::filesystem::path OwnProgramDirectory();
+std::string OwnProgramDirectory();
 
 /// Returns the path of the program `name` that belongs to the programs in `directory`. If it is not
 /// installed, returns the path that it would have in `directory`.
-std::string FindSiblingProgram(const std::filesystem::path& directory, std::string_view name);
+std::string FindSiblingProgram(const std::string& directory, std::string_view name);
 
 }  // namespace sixfold

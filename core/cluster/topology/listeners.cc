@@ -60,8 +60,8 @@ Status ListenFailed(const EndpointConfig& endpoint, int error) {
   if (error == EADDRINUSE)
     return AlreadyExists(
         "endpoint {}: address {} is in use by another program or cluster (see `ss -ltnp` and "
-        "`sixfoldctl cluster list`). Stop it, "
-        "or give the endpoint another `listen` address; port 0 picks a free port",
+        "`sixfoldctl cluster list`). Stop it, or give the endpoint another `listen` address; "
+        "port 0 picks a free port",
         endpoint.name, address);
   if (error == EACCES)
     return FailedPrecondition(

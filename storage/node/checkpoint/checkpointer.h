@@ -21,7 +21,6 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/base/runtime/background_worker.h"
 #include "core/base/runtime/task_loop.h"
 #include "storage/node/apply/recent_feeder.h"
 #include "storage/node/checkpoint/base_maintenance.h"

@@ -152,8 +152,7 @@ void StorageHealth::Report(Health* health) const {
   if (!MayHaveWriteQuorum() && std::ranges::any_of(azs_, has_lost_copy))
     health->warnings.emplace_back(
         "a replaced disk gets its copy only while there is a write quorum. If three copies are "
-        "lost "
-        "for good, see `sixfoldctl copy declare-lost` in the guide to disaster recovery");
+        "lost for good, see `sixfoldctl copy declare-lost` in the guide to disaster recovery");
   for (size_t i = 0; i < azs_.size(); ++i) ReportAz(config_.azs[i].name, azs_[i], health);
 }
 

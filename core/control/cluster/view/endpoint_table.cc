@@ -43,7 +43,7 @@ std::string SixfoldctlWords(const Config& file, const std::string& cluster) {
   const std::string selection = file.clusters.size() > 1 ? " --cluster " + cluster : "";
   if (file.path == kInstalledConfig) return "sixfoldctl" + selection;
   std::error_code error;
-  const fs::path sibling = OwnProgramDirectory() / "sixfoldctl";
+  const fs::path sibling = OwnProgramDirectory() + "/sixfoldctl";
   const std::string words = fmt::format(
       "{} --config {}{}", fs::exists(sibling, error) ? ShellQuote(sibling.string()) : "sixfoldctl",
       ShellQuote(file.path), selection);

@@ -17,7 +17,6 @@ TEST(HostTurn, WaitsForReportsThatFollowItsClaim) {
   EXPECT_EQ(HostTurn("alone").Acquire({}, 1), "");
 }
 
-// Hosts act and fetch each other's reports in random order, so that reports are arbitrarily old.
 TEST(HostTurn, WaitsWhileTheUpgradeOfAnotherHostHasFailed) {
   HostTurn turn("a");
   PeerClaim peer{.host = "b", .reachable = true, .requested_ms = 100, .has_failed = true};
@@ -27,6 +26,7 @@ TEST(HostTurn, WaitsWhileTheUpgradeOfAnotherHostHasFailed) {
   EXPECT_EQ(turn.Acquire({peer}, 2), "");
 }
 
+// Hosts act and fetch each other's reports in random order, so that reports are arbitrarily old.
 TEST(HostTurn, IsExclusiveAndReachesEveryHost) {
   const std::string names[] = {"a", "b", "c"};
   for (unsigned seed = 0; seed < 200; ++seed) {

@@ -53,8 +53,7 @@ Status EditSpec(const SpecEdit& edit, const ClusterConfig& cluster, ClusterSpec&
   if (cluster.settings.api_writes_config || spec == unedited) return OkStatus();
   return FailedPrecondition(
       "cluster {} is managed through its file (settings: api_writes_config: false). Edit the "
-      "configuration "
-      "file, then run `sixfoldctl apply`",
+      "configuration file, then run `sixfoldctl apply`",
       cluster.id);
 }
 
