@@ -111,6 +111,7 @@ void ReaderScaling::Add(int count) {
       "auto scaling: adding readers; the average per reader is {:.1f} {} and the target is {}",
       average(), UnitOf(ToString(parts_.config.auto_scaling->metric)),
       parts_.config.auto_scaling->target);
+  next_ms_ = UINT64_MAX;  // On several hosts, the change can outlast the next evaluation.
   parts_.set_readers(ScaledReaders(wanted), [this](const StatusOr<std::string>& answer) {
     FinishChange(answer.status());
   });
