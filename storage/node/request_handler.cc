@@ -357,9 +357,8 @@ Status RequestHandler::OnCompare(NodeSession& session, std::string_view body) {
   if (request.session == 0 && serving_.started()) {
     session.compared = ComparedBases::Of(copies_.slots());
     session.compared_id = seams_.random.Next64() | 1;
-    session.compared_since_ms = seams_.clock.MonotonicMillis();
+    session.compared_timer.Begin(seams_.clock.MonotonicMillis());
   }
-  session.compared_ms = seams_.clock.MonotonicMillis();
   auto reply = std::make_shared<CompareReply>();
   reply->tag = request.tag;
   reply->session = session.compared_id;
@@ -369,6 +368,7 @@ Status RequestHandler::OnCompare(NodeSession& session, std::string_view body) {
     session.connection->Send(Code(MessageType::kCompareReply), reply->Encode());
     return OkStatus();
   }
+  session.compared_timer.OnRequest();
   // A transfer is paced once for each range, when its hashes are requested.
   const bool paced = request.copy == CopyId() && !request.urgent;
   serving_.export_worker().Run(
@@ -388,6 +388,7 @@ void RequestHandler::SendCompareReply(NodeSession& session, const CompareReply& 
   const uint64_t now_us = seams_.clock.MonotonicNanos() / 1'000;
   budget.Charge(began_us, now_us);
   const uint64_t pause_us = paced ? budget.DeferAfterLastStep() : 0;
+  session.compared_timer.OnReply((now_us + pause_us) / 1'000);
   auto send = [&session, body = reply.Encode()] {
     session.connection->Send(Code(MessageType::kCompareReply), body);
   };

@@ -13,7 +13,6 @@ namespace {
 
 constexpr uint64_t kMaxAckDelayUs = 1'000;
 constexpr uint64_t kPinMs = 10'000;
-constexpr uint64_t kComparedIdleMs = 5'000;
 constexpr uint64_t kComparedOnLowDiskMs = 30'000;
 
 }  // namespace
@@ -158,8 +157,7 @@ void SessionSet::ReleaseExpiredComparisons(uint64_t held_max_ms) {
     held_max_ms = std::min(held_max_ms, kComparedOnLowDiskMs);
   const uint64_t now_ms = clock_.MonotonicMillis();
   for (const auto& session : sessions_) {
-    const bool idle = now_ms >= session->compared_ms + kComparedIdleMs;
-    if (idle || now_ms - session->compared_since_ms >= held_max_ms) session->compared.reset();
+    if (session->compared_timer.HasExpired(now_ms, held_max_ms)) session->compared.reset();
   }
 }
 

@@ -18,6 +18,7 @@
 #include "core/base/runtime/task_loop.h"
 #include "storage/copy/transfer/base_image.h"
 #include "storage/node/state/compared_bases.h"
+#include "storage/node/state/comparison_timer.h"
 #include "storage/node/state/copy_set.h"
 #include "storage/node/state/serving_state.h"
 #include "storage/quorum/messages.h"
@@ -48,8 +49,7 @@ struct NodeSession {
   // Read transactions on the base stores that a peer is comparing with its own.
   std::shared_ptr<ComparedBases> compared;
   uint64_t compared_id = 0;
-  uint64_t compared_since_ms = 0;  // The time at which the comparison began.
-  uint64_t compared_ms = 0;        // The time of the peer's last request.
+  ComparisonTimer compared_timer;
   TaskLoop::Timer paced_reply;
 };
 
