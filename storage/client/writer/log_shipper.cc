@@ -32,7 +32,7 @@ void LogShipper::Start(SentBatch opening) {
   CHECK(opening.header.opens_epoch());
   epoch_ = opening.header.epoch;
   vdl_ = opening.header.end_lsn;
-  retained_bytes_ = opening.padded.size();
+  retained_bytes_ = opening.header.padded_bytes();
   retained_.push_back(std::move(opening));
 }
 
@@ -43,10 +43,10 @@ void LogShipper::Ship(SentBatch batch) {
   const uint64_t now_us = NowUs();
   interval_us_ = now_us - std::exchange(shipped_us_, now_us);
   const bool may_defer =
-      interval_us_ < unread_delay_us_ && batch.padded.size() <= kMaxGroupedBatchBytes;
+      interval_us_ < unread_delay_us_ && batch.header.padded_bytes() <= kMaxGroupedBatchBytes;
   const std::optional<size_t> az = may_defer ? deferred_az_.Choose(now_us) : std::nullopt;
   deferred_ = az.has_value() ? links_[*az].get() : nullptr;
-  retained_bytes_ += batch.padded.size();
+  retained_bytes_ += batch.header.padded_bytes();
   retained_.push_back(std::move(batch));
   for (const auto& link : links_) {
     if (link.get() != deferred_) Flush(*link);
@@ -78,8 +78,8 @@ bool LogShipper::WasNeededForQuorum(const DaemonLink& deferred) const {
 void LogShipper::TrimRetainedBatches() {
   while (retained_.size() > 1 && retained_bytes_ > kMaxRetainedBytes &&
          retained_.front().header.end_lsn <= vdl_) {
-    CHECK_GE(retained_bytes_, retained_.front().padded.size());
-    retained_bytes_ -= retained_.front().padded.size();
+    CHECK_GE(retained_bytes_, retained_.front().header.padded_bytes());
+    retained_bytes_ -= retained_.front().header.padded_bytes();
     retained_.pop_front();
   }
   CHECK_LE(retained_.front().header.prev_end, vdl_);  // Invariant 1.
@@ -132,7 +132,7 @@ void LogShipper::Flush(DaemonLink& link, bool heartbeat) {
   while (batch != retained_.begin() && std::prev(batch)->header.prev_end >= link.cursor) --batch;
   const std::string head = AppendView::EncodeHead(epoch_);
   for (; batch != retained_.end() && link.queued_bytes() < kLinkQueueBytesMax; ++batch) {
-    link.Enqueue(MessageType::kAppend, head, batch->unpadded());
+    link.Enqueue(MessageType::kAppend, head, batch->bytes);
     link.cursor = batch->header.end_lsn;
     link.announced_vdl = std::max(link.announced_vdl, batch->header.vdl);
   }

@@ -402,10 +402,10 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   const std::vector<ClockSegment> segments = sequence_.TakeNewSegments();
   if (options_.indexes_commit_times && (commits > 0 || !segments.empty()))
     builder.Append(EncodeCommitTimeRecord(epoch_, batch.header.commit_time_us, segments));
-  batch.padded = builder.Finish(&batch.header, sequence_.segment().offset_us());
+  batch.Finish(builder, sequence_.segment().offset_us());
   tail_ = LogTail::After(batch.header);
   tracker_->OnSent(tail_.end);
-  space_.Spend(batch.padded.size());
+  space_.Spend(batch.header.padded_bytes());
   if (open_batches_.empty()) progress_ms_ = clock_.MonotonicMillis();
   open_batches_.push_back({tail_.end, commits});
   tick_.Hurry();

@@ -261,11 +261,10 @@ void VolumeOpener::SendOpening() {
   chosen.Chain(&header);
   sequence_.ContinueFrom(session_->chosen_stamp(), clocks_);
   sequence_.Stamp(0, &header);
-  opening_.emplace();
-  opening_->padded = builder.Finish(&header, sequence_.segment().offset_us());
-  opening_->header = header;
-  session_->OnOpening(header.end_lsn);
-  for (const auto& link : links_) SendTo(*link, opening_->unpadded());
+  opening_ = SentBatch{.header = header};
+  opening_->Finish(builder, sequence_.segment().offset_us());
+  session_->OnOpening(opening_->header.end_lsn);
+  for (const auto& link : links_) SendTo(*link, opening_->bytes);
 }
 
 static std::string_view DescribeRecoveryStep(RecoverySession::Step step) {

@@ -20,8 +20,15 @@ namespace sixfold::storage {
 /// A batch that the writer retains so that it can send it again.
 struct SentBatch {
   BatchHeader header;
-  AlignedBuffer padded;
-  std::string_view unpadded() const { return padded.view().substr(0, header.unpadded_bytes()); }
+  /// Without the padding. Thousands of small, aligned buffers would fragment the heap, and occupy
+  /// three times their size.
+  std::string bytes;
+
+  /// Sets `bytes`, and completes the header as BatchBuilder::Finish() does.
+  void Finish(BatchBuilder& builder, int64_t clock_offset_us) {
+    const AlignedBuffer padded = builder.Finish(&header, clock_offset_us);
+    bytes = padded.view().substr(0, header.unpadded_bytes());
+  }
 };
 
 /// Runs recovery on behalf of a candidate: an instance that is trying to become the writer. The
