@@ -1,6 +1,7 @@
 #include "core/server/mysql/connection.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/clock.h"
 #include "core/base/log.h"
@@ -342,6 +343,7 @@ void Connection::CountTraffic() {
 }
 
 void Connection::End() {
+  if (std::exchange(ended_, true)) return;
   CountTraffic();
   if (logged_in() && !received_quit_ && !in_transit_ && phase_ != Phase::kForwarded)
     StatusCounters::Add(server_.monitoring().counters().aborted_clients);

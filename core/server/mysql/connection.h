@@ -139,7 +139,8 @@ class Connection final : public Task, public CommitListener {
   /// Closes an idle connection. A client that is logged in gets ER_CLIENT_INTERACTION_TIMEOUT
   /// (4031).
   void CloseIdle();
-  /// Stops all I/O, updates the counters and schedules the destruction of the connection.
+  /// Stops all I/O, updates the counters and schedules the destruction of the connection. Calls
+  /// that were posted earlier may still run before then, so only the first call has an effect.
   void End();
   HandoffBlocker FindHandoffBlocker() const;
   void ReturnToProxy();
@@ -200,6 +201,7 @@ class Connection final : public Task, public CommitListener {
   /// True if the commit for which the session is parked has an outcome.
   bool commit_arrived_ = false;
   bool closing_ = false;
+  bool ended_ = false;
   bool received_quit_ = false;  // True if the client has sent COM_QUIT.
   uint64_t last_active_ms_ = 0;
   /// The time at which the client of a waiting statement was found to be gone, or 0.

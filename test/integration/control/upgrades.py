@@ -15,6 +15,7 @@ from lib.maintenance import current_maintenance_window, distant_maintenance_wind
 from lib.many_hosts_cluster import ManyHosts
 from lib.regions import NoteWriters, Regions
 from lib.releases import Releases, upgrade_status, wait_for_upgrade
+from lib.replication.binlog import enable_binlog, position_of, read_events, start_dump
 from lib.runtime_clusters import address_of, query_at
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
@@ -106,6 +107,22 @@ class OneHost(UpgradeTest):
             self.assertTrue(alive(old_pids["proxy"]))
             sessions["relay"].close()
             eventually(lambda: not alive(old_pids["proxy"]), 30, "the old proxy to exit")
+
+    def test_each_client_of_the_binary_log_is_closed_once(self):
+        """Large sessions are slow to save, so the writer asks again for the handoff of connections that it has just closed."""
+        cluster = self.cluster(change=lambda config: (enable_binlog(config), config.update(upgrade="manual")))
+        with self.releases.prepare(cluster, self.releases.current), contextlib.ExitStack() as connections:
+            wait_for_upgrade(cluster, self.releases.current)
+            sessions, followers = ([connections.enter_context(cluster.connect(timeout_s=60)) for _ in range(20)] for _ in range(2))
+            for session, follower in zip(sessions, followers):
+                query(session, "SET @large = REPEAT('x', 3000000)")
+                start_dump(follower, *position_of(follower), follow=True)
+                next(read_events(follower))
+
+            self.releases.install(self.releases.next, cluster.programs)
+            cluster.ctl("upgrade", "start", timeout_s=180)
+            self.assertEqual({query(session, "SELECT LENGTH(@large)") for session in sessions}, {((3_000_000,),)})
+            self.assertIn(f'sixfold_upgrade_sessions_total{{cluster="{cluster.id}",outcome="closed"}} 20', cluster.api_text("GET", "/metrics")[1])
 
     def test_the_watchdog_is_reset_around_the_replacement_of_sixfoldd(self):
         cluster = self.cluster(change=lambda config: config.update(upgrade="manual"))
