@@ -31,10 +31,11 @@ help: ## List the targets
 deps: ## Install the Debian packages needed to build and run (needs root or sudo)
 	@packaging/install_packages.sh build run
 
-# If MinIO cannot be installed, the integration tests that need it are reported as skipped.
+# If MinIO or MySQL 8.0 cannot be installed, the tests that need it are reported as skipped. A test in a network namespace could
+# not download them.
 deps-test: deps
 	@packaging/install_packages.sh test postgres
-	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py minio
+	$(OPTIONAL)@$(PYTHON) test/integration/lib/services/conda_programs.py minio mysql80
 
 # The same applies to moto, Vault, MySQL 5.7, MySQL 8.4, OpenTofu, Ansible and pgvector, which only the slow tests need.
 deps-services: deps-test

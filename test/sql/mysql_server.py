@@ -1,14 +1,10 @@
 """Starts a real MySQL server, which the tests use as the reference for MySQL's behaviour.
 
-Debian does not package MySQL. The binaries are taken from the directory in SIXFOLD_MYSQL, which must
-contain bin/mysqld. If that is not set, micromamba downloads them from conda-forge, once per user. MySQL 8.4 is one of the
-programs of conda_programs.py.
+Debian does not package MySQL. conda_programs.py finds or installs it.
 
     with MySqlServer(programs()) as server:
         ...  # Connect to 127.0.0.1 and server.port as root, without a password.
 """
-import fcntl
-import os
 import pathlib
 import shutil
 import socket
@@ -18,11 +14,9 @@ import tempfile
 import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
-from lib.services.conda_programs import MYSQL_84  # noqa: E402
+from lib.services.conda_programs import MYSQL_80, MYSQL_84  # noqa: E402
 
-VERSIONS = ("8.0", "8.4")
-PACKAGES = ["mysql-server=8.0", "mysql-client=8.0"]
-CACHE_DIRECTORY = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "sixfold/mysql-8.0"
+VERSIONS = {"8.0": MYSQL_80, "8.4": MYSQL_84}
 
 
 class Missing(Exception):
@@ -31,32 +25,12 @@ class Missing(Exception):
 
 def programs(version="8.0"):
     """Returns the directory of the MySQL binaries, downloading them on first use. Raises Missing on failure."""
-    if version == "8.4":
-        if problem := MYSQL_84.install():
-            raise Missing(f"cannot install MySQL 8.4 from conda-forge: {problem}")
-        return pathlib.Path(MYSQL_84.find()).parent
-    configured = os.environ.get("SIXFOLD_MYSQL")
-    if configured:
-        directory = pathlib.Path(configured) / "bin"
-        if not (directory / "mysqld").exists():
-            raise Missing(f"SIXFOLD_MYSQL is set to {configured}, but that directory does not contain bin/mysqld")
-        return directory
-    fetched = CACHE_DIRECTORY / "fetched"  # Created last, so that an interrupted download is restarted.
-    if not fetched.exists():
-        micromamba = shutil.which("micromamba")
-        if micromamba is None:
-            raise Missing("MySQL 8.0 was not found: set SIXFOLD_MYSQL to its directory, or install micromamba")
-        CACHE_DIRECTORY.parent.mkdir(parents=True, exist_ok=True)
-        with open(f"{CACHE_DIRECTORY}.lock", "w") as lock:
-            fcntl.flock(lock, fcntl.LOCK_EX)
-            if not fetched.exists():
-                shutil.rmtree(CACHE_DIRECTORY, ignore_errors=True)
-                result = subprocess.run([micromamba, "create", "--yes", "--prefix", CACHE_DIRECTORY, "--channel", "conda-forge",
-                                       *PACKAGES], capture_output=True, text=True)
-                if result.returncode != 0:
-                    raise Missing(f"cannot install MySQL 8.0 from conda-forge: {(result.stderr or result.stdout).strip()[-300:]}")
-                fetched.touch()
-    return CACHE_DIRECTORY / "bin"
+    mysql = VERSIONS[version]
+    if problem := mysql.install():
+        raise Missing(f"MySQL {version} cannot be installed from conda-forge ({problem}); set {mysql.variable} to the path of its mysqld")
+    if not (server := pathlib.Path(mysql.find())).is_file():
+        raise Missing(f"{server} is not a file; set {mysql.variable} to the path of the mysqld of MySQL {version}")
+    return server.parent
 
 
 def free_port():

@@ -60,6 +60,7 @@ MINIO = CondaProgram("MinIO", "minio", ["minio-server"], "deps-test")
 MOTO = CondaProgram("moto", "moto_server", ["moto", "flask", "flask-cors"], "deps-services")
 VAULT = CondaProgram("Vault", "vault", ["vault"], "deps-services")
 MYSQL_57 = CondaProgram("MySQL57", "mysqld", ["mysql=5.7"], "deps-services", on_path=False)
+MYSQL_80 = CondaProgram("MySQL80", "mysqld", ["mysql-server=8.0", "mysql-client=8.0"], "deps-test", on_path=False)
 MYSQL_84 = CondaProgram("MySQL84", "mysqld", ["mysql-server=8.4", "mysql-client=8.4"], "deps-services", on_path=False)
 # The recorded requests are those of this version of the provider, which an OpenTofu on PATH would lack.
 OPENTOFU = CondaProgram("OpenTofu", "tofu", ["opentofu", "terraform-provider-aws=6.46"], "deps-services", on_path=False)
@@ -70,7 +71,7 @@ KUBERNETES = CondaProgram("Kubernetes", "helm", ["kubernetes-helm", "kubernetes-
 
 
 def main(names):
-    programs = {program.title.lower(): program for program in (MINIO, MOTO, VAULT, MYSQL_57, MYSQL_84, OPENTOFU, ANSIBLE, PGVECTOR, COMPOSE, KUBERNETES)}
+    programs = {program.title.lower(): program for program in globals().values() if isinstance(program, CondaProgram)}
     if not names or not set(names) <= programs.keys():
         return f"usage: conda_programs.py [{' | '.join(programs)}]..."
     failures = [f"{programs[name].title} could not be installed, so the tests that need it cannot run: {reason}"
