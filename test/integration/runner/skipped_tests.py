@@ -54,7 +54,7 @@ class SkippedTests(IntegrationTest):
 
     def test_the_sql_tests_fail_in_ci_without_mysql(self):
         command = (ROOT / "test/run_tests.py", "--build", self.directory, "--only", "mysql", "--filter", "savepoints")
-        self.assertRegex(self.run_without_programs(*command, ci=False).stdout, r"MySQL 8.0 was not found.*\n0 passed, 0 failed, [1-9]\d* skipped\n$")
+        self.assertRegex(self.run_without_programs(*command, ci=False).stdout, r"MySQL 8.0 cannot be installed.*\n0 passed, 0 failed, [1-9]\d* skipped\n$")
         done = self.run_without_programs(*command, ci=True)
-        self.assertRegex(done.stdout, r"MySQL 8.0 was not found.*\n0 passed, [1-9]\d* failed, 0 skipped\n$")
+        self.assertRegex(done.stdout, r"MySQL 8.0 cannot be installed.*\n0 passed, [1-9]\d* failed, 0 skipped\n$")
         self.assertEqual(done.returncode, 1)
