@@ -128,7 +128,7 @@ def run(case, soak):
         return name, "timed out", "", "", 0
     error = check_output(output, rule, invariant)
     states = number(r"(\d+) states, stored", output)
-    found = re.search(r"assertion violated.*\|\|(\w+)\)", output)
+    found = re.search(r"assertion violated.*\b(\w+)\)", output)
     return name, error, output, found.group(1) if found else "", (states, time.monotonic() - start)
 
 
