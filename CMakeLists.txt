@@ -1,13 +1,24 @@
 # The build that the Makefile drives. A module is a directory: its *_test.cc files form its unit test program, and all
 # other *.cc files form its library. Adding a source file needs no change here.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 file(STRINGS core/base/version.h version REGEX "kVersion")
 string(REGEX MATCH "[0-9]+\\.[0-9]+\\.[0-9]+" version "${version}")
 project(sixfold VERSION ${version} LANGUAGES CXX)
 
-set(CMAKE_CXX_STANDARD 20)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  set(required_version 16)
+else()
+  set(required_version 22)
+endif()
+if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS required_version)
+  message(FATAL_ERROR "Sixfold needs GCC 16 or Clang 22, but ${CMAKE_CXX_COMPILER} is version ${CMAKE_CXX_COMPILER_VERSION}. "
+    "Install a newer compiler as docs/how-to/install.md describes, and run `make clean`.")
+endif()
+
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # The code has no modules, and scanning would disable unity builds.
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
@@ -22,7 +33,8 @@ endif()
 # NDEBUG disables DCHECK but not CHECK. There is no -march flag, so release builds run on any x86-64 CPU.
 set(CMAKE_CXX_FLAGS_RELEASE
     "-O2 -DNDEBUG -g1 -fno-omit-frame-pointer -fno-plt -fstack-protector-strong -D_FORTIFY_SOURCE=2")
-set(CMAKE_EXE_LINKER_FLAGS_RELEASE "-Wl,-z,relro,-z,now")
+# The packages of debug symbols find their programs by the build ID, which not every build of GCC adds by default.
+set(CMAKE_EXE_LINKER_FLAGS_RELEASE "-Wl,-z,relro,-z,now,--as-needed,--build-id")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
   # Make the programs independent of the build location: embedded paths are relative to the source directory, whether
@@ -34,8 +46,14 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
 endif()
 add_compile_options(-Wall -Wextra -Wno-unused-parameter -Wno-missing-field-initializers -Werror=return-type
   $<IF:$<CXX_COMPILER_ID:GNU>,-Wno-subobject-linkage,-Wno-unused-private-field>)
+add_compile_options(-Wno-cpp)  # Debian's Abseil includes <ciso646>, which has a #warning since C++20.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options(-Wthread-safety -Werror=thread-safety)  # See core/base/mutex.h.
+endif()
+set(light_optimization $<$<CONFIG:Release>:-O1>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  # -O2 implies these options. GCC rejects the precompiled header if they differ.
+  list(APPEND light_optimization $<$<CONFIG:Release>:-munroll-only-small-loops> $<$<CONFIG:Release>:-mvzeroupper>)
 endif()
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   add_compile_options(-ffp-contract=off)  # Fused multiply-add would change the results of SQL functions.
@@ -62,7 +80,7 @@ if(SIXFOLD_SANITIZE)
 endif()
 find_program(MOLD mold)
 if(MOLD)
-  add_link_options(-fuse-ld=mold)
+  set(CMAKE_LINKER_TYPE MOLD)
 endif()
 find_program(CCACHE ccache)
 if(CCACHE)
@@ -272,11 +290,11 @@ set(target ${CMAKE_BINARY_DIR}/console_files.cc)
 include(core/control/api/console/embed.cmake)
 target_sources(core_control PRIVATE ${target})
 # The control plane mostly waits for users and other processes, so it needs little optimization.
-target_compile_options(core_control PRIVATE $<$<CONFIG:Release>:-O1>)
+target_compile_options(core_control PRIVATE ${light_optimization})
 sixfold_module(core/publisher DEPS core_control core_cloud)
-target_compile_options(core_publisher PRIVATE $<$<CONFIG:Release>:-O1>)
+target_compile_options(core_publisher PRIVATE ${light_optimization})
 sixfold_module(core/rds DEPS core_control core_publisher PkgConfig::MARIADB)
-target_compile_options(core_rds PRIVATE $<$<CONFIG:Release>:-O1>)
+target_compile_options(core_rds PRIVATE ${light_optimization})
 sixfold_module(core/migrate DEPS core_replication ${MYSQL_CONNECTOR_CPP} PkgConfig::MARIADB nlohmann_json::nlohmann_json)
 sixfold_module(proxy DEPS core_protocol core_topology nlohmann_json::nlohmann_json)
 
@@ -287,11 +305,15 @@ function(sixfold_program name)
   if(sources)
     add_executable(${name} ${sources})
     target_link_libraries(${name} PRIVATE ${ARGN} core_release CLI11::CLI11 ${SIXFOLD_PROGRAM_OBJECTS})
-    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)  # The hot code is in the libraries.
+    target_compile_options(${name} PRIVATE ${light_optimization})  # The hot code is in the libraries.
     if(unoptimized)
       list(APPEND unoptimized ${name})
     endif()
     sixfold_precompile(${name})
+    if(NOT SIXFOLD_STATIC_DEPENDENCIES)
+      # The packages bring the compiler's runtime libraries. See packaging/copy_runtime.sh.
+      target_link_options(${name} PRIVATE "LINKER:-rpath,$ORIGIN/../lib/sixfold")
+    endif()
     add_dependencies(programs ${name})
     install(TARGETS ${name} RUNTIME)
   endif()

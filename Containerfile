@@ -3,9 +3,11 @@
 ARG BASE=debian:12-slim
 
 FROM ${BASE} AS compiler
+COPY --from=mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
 COPY . /source
 WORKDIR /source
-RUN packaging/install_packages.sh build && make programs && packaging/copy_programs.sh build/release /programs
+RUN packaging/install_packages.sh build && packaging/install_toolchain.sh && make programs \
+ && packaging/copy_programs.sh build/release /programs/bin && packaging/copy_runtime.sh /programs
 
 FROM scratch AS programs
 COPY --from=compiler /programs /
@@ -28,7 +30,7 @@ RUN apt-get update -qq \
  && install -d -m 1777 /var/lib/mysql /run/mysqld && install -d /etc/mysql/conf.d /docker-entrypoint-initdb.d \
  && echo '!includedir /etc/mysql/conf.d/' >/etc/mysql/my.cnf \
  && ln -s /usr/local/lib/sixfold/main.sh /usr/local/bin/docker-entrypoint.sh
-COPY --from=programs / /usr/local/bin/
+COPY --from=programs / /usr/local/
 COPY --chmod=755 packaging/container/entrypoint /usr/local/lib/sixfold
 COPY LICENSE /usr/share/doc/sixfold/
 

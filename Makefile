@@ -17,7 +17,9 @@ FUZZ := build/fuzz
 PYTHON := /usr/bin/python3
 CMAKE := cmake -S . -G Ninja
 CONFIGURE_RELEASE := $(CMAKE) -B $(RELEASE) -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON --log-level=WARNING >/dev/null
-CONFIGURE_ASAN := $(CMAKE) -B $(ASAN) -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_SANITIZE=address,undefined --log-level=WARNING >/dev/null
+# Clang uses the standard library of the default GCC. By itself, it would find the older one of Debian.
+WITH_CLANG = -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_CXX_FLAGS=--gcc-install-dir=$(dir $(shell c++ -print-libgcc-file-name))
+CONFIGURE_ASAN = $(CMAKE) -B $(ASAN) $(WITH_CLANG) -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_SANITIZE=address,undefined --log-level=WARNING >/dev/null
 NEW_SEEDS ?= 500
 # The packages get profile-guided and link-time optimization (packaging/README.md). A local image is built without them.
 OPTIMIZE ?= $(if $(filter-out %image,$(MAKECMDGOALS)),1,0)
@@ -29,6 +31,7 @@ help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 deps: ## Install the Debian packages needed to build and run (needs root or sudo)
+	@packaging/check_toolchain.sh c++ cmake
 	@packaging/install_packages.sh build run
 
 # If MinIO or MySQL 8.0 cannot be installed, the tests that need it are reported as skipped. A test in a network namespace could
@@ -44,12 +47,12 @@ deps-services: deps-test
 deps-clang: deps-test
 	@packaging/install_packages.sh clang
 
-# If npm fails, the integration tests that need its packages are reported as skipped. Debian's npm conflicts with other builds of Node.js.
+# If npm fails, the integration tests that need its packages are reported as skipped.
 deps-drivers:
 	@packaging/install_packages.sh drivers
-	@command -v npm >/dev/null || packaging/install_packages.sh node
+	$(OPTIONAL)@packaging/check_toolchain.sh node
 	@mkdir -p build/node && cp test/integration/clients/apps/package.json build/node
-	$(OPTIONAL)@npm install --prefix build/node --ignore-scripts --no-audit --no-fund --no-package-lock --loglevel=error >/dev/null
+	$(OPTIONAL)@npm install --prefix build/node --engine-strict --ignore-scripts --no-audit --no-fund --no-package-lock --loglevel=error >/dev/null
 
 build: deps ## Compile everything into build/release
 	@$(CONFIGURE_RELEASE)
@@ -57,7 +60,7 @@ build: deps ## Compile everything into build/release
 
 # This build also checks that every file compiles on its own, which a unity build does not.
 build-single: deps-clang ## Compile a debug build with Clang, file by file, into build/dev (TARGETS=programs skips the tests)
-	@$(CMAKE) -B build/dev -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug --log-level=WARNING >/dev/null
+	@$(CMAKE) -B build/dev $(WITH_CLANG) -DCMAKE_BUILD_TYPE=Debug --log-level=WARNING >/dev/null
 	@ninja -C build/dev -j$(JOBS) $(TARGETS)
 
 programs: deps
@@ -150,7 +153,7 @@ test-tsan: build-tsan ## Run the unit tests of storage and transactions under TS
 test-fuzz: fuzz-short fuzz-sql ## Run every fuzzer briefly, using the build of test-asan
 
 fuzz: deps-clang ## Run each fuzzer for SECONDS=n (default: 60); KEEP=1 adds inputs that reach new code to the corpus
-	@$(CMAKE) -B $(FUZZ) -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_FUZZ=ON --log-level=WARNING >/dev/null
+	@$(CMAKE) -B $(FUZZ) $(WITH_CLANG) -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_FUZZ=ON --log-level=WARNING >/dev/null
 	@ninja -C $(FUZZ) -j$(JOBS) fuzzers
 	@$(PYTHON) test/fuzz/run_fuzzers.py --build $(FUZZ) --jobs $(JOBS) --seconds $(or $(SECONDS),60) $(if $(KEEP),--keep)
 
@@ -277,7 +280,7 @@ test-dist: dist ## Run the archive on fresh systems with Debian 12 and 13 (needs
 	@packaging/install_packages.sh image
 	@packaging/test_dist.sh build/dist
 
-check-first-use: ## Run `make run` and `make test` in a new Debian 12 system with only git and make, in build/first-use (needs root)
+check-first-use: ## Run `make run` and `make test` in a new Debian 12 system with only git, make and the toolchain, in build/first-use (needs root)
 	@packaging/install_packages.sh image
 	@rm -rf --one-file-system build/first-use
 	@packaging/platforms/run_in_debian.sh bookworm build/first-use packaging/platforms/check_first_use.sh

@@ -15,6 +15,7 @@ for program in sixfoldd sixfoldctl sixfold-backup sixfold-compute sixfold-migrat
     sixfold-publisher sixfold-rds-api sixfold-read-server sixfold-replicator sixfold-storage; do
   cp "$build/bin/$program" "$tree/bin"
 done
+packaging/copy_runtime.sh "$tree"
 cp -r README.md CHANGELOG.md docs packaging "$tree"
 mv "$tree/packaging/debian" "$tree/debian"
 cp packaging/sixfold.service "$tree/debian/sixfold-server.sixfold.service"

@@ -14,6 +14,7 @@ lintian --allow-root --display-info --fail-on error,warning,info --suppress-tags
 misspelled="$(cd "$(dirname "$0")/.." && grep -rohE --include='*.cc' --include='*.h' --exclude='*_test.cc' '"([^"\\]|\\.)*"' \
   cmd core proxy storage | tr '"' ' ' | spellintian | sed '/(duplicate word)/d; /^runnning /d')"  # MySQL's message 3083 has this misspelling.
 [ -z "$misspelled" ] || fail "misspelled words in string literals: $misspelled"
+dpkg-deb --contents "$packages"/sixfold-server-dbgsym_*.deb | grep -q '/\.build-id/.*\.debug$' || fail "the debug symbols are missing"
 new_debian
 cp "$packages"/sixfold-server_*.deb "$packages"/sixfold-client_*.deb "$root/packages"
 

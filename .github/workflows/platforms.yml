@@ -15,4 +15,5 @@ jobs:
       options: --init --privileged --shm-size=4g
     steps:
       - uses: actions/checkout@v4
+      - uses: ./.github/actions/prepare
       - run: make ${{ matrix.target }}

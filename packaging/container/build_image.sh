@@ -14,7 +14,8 @@ if [ -z "$(find "$out" -name base.id -mtime -1)" ] || ! podman image exists "$ba
   podman import --quiet --change 'ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' "$out/base.tar" "$base" >"$out/base.id"
 fi
 rm -rf "$out/base.tar" "$out/programs" "$out/sixfold.tar"
-packaging/copy_programs.sh "$build" "$out/programs"
+packaging/copy_programs.sh "$build" "$out/programs/bin"
+packaging/copy_runtime.sh "$out/programs"
 # Only Docker's format stores the health check.
 buildah build --format docker --layers --pull-never --isolation chroot --build-arg BASE="$base" \
   --build-context programs="$out/programs" --tag sixfold . >"$out/build.log" 2>&1 || {

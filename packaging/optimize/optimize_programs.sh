@@ -22,15 +22,14 @@ flock 9
 # GCC identifies a local function in a profile by the path of its source file. All paths are made relative, so that a
 # profile also fits a checkout in another directory.
 #
-# The link step uses -g2, because GCC 12 crashes in force_decl_die with -g1. It omits a warning that GCC gives for
-# impossible paths through std::string.
+# The link step omits a warning that GCC gives for impossible paths through std::string.
 compile() {
   flags="$1"
   shift
   rm -f $objects/CMakeCache.txt
   cmake -S . -B $objects -G Ninja -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON -DSIXFOLD_TESTS=OFF -DCCACHE=OFF \
     -DCMAKE_CXX_COMPILER_LAUNCHER="$PWD/packaging/optimize/relative_paths.sh" -DCMAKE_CXX_FLAGS="$flags" \
-    -DCMAKE_EXE_LINKER_FLAGS="-g2 -Wno-stringop-overread" \
+    -DCMAKE_EXE_LINKER_FLAGS="-Wno-stringop-overread" \
     -DCMAKE_AR="$(command -v gcc-ar)" -DCMAKE_RANLIB="$(command -v gcc-ranlib)" -DMOLD=OFF "$@" --log-level=WARNING >/dev/null
   find $objects -name 'unity_*.cxx' -exec sed -i "s|\"$PWD/|\"|" {} \; -exec touch -d @1 {} \;
   # shellcheck disable=SC2086

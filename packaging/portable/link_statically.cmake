@@ -1,7 +1,8 @@
-# Links all libraries statically except those of the system (glibc, libgcc_s, libstdc++, OpenSSL, libcurl and
-# libmariadb). Only linking differs from other builds, so their ccache entries are reused. If
-# SIXFOLD_STATIC_DEPENDENCIES is on, CMakeLists.txt searches for static archives and includes this file once all
-# libraries are found.
+# Links all libraries statically except those of the system (glibc, OpenSSL, libcurl and libmariadb). Only linking
+# differs from other builds, so their ccache entries are reused. If SIXFOLD_STATIC_DEPENDENCIES is on, CMakeLists.txt
+# searches for static archives and includes this file once all libraries are found.
+
+add_link_options(-static-libstdc++ -static-libgcc)  # No library of the system is written in C++.
 
 # Abseil's CMake package names the shared libraries. The static archives are in the same directory.
 get_property(imported DIRECTORY PROPERTY IMPORTED_TARGETS)

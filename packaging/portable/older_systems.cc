@@ -1,14 +1,12 @@
-// Defines functions that Debian 12's libraries provide but RHEL 9's (glibc 2.34 and the libstdc++
-// of GCC 11) do not. A program that defines a function itself does not import it from the system.
+// Defines functions that Debian 12's libraries provide but RHEL 9's glibc 2.34 does not. A
+// program that defines a function itself does not import it from the system.
 // `make rpm` checks the remaining imports against packaging/rpm/rhel-9.txt.
-#include <pthread.h>
 #include <signal.h>
 #include <sys/random.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include <cmath>
-#include <condition_variable>
 #include <cstdint>
 #include <cstdlib>
 
@@ -42,9 +40,4 @@ uint32_t arc4random() noexcept {
 
 // glibc 2.35 added a new symbol version of hypot(), which differs only in how it sets errno.
 double hypot(double x, double y) noexcept { return static_cast<double>(hypotl(x, y)); }
-}
-
-// GCC 12 added a new symbol version of this function.
-void std::condition_variable::wait(std::unique_lock<std::mutex>& lock) {
-  pthread_cond_wait(native_handle(), lock.mutex()->native_handle());
 }

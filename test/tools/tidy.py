@@ -20,7 +20,8 @@ import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PRECOMPILED = re.compile(r"-include \S*cmake_pch\S*|-Winvalid-pch|-fpch-\S+")
+CLANG_TIDY = "clang-tidy-22"
+PRECOMPILED = re.compile(r"-include \S*cmake_pch\S*|-Winvalid-pch|-fpch-\S+|-munroll-only-small-loops")
 OUTPUT = re.compile(r" -o \S+")
 SHIPPED = re.compile(r"/CMakeFiles/(core_|storage_|proxy|sixfold)[\w-]*(?<!_test)\.dir/Unity/")
 DIAGNOSTIC = re.compile(r"^(/\S+?:\d+:\d+: (?:error|warning): .*)$", re.M)
@@ -30,6 +31,11 @@ def shipped_units(build):
     """Returns the entries of the compilation database for the production code, without the precompiled headers."""
     entries = json.loads((build / "compile_commands.json").read_text())
     return [{**entry, "command": PRECOMPILED.sub("", entry["command"])} for entry in entries if SHIPPED.search(entry["file"])]
+
+
+def gcc_directory():
+    """Returns the directory by which Clang finds the standard library of the default GCC."""
+    return pathlib.Path(subprocess.run(["c++", "-print-libgcc-file-name"], capture_output=True, text=True, check=True).stdout.strip()).parent
 
 
 def hash_of_inputs(unit, version):
@@ -48,8 +54,8 @@ def diagnostics_in(unit, directory, version):
     inputs = hash_of_inputs(unit, version)
     if inputs is not None and (directory / inputs).exists():
         return set()
-    done = subprocess.run(["clang-tidy", "-quiet", "-p", str(directory), unit["file"]], cwd=ROOT, capture_output=True, text=True,
-                          check=False)
+    done = subprocess.run([CLANG_TIDY, "-quiet", f"--extra-arg=--gcc-install-dir={gcc_directory()}", "-p", str(directory), unit["file"]],
+                          cwd=ROOT, capture_output=True, text=True, check=False)
     found = set(DIAGNOSTIC.findall(done.stdout))
     if done.returncode != 0 and not found:
         found.add(f"{unit['file']}: clang-tidy failed: {done.stderr.strip()[-400:]}")
@@ -67,7 +73,7 @@ def main():
     directory = build / "tidy"
     directory.mkdir(exist_ok=True)
     (directory / "compile_commands.json").write_text(json.dumps(units))
-    version = subprocess.run(["clang-tidy", "--version"], capture_output=True, text=True, check=True).stdout
+    version = subprocess.run([CLANG_TIDY, "--version"], capture_output=True, text=True, check=True).stdout
     found = set()
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         for some in pool.map(lambda unit: diagnostics_in(unit, directory, version), units):

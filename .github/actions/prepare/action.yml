@@ -1,5 +1,5 @@
 name: Prepare
-description: Installs micromamba and restores the compiler cache. The make targets install everything else.
+description: Installs micromamba and the toolchain, and restores the compiler cache. The make targets install everything else.
 runs:
   using: composite
   steps:
@@ -7,6 +7,8 @@ runs:
       shell: sh
     - uses: mamba-org/setup-micromamba@v2
       with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
+    - run: packaging/install_toolchain.sh
+      shell: sh
     - uses: actions/cache@v4
       with:
         path: ~/.cache/ccache

@@ -28,8 +28,8 @@ class TidyResults(IntegrationTest):
         unit.write_text('#include "header.h"\n')
         entry = {"directory": str(self.build), "file": str(unit), "command": f"g++ -I. -o unit.o -c {unit}"}
         (self.build / "compile_commands.json").write_text(json.dumps([entry]))
-        (self.build / "clang-tidy").write_text(CLANG_TIDY)
-        (self.build / "clang-tidy").chmod(0o755)
+        (self.build / "clang-tidy-22").write_text(CLANG_TIDY)
+        (self.build / "clang-tidy-22").chmod(0o755)
 
     def check_with(self, header):
         """Returns the exit status, and how often clang-tidy has run so far."""
