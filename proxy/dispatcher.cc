@@ -124,8 +124,7 @@ std::vector<InstanceView::Target> Dispatcher::TargetsOf(Client* client) {
   if (!client->same_instance.empty() && clock_.MonotonicMillis() < client->same_instance_until_ms)
     std::erase_if(targets, [&](const auto& to) { return to.member->id != client->same_instance; });
   std::erase_if(targets, [&](const InstanceView::Target& target) {
-    return std::find(client->tried.begin(), client->tried.end(), target.member->id) !=
-           client->tried.end();
+    return std::ranges::contains(client->tried, target.member->id);
   });
   return targets;
 }

@@ -370,8 +370,7 @@ TEST_F(ProxyTest, AClientThatLeavesWhileWaitingIsForgotten) {
     while (!gone)
       OnLoop([&] {
         const std::string status = server_->StatusJson();
-        gone = status.find(R"("accepted":1)") != std::string::npos &&
-               status.find(R"("waiting":1)") == std::string::npos;
+        gone = status.contains(R"("accepted":1)") && !status.contains(R"("waiting":1)");
       });
   });
 }

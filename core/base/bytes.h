@@ -35,16 +35,16 @@ inline void StoreFixed(void* to, T value) {
 }
 
 inline void PutBigEndian32(std::string* out, uint32_t value) {
-  PutFixed(out, __builtin_bswap32(value));
+  PutFixed(out, std::byteswap(value));
 }
 inline void PutBigEndian64(std::string* out, uint64_t value) {
-  PutFixed(out, __builtin_bswap64(value));
+  PutFixed(out, std::byteswap(value));
 }
 inline uint32_t LoadBigEndian32(const void* from) {
-  return __builtin_bswap32(LoadFixed<uint32_t>(from));
+  return std::byteswap(LoadFixed<uint32_t>(from));
 }
 inline uint64_t LoadBigEndian64(const void* from) {
-  return __builtin_bswap64(LoadFixed<uint64_t>(from));
+  return std::byteswap(LoadFixed<uint64_t>(from));
 }
 
 /// Appends `value` as an unsigned LEB128 varint of at most 10 bytes.

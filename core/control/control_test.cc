@@ -132,7 +132,7 @@ TEST_F(ControlTest, ChildThatIgnoresSigtermIsKilledAfterTimeout) {
   child.SetWanted(true);
   EventLoop::Watch poll;
   poll = loop_.Every(5'000, [&] {
-    if (LogText().find("up") == std::string::npos) return;
+    if (!LogText().contains("up")) return;
     poll.Cancel();
     loop_.Stop();
   });

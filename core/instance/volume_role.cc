@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <fstream>
 
 #include "core/base/clock.h"
@@ -39,7 +40,7 @@ bool IsLastAzUnread(const ClusterConfig& cluster) {
       std::ranges::any_of(cluster.instances, is_remote))
     return false;
   const auto has_instance = [&](const AzConfig& az) {
-    return std::ranges::count(cluster.instances, az.name, &InstanceConfig::az) > 0;
+    return std::ranges::contains(cluster.instances, az.name, &InstanceConfig::az);
   };
   return has_instance(cluster.azs.at(1)) || !has_instance(cluster.azs.back());
 }

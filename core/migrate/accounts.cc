@@ -60,7 +60,7 @@ bool AccountCopier::IsCopied(const Account& account, const Rows& existing) {
   if (account.is_mariadb_role && account.user == "PUBLIC")
     return skip("grant its privileges to a role, and add that role to mandatory_roles");
   if (!state_.Has("account", account.Quoted()) &&
-      std::ranges::count(existing, std::vector{account.user, account.host}) != 0)
+      std::ranges::contains(existing, std::vector{account.user, account.host}))
     return skip("the cluster already has it, and keeps its own password and privileges");
   return true;
 }

@@ -27,7 +27,7 @@ constexpr char kSessionSettings[] =
 const char* NameOfSide(Side side) { return side == Side::kSource ? "source" : "cluster"; }
 
 ::sql::ConnectOptionsMap ConnectorOptions(const ServerAddress& address, Side side, bool with_tls) {
-  const bool is_ipv6 = address.host.find(':') != std::string::npos;
+  const bool is_ipv6 = address.host.contains(':');
   ::sql::ConnectOptionsMap options;
   options["hostName"] = ::sql::SQLString(is_ipv6 ? "tcp://[" + address.host + "]" : address.host);
   options["port"] = address.port;

@@ -169,7 +169,7 @@ void ReadSourceObject(Connection& source, const ObjectName& name, Definitions* d
     definitions->unreadable[name] = "the source account may not read its definition";
   } catch (const MigrationError& error) {
     if (!error.is_refusal()) throw;
-    const bool was_dropped = std::ranges::count(ListObjects(source, name.schema), name) == 0;
+    const bool was_dropped = !std::ranges::contains(ListObjects(source, name.schema), name);
     if (!was_dropped) definitions->unreadable[name] = error.what();
   }
 }

@@ -36,7 +36,7 @@ void TranslateTableOptions(TokenEditor& tokens, size_t first, TranslatedTable* t
     if (!assigns || tokens.depth(i) != 0) continue;
     if (word == "AUTO_INCREMENT") table->auto_increment = ToNumber(tokens.Word(i + 2));
     if (word == "ENCRYPTION" || word == "`ENCRYPTED`")
-      table->encrypted = tokens.Word(i + 2).find('Y') != std::string::npos;
+      table->encrypted = tokens.Word(i + 2).contains('Y');
     // MariaDB quotes the names of the options that an engine defines.
     if (word == "AUTO_INCREMENT" || word == "ENCRYPTION" || word.starts_with('`'))
       tokens.Erase(i, 3);

@@ -52,7 +52,7 @@ void Report::Step(const std::string& text) const {
 
 void Report::AddFinding(const char* level, const std::string& text,
                         std::vector<std::string>& findings) {
-  if (std::ranges::find(findings, text) != findings.end()) return;
+  if (std::ranges::contains(findings, text)) return;
   findings.push_back(text);
   Step(fmt::format("{}: {}", level, text));
 }

@@ -108,7 +108,7 @@ int SchemaWriter::EnableEvents(Connection& source, const Definitions& definition
   for (const auto& row : source.Query("SELECT EVENT_SCHEMA, EVENT_NAME, DEFINER FROM "
                                       "information_schema.EVENTS WHERE STATUS = 'ENABLED'")) {
     const ObjectName event{"EVENT", row[0], row[1]};
-    if (std::ranges::count(definitions.programs, event, &Program::name) == 0) continue;
+    if (!std::ranges::contains(definitions.programs, event, &Program::name)) continue;
     // Without a DEFINER clause, the event would run with the privileges of this session's account.
     target_.Execute(
         fmt::format("ALTER DEFINER = {} EVENT {} ENABLE", QuoteDefiner(row[2]), event.Quoted()));

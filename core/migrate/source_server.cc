@@ -10,7 +10,7 @@ SourceServer SourceServer::Read(Connection& source) {
   SourceServer server;
   for (const auto& row : source.Query("SHOW GLOBAL VARIABLES")) server.variables[row[0]] = row[1];
   const std::string version = server.Variable("version");
-  server.is_mariadb = version.find("MariaDB") != std::string::npos;
+  server.is_mariadb = version.contains("MariaDB");
   std::vector<std::string> parts = absl::StrSplit(version, '.');
   parts.resize(3);
   for (const std::string& part : parts) server.version = server.version * 100 + ToNumber(part);

@@ -2,6 +2,8 @@
 
 #include <arpa/inet.h>
 
+#include <bit>
+
 #include "core/base/bytes.h"
 
 namespace sixfold::protocol {
@@ -17,10 +19,10 @@ constexpr uint8_t kTcp6 = 0x21;
 constexpr std::string_view kExpectsWriterTlv("\xE0\0\0", 3);
 
 uint16_t LoadBig16(std::string_view bytes) {
-  return __builtin_bswap16(LoadFixed<uint16_t>(bytes.data()));
+  return std::byteswap(LoadFixed<uint16_t>(bytes.data()));
 }
 
-void PutBig16(std::string* out, uint16_t value) { PutFixed(out, __builtin_bswap16(value)); }
+void PutBig16(std::string* out, uint16_t value) { PutFixed(out, std::byteswap(value)); }
 
 std::string AddressText(int family, std::string_view bytes) {
   char text[INET6_ADDRSTRLEN] = {};

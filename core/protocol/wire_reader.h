@@ -49,7 +49,7 @@ class WireReader : public ByteReader {
   }
   /// Reads a string that ends at a NUL or, as old clients send it, at the end of the packet.
   std::string_view NulStringOrRest() {
-    return rest().find('\0') == std::string_view::npos ? Bytes(remaining()) : NulString();
+    return !rest().contains('\0') ? Bytes(remaining()) : NulString();
   }
 };
 

@@ -86,7 +86,7 @@ class FunctionOrWebhook final : public EventSubscriber {
   bool follows_all_clusters() const override { return false; }
   bool Selects(const Event& event) const override {
     return subscription_.categories.empty() ||
-           std::ranges::count(subscription_.categories, event.category) != 0;
+           std::ranges::contains(subscription_.categories, event.category);
   }
   Status Deliver(const ChannelContext& context, const Event& event,
                  const std::string& id) const override {
@@ -177,7 +177,7 @@ void EventChannel::SkipLostEvents(const History& history, Leader leader, Cursor&
                                   Round* round) const {
   int64_t lost_us =
       cursor.Get(kUnsentEventKey);  // A crash of sixfoldd loses events without a trace.
-  if (std::ranges::count(history.events, lost_us, &Event::time_us) != 0) lost_us = 0;
+  if (std::ranges::contains(history.events, lost_us, &Event::time_us)) lost_us = 0;
   cursor.Set(kUnsentEventKey, 0);
   std::vector<Event> discarded = history.discarded;
   std::ranges::sort(discarded, {}, &Event::time_us);

@@ -83,8 +83,7 @@ std::vector<std::string> LogChannel::ListInstances() const {
     name.remove_prefix(type_.prefix.size());
     if (!name.ends_with(type_.suffix)) continue;
     name.remove_suffix(type_.suffix.size());
-    if (IsStreamName(name) && std::ranges::count(instances, name) == 0)
-      instances.emplace_back(name);
+    if (IsStreamName(name) && !std::ranges::contains(instances, name)) instances.emplace_back(name);
   }
   return instances;
 }

@@ -71,7 +71,7 @@ StatusOr<UnreadFiles> OpenUnreadFiles(const std::string& path, const LogPosition
   UnreadFiles unread;
   for (int n = 0; n <= kMaxRotatedFiles && !unread.found; ++n) {
     ASSIGN_OR_RETURN(auto file, OpenIfExists(n == 0 ? path : fmt::format("{}.{}", path, n)));
-    if (!file || std::ranges::count(unread.files, file->inode, &OpenLogFile::inode) != 0) continue;
+    if (!file || std::ranges::contains(unread.files, file->inode, &OpenLogFile::inode)) continue;
     ASSIGN_OR_RETURN(unread.found, ContainsPosition(*file, from));
     unread.files.insert(unread.files.begin(), *std::move(file));
   }

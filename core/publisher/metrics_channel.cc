@@ -154,7 +154,7 @@ Status MetricsChannel::Put(const std::vector<Datum>& data) const {
   call.headers["content-type"] = "application/x-www-form-urlencoded; charset=utf-8";
   call.limits = context_.limits;
   ASSIGN_OR_RETURN(const cloud::HttpResponse response, context_.aws.Call(call));
-  if (response.body.find("PutMetricDataResponse") != std::string::npos) return OkStatus();
+  if (response.body.contains("PutMetricDataResponse")) return OkStatus();
   return Unavailable(
       "CloudWatch: the response is not a result of PutMetricData; check aws.endpoint and "
       "aws.endpoints.cloudwatch");

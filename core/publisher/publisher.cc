@@ -31,7 +31,7 @@ void RemoveOtherCursors(const std::string& directory, const std::vector<ChannelS
        entry.increment(error)) {
     const std::filesystem::path& path = entry->path();
     if (path.extension() == ".cursor" &&
-        std::ranges::count(specs, path.filename().string(), CursorFileName) == 0)
+        !std::ranges::contains(specs, path.filename().string(), CursorFileName))
       std::filesystem::remove(path, error);
   }
 }

@@ -145,9 +145,8 @@ TEST_F(TwoAzTest, LeavesAnAzWithoutHeartbeatsAndReturnsHome) {
 TEST_F(TwoAzTest, LogsSwitchesOnceAMinute) {
   log::KeepRecent(100);
   const auto logged = [] {
-    return std::ranges::count_if(log::Recent(), [](const log::Line& line) {
-      return line.text.find("switching reads") != std::string::npos;
-    });
+    return std::ranges::count_if(
+        log::Recent(), [](const log::Line& line) { return line.text.contains("switching reads"); });
   };
   Put(0, Lsn(10), "1");
   Put(1, Lsn(10), "1");

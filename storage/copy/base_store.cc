@@ -115,7 +115,7 @@ Status BaseStore::RecordIntent(const GroupTasks& tasks, const std::vector<GroupC
   Manifest next = manifest();
   const size_t before = next.changes.size();
   for (const GroupChange& change : logged) {
-    const bool known = change.lsn <= applied_lsn() || std::ranges::count(next.changes, change) > 0;
+    const bool known = change.lsn <= applied_lsn() || std::ranges::contains(next.changes, change);
     if (!known && change.lsn <= to) next.changes.push_back(change);
   }
   if (next.changes.size() == before && (!next.marks_writes || tasks.empty())) return OkStatus();

@@ -17,6 +17,7 @@
 //   u16 suffix size, u32 payload size, suffix, payload
 #pragma once
 
+#include <bit>
 #include <cstdint>
 #include <cstring>
 #include <string>
@@ -57,7 +58,7 @@ class KeyBuffer {
   }
   /// Appends a number in big-endian order.
   void Append64(uint64_t value) {
-    StoreFixed(bytes_ + size_, __builtin_bswap64(value));
+    StoreFixed(bytes_ + size_, std::byteswap(value));
     size_ += 8;
   }
   void AppendStored(std::string_view user_key) {

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "core/base/disk/forwarding_disk.h"
 #include "core/base/disk/posix_disk.h"
 #include "core/base/disk/temporary_directory.h"
@@ -19,7 +21,7 @@ class LateRemovals final : public ForwardingDisk {
 
   void RemoveInBackground(const std::string& path) override { late_.push_back(path); }
   bool IsBeingRemoved(const std::string& path) override {
-    return std::find(late_.begin(), late_.end(), path) != late_.end();
+    return std::ranges::contains(late_, path);
   }
   /// Performs the postponed removals and returns the number of files removed.
   size_t RemoveNow() {

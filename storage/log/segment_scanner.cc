@@ -162,7 +162,7 @@ bool SegmentLog::Scanner::HasCorruptionAtTail(const std::vector<size_t>& chain) 
 void SegmentLog::Scanner::AssignFiles(const std::vector<size_t>& chain) {
   for (size_t i = 0; i < runs_.size(); ++i) {
     Segment& segment = runs_[i].segment;
-    if (std::find(chain.begin(), chain.end(), i) == chain.end()) {
+    if (!std::ranges::contains(chain, i)) {
       log_.spares_.push_back(std::move(segment));
     } else {
       const Lsn start = segment.start;

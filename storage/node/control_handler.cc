@@ -34,7 +34,7 @@ void ControlHandler::Answer(const std::string& request, topology::ControlReply r
   const auto refuse = [&reply](const std::string& error) {
     reply(EncodeStruct(messages::Outcome{.error = error}));
   };
-  if (std::ranges::count(messages::kStorageCommands, received.name().value_or("")) == 0)
+  if (!std::ranges::contains(messages::kStorageCommands, received.name().value_or("")))
     return refuse(fmt::format("unknown command; the commands are {}",
                               fmt::join(messages::kStorageCommands, ", ")));
   if (received.Is<messages::StatusCommand>()) return reply(status_json_());

@@ -73,7 +73,7 @@ void CopySwitch::Attach(CopyId copy, Done done) {
 
 Status CopySwitch::AcceptNewDisk(const std::string& mount) {
   const NodeOptions& options = options_;
-  if (std::ranges::find(options.mounts, mount) == options.mounts.end()) {
+  if (!std::ranges::contains(options.mounts, mount)) {
     return NotFound("AZ {} has no mount {}; its mounts are {}", options.az, mount,
                     fmt::join(options.mounts, ", "));
   }

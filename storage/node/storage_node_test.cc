@@ -223,7 +223,7 @@ class StorageNodeTest : public testing::Test {
          std::filesystem::directory_iterator(options_.copy_directories[copy] + "/log")) {
       std::ifstream file(entry.path(), std::ios::binary);
       const std::string bytes((std::istreambuf_iterator<char>(file)), {});
-      if (bytes.find("SXFBATCH") != std::string::npos) return entry.path();
+      if (bytes.contains("SXFBATCH")) return entry.path();
     }
     return "";
   }
@@ -679,8 +679,7 @@ TEST_F(StorageNodeTest, ACounterIsNotReadFromABaseStoreThatIsAhead) {
   CheckpointRow(0, "n", "9", second);
   Restart();
   const std::string applied = fmt::format("\"applied_lsn\":{}", second);
-  ASSERT_TRUE(Until([&] { return node_->StatusJson().find(applied) != std::string::npos; }))
-      << node_->StatusJson();
+  ASSERT_TRUE(Until([&] { return node_->StatusJson().contains(applied); })) << node_->StatusJson();
   const Progress progress = *Progress::Open(Directories().List().at(0));
   EXPECT_LT(Lsn(progress.page().covered_from.load()), first);
   const auto env = *OpenRecentEnv(progress.ReadPaths()->recent_directory);
@@ -757,8 +756,7 @@ TEST_F(StorageNodeTest, ScrubRepairsBatchesHeadersAndTheSuperblock) {
   const std::string segment = SegmentInUse(1);
   ASSERT_NE(segment, "");
   const auto repaired = [&](int count) {
-    return node_->StatusJson().find(fmt::format("\"corruptions_repaired\":{}", count)) !=
-           std::string::npos;
+    return node_->StatusJson().contains(fmt::format("\"corruptions_repaired\":{}", count));
   };
   Overwrite(segment, 2 * 4096 + 140, 8);
   EXPECT_TRUE(Until([&] { return repaired(1); })) << node_->StatusJson();

@@ -103,8 +103,7 @@ size_t Membership::vacancies() const { return VacanciesOf(members) + VacanciesOf
 
 bool Membership::Contains(CopyId copy) const {
   if (copy == kVacant) return false;
-  return std::find(members.begin(), members.end(), copy) != members.end() ||
-         std::find(next.begin(), next.end(), copy) != next.end();
+  return std::ranges::contains(members, copy) || std::ranges::contains(next, copy);
 }
 
 bool Membership::IsWriteQuorum(const std::set<CopyId>& copies) const {

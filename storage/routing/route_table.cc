@@ -16,7 +16,7 @@ ReadSources SourcesOfAllOwners(const std::vector<PlacedRange>& ranges, const Rea
   for (const PlacedRange& range : ranges) {
     const auto found = std::ranges::find(sources, range.owner, &ReadSource::name);
     if (found == sources.end()) return {};
-    if (std::ranges::count(owners, *found) == 0) owners.push_back(*found);
+    if (!std::ranges::contains(owners, *found)) owners.push_back(*found);
   }
   return owners;
 }

@@ -138,7 +138,7 @@ void CloneTree::RecordFrozenLayers(Harness& clone) {
   for (size_t i = 0; i < 2 * kHosts; ++i) {
     for (const std::string& path : clone.cluster().FilesOfCopy(i / 2, i % 2)) {
       struct stat info;
-      if (path.find("/layer-") == std::string::npos || ::stat(path.c_str(), &info) != 0 ||
+      if (!path.contains("/layer-") || ::stat(path.c_str(), &info) != 0 ||
           frozen_.contains(info.st_ino))
         continue;
       UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));

@@ -37,7 +37,7 @@ void TraceLogLine(log::Level, std::string_view text) {
   const std::string line =
       logging_cluster == nullptr ? std::string(text) : logging_cluster->WithoutPaths(text);
   // A scrub logs this on a mismatch.
-  const bool differ = text.find("rows from ") != std::string::npos;
+  const bool differ = text.contains("rows from ");
   if (differ && logging_cluster != nullptr && !logging_cluster->corruption_injected())
     logging_cluster->oracle().Fail("copies differ at one LSN: " + line);
   logging_world->Trace(fmt::format("  [{}] {}", process == nullptr ? "-" : process->name(), line));
@@ -223,9 +223,7 @@ bool Harness::ReplaceLostCopies(size_t host, const SimNode& node) {
   const auto status = nlohmann::json::parse(node.StatusJson());
   for (size_t copy = 0; copy < status["copies"].size(); ++copy) {
     const std::string reason = status["copies"][copy]["reason"];
-    if (reason.find("no valid slot") == std::string::npos &&
-        reason.find("superblock is missing") == std::string::npos)
-      continue;
+    if (!reason.contains("no valid slot") && !reason.contains("superblock is missing")) continue;
     cluster_->WipeDisk(host, copy);
     return true;
   }

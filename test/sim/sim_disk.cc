@@ -186,7 +186,7 @@ void SimDrives::Delete(const std::string& path) {
 bool SimDrives::CorruptBlock(const std::string& part) {
   std::vector<std::pair<SimFileData*, uint64_t>> candidates;
   for (const auto& [path, file] : files_) {
-    if (path.find(part) == std::string::npos) continue;
+    if (!path.contains(part)) continue;
     for (const auto& [number, block] : file->blocks) candidates.emplace_back(file.get(), number);
   }
   if (candidates.empty()) return false;
@@ -347,7 +347,7 @@ void SimDisk::RemoveInBackground(const std::string& path) {
 }
 
 bool SimDisk::IsBeingRemoved(const std::string& path) {
-  return std::find(removing_.begin(), removing_.end(), path) != removing_.end();
+  return std::ranges::contains(removing_, path);
 }
 
 StatusOr<std::unique_ptr<DirectoryLock>> SimDisk::Lock(const std::string& directory,

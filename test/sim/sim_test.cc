@@ -59,7 +59,7 @@ bool IsDetected(Canary detected_canary, const std::function<bool()>& fails) {
 }
 
 bool HasScriptedCase(Canary detected_canary) {
-  return std::ranges::find(AllCases(), detected_canary, &Case::detected_canary) != AllCases().end();
+  return std::ranges::contains(AllCases(), detected_canary, &Case::detected_canary);
 }
 
 /// A case sets up a race, and the seed decides it. The least reliable case detects its canary with

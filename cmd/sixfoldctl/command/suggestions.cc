@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 
 #include "core/base/input/spelling.h"
 
@@ -27,16 +28,16 @@ std::vector<std::string> SubcommandNames(const CLI::App& command) {
 std::string SuggestCommand(const CLI::App& command, const std::string& word) {
   const std::vector<std::string> names = SubcommandNames(command);
   for (const auto& [synonym, verb] : kVerbSynonyms)
-    if (word == synonym && std::ranges::count(names, verb) != 0) return fmt::format("`{}`", verb);
+    if (word == synonym && std::ranges::contains(names, verb)) return fmt::format("`{}`", verb);
   std::vector<std::string> with_noun;
   for (const CLI::App* noun : command.get_subcommands({}))
-    if (std::ranges::count(SubcommandNames(*noun), word) != 0)
+    if (std::ranges::contains(SubcommandNames(*noun), word))
       with_noun.push_back(fmt::format("`{} {}`", noun->get_name(), word));
   if (with_noun.size() > 3) return fmt::format("`NOUN {}`, such as {}", word, with_noun.front());
   if (!with_noun.empty()) return fmt::format("{}", fmt::join(with_noun, " or "));
   if (command.get_option_no_throw("--" + word) != nullptr) return "--" + word;
   const CLI::App* const parent = command.get_parent();
-  if (parent != nullptr && std::ranges::count(SubcommandNames(*parent), word) != 0)
+  if (parent != nullptr && std::ranges::contains(SubcommandNames(*parent), word))
     return fmt::format("`sixfoldctl {}`", word);
   const std::string closest = ClosestName(word, names);
   return closest.empty() ? "" : fmt::format("`{}`", closest);

@@ -3,6 +3,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "core/aws/encryption/cluster_layout.h"
@@ -49,7 +50,7 @@ void OmitUserText(Json& json) {
     for (Json& value : json["parameters"])
       if (!IsNumberOrSwitch(value)) value = kOmitted;
   if (json.contains("category") &&
-      std::ranges::count(kCategoriesWithMessages, json.value("category", "")) == 0)
+      !std::ranges::contains(kCategoriesWithMessages, json.value("category", "")))
     json["message"] = kOmitted;
   for (Json& member : json) OmitUserText(member);
 }

@@ -78,7 +78,7 @@ bool IsUnusedCluster(const ClusterConfig& cluster) {
 bool ReusesMounts(const ClusterConfig& former, const ClusterConfig& successor) {
   const std::vector<std::string> used = encryption::LocalMounts(former);
   return std::ranges::all_of(encryption::LocalMounts(successor), [&](const std::string& mount) {
-    return std::ranges::count(used, mount) != 0;
+    return std::ranges::contains(used, mount);
   });
 }
 

@@ -67,7 +67,7 @@ int Replace(const ClusterConfig& cluster, const std::string& az, const std::stri
       std::filesystem::absolute(mount + RuntimeClusterSuffix(cluster.storage_id()), error)
           .lexically_normal();
   const AzConfig* const found = cluster.FindAz(az);
-  const bool names_disk = found != nullptr && std::ranges::count(found->mounts, own) != 0;
+  const bool names_disk = found != nullptr && std::ranges::contains(found->mounts, own);
   const Status status = ReplaceDisk(cluster, az, names_disk ? own : mount);
   if (!status.ok()) return ReportFailure(MessageOf(status));
   return ReportSuccess(

@@ -40,7 +40,7 @@ Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach, bool
         StorageCall(cluster, az.name, EncodeCommand(messages::StatusCommand{}), kFindCopyTimeoutMs),
         "the reply");
     if (!status.ok()) unreachable_azs += " " + az.name;
-    if (!status.ok() || std::ranges::count(status->copies, copy, &messages::CopyStatus::id) == 0)
+    if (!status.ok() || !std::ranges::contains(status->copies, copy, &messages::CopyStatus::id))
       continue;
     if (attach) UnlockNewlyMountedDisks(cluster, az);
     const messages::CopySelection selection{copy, force};

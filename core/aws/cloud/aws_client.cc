@@ -195,8 +195,7 @@ StatusOr<HttpResponse> AwsClient::PostJson(std::string_view url, std::string_vie
                                            std::map<std::string, std::string> headers,
                                            const CallLimits& limits, AwsService service) {
   HttpRequest request = AddressUrl(url);
-  if (request.origin.find('@') != std::string::npos ||
-      (!url.starts_with("http://") && !url.starts_with("https://")))
+  if (request.origin.contains('@') || (!url.starts_with("http://") && !url.starts_with("https://")))
     return FailedPrecondition("the URL must have the form https://host[:port]/path");
   if (request.path.empty()) request.path = "/";
   request.method = "POST";

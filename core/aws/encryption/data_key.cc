@@ -77,7 +77,7 @@ StatusOr<std::vector<StoredKey>> ReadKeyCopies(const ClusterConfig& cluster) {
     const auto copy = StoredKey::Load(path);
     if (absl::IsFailedPrecondition(copy.status())) return copy.status();
     if (!copy.ok() && !absl::IsNotFound(copy.status())) unreadable.Update(copy.status());
-    if (!copy.ok() || std::ranges::count(copies, *copy) > 0) continue;
+    if (!copy.ok() || std::ranges::contains(copies, *copy)) continue;
     if (copies.empty()) first_path = path;
     copies.push_back(*copy);
     if (copy->key_id != copies.front().key_id)

@@ -145,11 +145,11 @@ Status MergeIntoKeyFile(const std::string& path, std::vector<std::string> keys) 
   if (exists) {
     ASSIGN_OR_RETURN(text, ReadKeyFileText(path));
     ASSIGN_OR_RETURN(const std::vector<std::string> own, ReadKeyFile(path));
-    if (std::ranges::count(keys, own.front()) == 0 && std::ranges::count(own, keys.front()) != 0)
+    if (!std::ranges::contains(keys, own.front()) && std::ranges::contains(own, keys.front()))
       return FailedPrecondition(
           "{} has a newer key; run the rotation on the host where you added that key", path);
     for (const std::string& key : own)
-      if (std::ranges::count(keys, key) == 0) keys.push_back(key);
+      if (!std::ranges::contains(keys, key)) keys.push_back(key);
     if (keys.front() == own.front() && std::ranges::is_permutation(keys, own)) return OkStatus();
   }
   std::string merged;

@@ -94,7 +94,7 @@ Status CheckTokenAudience(const IamToken& token, const IamLogin& login) {
   if (!login.region.empty() && token.content.region != login.region)
     return FailedPrecondition("the token is for a region other than {}", login.region);
   if (token.user != login.user) return FailedPrecondition("the token is for another user");
-  if (std::ranges::count(login.addresses, absl::AsciiStrToLower(token.address)) == 0)
+  if (!std::ranges::contains(login.addresses, absl::AsciiStrToLower(token.address)))
     return FailedPrecondition("the token is for {}, but the addresses of this cluster are {}",
                               token.address, fmt::join(login.addresses, ", "));
   return OkStatus();
@@ -142,7 +142,7 @@ StatusOr<std::string> VerifyIamToken(std::string_view text, const IamLogin& logi
 
 bool MayLogInAs(const AccessKey& key, std::string_view user) {
   if (!key.db_users) return key.role == "admin";
-  return std::ranges::find(*key.db_users, user) != key.db_users->end();
+  return std::ranges::contains(*key.db_users, user);
 }
 
 }  // namespace sixfold::signature

@@ -57,7 +57,7 @@ std::string PercentEncode(std::string_view text, bool keep_slashes) {
   std::string encoded;
   for (const char c : text) {
     const auto byte = static_cast<unsigned char>(c);
-    if ((byte < 0x80 && std::isalnum(byte)) || unreserved.find(c) != std::string_view::npos) {
+    if ((byte < 0x80 && std::isalnum(byte)) || unreserved.contains(c)) {
       encoded += c;
     } else {
       encoded += fmt::format("%{:02X}", byte);

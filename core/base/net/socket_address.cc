@@ -105,7 +105,7 @@ std::string NumericAddress(const sockaddr_storage& storage, socklen_t length) {
   char port[8] = {};
   getnameinfo(reinterpret_cast<const sockaddr*>(&storage), length, host, sizeof(host), port,
               sizeof(port), NI_NUMERICHOST | NI_NUMERICSERV);
-  const bool colons = std::string_view(host).find(':') != std::string_view::npos;
+  const bool colons = std::string_view(host).contains(':');
   return colons ? fmt::format("[{}]:{}", host, port) : fmt::format("{}:{}", host, port);
 }
 

@@ -79,8 +79,7 @@ class TlsNetworkTest : public testing::Test {
                    });
     loop_.Run();
     // Give the other side time to log its refusal.
-    for (int i = 0; !echoed && i < 100 && log_.find("refused") == std::string::npos; ++i)
-      RunLoopBriefly();
+    for (int i = 0; !echoed && i < 100 && !log_.contains("refused"); ++i) RunLoopBriefly();
     return echoed;
   }
   /// Replaces each file atomically, as certificate renewal tools do.

@@ -11,7 +11,7 @@ namespace sixfold {
 /// Returns `text` as one word of a POSIX shell, in quotes only if it needs them.
 inline std::string ShellQuote(std::string_view text) {
   const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 || std::string_view("-_./:@,+").find(c) != std::string_view::npos;
+    return std::isalnum(c) != 0 || std::string_view("-_./:@,+").contains(c);
   };
   if (!text.empty() && std::ranges::all_of(text, is_plain)) return std::string(text);
   std::string quoted = "'";

@@ -15,8 +15,8 @@ namespace {
 
 /// Returns "host:port", with an IPv6 address enclosed in brackets.
 std::string HostAndPort(const std::string& host, uint16_t port) {
-  return host.find(':') == std::string::npos ? fmt::format("{}:{}", host, port)
-                                             : fmt::format("[{}]:{}", host, port);
+  return !host.contains(':') ? fmt::format("{}:{}", host, port)
+                             : fmt::format("[{}]:{}", host, port);
 }
 
 /// Returns the address for a TLS connection that accepts only the certificate of `host`.
@@ -137,7 +137,7 @@ bool ClusterConfig::HasAdditionalNodes() const {
 
 bool ClusterConfig::ReadsRemotely(const InstanceConfig& instance) const {
   return instance.storage_access == StorageAccess::kRemote ||
-         std::ranges::find(azs, HostOf(instance), &AzConfig::host) == azs.end();
+         !std::ranges::contains(azs, HostOf(instance), &AzConfig::host);
 }
 
 std::string ClusterConfig::MasterAuthPluginIn(EngineVersion version) const {

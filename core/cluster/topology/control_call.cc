@@ -47,7 +47,7 @@ Status SendSome(int fd, const std::string& path, std::string* output) {
 /// Connects to the socket. Rejects a request that contains a line break, which the server would
 /// treat as several requests.
 StatusOr<UniqueFd> ConnectFor(const std::string& path, std::string_view request) {
-  if (request.find('\n') != std::string_view::npos)
+  if (request.contains('\n'))
     return InvalidArgument("control socket {}: a request must be a single line", path);
   return ConnectUnix(path, SOCK_STREAM);
 }

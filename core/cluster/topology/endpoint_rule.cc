@@ -9,7 +9,7 @@ namespace {
 
 bool IsListed(const EndpointConfig& endpoint, const std::string& id) {
   const auto in = [&](const std::vector<std::string>& ids) {
-    return std::find(ids.begin(), ids.end(), id) != ids.end();
+    return std::ranges::contains(ids, id);
   };
   switch (endpoint.type) {
     case EndpointType::kCluster:

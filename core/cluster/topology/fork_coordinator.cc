@@ -129,7 +129,7 @@ Status ForkCoordinator::CountCopies() {
     for (const std::string& owner : node.reply->owners) {
       copies = std::min(copies, copies_of(owner));
       const std::string absent = fmt::format("storage node {} is not in service", owner);
-      if (copies_of(owner) == 0 && std::ranges::count(result_.warnings, absent) == 0)
+      if (copies_of(owner) == 0 && !std::ranges::contains(result_.warnings, absent))
         result_.warnings.push_back(absent);
     }
     result_.copies += copies;

@@ -29,8 +29,7 @@ bool ReadinessResponder::Advance(Check& check) {
   const ssize_t count = ::recv(check.socket.get(), bytes, sizeof(bytes), 0);
   if (count <= 0) return count < 0 && (errno == EAGAIN || errno == EINTR);
   check.request.append(bytes, static_cast<size_t>(count));
-  if (check.request.find("\r\n\r\n") == std::string::npos)
-    return check.request.size() < kMaxCheckBytes;
+  if (!check.request.contains("\r\n\r\n")) return check.request.size() < kMaxCheckBytes;
   const std::string response =
       fmt::format("HTTP/1.1 {}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n",
                   check.is_ready() ? "200 OK" : "503 Service Unavailable");

@@ -52,7 +52,7 @@ std::string ApiSocketOf(const ClusterConfig& cluster) {
 
 StatusOr<ApiResponse> CallApi(const ClusterConfig& cluster, ApiRequest request, uint64_t timeout_ms,
                               const std::function<void()>& on_wait) {
-  if (request.path.find('?') == std::string::npos) {
+  if (!request.path.contains('?')) {
     request.query[kTargetParameter] = cluster.id;
   } else {
     request.path += fmt::format("&{}={}", kTargetParameter, cluster.id);

@@ -72,7 +72,7 @@ bool HasFlag(const Exchange& call, const char* key) {
 
 bool HasOnlyMembers(const Exchange& call, std::initializer_list<std::string_view> known) {
   for (const auto& [name, value] : call.body.items()) {
-    if (std::ranges::count(known, name) != 0) continue;
+    if (std::ranges::contains(known, name)) continue;
     SendError(call.reply, 400,
               fmt::format("unknown member \"{}\"; expected {}", name, fmt::join(known, ", ")));
     return false;

@@ -99,7 +99,7 @@ void HostRelay::Handle(const ApiRequest& request, const ApiReply& reply) {
 
 void HostRelay::Send(const std::string& host, const ApiRequest& request, const ApiReply& reply) {
   if (host == this_host_) return local_(request, reply);
-  if (std::ranges::count(peers_.Names(), host) == 0)
+  if (!std::ranges::contains(peers_.Names(), host))
     return SendError(reply, NotFound("there is no host {}; see `sixfoldctl host list`", host));
   peers_.CallHost(host, EncodeCommand(RelayCommand{request}), kTargetHostTimeoutMs,
                   [reply](const auto& text) {

@@ -45,7 +45,7 @@ std::optional<std::string> MatchPath(std::string_view pattern, std::string_view 
       !path.ends_with(after))
     return std::nullopt;
   const std::string_view name = path.substr(star, path.size() - before.size() - after.size());
-  if (name.find('/') != std::string_view::npos) return std::nullopt;
+  if (name.contains('/')) return std::nullopt;
   return std::string(name);
 }
 

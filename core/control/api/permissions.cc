@@ -94,7 +94,7 @@ Status AuthorizeCommand(ApiRole role, const ApiRoute& route, std::string_view co
   const std::vector<std::string> allowed =
       absl::StrSplit(std::string(declared->arguments), ' ', absl::SkipEmpty());
   for (const std::string& argument : arguments) {
-    if (std::ranges::count(allowed, argument) == 0)
+    if (!std::ranges::contains(allowed, argument))
       return Denial("the command {} is not forwarded with the member \"{}\"; remove that member",
                     command, argument);
   }

@@ -290,7 +290,7 @@ bool AccountSet::HasDynamic(const Account& account, const std::vector<AccountNam
   constexpr std::string_view kNeverInSuper[] = {"BACKUP_ADMIN", "SHOW_ROUTINE", "SYSTEM_USER",
                                                 "XA_RECOVER_ADMIN"};
   const bool in_super =
-      !privilege.starts_with("FLUSH_") && std::ranges::count(kNeverInSuper, privilege) == 0;
+      !privilege.starts_with("FLUSH_") && !std::ranges::contains(kNeverInSuper, privilege);
   return AnyOf(account, roles, [&](const Account& a) {
     return a.dynamic.contains(std::string(privilege)) ||
            (in_super && a.global.Has(Privilege::kSuper));

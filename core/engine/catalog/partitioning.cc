@@ -43,7 +43,7 @@ struct KeyHash {
 };
 
 void HashText(std::string_view text, const types::Collation& collation, KeyHash* hash) {
-  const bool unicode_9 = std::string_view(collation.name).find("_0900_") != std::string_view::npos;
+  const bool unicode_9 = std::string_view(collation.name).contains("_0900_");
   while (!unicode_9 && !collation.IsBinary() && text.ends_with(' ')) text.remove_suffix(1);
   std::string weights;
   collation.AppendWeights(text, &weights);

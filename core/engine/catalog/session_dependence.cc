@@ -35,8 +35,8 @@ std::vector<uint32_t> SessionDependentColumns(const TableDef& table) {
     const ColumnDef& column = table.columns[c];
     if (!column.generated) continue;
     const bool partitions =
-        column.hidden && (std::ranges::count(table.partitioning.by.columns, c) > 0 ||
-                          std::ranges::count(table.partitioning.sub_by.columns, c) > 0);
+        column.hidden && (std::ranges::contains(table.partitioning.by.columns, c) ||
+                          std::ranges::contains(table.partitioning.sub_by.columns, c));
     if (!partitions &&
         (column.type.id == types::TypeId::kTimestamp || DependsOnSession(table, *column.generated)))
       ordinals.push_back(c);

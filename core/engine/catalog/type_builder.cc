@@ -168,7 +168,7 @@ void BuildEnumOrSet(const TypeSyntax& syntax, const TypeContext& context, DataTy
   size_t longest = 0, total = 0;
   for (const std::string_view written : syntax.elements) {
     const std::string_view member = type->collation->IsBinary() ? written : TrimMemberName(written);
-    if (is_set && member.find(',') != std::string_view::npos) {
+    if (is_set && member.contains(',')) {
       throw MakeError(ErrorCode::kIllegalValueForType, "set", member);
     }
     members.emplace_back(member);

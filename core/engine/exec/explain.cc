@@ -1,5 +1,7 @@
 // Implements EXPLAIN for queries and DML statements: the traditional table, FORMAT=TREE,
 // FORMAT=JSON and EXPLAIN ANALYZE.
+#include <algorithm>
+
 #include "core/base/clock.h"
 #include "core/engine/exec/explain_json.h"
 #include "core/engine/exec/operators/cursor.h"
@@ -238,7 +240,7 @@ void DescribePinnedHints(const plan::PinnedHints& pinned, ExplainPlan* plan) {
   plan->pinned_note_ = "Hints from sixfold_pinned_hints: " + pinned.text;
   for (const sql::OptimizerHint& hint : pinned.hints.all) {
     for (const sql::HintedTable& table : hint.tables) {
-      if (std::ranges::count(plan->inner_->memory.aliases, table.alias) > 0) continue;
+      if (std::ranges::contains(plan->inner_->memory.aliases, table.alias)) continue;
       plan->memory.unresolved_hints.push_back(
           fmt::format("Unresolved name `{}` for pinned {} hint; use the alias that the table has "
                       "in the statement",

@@ -36,11 +36,10 @@ Json TableObject(const ExplainStep& step, double* rows_so_far) {
   table.SetMember("rows_produced_per_join",
                   Json::Int(types::SaturatingCast<int64_t>(produced + 0.5)));
   table.SetMember("filtered", CostText(step.filtered));
-  if (step.extra.find("Using index") != std::string::npos)
-    table.SetMember("using_index", Json::Bool(true));
-  if (step.extra.find("hash join") != std::string::npos)
+  if (step.extra.contains("Using index")) table.SetMember("using_index", Json::Bool(true));
+  if (step.extra.contains("hash join"))
     table.SetMember("using_join_buffer", Json::String("hash join"));
-  if (step.extra.find("Batched machine learning") != std::string::npos)
+  if (step.extra.contains("Batched machine learning"))
     table.SetMember("batched_machine_learning", Json::Bool(true));
   Json cost = Json::Object();
   cost.SetMember("read_cost", CostText(*rows_so_far * step.rows));
@@ -61,11 +60,10 @@ Json WrapInOperations(const QueryBlock& block, Json tables) {
     tables = Json::Object();
     tables.SetMember(name, std::move(operation));
   };
-  if (extra.find("Using temporary") != std::string::npos) {
+  if (extra.contains("Using temporary")) {
     wrap(block.grouped ? "grouping_operation" : "duplicates_removal", "using_temporary_table");
   }
-  if (extra.find("Using filesort") != std::string::npos)
-    wrap("ordering_operation", "using_filesort");
+  if (extra.contains("Using filesort")) wrap("ordering_operation", "using_filesort");
   return tables;
 }
 

@@ -16,8 +16,7 @@ bool IsConditionPushdownEnabled(SessionContext& session) {
   types::DataType type;
   const types::Value flags =
       session.SystemVariable("optimizer_switch", VariableScope::kDefault, &type, &arena);
-  return !flags.is_string() ||
-         flags.bytes().find("derived_condition_pushdown=off") == std::string_view::npos;
+  return !flags.is_string() || !flags.bytes().contains("derived_condition_pushdown=off");
 }
 
 }  // namespace sixfold::plan

@@ -18,9 +18,7 @@ using sql::LowerCaseName;
 void ReplicationFilter::Set(std::string_view name, std::vector<std::string> items) {
   const auto rule = static_cast<size_t>(std::ranges::find(kRuleNames, name) - kRuleNames.begin());
   CHECK_LT(rule, rules_.size());
-  const auto lacks_dot = [](const std::string& item) {
-    return item.find('.') == std::string::npos;
-  };
+  const auto lacks_dot = [](const std::string& item) { return !item.contains('.'); };
   if ((rule == kWildDoTable || rule == kWildIgnoreTable) && std::ranges::any_of(items, lacks_dot))
     throw MakeError(ErrorCode::kReplicaFilterInvalidWildPattern);
   rules_[rule] = std::move(items);

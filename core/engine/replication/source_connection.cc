@@ -86,7 +86,7 @@ void SourceConnection::SetOptions(const SourceSettings& settings, unsigned read_
                 "mysql_native_password,caching_sha2_password,sha256_password,client_ed25519");
   SetClientText(client_, MYSQL_OPT_BIND, settings.bind_address);
   SetClientText(client_, MYSQL_SERVER_PUBLIC_KEY, settings.public_key_path);
-  if (settings.compression_algorithms.find("zlib") != std::string::npos)
+  if (settings.compression_algorithms.contains("zlib"))
     mysql_options(client_, MYSQL_OPT_COMPRESS, nullptr);
   if (settings.ssl != 0) SetClientTls(client_, settings);
 }

@@ -77,7 +77,7 @@ uint64_t ParseReplicaNumber(std::string_view name, std::string_view value, uint6
 }
 
 void SourceSettings::Set(std::string_view name, std::string_view value) {
-  if (value.size() > kMaxSourceOptionBytes || value.find('\0') != std::string_view::npos ||
+  if (value.size() > kMaxSourceOptionBytes || value.contains('\0') ||
       (name == "SOURCE_HOST" && value.empty())) {
     throw MakeError(ErrorCode::kWrongArguments, name);
   }
@@ -108,8 +108,7 @@ ReplicaOptions SourceSettings::Options() const {
 
 bool SourceSettings::IgnoresServer(uint32_t server_id) const {
   return !ignored_server_ids.empty() &&
-         fmt::format(" {},", ignored_server_ids).find(fmt::format(" {},", server_id)) !=
-             std::string::npos;
+         fmt::format(" {},", ignored_server_ids).contains(fmt::format(" {},", server_id));
 }
 
 }  // namespace sixfold::replication

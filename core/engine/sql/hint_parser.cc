@@ -156,8 +156,7 @@ class HintParser {
       for (size_t i = 1; i + 1 < token_.size(); i += token_[i] == token_[0] ? 2 : 1)
         plain += token_[i];
       *name = arena_->Copy(plain);
-    } else if (IsWord() && FindHintType(token_) == nullptr &&
-               token_.find('.') == std::string_view::npos) {
+    } else if (IsWord() && FindHintType(token_) == nullptr && !token_.contains('.')) {
       *name = token_;
     } else {
       return false;

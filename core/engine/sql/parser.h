@@ -31,9 +31,7 @@ inline constexpr uint64_t kModeNoBackslashEscapes = 1ull << 20;
 inline constexpr uint64_t kModeHighNotPrecedence = 1ull << 29;
 
 /// Returns true if `text` contains "/*+". If it returns false, the text has no optimizer hints.
-inline bool MayHaveHints(std::string_view text) {
-  return text.find("/*+") != std::string_view::npos;
-}
+inline bool MayHaveHints(std::string_view text) { return text.contains("/*+"); }
 
 struct ParseOptions {
   uint64_t sql_mode = 0;

@@ -12,7 +12,7 @@ namespace sixfold::sql {
 void EnableVersionComments(uint32_t version, bool is_mariadb, uint64_t sql_mode,
                            std::string* text) {
   if (!is_mariadb && version <= kMysqlVersion) return;
-  if (text->find(is_mariadb ? "/*" : "/*!") == std::string::npos) return;
+  if (!text->contains(is_mariadb ? "/*" : "/*!")) return;
   Lexer lexer(*text, sql_mode);
   for (Token token = lexer.Next();
        token.type != TokenType::kEnd && token.type != TokenType::kInvalid;)

@@ -118,7 +118,7 @@ void VolumeCatalogWriter::LinkForeignKeys(catalog::TableDef* table) {
                                                key.parent_table == table->name;
                                       });
     auto& known = table->referenced_by;
-    if (names_target && std::find(known.begin(), known.end(), child) == known.end()) {
+    if (names_target && !std::ranges::contains(known, child)) {
       known.push_back(child);
     }
   }

@@ -228,7 +228,7 @@ size_t SortKeyBytes(std::string_view key, const Collation& collation) {
 
 std::string_view UnescapeNoPad(std::string_view key, Arena* arena) {
   key.remove_suffix(2);
-  if (key.find('\0') == std::string_view::npos) return arena->Copy(key);
+  if (!key.contains('\0')) return arena->Copy(key);
   std::string text;
   for (size_t i = 0; i < key.size(); ++i) {
     text.push_back(key[i]);

@@ -27,6 +27,7 @@
 // a value, because no geometry value has that length.
 #pragma once
 
+#include <bit>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -58,11 +59,11 @@ inline void AppendKeyPart(const Value& value, const DataType& type, KeyPartForma
     if (type.nullable) *at++ = 1;
     if (type.id == TypeId::kInt) {
       const auto sign = type.is_unsigned ? 0u : 0x80000000u;
-      StoreFixed(at, __builtin_bswap32(static_cast<uint32_t>(value.uint_value()) ^ sign));
+      StoreFixed(at, std::byteswap(static_cast<uint32_t>(value.uint_value()) ^ sign));
       at += 4;
     } else {
       const auto sign = type.is_unsigned ? uint64_t{0} : uint64_t{1} << 63;
-      StoreFixed(at, __builtin_bswap64(value.uint_value() ^ sign));
+      StoreFixed(at, std::byteswap(value.uint_value() ^ sign));
       at += 8;
     }
     out->append(bytes, at - bytes);

@@ -31,7 +31,7 @@ std::optional<std::string> LoggedLiteral(const Column& column, const binlog::Sou
   if (column.kind != ColumnKind::kNumber || value.kind() != types::ValueKind::kUint ||
       logged.size == 0 || logged.size > 8)
     return std::nullopt;
-  if (column.type.find("unsigned") != std::string::npos) return std::to_string(value.uint_value());
+  if (column.type.contains("unsigned")) return std::to_string(value.uint_value());
   const uint32_t unused_bits = 64 - 8 * logged.size;
   return std::to_string(static_cast<int64_t>(value.uint_value() << unused_bits) >> unused_bits);
 }

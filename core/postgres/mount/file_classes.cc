@@ -19,7 +19,7 @@ constexpr std::string_view kRelationDirectories[] = {"base", "global", "pg_tblsp
 constexpr std::string_view kPagedDirectories[] = {"pg_commit_ts", "pg_multixact", "pg_xact"};
 
 bool IsOneOf(std::span<const std::string_view> names, std::string_view name) {
-  return std::ranges::find(names, name) != names.end();
+  return std::ranges::contains(names, name);
 }
 
 bool StartsWithDigit(std::string_view name) {

@@ -25,7 +25,7 @@ constexpr int kKillTimeoutMs = 5'000;
 std::string Summarize(const std::deque<std::string>& lines) {
   std::vector<std::string_view> reported;
   for (size_t i = 0; i < lines.size(); ++i) {
-    const auto has = [&](const char* level) { return lines[i].find(level) != std::string::npos; };
+    const auto has = [&](const char* level) { return lines[i].contains(level); };
     if (i + kReportedLines >= lines.size() || has("FATAL:") || has("PANIC:") || has("HINT:"))
       reported.push_back(lines[i]);
   }

@@ -13,7 +13,7 @@ std::string NewIdentifier(const Parameters& parameters, std::string_view name) {
   const std::string text = parameters.RequiredText(name);
   const auto belongs = [](char c) { return absl::ascii_isalnum(c) || c == '-'; };
   if (text.size() <= kMaxBytes && absl::ascii_isalpha(text.front()) && text.back() != '-' &&
-      text.find("--") == std::string::npos && std::ranges::all_of(text, belongs))
+      !text.contains("--") && std::ranges::all_of(text, belongs))
     return absl::AsciiStrToLower(text);
   throw AwsError(
       kInvalidParameterValue,

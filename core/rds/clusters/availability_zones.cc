@@ -34,7 +34,7 @@ AvailabilityZones::AvailabilityZones(const DbCluster& cluster)
 }
 
 bool AvailabilityZones::IsNative(const std::string& name) const {
-  return std::ranges::count(native_, name) != 0;
+  return std::ranges::contains(native_, name);
 }
 
 std::optional<size_t> AvailabilityZones::FindIndex(const std::string& name) const {

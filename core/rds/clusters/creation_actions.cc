@@ -163,7 +163,7 @@ void ChooseEngine(const Call& call, Json* config) {
   if (!engine.has_major_versions()) return;
   const std::vector<EngineFamily> installed = AvailableFamilies(call, engine);
   const EngineFamily family = RequestedFamily(call.parameters, engine).value_or(installed.back());
-  if (std::ranges::count(installed, family) == 0)
+  if (!std::ranges::contains(installed, family))
     throw AwsError(
         kInvalidParameterCombination,
         "Cannot find version {} for {}. Install it on every host, or specify version {}.",

@@ -44,7 +44,7 @@ constexpr StoredChoice kStoredChoices[] = {
 Json CheckedChoice(const StoredChoice& choice, const std::string& value) {
   if (value.empty()) return nullptr;
   const std::vector<std::string> values = absl::StrSplit(choice.values, ", ");
-  if (std::ranges::count(values, value) != 0) return value;
+  if (std::ranges::contains(values, value)) return value;
   throw AwsError(kInvalidParameterValue, "The parameter {} must be one of {}.", choice.name,
                  choice.values);
 }

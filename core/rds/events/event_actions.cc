@@ -23,7 +23,7 @@ struct EventSelection {
   bool Includes(const Json& event, const SourceType& source) const {
     return event.at("time_us").get<int64_t>() <= to_us && (type.empty() || type == source.aws) &&
            (id.empty() || absl::EqualsIgnoreCase(id, event.value("source_id", ""))) &&
-           (categories.empty() || std::ranges::count(categories, event.value("category", "")) != 0);
+           (categories.empty() || std::ranges::contains(categories, event.value("category", "")));
   }
 
   std::string type;

@@ -25,8 +25,8 @@ const SourceType* FindSourceType(std::string_view native) {
 
 std::string RequestedSourceType(const Parameters& parameters) {
   std::string type = parameters.Text("SourceType").value_or("");
-  if (!type.empty() && std::ranges::count(kSourceTypes, type, &SourceType::aws) == 0 &&
-      std::ranges::count(kAbsentSourceTypes, type) == 0)
+  if (!type.empty() && !std::ranges::contains(kSourceTypes, type, &SourceType::aws) &&
+      !std::ranges::contains(kAbsentSourceTypes, type))
     throw AwsError(kInvalidParameterValue,
                    "Invalid SourceType {}. Use db-cluster, db-instance, db-cluster-snapshot or "
                    "db-parameter-group.",

@@ -44,8 +44,8 @@ std::string CheckedTopicArn(const std::string& arn) {
 std::vector<std::string> ParseEventCategories(const Parameters& parameters) {
   std::vector<std::string> categories = parameters.TextList("EventCategories");
   for (const std::string& category : categories)
-    if (std::ranges::count(kEventCategoryNames, category) == 0 &&
-        std::ranges::count(kAbsentCategories, category) == 0)
+    if (!std::ranges::contains(kEventCategoryNames, category) &&
+        !std::ranges::contains(kAbsentCategories, category))
       throw AwsError(ErrorCode{"SubscriptionCategoryNotFound", 404},
                      "There is no event category {}. DescribeEventCategories lists them.",
                      category);

@@ -64,9 +64,7 @@ void SubscribeToRenamedSource(const Call& call, std::string_view source_type,
   const auto lock = LockSubscriptions(call);
   for (Json& subscription : ReadSubscriptions(call)) {
     Json& sources = subscription.at("sources");
-    const auto lists = [&sources](const Json& id) {
-      return std::find(sources.begin(), sources.end(), id) != sources.end();
-    };
+    const auto lists = [&sources](const Json& id) { return std::ranges::contains(sources, id); };
     if (subscription.value("source_type", "") != source_type || !lists(from) || lists(to)) continue;
     sources.push_back(to);
     PutSubscription(call, subscription, /*is_new=*/false);

@@ -98,7 +98,7 @@ bool IsParameterFormula(const std::string& value) {
 
 bool IsOffValue(const std::string& value) {
   constexpr std::string_view kOffValues[] = {"", "0", "false", "no", "off"};
-  return std::ranges::count(kOffValues, absl::AsciiStrToLower(value)) != 0;
+  return std::ranges::contains(kOffValues, absl::AsciiStrToLower(value));
 }
 
 void CheckProtectionIsGiven(const std::string& variable, const std::string& value) {
@@ -149,7 +149,7 @@ std::string AuroraParameters::VariableOf(const std::string& name) const {
 
 bool AuroraParameters::IsOnlyStored(const std::string& name) const {
   return !engine_.contains(VariableOf(name)) &&
-         std::ranges::count(kAuroraOnlyParameters, absl::StrReplaceAll(name, {{"-", "_"}})) != 0;
+         std::ranges::contains(kAuroraOnlyParameters, absl::StrReplaceAll(name, {{"-", "_"}}));
 }
 
 void AuroraParameters::Set(const Json& group, const std::string& name, const std::string& value,

@@ -58,7 +58,7 @@ MetricPeriods ParseMetricPeriods(const Call& call, const Parameters& owner) {
   if (!period_s) throw AwsError(kMissingParameter, "The parameter Period is required.");
   // CloudWatch answers a high-resolution period with the minutes of a standard metric.
   const int64_t kHighResolution[] = {1, 5, 10, 20, 30};
-  if (*period_s % kMinuteSeconds != 0 && std::ranges::count(kHighResolution, *period_s) == 0)
+  if (*period_s % kMinuteSeconds != 0 && !std::ranges::contains(kHighResolution, *period_s))
     throw AwsError(kInvalidParameterValue, "The parameter Period must be a multiple of 60.");
   const int64_t from_s = std::max<int64_t>(0, from_us / 1'000'000);
   return {from_s - from_s % kMinuteSeconds, to_us / 1'000'000, std::max(*period_s, kMinuteSeconds)};

@@ -76,7 +76,7 @@ MetricDatapoints CloudWatchCatalog::Read(const CloudWatchMetric& metric,
   std::map<std::string, const Source*> by_cluster;
   for (const Source& source : sources_)
     if (source.metrics.contains(metric.name) &&
-        std::ranges::count(source.DimensionSets(), metric.dimensions) != 0)
+        std::ranges::contains(source.DimensionSets(), metric.dimensions))
       by_cluster[source.cluster] = &source;
   MetricDatapoints found;
   for (const auto& [cluster, source] : by_cluster) {

@@ -17,7 +17,7 @@ constexpr int64_t kMaxInsightsResults = 25;
 
 std::string LoadMetricOf(const Parameters& request) {
   std::string metric = request.RequiredText("Metric");
-  if (std::ranges::count(kLoadMetrics, metric) == 0)
+  if (!std::ranges::contains(kLoadMetrics, metric))
     throw AwsError(kInvalidParameterValue,
                    "The metric {} is not available. Use db.load.avg or db.sampledload.avg.",
                    metric);
@@ -156,7 +156,7 @@ Json GetDimensionKeyDetails(const Call& call) {
 Json ListAvailableResourceMetrics(const Call& call) {
   const LoadReader reader(call);
   Json metrics = Json::array();
-  if (std::ranges::count(call.parameters.TextList("MetricTypes"), "db") != 0)
+  if (std::ranges::contains(call.parameters.TextList("MetricTypes"), "db"))
     for (const std::string_view metric : kLoadMetrics)
       metrics.push_back({{"Metric", metric},
                          {"Description", "The average number of active sessions"},

@@ -37,7 +37,7 @@ const DimensionGroup& FindDimensionGroup(std::string_view name) {
 
 const DimensionGroup& GroupOfDimension(std::string_view dimension) {
   for (const DimensionGroup& group : DimensionGroups())
-    if (std::ranges::count(group.dimensions, dimension) != 0) return group;
+    if (std::ranges::contains(group.dimensions, dimension)) return group;
   throw AwsError(kInvalidParameterValue,
                  "The dimension {} is not available. See ListAvailableResourceDimensions.",
                  dimension);

@@ -18,7 +18,7 @@ int64_t RoundUp(int64_t value, int64_t step) { return RoundDown(value + step - 1
 
 int64_t PeriodOfRequest(const Parameters& parameters, int64_t duration_s) {
   if (const auto period = parameters.Integer("PeriodInSeconds", INT32_MIN, INT32_MAX)) {
-    if (std::ranges::count(kLoadPeriods, *period) != 0) return *period;
+    if (std::ranges::contains(kLoadPeriods, *period)) return *period;
     throw AwsError(kInvalidParameterValue, "PeriodInSeconds must be 1, 60, 300, 3600 or 86400.");
   }
   for (const int64_t period : kLoadPeriods)

@@ -32,7 +32,7 @@ Filters::Filters(const Parameters& parameters, std::initializer_list<std::string
   for (const Parameters& filter : parameters.StructureList("Filters")) {
     filter.CheckSupported({"Name", "Values"});
     const std::string name = filter.RequiredText("Name");
-    if (std::ranges::find(supported, name) == supported.end())
+    if (!std::ranges::contains(supported, name))
       throw AwsError(kInvalidParameterValue, "Unrecognized filter name: {}. Supported filters: {}.",
                      name,
                      std::empty(supported) ? "none" : fmt::to_string(fmt::join(supported, ", ")));

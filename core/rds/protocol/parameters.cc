@@ -51,7 +51,7 @@ void Parameters::ThrowMissing(std::string_view name) const {
 
 void Parameters::CheckSupported(std::span<const std::string_view> supported) const {
   for (const auto& [name, value] : object_.items()) {
-    if (value.is_null() || std::ranges::find(supported, name) != supported.end()) continue;
+    if (value.is_null() || std::ranges::contains(supported, name)) continue;
     throw AwsError(kInvalidParameterCombination,
                    "Sixfold does not support the parameter {}{} in this action. Remove it from the "
                    "request.",

@@ -58,7 +58,7 @@ const Json* FindSecretVersion(const Json& secret, const std::optional<std::strin
                               const std::optional<std::string>& stage) {
   for (const Json& version : secret.at("versions")) {
     const auto stages = version.at("stages").get<std::vector<std::string>>();
-    if ((!id || version.at("id") == *id) && (!stage || std::ranges::count(stages, *stage) != 0))
+    if ((!id || version.at("id") == *id) && (!stage || std::ranges::contains(stages, *stage)))
       return &version;
   }
   return nullptr;

@@ -112,7 +112,7 @@ std::vector<Json> SelectedSecrets(const Call& call) {
                                                "tag-value", "owning-service", "all"};
   const std::vector<Parameters> filters = call.parameters.StructureList("Filters");
   for (const Parameters& filter : filters)
-    if (std::ranges::count(kKeys, filter.RequiredText("Key")) == 0)
+    if (!std::ranges::contains(kKeys, filter.RequiredText("Key")))
       throw AwsError(kInvalidSecretParameter, "The key of a filter must be one of {}.",
                      fmt::join(kKeys, ", "));
   const bool with_deleted = call.parameters.Bool("IncludePlannedDeletion").value_or(false);

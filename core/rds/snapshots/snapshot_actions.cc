@@ -3,6 +3,7 @@
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
 
+#include <algorithm>
 #include <thread>
 
 #include "core/control/fleet/lifecycle/cluster_summary.h"
@@ -166,7 +167,7 @@ Json DescribeDbClusterSnapshots(const Call& call) {
   const Filters filters(call.parameters, {"db-cluster-id", "db-cluster-snapshot-id",
                                           "db-cluster-resource-id", "snapshot-type", "engine"});
   const std::string type = call.parameters.Text("SnapshotType").value_or("manual");
-  if (std::ranges::count(kSnapshotTypes, absl::AsciiStrToLower(type)) == 0)
+  if (!std::ranges::contains(kSnapshotTypes, absl::AsciiStrToLower(type)))
     throw AwsError(kInvalidParameterValue,
                    "SnapshotType must be manual, automated, shared, public or awsbackup.");
   const auto identifier = call.parameters.Text("DBClusterSnapshotIdentifier");

@@ -140,7 +140,7 @@ StatusOr<std::string> KillSession(ConnectionRegistry& connections, uint64_t sess
 
 StatusOr<std::string> ResetMasterPassword(Server& server, std::string_view password) {
   if (password.empty() || password.size() > protocol::kMaxSha2PasswordBytes ||
-      password.find('\0') != std::string_view::npos)
+      password.contains('\0'))
     return InvalidArgument("the password must have 1 to {} bytes and no NUL character",
                            protocol::kMaxSha2PasswordBytes);
   if (!server.instance().is_writer())

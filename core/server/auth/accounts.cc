@@ -389,7 +389,7 @@ void Accounts::RequireVirtualTableReadable(Session& session, std::string_view sc
                                                 "session_status",
                                                 "session_variables",
                                                 "variables_info"};
-  if (std::ranges::count(kPublicTables, table) > 0 ||
+  if (std::ranges::contains(kPublicTables, table) ||
       HasAny(session, {Privilege::kSelect}, schema, table, ""))
     return;
   DenyOnTable(session, "SELECT", table);

@@ -110,7 +110,7 @@ void HintedVariables::Set(StatementRunner& runner, std::string_view name, std::s
     return;
   }
   const VariableDef& def = AllVariables()[index];
-  if (std::find(std::begin(kHintable), std::end(kHintable), def.name) == std::end(kHintable)) {
+  if (!std::ranges::contains(kHintable, def.name)) {
     session_.diagnostics().Warn(ErrorCode::kNotHintUpdatableVariable, def.name);
     return;
   }

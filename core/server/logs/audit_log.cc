@@ -81,7 +81,7 @@ void AuditLog::Configure(const GlobalVariables& globals) {
 
 bool AuditLog::IsAudited(std::string_view user) const {
   const auto has = [user](const std::vector<std::string>& names) {
-    return std::find(names.begin(), names.end(), user) != names.end();
+    return std::ranges::contains(names, user);
   };
   return included_.empty() ? !has(excluded_) : has(included_);
 }

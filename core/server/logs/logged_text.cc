@@ -175,7 +175,7 @@ std::string LoggedText(std::string_view text, std::span<const plan::Parameter> p
 
 std::string LoggedTextInUnknownMode(std::string_view text) {
   std::string escaped = LoggedText(text, {}, /*sql_mode=*/0);
-  if (text.find('\\') == std::string_view::npos) return escaped;
+  if (!text.contains('\\')) return escaped;
   const std::string verbatim = LoggedText(text, {}, types::kSqlModeNoBackslashEscapes);
   if (escaped == verbatim) return escaped;
   return std::string(escaped.begin(), std::ranges::mismatch(escaped, verbatim).in1) + "...";

@@ -128,8 +128,8 @@ std::unique_ptr<CachedPlan> PlanCache::Parse(Session& session, std::string_view 
   if (!parsed.is_last || parsed.parameter_count != parameterized_.literals.size()) return nullptr;
   // A warning about an invalid hint quotes the statement, including this session's literals, so
   // such a statement must not be shared.
-  if (std::ranges::count(parsed.statement->warnings, ErrorCode::kParseError,
-                         &sql::ParseWarning::code) > 0) {
+  if (std::ranges::contains(parsed.statement->warnings, ErrorCode::kParseError,
+                            &sql::ParseWarning::code)) {
     return nullptr;
   }
   source->tree = parsed.statement;

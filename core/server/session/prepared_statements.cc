@@ -205,8 +205,7 @@ void Prepared::ClearLongData() {
 std::string_view TrimStatement(std::string_view text) {
   constexpr std::string_view kSpace = " \t\n\v\f\r";
   text.remove_prefix(std::min(text.find_first_not_of(kSpace), text.size()));
-  while (!text.empty() &&
-         (text.back() == ';' || kSpace.find(text.back()) != std::string_view::npos)) {
+  while (!text.empty() && (text.back() == ';' || kSpace.contains(text.back()))) {
     text.remove_suffix(1);
   }
   return text;
@@ -370,8 +369,7 @@ bool PreparedStatements::HasCursorOrLongData() const {
   return std::any_of(by_id_.begin(), by_id_.end(), [](const auto& entry) {
     const Prepared& prepared = *entry.second;
     return prepared.cursor != nullptr || prepared.long_data_error.has_value() ||
-           std::find(prepared.has_long_data.begin(), prepared.has_long_data.end(), true) !=
-               prepared.has_long_data.end();
+           std::ranges::contains(prepared.has_long_data, true);
   });
 }
 

@@ -72,7 +72,7 @@ ProcessInfo WithoutSourcePassword(ProcessInfo process) {
   constexpr size_t kSearchedBytes = 4096;
   const std::string start = absl::AsciiStrToLower(process.info.substr(0, kSearchedBytes));
   for (const char* word : {"source_password", "master_password", "rds_set_external_"}) {
-    if (start.find(word) == std::string::npos) continue;
+    if (!start.contains(word)) continue;
     process.info = LoggedTextInUnknownMode(process.info);
     break;
   }

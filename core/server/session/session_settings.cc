@@ -298,7 +298,7 @@ void SessionSettings::TrackVariable(VariableIndex index) {
   const VariableDef& def = AllVariables()[index];
   if (tracked != "*") {
     const std::string list = "," + tracked + ",";
-    if (list.find("," + std::string(def.name) + ",") == std::string::npos) return;
+    if (!list.contains("," + std::string(def.name) + ",")) return;
   }
   changes_.variables.emplace_back(def.name, VariableText(def, Variable(index)));
 }

@@ -231,7 +231,7 @@ void RequireEffectOnBinlog(Session& session, VariableIndex index, const Variable
   constexpr std::string_view kFixedWhileLogging[] = {"gtid_mode", "gtid_next", "server_id"};
   const VariableDef& def = AllVariables()[index];
   std::optional<std::string> refusal = UnsupportedBinlogSetting(def, value);
-  if (!refusal && std::ranges::count(kFixedWhileLogging, def.name) == 0) return;
+  if (!refusal && !std::ranges::contains(kFixedWhileLogging, def.name)) return;
   const bool logs = session.server().binlog().log().enabled();
   const std::string current = VariableText(def, session.settings().CurrentValue(index, global));
   if (!refusal && logs && !EqualNames(VariableText(def, value), current))

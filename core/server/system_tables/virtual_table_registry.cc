@@ -93,9 +93,8 @@ constexpr std::string_view kTablesReadByName[] = {
 
 bool IsView(const VirtualTableSpec& spec) {
   if (spec.schema != kInformationSchema) return false;
-  if (spec.name.starts_with("INNODB_"))
-    return std::ranges::find(kInnodbViews, spec.name) != std::end(kInnodbViews);
-  return std::ranges::find(kComputedTables, spec.name) == std::end(kComputedTables);
+  if (spec.name.starts_with("INNODB_")) return std::ranges::contains(kInnodbViews, spec.name);
+  return !std::ranges::contains(kComputedTables, spec.name);
 }
 
 /// Returns true if lower_case_table_names decides whether `column` compares case-sensitively. In
@@ -164,7 +163,7 @@ class SpecTable final : public plan::VirtualTable {
       return std::ranges::any_of(columns,
                                  [&](uint32_t c) { return spec_.columns[c].name == name; });
     };
-    return std::ranges::count(kTablesReadByName, spec_.name) > 0 && has("TABLE_NAME") &&
+    return std::ranges::contains(kTablesReadByName, spec_.name) && has("TABLE_NAME") &&
            (has("TABLE_SCHEMA") || has("CONSTRAINT_SCHEMA"));
   }
   void Fill(plan::SessionContext& session, std::span<const plan::VirtualScanHint> hints,

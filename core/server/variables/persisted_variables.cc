@@ -92,8 +92,7 @@ std::vector<txn::PersistedVariable> TakeOverridden(const Instance& instance,
 }  // namespace
 
 bool IsPersistable(const VariableDef& def) {
-  return !def.read_only || std::find(std::begin(kNotPersistable), std::end(kNotPersistable),
-                                     def.name) == std::end(kNotPersistable);
+  return !def.read_only || !std::ranges::contains(kNotPersistable, def.name);
 }
 
 void PersistedVariables::Load() {
@@ -102,7 +101,7 @@ void PersistedVariables::Load() {
     auto now = txn::ReadPersistedVariables(*instance_.transactions());
     const auto overridden = TakeOverridden(instance_, &now);
     for (const txn::PersistedVariable& variable : now) {
-      const bool known = std::find(cached_.begin(), cached_.end(), variable) != cached_.end();
+      const bool known = std::ranges::contains(cached_, variable);
       if (!known) ApplyPersisted(globals_, variable);
     }
     cached_ = std::move(now);

@@ -112,7 +112,7 @@ void CheckReadConsistency(const VariableDef& def, VariableValue* value) {
 /// A session cannot choose the GTID of its transaction, and must not believe that it has.
 void CheckGtidNext(const VariableDef& def, VariableValue* value) {
   RequireText(def, *value);
-  if (value->text.find(':') == std::string::npos) return;
+  if (!value->text.contains(':')) return;
   throw MakeError(ErrorCode::kNotSupportedYet,
                   "a GTID in gtid_next; to skip one, call mysql.rds_skip_transaction_with_gtid");
 }
@@ -224,7 +224,7 @@ constexpr std::string_view kRestricted[] = {"binlog_format",
 
 template <size_t N>
 bool ContainsName(const std::string_view (&names)[N], std::string_view name) {
-  return std::find(std::begin(names), std::end(names), name) != std::end(names);
+  return std::ranges::contains(names, name);
 }
 
 }  // namespace

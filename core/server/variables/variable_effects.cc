@@ -164,7 +164,7 @@ constexpr std::string_view kEffectiveVariables[] = {
 static_assert(std::ranges::is_sorted(kEffectiveVariables));
 
 bool IsInFamily(std::span<const VariableDef> family, const VariableDef& def) {
-  return std::ranges::find(family, def.name, &VariableDef::name) != family.end();
+  return std::ranges::contains(family, def.name, &VariableDef::name);
 }
 
 std::string_view NoEffectReason(const VariableDef& def) {
@@ -208,7 +208,7 @@ std::optional<std::string> UnsupportedBinlogSetting(const VariableDef& def,
   // MIXED leaves the choice of the format to the server.
   const bool unsupported = def.name == "binlog_format"
                                ? VariableText(def, value) == "STATEMENT"
-                               : std::ranges::count(kAlwaysDefault, def.name) != 0 &&
+                               : std::ranges::contains(kAlwaysDefault, def.name) &&
                                      value.integer != VariableDefault(def).integer;
   if (!unsupported) return std::nullopt;
   return fmt::format(

@@ -136,7 +136,7 @@ Status VolumeKeys::AddWrappings(const std::string& volume, VolumeKeys& source) {
   if (!newer || !record || newer->id != record->id) return OkStatus();
   const size_t known = record->wrapped.size();
   for (const encryption::WrappedKey& wrapped : newer->wrapped)
-    if (std::ranges::count(record->wrapped, wrapped) == 0) record->wrapped.push_back(wrapped);
+    if (!std::ranges::contains(record->wrapped, wrapped)) record->wrapped.push_back(wrapped);
   if (record->wrapped.size() == known) return OkStatus();
   for (const char* copy : kKeyCopyNames)
     RETURN_IF_ERROR(StoreObject(store_, KeyCopyName(volume, copy), *record));

@@ -32,7 +32,7 @@ class DeferredAz {
   /// Sets the AZs that may be deferred, in the order of preference.
   void set_candidates(std::vector<size_t> candidates) { candidates_ = std::move(candidates); }
 
-  bool IsCandidate(size_t az) const { return std::ranges::count(candidates_, az) > 0; }
+  bool IsCandidate(size_t az) const { return std::ranges::contains(candidates_, az); }
 
   /// Returns true if the other AZs have taken so long for a batch that the deferred AZ should get
   /// it.

@@ -1,5 +1,7 @@
 #include "storage/copy/group/change_router.h"
 
+#include <algorithm>
+
 #include "core/base/sim_hooks.h"
 #include "storage/lmdb/version_key.h"
 #include "storage/log/system_keys.h"
@@ -14,7 +16,7 @@ constexpr size_t kFullTiersMax = 6;
 
 bool FitsInRun(std::string_view key, std::span<const CheckpointVersion> versions) {
   return !IsLongKey(key) && !IsLocalKey(key) &&
-         std::ranges::count(versions, MutationKind::kMax, &CheckpointVersion::kind) == 0;
+         !std::ranges::contains(versions, MutationKind::kMax, &CheckpointVersion::kind);
 }
 
 }  // namespace

@@ -14,7 +14,7 @@ Status NotHeld(const KeySpan& keys, Lsn lsn) {
 }
 
 bool IsNotHeld(const Status& status) {
-  return absl::IsAborted(status) && MessageOf(status).find(kNotHeldText) != std::string_view::npos;
+  return absl::IsAborted(status) && MessageOf(status).contains(kNotHeldText);
 }
 
 HeldRanges::HeldRanges(KeySet keys, std::vector<Arrival> arrivals)

@@ -162,7 +162,7 @@ Status PastCursor::LoadDeletedRows() {
   for (size_t i = 0; i < retained.size(); ++i) {
     const std::string& key = retained[i].user_key;
     if (i > 0 && key == retained[i - 1].user_key) continue;
-    if (std::ranges::find(rows_, key, &Row::key) != rows_.end()) continue;
+    if (std::ranges::contains(rows_, key, &Row::key)) continue;
     StoredVersion version;
     ASSIGN_OR_RETURN(const bool existed, view_.ResolveDeleted(group_, key, retained, &version));
     if (!existed) continue;

@@ -110,7 +110,7 @@ uint64_t RunList::bytes() const {
 }
 
 RunSummary RunList::Summarize(size_t fan_in) const {
-  const bool merging = std::ranges::count(runs, RunRole::kOutput, &SortedRun::role) > 0;
+  const bool merging = std::ranges::contains(runs, RunRole::kOutput, &SortedRun::role);
   return {runs.size(), bytes(), checkpoint_bytes,
           merging || FindFullTier(runs, fan_in).has_value()};
 }

@@ -87,7 +87,7 @@ TEST_F(ApplyMonitorTest, ReportsErrorsAndLogsThemRarely) {
     Sleep(50);
   }
   const auto is_ours = [](const log::Line& line) {
-    return line.text.find("shared memory of this test") != std::string::npos;
+    return line.text.contains("shared memory of this test");
   };
   EXPECT_EQ(std::ranges::count_if(log::Recent(), is_ours), 2);
   EXPECT_EQ(monitor_.status().error, "shared memory of this test is full");

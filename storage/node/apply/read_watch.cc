@@ -48,7 +48,7 @@ void ReadWatch::KillReader(LmdbEnv& env, const LmdbReader& reader, const std::st
   // In that case the slot belongs to a dead process, and is cleared now.
   env.ClearDeadReaders();
   const std::vector<LmdbReader> readers = env.Readers();
-  const bool still = std::find(readers.begin(), readers.end(), reader) != readers.end();
+  const bool still = std::ranges::contains(readers, reader);
   if (!process.valid() || !still) return;
   log::Warning(
       "process {} holds a read transaction on {} {}; killing it, because the transaction prevents "

@@ -28,7 +28,7 @@ class JobSchedulerTest : public testing::Test, public Clock {
   JobScheduler::TickFunction TickOf(char name) {
     return [this, name] {
       ++calls_;
-      if (busy() || due_.find(name) == std::string::npos) return;
+      if (busy() || !due_.contains(name)) return;
       steps_ += name;
       busy_until_ms_ = now_ms_ + step_ms_;
     };

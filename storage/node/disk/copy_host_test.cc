@@ -52,7 +52,7 @@ class HeldDisk final : public ForwardingDisk {
     HeldFile(HeldDisk& disk, std::string path, std::unique_ptr<File> file)
         : disk_(disk), path_(std::move(path)), file_(std::move(file)) {}
     void SubmitWrite(uint64_t offset, std::string_view bytes, Done done) override {
-      if (disk_.held.empty() || path_.find(disk_.held) == std::string::npos)
+      if (disk_.held.empty() || !path_.contains(disk_.held))
         return file_->SubmitWrite(offset, bytes, std::move(done));
       disk_.waiting_.push_back([this, offset, bytes, done = std::move(done)]() mutable {
         if (!disk_.fails.ok()) return done(disk_.fails);

@@ -85,7 +85,7 @@ void NodeReporter::DescribeDisks(const CopySlot& slot, NodeReport* report) const
   uint64_t available = 0;
   for (const auto& [device, bytes] : available_by_device) {
     available += bytes;
-    if (std::ranges::count(report->devices, device) == 0) report->devices.push_back(device);
+    if (!std::ranges::contains(report->devices, device)) report->devices.push_back(device);
   }
   report->available_bytes = std::min(report->available_bytes, available);
 }

@@ -63,7 +63,7 @@ struct RangeImporter::Chunk {
     std::string value;
     if (base.map().held().keys().Contains(key)) return base.GetNewest(key, &value);
     ASSIGN_OR_RETURN(const auto own, RowsOfChunk(rows));
-    return std::ranges::count(own, key, &BaseGroup::ImportedRow::key) > 0;
+    return std::ranges::contains(own, key, &BaseGroup::ImportedRow::key);
   }
 
   Status WriteTo(BaseStore& base, const RangeHistory& history) {

@@ -71,7 +71,7 @@ Status CheckMountsAreNotSwapped(Disk& disk, const NodeOptions& options,
   for (const std::string& other : options.copy_directories) {
     const std::string misplaced =
         ClusterDirectoryOf(directory) + other.substr(ClusterDirectoryOf(other).size());
-    if (std::ranges::count(options.copy_directories, misplaced) != 0 ||
+    if (std::ranges::contains(options.copy_directories, misplaced) ||
         !CopyHost::Exists(disk, misplaced).value_or(false) ||
         CopyHost::Exists(disk, other).value_or(true))
       continue;

@@ -28,10 +28,10 @@ BackgroundRequests::~BackgroundRequests() {
 void BackgroundRequests::UpdateServers() {
   MutexLock lock(mutex_);
   const std::vector<ServerLinkPtr> links = parts_.servers->links();
-  for (LeaseThread& lease : leases_) lease.stopping = std::ranges::count(links, lease.link) == 0;
+  for (LeaseThread& lease : leases_) lease.stopping = !std::ranges::contains(links, lease.link);
   leases_.remove_if([](const LeaseThread& lease) { return lease.stopping.load(); });
   for (const ServerLinkPtr& link : links) {
-    if (std::ranges::count(leases_, link, &LeaseThread::link) > 0) continue;
+    if (std::ranges::contains(leases_, link, &LeaseThread::link)) continue;
     LeaseThread& lease = leases_.emplace_back();
     lease.link = link;
     lease.thread = BackgroundThread([this, &lease] { RenewLeases(lease); });

@@ -91,8 +91,7 @@ TEST_F(RetentionTest, log_is_recycled_only_when_the_archive_is_back) {
   Start("archive_dir: " + archive_);
   WaitCheckpointed(Commit(600));
   EXPECT_EQ(CopyLsn("log_start_lsn"), kFirstLogLsn);
-  EXPECT_TRUE(
-      WaitFor([&] { return cluster_->Log('a').find("archive " + archive_) != std::string::npos; }));
+  EXPECT_TRUE(WaitFor([&] { return cluster_->Log('a').contains("archive " + archive_); }));
   std::filesystem::create_directory(archive_);
   ExpectAllSealedArchived();
   WaitCheckpointed(Commit(1));

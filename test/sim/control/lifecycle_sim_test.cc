@@ -98,7 +98,7 @@ class LifecycleHistory final : public SimDeployment {
     }
     unfinished_.erase(operation.id);
     volume.created |= operation.kind == "create" && operation.error.ok();
-    if (MessageOf(operation.error).find("was not deleted") != std::string::npos)
+    if (MessageOf(operation.error).contains("was not deleted"))
       volume.deletions.erase(operation.id);
     Expect(!volume.created || !volume.removed || !volume.deletions.empty(),
            kOnlyRequestedDeletions);

@@ -167,8 +167,7 @@ class StoreHistory {
   void CheckRefresh(StoreReplica& replica) {
     if (acknowledged_.empty()) return;
     replica.Refresh([this, &replica, word = acknowledged_.back()](const Status& status) {
-      Expect(!status.ok() || Log(replica).find(word) != std::string::npos,
-             "a refresh sees all changes");
+      Expect(!status.ok() || Log(replica).contains(word), "a refresh sees all changes");
     });
   }
 
@@ -200,7 +199,7 @@ class StoreHistory {
     const std::string log = Log(daemons_[0]->replica);
     Expect(!acknowledged_.empty(), "changes succeed");
     for (const std::string& word : acknowledged_) {
-      Expect(log.find(word) != std::string::npos, "no change is lost");
+      Expect(log.contains(word), "no change is lost");
       Expect(log.find(word) == log.rfind(word), "no change is made twice");
     }
   }

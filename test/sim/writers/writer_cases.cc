@@ -1,5 +1,6 @@
 #include "test/sim/writers/writer_cases.h"
 
+#include <algorithm>
 #include <array>
 
 #include "test/sim/writers/writer_instance.h"
@@ -33,7 +34,7 @@ class WriterScript {
   void Run(const std::vector<WriterFault>& faults) {
     harness_.DisableAutoPromotion();
     if (!AwaitCommitsOnAll()) return;
-    directions_.pauses_before_commits = std::ranges::count(faults, WriterFault::kPause) != 0;
+    directions_.pauses_before_commits = std::ranges::contains(faults, WriterFault::kPause);
     for (int round = 0; round < kWriterRounds; ++round) {
       const size_t host = world_.Between(0, kHosts - 1);
       if (!world_.Chance(3)) RunIntoACommit(host);

@@ -54,7 +54,7 @@ Status S3Client::CheckBucket(const S3Uri& uri) const {
   const auto& allowed = aws_.config().allowed_buckets;
   // The alias of an access point is a second name for a bucket, which may hold the backups.
   const bool is_alias = uri.bucket.ends_with("-s3alias") || uri.bucket.ends_with("--ol-s3");
-  if (allowed ? std::ranges::count(*allowed, uri.bucket) > 0 : !is_alias) return OkStatus();
+  if (allowed ? std::ranges::contains(*allowed, uri.bucket) : !is_alias) return OkStatus();
   return MakeStatus(StatusCode::kPermissionDenied,
                     "the bucket '{}' is not allowed; add it to aws.allowed_buckets", uri.bucket);
 }

@@ -29,12 +29,12 @@ const EndpointConfig* CheckedEndpoint(const ClusterConfig& config, std::string_v
 }
 
 bool IsServerName(const std::string& text) {
-  if (NetworkRange::Parse(text)) return text.find('/') == std::string::npos;
+  if (NetworkRange::Parse(text)) return !text.contains('/');
   const std::string labels = "." + text.substr(text.starts_with("*.") ? 2 : 0) + ".";
   const auto is_allowed = [](unsigned char c) {
     return std::isalnum(c) || c == '-' || c == '_' || c == '.';
   };
-  return text.size() <= kMaxDnsNameBytes && labels.find("..") == std::string::npos &&
+  return text.size() <= kMaxDnsNameBytes && !labels.contains("..") &&
          std::ranges::all_of(labels, is_allowed);
 }
 

@@ -31,7 +31,7 @@ StatusOr<std::string> ParseBackupUrl(const YamlReader& yaml, const YamlReader::L
   ASSIGN_OR_RETURN(std::string url, yaml.Text(backup, "url", kWhat));
   while (url.ends_with('/')) url.pop_back();
   if (url.starts_with('/')) url.insert(0, "file://");
-  if (url.starts_with("s3://") && url.find('@') != std::string::npos)
+  if (url.starts_with("s3://") && url.contains('@'))
     return yaml.Error(yaml.Key(backup, "url"), "must not contain credentials; use the aws section");
   if (url.starts_with("file:///") || (url.starts_with("s3://") && url[5] != '/')) return url;
   return yaml.Expected(yaml.Key(backup, "url"), kWhat);

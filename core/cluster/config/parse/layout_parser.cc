@@ -123,9 +123,9 @@ StatusOr<std::vector<std::string>> LayoutParser::ParseMounts(const Location& loc
     if (!entry.node.IsScalar() || entry.node.Scalar().empty())
       return yaml_.Expected(entry, "a directory");
     const std::string mount = yaml_.AbsolutePath(entry.node.Scalar());
-    bool taken = std::ranges::count(mounts, mount) != 0;
+    bool taken = std::ranges::contains(mounts, mount);
     for (const StorageNodeConfig& other : others)
-      taken |= other.host == host && std::ranges::count(other.mounts, mount) != 0;
+      taken |= other.host == host && std::ranges::contains(other.mounts, mount);
     if (taken) return yaml_.Expected(entry, "a directory that is not already used as a mount");
     mounts.push_back(mount);
   }
@@ -174,7 +174,7 @@ Status LayoutParser::ParseInstanceLayout(const Location& location) {
   std::vector<bool> declines;
   for (size_t i = 0; i < cluster_.instances.size(); ++i)
     declines.push_back(yaml_.Key(ListEntry(location, "instances", i), "writer").node.IsDefined());
-  if (std::ranges::count(declines, true) == 0 || ChooseDefaultWriters(declines, &cluster_))
+  if (!std::ranges::contains(declines, true) || ChooseDefaultWriters(declines, &cluster_))
     return OkStatus();
   return yaml_.Error(yaml_.Key(location, "instances"),
                      "expected at least one writer, but every instance has `writer: false`");

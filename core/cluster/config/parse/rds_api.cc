@@ -44,7 +44,7 @@ Status ParseCredentials(const YamlReader& yaml, const YamlReader::Location& loca
   ASSIGN_OR_RETURN(const auto entries, yaml.List(location, "credentials", "a list of keys"));
   for (const auto& entry : entries) {
     ASSIGN_OR_RETURN(AccessKey key, ParseAccessKey(yaml, entry));
-    if (std::ranges::count(*keys, key.access_key, &AccessKey::access_key) != 0)
+    if (std::ranges::contains(*keys, key.access_key, &AccessKey::access_key))
       return yaml.Expected(yaml.Key(entry, "access_key"), "a unique ID");
     keys->push_back(std::move(key));
   }

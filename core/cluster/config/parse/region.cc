@@ -13,7 +13,7 @@ constexpr size_t kMaxPeerRegions = 32;
 bool IsPeerAddress(const std::string& text) {
   const size_t colon = text.rfind(':');
   uint32_t port = 0;
-  return colon != std::string::npos && colon != 0 && text.find('@') == std::string::npos &&
+  return colon != std::string::npos && colon != 0 && !text.contains('@') &&
          absl::SimpleAtoi(text.substr(colon + 1), &port) && port >= 1 && port <= 65'535;
 }
 

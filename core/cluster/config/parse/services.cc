@@ -44,7 +44,7 @@ constexpr NameSyntax kNamespaceSyntax{"a namespace such as Sixfold/RDS", "-_./#:
 /// Returns true if `function_urls` has an entry for the function, which may be given by its ARN.
 bool HasFunctionUrl(const AwsConfig& aws, const std::string& function) {
   return std::ranges::any_of(aws.function_urls, [&](const auto& entry) {
-    return (":" + function + ":").find(":" + entry.first + ":") != std::string::npos;
+    return (":" + function + ":").contains(":" + entry.first + ":");
   });
 }
 
@@ -166,7 +166,7 @@ Status ServicesParser::Subscriptions(const Location& cluster,
   ASSIGN_OR_RETURN(const auto entries, List(cluster, "event_subscriptions", "a list"));
   for (const Location& entry : entries) {
     ASSIGN_OR_RETURN(EventSubscriptionConfig subscription, Subscription(entry));
-    if (std::ranges::count(*all, subscription.name, &EventSubscriptionConfig::name) != 0)
+    if (std::ranges::contains(*all, subscription.name, &EventSubscriptionConfig::name))
       return Expected(Key(entry, "name"), "a unique subscription name");
     all->push_back(std::move(subscription));
   }
@@ -253,9 +253,9 @@ Status ServicesParser::Choices(const Location& parent, const char* key,
   ASSIGN_OR_RETURN(const auto entries, List(parent, key, "a list"));
   for (const Location& entry : entries) {
     const std::string choice = entry.node.IsScalar() ? entry.node.Scalar() : "";
-    if (std::ranges::count(known, choice) == 0)
+    if (!std::ranges::contains(known, choice))
       return Expected(entry, fmt::format("one of {}", fmt::join(known, ", ")));
-    if (std::ranges::count(*chosen, choice) == 0) chosen->push_back(choice);
+    if (!std::ranges::contains(*chosen, choice)) chosen->push_back(choice);
   }
   return OkStatus();
 }

@@ -105,7 +105,7 @@ Status ParseLogLevel(const YamlReader& yaml, const YamlReader::Location& locatio
 /// Returns true for the intervals that Aurora's Enhanced Monitoring offers.
 bool IsOsMetricsInterval(uint64_t seconds) {
   constexpr uint64_t kIntervals[] = {0, 1, 5, 10, 15, 30, 60};
-  return std::find(std::begin(kIntervals), std::end(kIntervals), seconds) != std::end(kIntervals);
+  return std::ranges::contains(kIntervals, seconds);
 }
 
 /// Parses the deprecated name of `backtrack_window_s`. The current name takes precedence.

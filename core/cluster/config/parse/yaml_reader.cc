@@ -34,7 +34,7 @@ Status YamlReader::CheckMap(const Location& location,
     const size_t end = key.find_first_of(":= ");
     const Location at{entry.first, PathOf(location, key.substr(0, end))};
     if (end != std::string::npos) return Error(at, "expected a colon and a space after the key");
-    if (std::find(known.begin(), known.end(), key) == known.end())
+    if (!std::ranges::contains(known, key))
       return Error(at, "unknown key; expected one of {}{}", fmt::join(known, ", "),
                    DidYouMean(ClosestName(key, {known.begin(), known.end()})));
     if (!seen.insert(key).second) return Error(at, "duplicate key; specify it only once");

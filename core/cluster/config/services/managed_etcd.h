@@ -16,7 +16,7 @@ inline constexpr uint16_t kEtcdPeerPortOffset = 9;
 
 inline bool RunsEtcdMember(const ClusterConfig& cluster, const std::string& host) {
   return cluster.is_multi_host() && cluster.etcd.endpoints.empty() &&
-         std::ranges::count(cluster.azs, host, &AzConfig::host) != 0;
+         std::ranges::contains(cluster.azs, host, &AzConfig::host);
 }
 
 inline std::string EtcdUrl(HostConfig host, uint16_t port_offset) {

@@ -39,7 +39,7 @@ StatusOr<messages::QueryJob> QueryJobOf(const OrderedJson& body, const ClusterCo
                          .timeout_ms = timeout_s.get<uint64_t>() * 1000};
   if (job.user.empty() || job.sql.empty())
     return InvalidArgument(R"(expected "sql", and the "user" and "password" of a MySQL account)");
-  if ((job.user + job.password + job.database).find('\0') != std::string::npos)
+  if ((job.user + job.password + job.database).contains('\0'))
     return InvalidArgument("the user, the password and the database must not contain NUL");
   return job;
 }

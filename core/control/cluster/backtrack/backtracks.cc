@@ -26,7 +26,7 @@ constexpr uint64_t kBacktrackStatusAgeMaxMs = 15'000;
 Status CheckClocksAgree(const BacktrackStatus& status, int64_t target_us, int64_t sent_us,
                         int64_t received_us) {
   const bool is_undo =
-      std::ranges::count(status.history, target_us, &BacktrackEntry::started_us) > 0;
+      std::ranges::contains(status.history, target_us, &BacktrackEntry::started_us);
   const int64_t writer_us = status.clock_us.value_or(sent_us);
   if (is_undo || std::max(sent_us - writer_us, writer_us - received_us) <= kToleratedClockSkewUs)
     return OkStatus();

@@ -181,7 +181,7 @@ std::function<Status()> EncryptionService::CheckOfNewDirectories(
     const ClusterConfig& wanted) const {
   return [known = encryption::ConfiguredDirectories(config_), wanted, key = entry_->key] {
     for (const std::string& directory : encryption::ConfiguredDirectories(wanted)) {
-      if (std::ranges::count(known, directory) == 0)
+      if (!std::ranges::contains(known, directory))
         RETURN_IF_ERROR(encryption::UnlockFileSystem(directory, key));
     }
     return OkStatus();

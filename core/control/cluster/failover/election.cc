@@ -380,7 +380,7 @@ void Election::OnPromoted(const std::string& id, const StatusOr<std::string>& re
   // Without a quorum of copies no candidate can open the volume, and a second candidate would only
   // compete with the first. So the current one continues. If it hangs, CheckCandidate() kills it.
   if (why.code() == StatusCode::kDeadlineExceeded ||
-      MessageOf(why).find(topology::kPromotionInProgress) != std::string_view::npos ||
+      MessageOf(why).contains(topology::kPromotionInProgress) ||
       MessageOf(why) == topology::kPromotionOutdated)
     return RetryPromotionLater(id, why);
   PromotionFailed(id, why);

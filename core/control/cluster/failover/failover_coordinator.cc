@@ -1,5 +1,6 @@
 #include "core/control/cluster/failover/failover_coordinator.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/cluster/messages/peer_commands.h"
@@ -19,7 +20,7 @@ std::optional<bool> HostReaches(const PeerHosts& peers, const std::string& host,
                                 const Instance& instance) {
   const HostReport* const report = peers.report(host);
   if (report == nullptr) return std::nullopt;
-  return std::ranges::count(report->reachable, instance.id()) != 0;
+  return std::ranges::contains(report->reachable, instance.id());
 }
 
 StatusOr<FailoverResult> ParseFailoverReply(const StatusOr<std::string>& reply) {

@@ -23,7 +23,7 @@ bool IsBeingAdmitted(const CopyStatus& copy, const auto& azs) {
   return std::ranges::any_of(azs, [&](const auto& az) {
     if (!az.reachable || std::ranges::none_of(az.status->copies, IsInService)) return false;
     const std::vector<uint64_t>& members = az.status->membership.members;
-    return !members.empty() && std::ranges::count(members, copy.id) == 0;
+    return !members.empty() && !std::ranges::contains(members, copy.id);
   });
 }
 

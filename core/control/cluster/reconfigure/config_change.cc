@@ -20,10 +20,10 @@ std::vector<AzConfig> WithoutMountsAndNodes(std::vector<AzConfig> azs) {
 
 void CompareMounts(const AzConfig& running, const AzConfig& wanted, ConfigChange* change) {
   for (const std::string& mount : running.mounts)
-    if (std::ranges::count(wanted.mounts, mount) == 0)
+    if (!std::ranges::contains(wanted.mounts, mount))
       change->applied.push_back(fmt::format("mount {} removed from {}", mount, wanted.name));
   for (const std::string& mount : wanted.mounts)
-    if (std::ranges::count(running.mounts, mount) == 0)
+    if (!std::ranges::contains(running.mounts, mount))
       change->applied.push_back(fmt::format("mount {} added to {}", mount, wanted.name));
 }
 
@@ -214,7 +214,7 @@ std::string DescribeCapacityRange(const ClusterConfig& cluster) {
   if (range.pauses())
     return fmt::format("serverless: {}, pauses after {} s", limits, range.pause_after_s);
   if (cluster.serverless) return "serverless: " + limits;
-  if (std::ranges::count(cluster.instances, kServerlessClass, &InstanceConfig::size_class) == 0)
+  if (!std::ranges::contains(cluster.instances, kServerlessClass, &InstanceConfig::size_class))
     return "no serverless range";
   return fmt::format("no serverless range; instances of class {} use {}", kServerlessClass, limits);
 }
@@ -303,8 +303,7 @@ void ConfigChange::DescribeParameters(const ParameterFindings& findings) {
   warnings = findings.warnings;
   const std::vector<std::string>& static_names = findings.static_names;
   for (const ParameterChange& parameter : parameters) {
-    const bool needs_restart =
-        std::find(static_names.begin(), static_names.end(), parameter.name) != static_names.end();
+    const bool needs_restart = std::ranges::contains(static_names, parameter.name);
     const std::string owner_label =
         parameter.instance.empty() ? "" : fmt::format("instance {}: ", parameter.instance);
     const std::string what = parameter.value ? *parameter.value : "unset";

@@ -163,8 +163,8 @@ void ReportEndpoints(const ClusterView::Sources& sources, Health* health) {
       health->AddMissing({ReasonKind::kEndpoint, "endpoint " + endpoint.name,
                           fmt::format("endpoint {} has no available target", endpoint.name)});
   }
-  if (std::ranges::count(sources.config.endpoints, EndpointType::kCluster, &EndpointConfig::type) ==
-      0)
+  if (!std::ranges::contains(sources.config.endpoints, EndpointType::kCluster,
+                             &EndpointConfig::type))
     health->Add({ReasonKind::kEndpoint, "the cluster endpoint",
                  "there is no cluster endpoint, so no address follows the writer"});
 }

@@ -33,7 +33,7 @@ void CompareTables(const TableLayout& own, const TableLayout& other, SchemaCompa
           fmt::format("column {} of table {} is {} on production and {} on the standby",
                       own.columns.at(i), own.name, own.types[i], other.types[i]));
   for (const std::string& constraint : own.constraints)
-    if (std::ranges::count(other.constraints, constraint) == 0)
+    if (!std::ranges::contains(other.constraints, constraint))
       result.irreversible.push_back(
           fmt::format("table {} has the constraint {} only on production", own.name, constraint));
 }

@@ -78,7 +78,7 @@ StatusOr<std::vector<AccessKeyEntry>> AccessKeys::List() const {
                        .revoked = store_.Find(kRevokedKeyKind, RevocationName(key)) != nullptr});
   for (const auto& [id, text] : store_.List(kCreatedKeyKind)) {
     // A key of the file hides a created one with the same ID.
-    if (std::ranges::count(file_->credentials, id, &AccessKey::access_key) != 0) continue;
+    if (std::ranges::contains(file_->credentials, id, &AccessKey::access_key)) continue;
     if (auto entry = DecodeCreatedKey(id, text)) entries.push_back(*std::move(entry));
   }
   return entries;
@@ -154,7 +154,7 @@ std::vector<AccessKey> AccessKeys::KeysUntilStoreIsRead() const {
   auto keys = topology::ReadAccessKeys(path_).value_or(topology::ValidAccessKeys()).keys;
   std::erase_if(keys, [this](const AccessKey& key) {
     return !key.access_key.starts_with(kCreatedKeyPrefix) &&
-           std::ranges::count(file_->credentials, key) == 0;
+           !std::ranges::contains(file_->credentials, key);
   });
   return keys;
 }

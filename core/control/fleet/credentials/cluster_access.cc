@@ -21,7 +21,7 @@ std::vector<std::string> TokenAddresses(const ClusterConfig& config,
     if (!endpoint.listen.unix_path.empty()) continue;
     const std::string actual = sockets.Address(endpoint);
     for (const std::string& name : NamesOfListenHost(config, endpoint.listen.host)) {
-      const std::string host = name.find(':') == std::string::npos ? name : "[" + name + "]";
+      const std::string host = !name.contains(':') ? name : "[" + name + "]";
       addresses.insert(absl::AsciiStrToLower(host) + actual.substr(actual.rfind(':')));
     }
   }

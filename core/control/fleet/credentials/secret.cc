@@ -109,7 +109,7 @@ Status CheckSecretName(const std::string& name, const std::string& managed_by) {
   // As in AWS, the names of managed secrets have a character that no other name may have.
   const std::string_view punctuation = managed_by.empty() ? "/_+=.@-" : "/_+=.@-!";
   const auto allowed = [punctuation](char c) {
-    return absl::ascii_isalnum(c) || punctuation.find(c) != std::string_view::npos;
+    return absl::ascii_isalnum(c) || punctuation.contains(c);
   };
   if (name.empty() || name.size() > kMaxSecretNameBytes || !std::ranges::all_of(name, allowed))
     return InvalidArgument("the name of a secret must have 1 to {} letters, digits or any of {}",

@@ -2,6 +2,8 @@
 
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "core/aws/encryption/cluster_layout.h"
 #include "core/base/disk/shared_memory_directories.h"
 #include "core/control/cluster/failover/failover_coordinator.h"
@@ -33,7 +35,7 @@ Status DeleteFormerCopies(ClusterConfig cluster, const Growth& growth) {
   for (auto [az, mounts] : growth.former_copies) {
     // An edit while sixfoldd was stopped may have put a mount to use again.
     std::erase_if(mounts,
-                  [&](const std::string& mount) { return std::ranges::count(in_use, mount) != 0; });
+                  [&](const std::string& mount) { return std::ranges::contains(in_use, mount); });
     cluster.azs.push_back({az, mounts, cluster.this_host});
     RETURN_IF_ERROR(SharedMemoryDirectories(cluster.storage_id(), cluster.data_dir, az).Remove());
   }

@@ -105,7 +105,7 @@ StatusOr<ClusterOverrides> OverridesOf(const NewClusterRequest& request, bool ha
   ClusterPatch patch = request.config;
   RETURN_IF_ERROR(CheckNewClusterPatch(patch));
   for (const auto& [key, value] : patch.items())
-    if (has_data && (key == "master_password" || std::ranges::count(kInitialDataKeys, key) != 0))
+    if (has_data && (key == "master_password" || std::ranges::contains(kInitialDataKeys, key)))
       return InvalidArgument(
           "{}: a restored or cloned cluster keeps the accounts and databases of its source; omit "
           "this key, and change the password afterwards if you need to",

@@ -152,7 +152,7 @@ void AddLiveSummary(const ClusterFacts& facts, SummaryJson& json) {
   json["upgrading_engine"] = live.is_upgrading_engine;
   json["backtracking"] = facts.backtracking;
   json["lacks_write_quorum"] =
-      std::ranges::count(live.health.reasons, ReasonKind::kQuorum, &HealthReason::kind) != 0;
+      std::ranges::contains(live.health.reasons, ReasonKind::kQuorum, &HealthReason::kind);
   json["paused"] = live.pause.state != PauseState::kRunning;
   json["volume_bytes"] = live.volume.bytes;
   json["earliest_restorable_us"] = live.backup.earliest_restorable_us();

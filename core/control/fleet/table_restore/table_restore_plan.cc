@@ -34,7 +34,7 @@ StatusOr<std::pair<std::string, std::string>> SplitTableName(const std::string& 
       parts.back() += text[i];
     }
   }
-  if (quoted || parts.size() > 2 || std::ranges::count(parts, "") != 0)
+  if (quoted || parts.size() > 2 || std::ranges::contains(parts, ""))
     return InvalidArgument("invalid name \"{}\": expected DATABASE or DATABASE.TABLE", text);
   return std::pair(parts[0], parts.size() == 2 ? parts[1] : "");
 }

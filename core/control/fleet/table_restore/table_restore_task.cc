@@ -226,7 +226,7 @@ NewClusterRequest TableRestoreTask::TemporaryClusterRequest() const {
 void TableRestoreTask::AddWarnings(const std::vector<std::string>& added) {
   std::vector<std::string> warnings = StringsAtPointer(TryParseJsonText(Saved("warnings")), "");
   for (const std::string& warning : added)
-    if (std::ranges::count(warnings, warning) == 0) warnings.push_back(warning);
+    if (!std::ranges::contains(warnings, warning)) warnings.push_back(warning);
   Save("warnings", FormatJsonLossy(nlohmann::json(warnings)));
 }
 

@@ -33,7 +33,7 @@ bool IsSecretMember(const std::string& name) {
   const std::string lower = absl::AsciiStrToLower(name);
   if (lower.ends_with("id") || lower.ends_with("arn")) return false;
   for (const char* word : {"password", "secret", "token"})
-    if (lower.find(word) != std::string::npos) return true;
+    if (lower.contains(word)) return true;
   return lower == "text" || lower == "yaml" || lower == "sql";
 }
 

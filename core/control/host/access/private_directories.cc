@@ -47,7 +47,7 @@ Status SecureDataDirectory(const ClusterConfig& config) {
   for (const char* name : {"format", "feature_level", "reserve"})
     SecureFile(config.data_dir + "/" + name);
   for (const LogFileInfo& file : ListLogFiles(config.LogDir()))
-    if (file.name.find(".log") != std::string::npos) SecureFile(config.LogDir() + "/" + file.name);
+    if (file.name.contains(".log")) SecureFile(config.LogDir() + "/" + file.name);
   for (const char* name :
        {"run", "control", "control-tls", "tmp", "load", "events", "history", "files", "backup"}) {
     const Status secured = SecureDirectoryTree(config.data_dir + "/" + name);

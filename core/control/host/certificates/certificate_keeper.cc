@@ -1,5 +1,7 @@
 #include "core/control/host/certificates/certificate_keeper.h"
 
+#include <algorithm>
+
 #include "core/base/log.h"
 #include "core/cluster/config/services/managed_etcd.h"
 #include "core/control/host/certificates/server_names.h"
@@ -128,7 +130,7 @@ void CertificateKeeper::Record(StatusOr<CertificateFindings> findings) {
   if (!findings.ok())
     findings = CertificateFindings{.problems = {std::string(MessageOf(findings.status()))}};
   for (const std::string& problem : findings->problems)
-    if (std::ranges::count(findings_.problems, problem) == 0)
+    if (!std::ranges::contains(findings_.problems, problem))
       log::Warning("cluster {}: {}", parts_.config.id, problem);
   findings_ = *std::move(findings);
 }

@@ -15,7 +15,7 @@ constexpr const char* kAddDiskKind = "disk-add";
 constexpr const char* kRemoveDiskKind = "disk-remove";
 
 bool ListsMount(const AzConfig& az, const std::string& path) {
-  return std::ranges::count(az.mounts, path) > 0;
+  return std::ranges::contains(az.mounts, path);
 }
 
 nlohmann::ordered_json DiskJson(const AzConfig& az, const DiskStatus& disk) {

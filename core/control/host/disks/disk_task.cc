@@ -35,7 +35,7 @@ DiskTask::DiskTask(const Dependencies& dependencies, OperationContext& context, 
       static_cast<size_t>(std::ranges::find(azs, request_.az, &AzConfig::name) - azs.begin());
 }
 
-bool DiskTask::listed() const { return std::ranges::count(az().mounts, request_.path) > 0; }
+bool DiskTask::listed() const { return std::ranges::contains(az().mounts, request_.path); }
 
 const DiskStatus* DiskTask::disk() const {
   const auto& status = dependencies_.storage.monitor().last(az_index_);

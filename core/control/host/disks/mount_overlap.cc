@@ -91,7 +91,7 @@ Status CheckAddedMounts(const ClusterConfig& running, const ClusterConfig& wante
     const std::optional<StorageNodeConfig> before = running.FindStorageNode(node.name);
     const std::string owner = NameOfMountOwner(wanted, node.name);
     for (const std::string& path : node.mounts) {
-      if (!wanted.IsLocal(node) || (before && std::ranges::count(before->mounts, path) > 0))
+      if (!wanted.IsLocal(node) || (before && std::ranges::contains(before->mounts, path)))
         continue;
       std::error_code error;
       if (!std::filesystem::is_directory(path, error))

@@ -25,7 +25,7 @@ StatusOr<std::vector<std::string>> FindAlarmsToClear(const std::string& reply,
   for (const nlohmann::json& alarm :
        ParseJsonText(reply).value("alarms", nlohmann::json::array())) {
     const std::string id = alarm.value("memberID", "0");
-    const bool is_removed = std::ranges::count(peers, id, &EtcdPeer::id) == 0;
+    const bool is_removed = !std::ranges::contains(peers, id, &EtcdPeer::id);
     if (alarm.value("alarm", "") == "NOSPACE" && (id == own_id || is_removed)) ids.push_back(id);
   }
   return ids;

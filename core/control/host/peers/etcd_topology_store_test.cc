@@ -182,7 +182,7 @@ TEST_F(EtcdTopologyStoreTest, RereadsTheKeysAfterAMalformedResponse) {
   EtcdTopologyStore& a = Start(a_);
   ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   etcd_.behavior = FakeEtcd::Behavior::kSendsMalformedJson;
-  ASSERT_TRUE(Until([&] { return a.last_error().find("malformed") != std::string::npos; }));
+  ASSERT_TRUE(Until([&] { return a.last_error().contains("malformed"); }));
   etcd_.Set(kLeaderKey, "host-b 99");
   etcd_.behavior = FakeEtcd::Behavior::kAnswers;
   EXPECT_TRUE(Until([&] { return a.leader() == "host-b"; }));

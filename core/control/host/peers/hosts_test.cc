@@ -181,7 +181,7 @@ TEST_F(HostsTest, AnotherClusterIsNotServed) {
   std::string error;
   Call call;
   ASSERT_TRUE(Until([&] {
-    if (error.find("not running on this host") != std::string::npos) return true;
+    if (error.contains("not running on this host")) return true;
     if (!call.active())
       call = a->SendRequest("host-b", "sixfoldd", "?", 500, [&](StatusOr<std::string> reply) {
         error = std::string(MessageOf(reply.status()));

@@ -89,7 +89,7 @@ std::string GroupDirectory(std::string_view cgroup, std::string_view mountinfo) 
   std::istringstream mounts{std::string(mountinfo)};
   for (std::string line; !path.empty() && std::getline(mounts, line);) {
     // id parent major:minor root mountpoint options [tags] - type source options
-    if (line.find(" - cgroup2 ") == std::string::npos) continue;
+    if (!line.contains(" - cgroup2 ")) continue;
     std::istringstream fields(line);
     std::string skipped, root, mountpoint;
     if (!(fields >> skipped >> skipped >> skipped >> root >> mountpoint)) continue;

@@ -160,7 +160,7 @@ void EndpointSockets::Commit(const ClusterConfig& wanted, topology::Listeners& o
   for (auto& [name, socket] : opened) listeners_[name] = std::move(socket);
   const std::vector<EndpointConfig> served = topology::ServedEndpoints(wanted);
   std::erase_if(listeners_, [&](const auto& entry) {
-    return std::ranges::count(served, entry.first, &EndpointConfig::name) == 0;
+    return !std::ranges::contains(served, entry.first, &EndpointConfig::name);
   });
   WatchListeners();
 }

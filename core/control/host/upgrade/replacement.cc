@@ -19,7 +19,7 @@ Supervised* Replacement::child() const {
 size_t Replacement::az_index() const {
   const auto has_node = [this](const AzConfig& az) {
     return az.name == process_.subject ||
-           std::ranges::count(az.nodes, process_.subject, &StorageNodeConfig::name) != 0;
+           std::ranges::contains(az.nodes, process_.subject, &StorageNodeConfig::name);
   };
   return std::ranges::find_if(context_.config.azs, has_node) - context_.config.azs.begin();
 }

@@ -48,7 +48,7 @@ StatusOr<std::vector<Metric>> FindMetrics(const std::vector<std::string>& names)
     const auto metric = FindMetric(name);
     if (!metric)
       return InvalidArgument("there is no metric \"{}\"; GET /v1/history/metrics lists them", name);
-    if (std::ranges::count(metrics, *metric) == 0) metrics.push_back(*metric);
+    if (!std::ranges::contains(metrics, *metric)) metrics.push_back(*metric);
   }
   if (metrics.empty()) return InvalidArgument("expected metrics=<name>[,<name>...]");
   return metrics;

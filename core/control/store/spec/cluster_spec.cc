@@ -67,8 +67,7 @@ SpecValue SpecValueOfYaml(const YAML::Node& node) {
 /// Other parsers would take an unquoted word such as ON for a boolean, and 1:30 for a number.
 void EmitYamlScalar(const std::string& text, YAML::Emitter& out) {
   const auto is_plain = [](unsigned char c) {
-    return absl::ascii_isalnum(c) || c >= 0x80 ||
-           std::string_view("-_./").find(c) != std::string_view::npos;
+    return absl::ascii_isalnum(c) || c >= 0x80 || std::string_view("-_./").contains(c);
   };
   const auto equals = [&text](const char* word) { return absl::EqualsIgnoreCase(text, word); };
   if (!std::ranges::all_of(text, is_plain) ||

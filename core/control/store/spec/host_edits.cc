@@ -25,7 +25,7 @@ bool IsHostWord(const std::string& text, std::string_view others) {
 Status CheckNewHost(const ClusterConfig& cluster, const HostConfig& host) {
   if (!IsHostWord(host.name, "-_"))
     return InvalidArgument("a host name consists of letters, digits, hyphens and underscores");
-  const bool is_numeric = host.address.find(':') != std::string::npos ||
+  const bool is_numeric = host.address.contains(':') ||
                           host.address.find_first_not_of("0123456789.") == std::string::npos;
   if (!IsHostWord(host.address, ".:-") || (is_numeric && !NetworkRange::Parse(host.address)) ||
       host.address == "0.0.0.0" || host.address == "::")

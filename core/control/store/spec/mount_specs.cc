@@ -149,7 +149,7 @@ void MountKeeper::Poll(const DefinedCluster& cluster, uint64_t now_ms) {
       mount.next_ms = now_ms + (mount.call.Poll().ok() ? kMountRecheckMs : kMountRetryMs);
     } else if (std::exchange(mount.version, version) != version || now_ms >= mount.next_ms) {
       const std::string text =
-          std::ranges::count(with_logs, path) != 0 ? EncodeMountSpec(cluster, record) : "";
+          std::ranges::contains(with_logs, path) ? EncodeMountSpec(cluster, record) : "";
       mount.call.Start(std::bind_front(UpdateMount, path, cluster.config.storage_id(),
                                        first.storage_id(), first.encryption.enabled(), text,
                                        version));

@@ -80,7 +80,7 @@ Status CheckFileRemovesNoStorage(const ClusterConfig& before, const ClusterConfi
   for (const StorageNodeConfig& node : before.StorageNodes()) {
     const auto kept = after.FindStorageNode(node.name);
     for (const std::string& mount : node.mounts) {
-      if (kept && std::ranges::count(kept->mounts, mount) != 0) continue;
+      if (kept && std::ranges::contains(kept->mounts, mount)) continue;
       return FailedPrecondition(
           "the file removes mount {} from {}. Use --force if that is intended; nothing was changed",
           mount, node.name);
@@ -94,7 +94,7 @@ Status CheckAddressesAreFree(const SpecCatalog& specs, const ClusterConfig& befo
                              const ClusterConfig& after) {
   const auto listens_on = [](const ClusterConfig& cluster, const ListenAddress& address) {
     return cluster.id != kDefaultsId &&
-           std::ranges::count(EndpointListeners(cluster), address, &EndpointConfig::listen) != 0;
+           std::ranges::contains(EndpointListeners(cluster), address, &EndpointConfig::listen);
   };
   for (const EndpointConfig& endpoint : EndpointListeners(after)) {
     if (endpoint.listen.port == 0 || after.id == kDefaultsId || listens_on(before, endpoint.listen))

@@ -23,7 +23,7 @@ bool AreComparedByMember(const std::string& path, const SpecValue& one, const Sp
   constexpr std::string_view kCollections[] = {"parameters", "tags", "annotations", "settings",
                                                "nodes"};
   const bool is_entry = std::ranges::count(path, '.') == 1;  // An instance may have such a name.
-  return !is_entry && std::ranges::count(kCollections, path.substr(path.rfind('.') + 1)) != 0;
+  return !is_entry && std::ranges::contains(kCollections, path.substr(path.rfind('.') + 1));
 }
 
 /// Returns the names of the members of `first`, followed by those that only `second` has.

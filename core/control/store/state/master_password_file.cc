@@ -11,7 +11,7 @@ namespace sixfold::control {
 
 Status CheckMasterPassword(const std::string& password) {
   if (!password.empty() && password.size() <= protocol::kMaxSha2PasswordBytes &&
-      password.find('\0') == std::string::npos)
+      !password.contains('\0'))
     return OkStatus();
   return InvalidArgument("the password must have 1 to {} bytes and no NUL character",
                          protocol::kMaxSha2PasswordBytes);

@@ -118,9 +118,7 @@ Status RecordDataFormat(const ClusterConfig& config, uint32_t level) {
 
 bool IsNetworkFilesystem(std::string_view type) {
   // A FUSE mount could be backed by anything, and the storage daemon rejects it too.
-  return type.starts_with("fuse") ||
-         std::find(kNetworkFilesystems.begin(), kNetworkFilesystems.end(), type) !=
-             kNetworkFilesystems.end();
+  return type.starts_with("fuse") || std::ranges::contains(kNetworkFilesystems, type);
 }
 
 std::string FilesystemOf(const std::string& path) {

@@ -174,7 +174,7 @@ QueryEvent DecodeQueryEvent(const EventHeader& header, std::string_view body, bo
   while (!status.empty() && ReadQueryStatus(status, from_mariadb, &query)) {
   }
   query.schema = in.Bytes(schema_bytes);
-  if (in.Byte() != 0 || query.schema.find('\0') != std::string_view::npos)
+  if (in.Byte() != 0 || query.schema.contains('\0'))
     ThrowCorruptEvent("the name of a database is not valid");
   query.text = header.type == EventType::kMariaQueryCompressed
                    ? UncompressMariaData(in.rest(), max_bytes, arena)

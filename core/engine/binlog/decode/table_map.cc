@@ -84,7 +84,7 @@ bool IsDecodable(const SourceColumn& column) {
 
 std::string ReadMappedName(EventReader& in) {
   std::string name(in.ShortString());
-  if (name.empty() || name.find('\0') != std::string::npos || in.Byte() != 0)
+  if (name.empty() || name.contains('\0') || in.Byte() != 0)
     ThrowCorruptEvent("the name of a table is not valid");
   return name;
 }
@@ -114,7 +114,7 @@ class ColumnDetailsReader {
                                      std::optional<SourceType> ambiguous = {}) {
     std::vector<ColumnDetails*> selected;
     for (size_t c = 0; c < details_.size() && table_.columns[c].type != ambiguous; ++c) {
-      if (std::ranges::count(types, table_.columns[c].type) != 0) selected.push_back(&details_[c]);
+      if (std::ranges::contains(types, table_.columns[c].type)) selected.push_back(&details_[c]);
     }
     return selected;
   }

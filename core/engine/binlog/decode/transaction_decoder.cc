@@ -42,7 +42,7 @@ bool IsInformationalEvent(EventType type) {
                                   EventType::kMariaAnnotateRows,
                                   EventType::kMariaStartEncryption,
                                   EventType::kFormatDescription};
-  return std::ranges::count(kTypes, type) != 0;
+  return std::ranges::contains(kTypes, type);
 }
 
 [[noreturn]] void ThrowUnknownEventType(EventType type) {
@@ -100,7 +100,7 @@ void TransactionDecoder::ReadFormatDescription(std::string_view event) {
   constexpr size_t kServerVersionBytes = 50;
   EventReader in(event.substr(kEventHeaderBytes));
   const uint16_t format_version = in.Fixed<uint16_t>();
-  from_mariadb_ = in.Bytes(kServerVersionBytes).find("MariaDB") != std::string_view::npos;
+  from_mariadb_ = in.Bytes(kServerVersionBytes).contains("MariaDB");
   in.Bytes(4);  // The time at which the file was created.
   if (format_version != 4 || in.Byte() != kEventHeaderBytes)
     ThrowUnsupportedEvent("the binary log is not in format version 4");

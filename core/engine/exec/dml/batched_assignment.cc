@@ -17,7 +17,7 @@ bool DependsOnUpdate(const Expression* node, const TableRef& target,
     const std::vector<catalog::ColumnDef>& columns = target.table->columns;
     const uint32_t ordinal = column->ordinal();
     return ordinal >= columns.size() || columns[ordinal].generated ||
-           std::ranges::count(assigned, ordinal) > 0;
+           std::ranges::contains(assigned, ordinal);
   }
   if (const auto* subquery = dynamic_cast<const SubqueryExpr*>(node))
     return subquery->query().HasLocalSideEffects() || !subquery->query().variables.empty();

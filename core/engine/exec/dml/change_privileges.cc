@@ -65,7 +65,7 @@ void TargetPrivileges::RequireOnColumns(std::string_view privilege,
       return;
     }
     for (const ViewTarget::Column& column : level->columns) {
-      if (std::ranges::count(ordinals, column.ordinal) > 0)
+      if (std::ranges::contains(ordinals, column.ordinal))
         binder_.privileges().UseColumn(privilege, schema, name, column.name, wildcard);
     }
   });

@@ -320,8 +320,7 @@ class InsertBinder {
     if ((session_.sql_mode() & types::kSqlModeStrict) != 0)
       throw MakeError(ErrorCode::kNonDefaultValueForGeneratedColumn, column.name, table.name);
     std::vector<std::string>& known = plan_->ignored_generated_columns_;
-    if (std::find(known.begin(), known.end(), column.name) == known.end())
-      known.push_back(column.name);
+    if (!std::ranges::contains(known, column.name)) known.push_back(column.name);
   }
 
   Expression* BindValue(const sql::Expression& item, const catalog::ColumnDef& column) {
@@ -356,7 +355,7 @@ class InsertBinder {
     };
     binder_.expressions().set_values_column(unknown);
     binder_.names().set_fallback_column([&](const sql::ColumnReference& name) {
-      if (std::ranges::count(sources_, &name) == 0) sources_.push_back(&name);
+      if (!std::ranges::contains(sources_, &name)) sources_.push_back(&name);
       return unknown(name);
     });
     binder_.expressions().BindScalarIn(expression, plan_->target_.program->scope,

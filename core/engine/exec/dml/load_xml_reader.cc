@@ -10,7 +10,7 @@ constexpr std::string_view kCdataBegin = "<![CDATA[", kCdataEnd = "]]>";
 constexpr std::pair<std::string_view, char> kEntities[] = {
     {"lt", '<'}, {"gt", '>'}, {"amp", '&'}, {"quot", '"'}, {"apos", '\''}};
 
-bool IsSpace(char c) { return kSpaces.find(c) != std::string_view::npos; }
+bool IsSpace(char c) { return kSpaces.contains(c); }
 
 }  // namespace
 
@@ -145,7 +145,7 @@ void LoadXmlReader::ReadElementText(const std::string& name) {
 
 std::string LoadXmlReader::ReadText(std::string_view ends) {
   std::string text;
-  while (!AtEnd() && ends.find(text_[at_]) == std::string_view::npos) {
+  while (!AtEnd() && !ends.contains(text_[at_])) {
     if (text_[at_] == '&') {
       text += ReadEntity();
     } else {
@@ -169,8 +169,7 @@ std::string LoadXmlReader::ReadEntity() {
 
 std::string LoadXmlReader::ReadName() {
   std::string name;
-  while (!AtEnd() && !IsSpace(text_[at_]) &&
-         std::string_view("=/>").find(text_[at_]) == std::string_view::npos)
+  while (!AtEnd() && !IsSpace(text_[at_]) && !std::string_view("=/>").contains(text_[at_]))
     name += text_[at_++];
   return name;
 }

@@ -72,7 +72,7 @@ bool MovesRows(const UpdateTarget& target) {
   const catalog::TableDef& table = *target.change.table;
   const auto& by = table.partitioning.by.columns;
   for (const UpdateTarget::Assignment& assignment : target.assignments)
-    if (std::find(by.begin(), by.end(), assignment.column) != by.end()) return true;
+    if (std::ranges::contains(by, assignment.column)) return true;
   return std::any_of(table.indexes.begin(), table.indexes.end(), [&](const auto& index) {
     return index.kind == catalog::IndexKind::kPrimary && AssignsPartOf(index, target);
   });

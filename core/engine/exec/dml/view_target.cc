@@ -268,7 +268,7 @@ bool LacksKey(Binder& binder, const FromTable& written, const catalog::TableDef&
            std::all_of(index.parts.begin(), index.parts.end(), shows);
   };
   return std::none_of(table.indexes.begin(), table.indexes.end(), has_key) &&
-         std::find(shown.begin(), shown.end(), false) != shown.end();
+         std::ranges::contains(shown, false);
 }
 
 namespace {

@@ -19,7 +19,7 @@ std::string GeneratedColumnText(const catalog::TableDef& table, uint32_t ordinal
   const catalog::ColumnDef& column = table.columns[ordinal];
   if (!column.hidden) return fmt::format("generated column '{}'", column.name);
   for (const catalog::IndexDef& index : table.indexes) {
-    if (std::ranges::find(index.parts, ordinal, &catalog::KeyPart::column) != index.parts.end())
+    if (std::ranges::contains(index.parts, ordinal, &catalog::KeyPart::column))
       return fmt::format("expression of index '{}'", index.name);
   }
   return "partitioning expression";

@@ -53,7 +53,7 @@ bool IsPushableCastTarget(types::TypeId target) {
   using enum types::TypeId;
   constexpr types::TypeId kTargets[] = {kBigInt, kFloat, kDouble,  kDecimal,
                                         kDate,   kTime,  kDatetime};
-  return std::ranges::count(kTargets, target) > 0;
+  return std::ranges::contains(kTargets, target);
 }
 
 }  // namespace
@@ -65,7 +65,7 @@ bool IsPushableCall(const FunctionCall& call) {
   if (def.name == "cast") return IsPushableCastTarget(call.type().id);
   const auto* coded = std::ranges::find(kFunctionsWithCodes, def.name, &FunctionWithCode::name);
   if (coded == std::end(kFunctionsWithCodes))
-    return std::ranges::count(kPlainFunctions, def.name) > 0;
+    return std::ranges::contains(kPlainFunctions, def.name);
   return coded->position >= call.args().size() ||
          IsCodeLiteral(call.arg(coded->position), coded->max);
 }

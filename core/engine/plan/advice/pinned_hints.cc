@@ -24,8 +24,8 @@ bool CanBePinned(const sql::OptimizerHint& hint) {
   const auto kinds = {kIndex,     kJoinIndex,  kOrderIndex, kJoinFixedOrder,
                       kJoinOrder, kJoinPrefix, kJoinSuffix, kConditionPushdown};
   const auto only_negated = {kIndexMerge, kSkipScan, kMerge};
-  return std::ranges::count(kinds, hint.type->kind) > 0 ||
-         (hint.type->forbids() && std::ranges::count(only_negated, hint.type->kind) > 0);
+  return std::ranges::contains(kinds, hint.type->kind) ||
+         (hint.type->forbids() && std::ranges::contains(only_negated, hint.type->kind));
 }
 
 void AddPinnedHint(const sql::OptimizerHint& hint, PinnedHints* pinned) {
@@ -56,7 +56,7 @@ std::shared_ptr<const PinnedHints> ParseHintsOfDigest(std::string_view text) {
   sql::List<sql::ParseWarning> warnings;
   const std::string_view comment = pinned->arena.Copy(fmt::format("/*+ {} */", text));
   const auto hints = sql::ParseHints(comment, 0, /*sql_mode=*/0, &pinned->arena, &warnings);
-  if (hints.empty() || !warnings.empty() || text.find("*/") != std::string_view::npos)
+  if (hints.empty() || !warnings.empty() || text.contains("*/"))
     RefusePinnedHints(text,
                       "is not a list of optimizer hints; write only the hints, with spaces between "
                       "them, as in INDEX(ALIAS INDEX_NAME) JOIN_FIXED_ORDER()");

@@ -26,7 +26,7 @@ std::vector<std::string> HintedIndexes(const sql::OptimizerHint& hint,
                                             hint.table(), name, hint.type->name)
                               : sql::UnresolvedHintText(hint, name);
     // A subquery may be bound more than once.
-    if (std::ranges::count(memory->unresolved_hints, warning) == 0)
+    if (!std::ranges::contains(memory->unresolved_hints, warning))
       memory->unresolved_hints.push_back(std::move(warning));
   }
   if (!hint.names.empty()) return indexes;

@@ -28,7 +28,7 @@ std::vector<Expression*> NotNullOperands(Expression* condition) {
   const auto* call = dynamic_cast<FunctionCall*>(condition);
   if (call == nullptr) return {condition};
   const std::string_view name = call->def().name;
-  if (std::ranges::count(kAllOperands, name) > 0) return {call->args().begin(), call->args().end()};
+  if (std::ranges::contains(kAllOperands, name)) return {call->args().begin(), call->args().end()};
   const bool tests_value = negated
                                ? name == "is null"
                                : name == "is not null" || name == "is true" || name == "is false";
@@ -73,7 +73,7 @@ void FunctionalDependencies::FindNotNull(const JoinNest& nest) {
         const ColumnExpr* column = ColumnOf(Unpadded(operand), &block_);
         if (column == nullptr) continue;
         if (outer.kind == JoinKind::kSemi ||
-            std::ranges::count(outer.inner->tables, column->table()) > 0)
+            std::ranges::contains(outer.inner->tables, column->table()))
           not_null_.insert({column->table(), column->ordinal()});
       }
     }

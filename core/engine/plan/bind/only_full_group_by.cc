@@ -1,5 +1,7 @@
 #include "core/engine/plan/bind/only_full_group_by.h"
 
+#include <algorithm>
+
 #include "core/engine/plan/bind/functional_dependencies.h"
 #include "core/engine/plan/expression/function.h"
 #include "core/engine/plan/expression/if_present.h"
@@ -31,7 +33,7 @@ class DependencyChecker {
     if (IsCallOf(expression, kIfPresent.name))
       return Check(static_cast<FunctionCall*>(expression)->args()[1], number, clause);
     for (const WindowCall& window : block_.windows) {
-      if (std::ranges::count(window.references, expression) == 0) continue;
+      if (!std::ranges::contains(window.references, expression)) continue;
       for (Expression* argument : window.args) Check(argument, number, clause);
     }
     if (const auto* column = dynamic_cast<ColumnExpr*>(expression))

@@ -32,8 +32,7 @@ bool SelectsOneInput(const Expression& expression) {
       dynamic_cast<const SubqueryExpr*>(&expression) != nullptr)
     return true;
   const auto* call = dynamic_cast<const FunctionCall*>(&expression);
-  return call != nullptr &&
-         std::ranges::find(kSelectingFunctions, call->def().name) != std::end(kSelectingFunctions);
+  return call != nullptr && std::ranges::contains(kSelectingFunctions, call->def().name);
 }
 
 /// Returns the type of the internal temporary table column that holds values of `type`.

@@ -196,8 +196,7 @@ bool ReadsSessionState(const Expression& expression) {
       "schema",         "session_user",   "system_user",          "user",
       "version"};
   const auto* call = dynamic_cast<const FunctionCall*>(&expression);
-  return call != nullptr && call->args().empty() &&
-         std::ranges::count(kNames, call->def().name) > 0;
+  return call != nullptr && call->args().empty() && std::ranges::contains(kNames, call->def().name);
 }
 
 void WalkExpression(Expression* root, const std::function<void(Expression*)>& visit) {

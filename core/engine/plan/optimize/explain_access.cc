@@ -82,7 +82,7 @@ void JoinPlanner::ExplainAccess(const catalog::TableDef& table, const AccessChoi
     for (const AccessPath& path : access.path.branches) {
       const std::string& name =
           table.indexes[path.match != nullptr ? path.match_index : path.index].name;
-      if (std::ranges::count(names, name) == 0) names.push_back(name);
+      if (!std::ranges::contains(names, name)) names.push_back(name);
     }
     explain_row->key = fmt::format("{}", fmt::join(names, ","));
     if (explain_row->possible_keys.empty()) explain_row->possible_keys = explain_row->key;

@@ -1,5 +1,6 @@
 // Lets JoinPlanner use the order of an index to avoid a sort, to group without a hash table, and to
 // stop at a LIMIT before all rows are read.
+#include <algorithm>
 #include <limits>
 
 #include "core/engine/plan/expression/nodes.h"
@@ -147,7 +148,7 @@ double JoinPlanner::OrderAfterFirstTable(Nest* nest, TableRef* table, AccessChoi
 
 bool JoinPlanner::MayComeFirst(const Nest& nest, const TableRef& table) const {
   if (nest.steps[0].table == &table) return true;
-  return !nest.straight && std::ranges::count(nest.tables, &table) > 0 &&
+  return !nest.straight && std::ranges::contains(nest.tables, &table) &&
          !IsDeferredByHint(nest, 0, table);
 }
 

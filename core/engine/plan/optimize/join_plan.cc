@@ -1,5 +1,6 @@
 #include "core/engine/plan/optimize/join_plan.h"
 
+#include <algorithm>
 #include <cmath>
 
 #include "core/base/work_monitor.h"
@@ -133,8 +134,7 @@ void JoinPlanner::PropagateConstants(Nest* nest) {
             !HoldSameValues(a->type(), b->type()) || !ComparesAsColumn(*b, *value)) {
           continue;
         }
-        const bool both_inner =
-            std::find(nest->tables.begin(), nest->tables.end(), b->table()) != nest->tables.end();
+        const bool both_inner = std::ranges::contains(nest->tables, b->table());
         if (!both_inner) continue;
         bool known = false;
         for (const Conjunct& other : nest->conjuncts) {

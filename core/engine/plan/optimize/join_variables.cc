@@ -50,7 +50,7 @@ bool JoinVariables::UsedBy(Expression* expression) const {
   WalkWithSubqueries(expression, [&](Expression* e) {
     const auto* read = dynamic_cast<UserVariableExpr*>(e);
     used = used || dynamic_cast<AssignVariableExpr*>(e) != nullptr ||
-           (read != nullptr && std::ranges::count(names_, read->name()) > 0);
+           (read != nullptr && std::ranges::contains(names_, read->name()));
   });
   return used;
 }

@@ -43,7 +43,7 @@ void CollectSargs(const QueryBlock& block, const JoinNest& nest,
   for (Expression* condition : conditions)
     ExtractSargs(MakeConjunct(condition, &block), kNoConjunct, &block, &sargs);
   std::ranges::copy_if(sargs, std::back_inserter(*out), [&](const Sarg& sarg) {
-    return std::ranges::count(nest.tables, sarg.table) > 0;
+    return std::ranges::contains(nest.tables, sarg.table);
   });
   for (const JoinNest::Outer& outer : nest.outer_joins)
     CollectSargs(block, *outer.inner, outer.on, out);

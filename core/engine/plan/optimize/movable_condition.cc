@@ -27,11 +27,11 @@ bool IsMovableOperand(const Expression* operand, const FunctionCall& predicate) 
 }  // namespace
 
 bool IsConnective(const FunctionCall& call) {
-  return std::ranges::count(kConnectives, call.def().name) > 0;
+  return std::ranges::contains(kConnectives, call.def().name);
 }
 
 bool IsPredicate(const FunctionCall& call) {
-  return std::ranges::count(kPredicates, call.def().name) > 0;
+  return std::ranges::contains(kPredicates, call.def().name);
 }
 
 bool ComparesAsColumn(const ColumnExpr& column, const Expression& other) {

@@ -92,8 +92,7 @@ class HistogramEstimator {
 
   std::optional<double> OfComparison(std::string_view name, std::span<Expression* const> args) {
     static constexpr std::string_view kComparisons[] = {"=", "<=>", "<>", "<", "<=", ">", ">="};
-    if (args.size() != 2 || std::find(std::begin(kComparisons), std::end(kComparisons), name) ==
-                                std::end(kComparisons)) {
+    if (args.size() != 2 || !std::ranges::contains(kComparisons, name)) {
       return std::nullopt;
     }
     const bool swapped = !Find(args[0]);
@@ -131,7 +130,7 @@ bool CanEvaluateOnSample(const Expression* node, const TableRef& table) {
            column->ordinal() < table.table->columns.size();
   }
   if (const auto* call = dynamic_cast<const FunctionCall*>(node))
-    return std::ranges::count(kFunctions, call->def().name) > 0;
+    return std::ranges::contains(kFunctions, call->def().name);
   return dynamic_cast<const LiteralExpr*>(node) != nullptr ||
          dynamic_cast<const ParameterExpr*>(node) != nullptr ||
          dynamic_cast<const ConstantExpr*>(node) != nullptr;

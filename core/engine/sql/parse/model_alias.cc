@@ -22,11 +22,10 @@ std::string_view CheckedAliasText(std::string_view option, std::string_view text
                                   std::string_view punctuation) {
   const auto is_alphanumeric = [](unsigned char c) { return c < 128 && std::isalnum(c) != 0; };
   const auto is_permitted = [&](char c) {
-    return is_alphanumeric(static_cast<unsigned char>(c)) ||
-           punctuation.find(c) != std::string_view::npos;
+    return is_alphanumeric(static_cast<unsigned char>(c)) || punctuation.contains(c);
   };
   if (!text.empty() && text.size() <= max_bytes && std::ranges::all_of(text, is_permitted) &&
-      text.find("..") == std::string_view::npos && text != ".") {
+      !text.contains("..") && text != ".") {
     return text;
   }
   RejectAliasOption(option, text,

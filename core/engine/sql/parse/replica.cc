@@ -32,10 +32,10 @@ constexpr std::string_view kUntilOptionNames[] = {
 
 bool IsOptionOf(ReplicaStatement::Action action, std::string_view name) {
   if (action == ReplicaStatement::Action::kChangeSource)
-    return std::ranges::count(kSourceOptionNames, name) != 0;
+    return std::ranges::contains(kSourceOptionNames, name);
   if (action == ReplicaStatement::Action::kChangeFilter)
-    return std::ranges::count(kFilterOptionNames, name) != 0;
-  return std::ranges::count(kUntilOptionNames, name) != 0;
+    return std::ranges::contains(kFilterOptionNames, name);
+  return std::ranges::contains(kUntilOptionNames, name);
 }
 
 }  // namespace
@@ -109,8 +109,7 @@ void Parser::ParseReplicaThreads(ReplicaStatement* control) {
 void Parser::ParseReplicaOptions(ReplicaStatement* statement) {
   do {
     const uint32_t begin = token_.begin;
-    if (Upper(lexer_.TextOf(token_)).find("MASTER") != std::string_view::npos)
-      RequireSyntax("MASTER options");
+    if (Upper(lexer_.TextOf(token_)).contains("MASTER")) RequireSyntax("MASTER options");
     ReplicaOption option;
     option.name =
         arena_->Copy(absl::StrReplaceAll(std::string(Upper(AnyWord())), {{"MASTER", "SOURCE"}}));

@@ -911,8 +911,7 @@ LockInfo LockTable::DescribeRequest(const Request& request) const {
                  request.kind == Request::Kind::kInsert};
   AnyBlocker(request, [&](const LockOwner* blocker) {
     const auto& known = shown.blocked_by;
-    if (std::find(known.begin(), known.end(), blocker->id_) == known.end())
-      shown.blocked_by.push_back(blocker->id_);
+    if (!std::ranges::contains(known, blocker->id_)) shown.blocked_by.push_back(blocker->id_);
     return false;
   });
   return shown;

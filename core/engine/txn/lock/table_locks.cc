@@ -129,7 +129,7 @@ void TableLocks::CheckNamed(std::span<const Transaction::NamedTable> tables) con
     const std::string_view name = named.alias.empty() ? named.table : named.alias;
     if (entry == tables_.end()) throw MakeError(ErrorCode::kTableNotLocked, name);
     if (named.alias.empty()) continue;
-    if (std::find(used.begin(), used.end(), &*entry) != used.end()) {
+    if (std::ranges::contains(used, &*entry)) {
       throw MakeError(ErrorCode::kTableNotLocked, name);
     }
     if (named.writes && !entry->write) {

@@ -133,7 +133,7 @@ Status PeerSession::Handle(const HelloMessage& message) {
         message.version, kLockProtocolVersion);
   }
   if (message.instance.empty() || message.instance.size() > kMaxPeerNameBytes ||
-      message.instance.find('\0') != std::string_view::npos) {
+      message.instance.contains('\0')) {
     return InvalidArgument("the name of the writer is invalid");
   }
   if (!epoch_) return Unavailable("this instance is not the coordinator");

@@ -173,7 +173,7 @@ void MetadataLocks::LockRoutineForUse(std::string_view schema, catalog::RoutineT
                                       std::string_view name) {
   if (!manager_.is_writer()) return;
   std::string key = RoutineKey(schema, type, name);
-  if (std::find(routine_keys_.begin(), routine_keys_.end(), key) != routine_keys_.end()) return;
+  if (std::ranges::contains(routine_keys_, key)) return;
   if (LockRoutineName(schema, type, name, LockMode::kShared) == LockOutcome::kWaited)
     views_.ForgetResolvedTables();
   routine_keys_.push_back(std::move(key));

@@ -64,7 +64,7 @@ int FindIndexOn(const catalog::TableDef& table, std::span<const uint32_t> column
     bool fits = true;
     for (size_t p = 0; p < columns.size() && fits; ++p) {
       fits = index.parts[p].prefix_length == 0 &&
-             std::find(columns.begin(), columns.end(), index.parts[p].column) != columns.end();
+             std::ranges::contains(columns, index.parts[p].column);
     }
     if (fits) return static_cast<int>(i);
   }
@@ -84,7 +84,7 @@ PartialIndex FindPartialIndex(const catalog::TableDef& table, std::span<const ui
     if (!HasOneEntryPerRow(table, index)) continue;
     size_t parts = 0;
     while (parts < index.parts.size() && index.parts[parts].prefix_length == 0 &&
-           std::find(columns.begin(), columns.end(), index.parts[parts].column) != columns.end()) {
+           std::ranges::contains(columns, index.parts[parts].column)) {
       ++parts;
     }
     if (parts > best.parts) best = {static_cast<uint32_t>(i), parts};
@@ -302,7 +302,7 @@ template <typename Visit>
 void ForeignKeys::ForEachChild(Visit visit) {
   std::vector<std::pair<std::string, std::string>> children = table_.referenced_by;
   const std::pair<std::string, std::string> itself{table_.schema, table_.name};
-  if (std::find(children.begin(), children.end(), itself) == children.end() &&
+  if (!std::ranges::contains(children, itself) &&
       std::any_of(table_.foreign_keys.begin(), table_.foreign_keys.end(),
                   [&itself](const catalog::ForeignKeyDef& key) {
                     return key.parent_schema == itself.first && key.parent_table == itself.second;

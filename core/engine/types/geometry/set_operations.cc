@@ -49,8 +49,7 @@ Points Subtract(const Points& points, const Shapes& cover) {
   const Locator locator(cover);
   Points selected;
   for (const Point& point : points) {
-    if (locator.Locate(point) == kExterior &&
-        std::find(selected.begin(), selected.end(), point) == selected.end())
+    if (locator.Locate(point) == kExterior && !std::ranges::contains(selected, point))
       selected.push_back(point);
   }
   return selected;

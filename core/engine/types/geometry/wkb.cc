@@ -36,11 +36,11 @@ class WkbReader {
  private:
   uint32_t Number() {
     const auto raw = in_.Fixed<uint32_t>();
-    return swaps_ ? __builtin_bswap32(raw) : raw;
+    return swaps_ ? std::byteswap(raw) : raw;
   }
   double Coordinate() {
     const auto raw = in_.Fixed<uint64_t>();
-    return std::bit_cast<double>(swaps_ ? __builtin_bswap64(raw) : raw);
+    return std::bit_cast<double>(swaps_ ? std::byteswap(raw) : raw);
   }
   /// Reads an element count. Returns false if the remaining input is too short for that many
   /// elements of at least `bytes_each` bytes.

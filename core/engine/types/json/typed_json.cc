@@ -70,7 +70,7 @@ bool RestoreJsonOpaque(Json& json) {
       !ParseWholeNumber(text.substr(kPrefix.size(), colon - kPrefix.size()), &field))
     return false;
   json.integer = field;
-  return std::ranges::count(kInterpreted, JsonField{field}) == 0 &&
+  return !std::ranges::contains(kInterpreted, JsonField{field}) &&
          absl::Base64Unescape(text.substr(colon + 1), &json.text);
 }
 

@@ -384,7 +384,7 @@ const Locale* FindLocale(std::string_view name) {
 
 const NumberStyle& NumberStyleOf(const Locale& locale) {
   for (const NumberStyleEntry& entry : kNumberStyles) {
-    if (entry.locales.find(locale.name) != std::string_view::npos) return entry.style;
+    if (entry.locales.contains(locale.name)) return entry.style;
   }
   return kEnglishNumbers;
 }

@@ -92,7 +92,7 @@ std::unique_ptr<TimeZone> MakeZone(const std::string& name) {
   if (name == "SYSTEM") return std::make_unique<NamedZone>(absl::LocalTimeZone(), true);
   if (const auto offset = ParseOffset(name)) return std::make_unique<FixedZone>(*offset);
   absl::TimeZone zone;
-  if (name.empty() || name[0] == '/' || name.find("..") != std::string::npos) return nullptr;
+  if (name.empty() || name[0] == '/' || name.contains("..")) return nullptr;
   if (!absl::LoadTimeZone(name, &zone)) {
     const std::string installed = FindInstalledZoneName(name);
     if (installed.empty() || !absl::LoadTimeZone(installed, &zone)) return nullptr;

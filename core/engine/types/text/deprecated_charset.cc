@@ -10,9 +10,7 @@ namespace {
 
 constexpr std::array<std::string_view, 5> kObsolete = {"ucs2", "macroman", "macce", "dec8", "hp8"};
 
-bool IsObsolete(std::string_view charset) {
-  return std::ranges::find(kObsolete, charset) != kObsolete.end();
-}
+bool IsObsolete(std::string_view charset) { return std::ranges::contains(kObsolete, charset); }
 
 }  // namespace
 

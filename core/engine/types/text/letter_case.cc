@@ -15,8 +15,8 @@ constexpr uint32_t kDotlessI = 0x131;
 // Returns the Unicode version of the collation, encoded as major * 16 + minor.
 int UnicodeVersionOf(const Collation& collation) {
   const std::string_view name = collation.name;
-  if (name.find("_0900_") != std::string_view::npos) return 0x90;
-  return name.find("_520_") != std::string_view::npos ? 0x52 : 0x30;
+  if (name.contains("_0900_")) return 0x90;
+  return name.contains("_520_") ? 0x52 : 0x30;
 }
 
 int AgeOf(uint32_t code_point) {

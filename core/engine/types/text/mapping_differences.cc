@@ -60,8 +60,8 @@ bool MySqlEncodesDifferently(const Charset& charset, uint32_t code_point) {
 
 bool HasMappingDifferences(const Charset& charset) {
   return HasExtraPrivateUse(charset.name) ||
-         std::ranges::count(kMappingDifferences, std::string_view(charset.name),
-                            &MappingDifference::charset) != 0;
+         std::ranges::contains(kMappingDifferences, std::string_view(charset.name),
+                               &MappingDifference::charset);
 }
 
 bool MySqlConvertsDifferently(std::string_view text, const Charset& from, const Charset& to) {

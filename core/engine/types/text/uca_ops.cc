@@ -1,6 +1,7 @@
 // Implements the collations based on the Unicode Collation Algorithm (UTS #10). Each character or
 // contraction has weights on up to three levels.
 #include <algorithm>
+#include <bit>
 #include <span>
 
 #include "core/engine/types/text/collation.h"
@@ -215,7 +216,7 @@ size_t AppendAsciiPrefixWeights(const UcaWeights& weights, std::string_view text
   size_t i = 0;
   for (; i < text.size() && static_cast<unsigned char>(text[i]) < 0x80; ++i) {
     const uint16_t weight = weights.ascii(text[i]);
-    StoreFixed(to + end, __builtin_bswap16(weight));
+    StoreFixed(to + end, std::byteswap(weight));
     end += weight != 0 ? 2 : 0;
   }
   out->resize(end);

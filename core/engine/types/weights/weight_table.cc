@@ -89,7 +89,7 @@ class WeightTable final : public WeightSource {
 
   void ReadLine(std::string_view line) {
     std::string_view characters = TakeUntil(' ', &line);
-    if (characters.find('+') != std::string_view::npos) {
+    if (characters.contains('+')) {
       std::u32string text;
       AppendNumbers(characters, '+', &text);
       CHECK_LE(text.size(), kMaxContractionChars);

@@ -115,7 +115,7 @@ bool BlueGreenSide::RefusesChanges(Session& session) const {
 /// Drivers recognize a server that does not accept writes by MySQL's text, so that text remains.
 SqlError BlueGreenSide::ExplainRefusal(Session& session, const SqlError& error) const {
   if (error.code() != ErrorCode::kOptionPreventsStatement ||
-      error.message().find("--read-only") == std::string::npos || !RefusesChanges(session))
+      !error.message().contains("--read-only") || !RefusesChanges(session))
     return error;
   return SqlError(
       error.code(), error.sqlstate(),

@@ -40,7 +40,7 @@ bool AlterationChangesRows(const sql::AlterItem* item) {
   const bool changes_engine =
       item->action == kOption && item->option.kind == sql::TableOptionKind::kEngine &&
       !EqualNames(item->option.text, "InnoDB");  // BLACKHOLE would discard the rows.
-  return changes_engine || std::ranges::count(kActions, item->action) != 0;
+  return changes_engine || std::ranges::contains(kActions, item->action);
 }
 
 bool DdlChangesRows(const sql::Statement& tree) {

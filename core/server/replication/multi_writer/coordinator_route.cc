@@ -123,7 +123,7 @@ bool ConcernsPeer(const sql::Statement& tree) {
                                       StatementKind::kPrepare,        StatementKind::kDeallocate,
                                       StatementKind::kSetRole,        StatementKind::kShutdown,
                                       StatementKind::kAlterSystem};
-  return std::ranges::count(kKinds, tree.kind) != 0;
+  return std::ranges::contains(kKinds, tree.kind);
 }
 
 }  // namespace

@@ -108,7 +108,7 @@ std::optional<exec::StatementResult> CoordinatorSession::Exchange(
   using Kind = forwarding::RemoteSession::Result::Kind;
   const ForwardingWait wait(session_, "Waiting for the coordinator");
   const SessionState own = statement.state = SaveSessionCopy(session_);
-  if (std::ranges::count(own.variables, kConnectionIdVariable, &SessionState::Variable::name) == 0)
+  if (!std::ranges::contains(own.variables, kConnectionIdVariable, &SessionState::Variable::name))
     statement.state.variables.push_back(
         {std::string(kConnectionIdVariable), std::to_string(own.connection_id)});
   const RemoteState before = remote_.state();

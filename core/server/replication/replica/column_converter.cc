@@ -1,5 +1,6 @@
 #include "core/server/replication/replica/column_converter.h"
 
+#include <algorithm>
 #include <bit>
 
 #include "core/engine/binlog/decode/json_column.h"
@@ -66,7 +67,7 @@ bool AcceptsSourceColumn(const binlog::SourceColumn& source, const types::DataTy
   if (IsSameSizedFamily(source.type, type))
     return conversions.non_lossy ? source.size <= LoggedSizeOf(type)
                                  : source.size == LoggedSizeOf(type);
-  if (std::ranges::count(kEqualTypes, std::pair(source.type, type.id)) == 0) return false;
+  if (!std::ranges::contains(kEqualTypes, std::pair(source.type, type.id))) return false;
   if (type.id == TypeId::kDecimal)
     return source.size == type.precision && source.scale == type.scale;
   if (type.id == TypeId::kBit) return source.size == type.length;

@@ -218,9 +218,8 @@ class AlterExamination {
       });
     // Outside strict mode, MariaDB replaces invalid bytes where MySQL truncates the value.
     using enum sql::TypeKeyword;
-    const bool becomes_text =
-        std::ranges::count(std::array{kChar, kVarChar, kTinyText, kText, kMediumText, kLongText},
-                           to.keyword) != 0;
+    const bool becomes_text = std::ranges::contains(
+        std::array{kChar, kVarChar, kTinyText, kText, kMediumText, kLongText}, to.keyword);
     return from.IsString() && (from.collation == nullptr || from.collation->IsBinary()) &&
            becomes_text && (session_.sql_mode() & types::kSqlModeStrict) == 0 &&
            HasValue(ordinal, [&charset = NewCharset(to)](const types::Value& value) {

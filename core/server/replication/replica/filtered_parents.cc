@@ -28,9 +28,9 @@ bool FilteredParents::HasFilteredParent(const catalog::TableDef& table) const {
 
 bool FilteredParents::MustSkipChecks(const catalog::TableDef& table,
                                      binlog::RowsEvent::Kind kind) const {
-  const bool is_parent = !table.referenced_by.empty() ||
-                         std::ranges::count(table.foreign_keys, table.name,
-                                            &catalog::ForeignKeyDef::parent_table) != 0;
+  const bool is_parent =
+      !table.referenced_by.empty() ||
+      std::ranges::contains(table.foreign_keys, table.name, &catalog::ForeignKeyDef::parent_table);
   return (kind == binlog::RowsEvent::Kind::kInsert || !is_parent) && HasFilteredParent(table);
 }
 

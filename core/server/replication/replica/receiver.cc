@@ -22,7 +22,7 @@ bool IsLostSourceConnection(uint16_t number) {
   // Shutdown, aborted connection, four network errors, and three kinds of KILL.
   constexpr uint16_t kServerErrors[] = {1053, 1152, 1158, 1159, 1160, 1161, 1317, 1927, 3169};
   const bool from_client_library = number >= 2000 && number < 3000;
-  return from_client_library || std::ranges::count(kServerErrors, number) != 0;
+  return from_client_library || std::ranges::contains(kServerErrors, number);
 }
 
 /// Returns the identity under which the source knows this replica. A source allows one connection

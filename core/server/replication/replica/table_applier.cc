@@ -1,5 +1,7 @@
 #include "core/server/replication/replica/table_applier.h"
 
+#include <algorithm>
+
 #include "core/engine/binlog/decode/event_reader.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/types/error/error_codes.h"
@@ -85,7 +87,7 @@ void TableApplier::MarkColumns(std::string_view bitmap, std::vector<bool>* marks
 
 void TableApplier::BeginSearch(const RowsEvent& event) {
   MarkColumns(event.before_columns, &in_before_);
-  if (std::ranges::count(in_before_, true) == 0)
+  if (!std::ranges::contains(in_before_, true))
     throw MakeError(ErrorCode::kKeyNotFound, table_->name);
   finder_.BeginEvent(in_before_);
   for (size_t row = 0; finder_.scans_table() && row < event.rows; ++row)

@@ -55,7 +55,7 @@ exec::StatementResult ShowProfile(StatementContext& context, const sql::ShowStat
   StatementProfiles& profiles = context.session.profiles();
   profiles.Cancel();
   const auto requested = [&show](std::string_view type) {
-    return std::ranges::count(show.profile_types, type) > 0;
+    return std::ranges::contains(show.profile_types, type);
   };
   std::string columns = "STATE AS Status, CAST(DURATION AS DECIMAL(9, 6)) AS Duration";
   for (const auto& [type, more] : kProfileColumns) {

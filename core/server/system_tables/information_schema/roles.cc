@@ -33,7 +33,7 @@ constexpr Column kApplicableRoles[] = {{"USER", Type::kText, 97},
 std::string_view YesOrNo(bool yes) { return yes ? "YES" : "NO"; }
 
 bool Contains(const std::vector<AccountName>& names, const AccountName& name) {
-  return std::find(names.begin(), names.end(), name) != names.end();
+  return std::ranges::contains(names, name);
 }
 
 /// Calls `visit(grantee, role, with_admin_option)` for each role that is granted to the session's

@@ -70,7 +70,7 @@ std::vector<std::string> DistinctParts(const TableDef& table, const IndexDef& in
   const auto add = [&](const IndexDef& from) {
     for (const catalog::KeyPart& part : from.parts) {
       const std::string& name = table.columns[part.column].name;
-      if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
+      if (!std::ranges::contains(names, name)) names.push_back(name);
     }
   };
   add(index);

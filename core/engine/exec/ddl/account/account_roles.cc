@@ -55,7 +55,7 @@ bool AccountEditor::IsMandatory(const AccountName& role) const {
       session_.SystemVariable("mandatory_roles", plan::VariableScope::kGlobal, &type, &arena);
   if (text.is_null()) return false;
   const auto names = ParseRoleNames(text.bytes());
-  return std::find(names.begin(), names.end(), role) != names.end();
+  return std::ranges::contains(names, role);
 }
 
 void AccountEditor::CreateRoles(const sql::CreateRoleStatement& tree) {
@@ -166,7 +166,7 @@ std::optional<std::vector<AccountName>> AccountEditor::ChosenRoles(const Account
   }
   if (choice == RoleChoice::kNone || choice == RoleChoice::kList) return named;
   for (const auto& [role, is_admin] : account.roles) {
-    if (std::ranges::count(named, role) == 0) others.push_back(role);
+    if (!std::ranges::contains(named, role)) others.push_back(role);
   }
   return others;
 }

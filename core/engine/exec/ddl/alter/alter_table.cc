@@ -125,7 +125,7 @@ bool AlterExecutor::KeepsHistogram(const ColumnDef& old) const {
            &next.columns[index.parts[0].column] == column;
   };
   return column != nullptr && SameStoredValues(old.type, column->type) &&
-         std::ranges::count(change_.redefined_columns, old.storage_id) == 0 &&
+         !std::ranges::contains(change_.redefined_columns, old.storage_id) &&
          std::ranges::none_of(next.indexes, makes_unique);
 }
 

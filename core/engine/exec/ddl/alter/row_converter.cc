@@ -220,7 +220,7 @@ std::vector<uint32_t> RowConverter::KeptGeneratedColumns() const {
   for (uint32_t c = 0; c < sources_.size(); ++c) {
     const ColumnDef& column = to_->columns[c];
     if (sources_[c].old_ordinal < 0 ||
-        (std::ranges::count(dependent, c) == 0 && !(is_replica && column.generated_stored)))
+        (!std::ranges::contains(dependent, c) && !(is_replica && column.generated_stored)))
       continue;
     const ColumnDef& old = from_->columns[sources_[c].old_ordinal];
     if (old.generated == column.generated &&

@@ -35,7 +35,7 @@ void CheckNumber(const sql::ReferenceSystemStatement& tree, std::string_view wha
 std::string AttributeText(std::string_view attribute, const std::optional<std::string_view>& given,
                           size_t length_max) {
   if (!given) return "";
-  if (given->find('\n') != std::string_view::npos)
+  if (given->contains('\n'))
     throw MakeError(ErrorCode::kWrongValue, "argument contains not-allowed LF", *given);
   if (std::any_of(given->begin(), given->end(), [](unsigned char c) { return c < ' '; }))
     throw MakeError(ErrorCode::kSrsInvalidCharacterInAttribute, attribute);

@@ -67,7 +67,7 @@ void CheckNewName(txn::CatalogView& catalog, std::string_view name) {
   constexpr size_t kNameMax = 64;
   if (name.size() > kNameMax) throw MakeError(ErrorCode::kTooLongIdent, name);
   if (name.empty()) throw MakeError(ErrorCode::kWrongTablespaceName, name);
-  if (name.find('/') != std::string_view::npos) {
+  if (name.contains('/')) {
     Fail(ErrorCode::kWrongTablespaceName, "InnoDB: A general tablespace name cannot contain '/'.");
   }
   RefuseReserved(name);
@@ -88,7 +88,7 @@ std::string FileOf(txn::CatalogView& catalog, const sql::TablespaceStatement& tr
     Fail(ErrorCode::kWrongFileName,
          fmt::format("The ADD DATAFILE filepath must end with '{}'.", ending));
   }
-  if (file.find('/') != std::string_view::npos)
+  if (file.contains('/'))
     Fail(ErrorCode::kWrongFileName, "The directory does not exist or is incorrect.");
   for (const catalog::TablespacePtr& other : catalog.ListTablespaces()) {
     if (other->file == file) throw MakeError(ErrorCode::kTablespaceDupFilename, tree.name);

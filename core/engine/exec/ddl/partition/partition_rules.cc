@@ -38,7 +38,7 @@ bool IsAllowed(const sql::Expression& node) {
     }
     case Kind::kFunctionCall: {
       const auto& call = sql::As<sql::FunctionCall>(node);
-      return std::find(std::begin(kAllowed), std::end(kAllowed), call.name) != std::end(kAllowed);
+      return std::ranges::contains(kAllowed, call.name);
     }
     default:
       return false;
@@ -135,7 +135,7 @@ void CheckPartitionColumn(const catalog::ColumnDef& column, const PartitionFunct
   } else if (!function.expression.empty()) {
     // TIMESTAMP columns and UNIX_TIMESTAMP() may only be used together. Any other combination would
     // depend on the session's time zone.
-    const bool seconds = function.expression.find("unix_timestamp(") != std::string::npos;
+    const bool seconds = function.expression.contains("unix_timestamp(");
     if (seconds != (type.id == TypeId::kTimestamp))
       throw MakeError(ErrorCode::kWrongExprInPartitionFuncError);
   }

@@ -179,7 +179,7 @@ void CheckColumnName(std::string_view name) {
 
 void CheckTableName(std::string_view name) {
   CheckNameLength(name);
-  if (name.empty() || name.back() == ' ' || name.find('\0') != std::string_view::npos) {
+  if (name.empty() || name.back() == ' ' || name.contains('\0')) {
     throw MakeError(ErrorCode::kWrongTableName, name);
   }
 }

@@ -55,7 +55,7 @@ void SetTableEncryption(SessionContext& session, std::string_view written,
 
 void InheritTableEncryption(SessionContext& session, catalog::TableDef* table) {
   if (table->temporary || table->engine != "InnoDB" ||
-      table->create_options.find(kEncryptionOptionName) != std::string::npos)
+      table->create_options.contains(kEncryptionOptionName))
     return;
   if (DatabaseEncryptsByDefault(session, *table)) SetTableEncryption(session, "Y", table);
 }

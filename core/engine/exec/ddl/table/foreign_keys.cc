@@ -240,7 +240,7 @@ void CheckOrphanedForeignKeys(SessionContext& session, const TableDef* old_table
     const bool known =
         &child == &table ||
         (old_table != nullptr &&
-         std::ranges::count(old_table->referenced_by, std::pair{child.schema, child.name}) > 0);
+         std::ranges::contains(old_table->referenced_by, std::pair{child.schema, child.name}));
     if (!known) CheckAgainstParent(session, child, key, table, Charsets::kEqual, /*is_new=*/true);
   });
 }
@@ -283,7 +283,7 @@ void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
                          existed ? CharsetRuleForExistingKeys(session) : Charsets::kEqual,
                          !existed);
     const std::pair child{new_table.schema, new_table.name};
-    if (known && std::ranges::count(parent->referenced_by, child) > 0) {
+    if (known && std::ranges::contains(parent->referenced_by, child)) {
       // The parent's definition does not change, so other sessions may still access its rows.
       session.transaction().catalog_writer().LockTableForUse(key.parent_schema, key.parent_table);
     } else {

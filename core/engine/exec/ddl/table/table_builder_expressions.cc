@@ -80,7 +80,7 @@ void TableBuilder::ResolveHiddenColumns() {
 /// one references the column.
 void TableBuilder::CheckDependentConstraints(std::string_view column, bool dropped) {
   const auto depends = [&](const catalog::CheckDef& check) {
-    return std::ranges::count(existing_checks_, check.name) > 0 &&
+    return std::ranges::contains(existing_checks_, check.name) &&
            ReferencesColumn(check.expression, column);
   };
   std::erase_if(table_.checks, [&](const catalog::CheckDef& check) {
@@ -94,7 +94,7 @@ void TableBuilder::CheckDependentConstraints(std::string_view column, bool dropp
 /// Throws if an existing default, generated column or functional key part references the column.
 void TableBuilder::CheckDependentColumns(std::string_view column) const {
   for (const ColumnDef& other : table_.columns) {
-    if (other.storage_id == 0 || std::ranges::count(redefined_, other.storage_id) > 0) continue;
+    if (other.storage_id == 0 || std::ranges::contains(redefined_, other.storage_id)) continue;
     if (other.default_expression && ReferencesColumn(*other.default_expression, column))
       throw MakeError(ErrorCode::kDependentByDefaultGeneratedValue, column, table_.name);
     if (!other.generated || !ReferencesColumn(*other.generated, column)) continue;

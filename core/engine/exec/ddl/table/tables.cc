@@ -122,7 +122,7 @@ void TruncateMergeTable(SessionContext& session, const TableDef& merge) {
   txn::Transaction& transaction = session.transaction();
   const std::vector<TablePtr> tables = txn::UnderlyingTables(transaction, merge);
   // The binary log omits the statement for a temporary table, and has it for a permanent one.
-  if (std::ranges::count(tables, !merge.temporary, &TableDef::temporary) != 0)
+  if (std::ranges::contains(tables, !merge.temporary, &TableDef::temporary))
     throw MakeError(ErrorCode::kNotSupportedYet,
                     "TRUNCATE of a MERGE table that mixes temporary and permanent tables");
   // A table can be listed twice, and has a new definition after the first time.

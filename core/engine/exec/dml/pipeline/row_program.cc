@@ -95,8 +95,8 @@ void AddGeneratedColumn(Binder& binder, uint32_t c, RowProgram* program) {
   for (size_t i = read_before; i < references.size(); i++)
     computed.inputs.push_back(references[i]->ordinal());
   const bool partitions =
-      table.columns[c].hidden && (std::ranges::count(table.partitioning.by.columns, c) > 0 ||
-                                  std::ranges::count(table.partitioning.sub_by.columns, c) > 0);
+      table.columns[c].hidden && (std::ranges::contains(table.partitioning.by.columns, c) ||
+                                  std::ranges::contains(table.partitioning.sub_by.columns, c));
   (partitions ? program->partitioning : program->generated).push_back(std::move(computed));
 }
 
@@ -291,7 +291,7 @@ void RowBuilder::SetDefaults(const std::vector<bool>& supplied, bool fill) {
     if (supplied[c] || def.generated || def.auto_increment) {
       column(c) = fill ? InitialValue(c) : Value::Null();
     } else {
-      const bool later = program_.defaults[c].reads_row || std::ranges::count(expected_, c) > 0;
+      const bool later = program_.defaults[c].reads_row || std::ranges::contains(expected_, c);
       column(c) = later ? Value::Null() : OmittedValue(c);
     }
   }
@@ -349,7 +349,7 @@ void RowBuilder::CheckNulls(bool several_rows) {
   for (uint32_t c = 0; c < program_.width(); c++) {
     if (!column(c).is_null()) continue;
     const catalog::ColumnDef& def = program_.table->columns[c];
-    if (is_new_row_ && std::ranges::count(expected_, c) > 0) {
+    if (is_new_row_ && std::ranges::contains(expected_, c)) {
       Set(c, MissingDefault(c, program_.through.get()));
     } else if (!def.type.nullable) {
       // A generated column is checked when it is computed again.
@@ -399,7 +399,7 @@ void RowBuilder::ComputeGenerated() {
   if (program_.generated.empty()) return;
   const auto is_assigned = [this](uint32_t c) -> bool { return assigned_[c]; };
   for (const RowProgram::Computed& computed : program_.generated) {
-    if (std::ranges::count(not_computed_, computed.column) != 0) continue;
+    if (std::ranges::contains(not_computed_, computed.column)) continue;
     if (is_assigned(computed.column) || std::ranges::any_of(computed.inputs, is_assigned))
       Compute(computed);
   }

@@ -72,7 +72,7 @@ void BindMatch(FunctionCall& call, BindContext&) {
     }
     matched->table = ref->table;
     const auto& known = matched->ordinals;
-    if (std::find(known.begin(), known.end(), column->ordinal()) != known.end()) continue;
+    if (std::ranges::contains(known, column->ordinal())) continue;
     matched->ordinals.push_back(column->ordinal());
     matched->arguments.push_back(i);
   }

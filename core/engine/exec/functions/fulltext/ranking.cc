@@ -21,7 +21,7 @@ struct MatchState {
   void Adjust(float by) { rank = std::clamp(rank + by, -1.0F, 1.0F); }
   void AddWords(std::span<const uint32_t> added) {
     for (const uint32_t word : added) {
-      if (std::find(words.begin(), words.end(), word) == words.end()) words.push_back(word);
+      if (!std::ranges::contains(words, word)) words.push_back(word);
     }
   }
 };

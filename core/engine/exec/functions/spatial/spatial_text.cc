@@ -24,7 +24,7 @@ AxisOrder ParseOptions(const FunctionCall& call, std::string_view options) {
   const std::string_view trimmed = types::TrimWhitespace(options);
   if (trimmed.empty()) return AxisOrder::kDefined;
   const size_t equals = trimmed.find('=');
-  if (equals == std::string_view::npos || trimmed.find(',') != std::string_view::npos)
+  if (equals == std::string_view::npos || trimmed.contains(','))
     throw MakeError(ErrorCode::kInvalidOptionKeyValuePair, trimmed, '=', call.def().name);
   const std::string key = LowerName(types::TrimWhitespace(trimmed.substr(0, equals)));
   const std::string_view value = types::TrimWhitespace(trimmed.substr(equals + 1));

@@ -78,8 +78,8 @@ bool UsesAsNumber(std::string_view function, const DataType* cast_type,
                                                   "ceiling",  "bit_count"};
   static constexpr std::string_view kComparisons[] = {
       "=", "<=>", "<>", "<", "<=", ">", ">=", "in", "between"};
-  if (std::ranges::count(kNumeric, function) > 0) return true;
-  if (std::ranges::count(kComparisons, function) > 0) {
+  if (std::ranges::contains(kNumeric, function)) return true;
+  if (std::ranges::contains(kComparisons, function)) {
     return i > 0 ? HasNumericType(args[0])
                  : std::all_of(args.begin() + 1, args.end(), HasNumericType);
   }

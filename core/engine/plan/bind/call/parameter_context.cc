@@ -20,7 +20,7 @@ std::vector<Expression*> ValueArguments(std::string_view function,
   static constexpr std::string_view kAllArguments[] = {
       "+",     "-",       "*",        "/",      "div",    "%",        "mod",   "unary minus", "abs",
       "floor", "ceiling", "coalesce", "ifnull", "nullif", "greatest", "least", "ceil"};
-  if (std::ranges::count(kAllArguments, function) > 0) return {args.begin(), args.end()};
+  if (std::ranges::contains(kAllArguments, function)) return {args.begin(), args.end()};
   if (function == "if") return {args.begin() + 1, args.end()};
   std::vector<Expression*> results;
   for (size_t i = 0; function == "case" && i < args.size(); ++i) {
@@ -118,7 +118,7 @@ void CastTemporalParameters(CallBuilder& calls, std::string_view function,
                             std::vector<Expression*>* args) {
   static constexpr std::string_view kChoices[] = {"coalesce", "ifnull",   "if",
                                                   "case",     "greatest", "least"};
-  if (std::ranges::count(kChoices, function) == 0) return;
+  if (!std::ranges::contains(kChoices, function)) return;
   const std::vector<Expression*> values = ValueArguments(function, *args);
   const std::optional<types::TypeId> context = TemporalContext(values);
   if (!context) return;

@@ -198,7 +198,7 @@ void DerivedTableBinder::BindView(const catalog::ViewPtr& view, std::string_view
         state_.position.outer_join_depth > 0 && IsModifiedView(*view, *query, alias);
   }
   const std::pair name(view->schema, view->name);
-  if (std::ranges::count(open_views_, name) > 0)
+  if (std::ranges::contains(open_views_, name))
     throw MakeError(ErrorCode::kViewRecursive, view->schema, view->name);
   open_views_.push_back(name);
   if (view->algorithm != "TEMPTABLE")

@@ -131,7 +131,7 @@ void LockingClauses::ApplyLocksOf(const sql::QueryExpression* owner, const Scope
   std::vector<const FromTable*> locked;
   const auto lock = [&](const sql::LockingClause& clause, const FromTable& table,
                         std::string_view name) {
-    if (std::ranges::count(locked, &table) > 0)
+    if (std::ranges::contains(locked, &table))
       throw MakeError(ErrorCode::kDuplicateTableLock, name);
     locked.push_back(&table);
     ApplyLock(clause, table);

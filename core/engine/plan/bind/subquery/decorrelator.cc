@@ -1,5 +1,7 @@
 #include "core/engine/plan/bind/subquery/decorrelator.h"
 
+#include <algorithm>
+
 #include "core/engine/plan/bind/subquery/correlation.h"
 #include "core/engine/plan/bind/subquery/rebind_budget.h"
 #include "core/engine/plan/bind/subquery/subquery_binder.h"
@@ -51,7 +53,7 @@ bool Decorrelator::GroupByOuterKeys(QueryBlock* block, BoundQuery* query) {
     block->group_by.push_back(inner);
   }
   for (const OuterReference& reference : query->outer_references) {
-    if (std::find(moved.begin(), moved.end(), reference.column) == moved.end()) return false;
+    if (!std::ranges::contains(moved, reference.column)) return false;
   }
   if (moved.empty()) return false;
   // The outer sides are now evaluated in the outer query rather than in the subquery.

@@ -28,7 +28,7 @@ bool IsIndexedColumn(const Expression* expression, const QueryBlock* block) {
   const TableRef* table = column == nullptr ? nullptr : column->table();
   if (table == nullptr || table->block != block || table->kind != TableKind::kBase) return false;
   return std::ranges::any_of(table->table->indexes, [&](const catalog::IndexDef& index) {
-    return std::ranges::count(index.parts, column->ordinal(), &catalog::KeyPart::column) > 0;
+    return std::ranges::contains(index.parts, column->ordinal(), &catalog::KeyPart::column);
   });
 }
 

@@ -147,7 +147,7 @@ class PathBuilder {
   /// Adds `part` to the path if it has usable sargs. Returns false if no further part can be used.
   bool Take(const catalog::KeyPart& part) {
     const auto& taken = choice_.path.parts;
-    if (std::ranges::count(taken, part.column, &KeyPartAccess::column) > 0) return false;
+    if (std::ranges::contains(taken, part.column, &KeyPartAccess::column)) return false;
     const Sarg* equality = nullptr;
     std::vector<const Sarg*> others;
     const auto consider = [&](const Sarg& sarg) {
@@ -282,13 +282,13 @@ std::optional<AccessChoice> WithAlternatives(const AccessRequest& request,
   for (const Disjunction::Branch& branch : disjunction.branches) {
     const AccessRequest of_branch = request.ForBranch(disjunction, branch);
     AccessChoice own = PathBuilder(of_branch, wide.path.index, dependent).Build();
-    if (std::ranges::count(own.used_conjuncts, disjunction.conjunct) == 0) return std::nullopt;
+    if (!std::ranges::contains(own.used_conjuncts, disjunction.conjunct)) return std::nullopt;
     rows += own.rows;
     ranges += own.ranges;
     most_parts = std::max(most_parts, own.path.parts.size());
     narrow.depends_on_tables |= own.depends_on_tables;
     std::erase_if(narrow.exact_conjuncts,
-                  [&](size_t c) { return std::ranges::count(own.exact_conjuncts, c) == 0; });
+                  [&](size_t c) { return !std::ranges::contains(own.exact_conjuncts, c); });
     narrow.path.alternatives.push_back(std::move(own.path.parts));
   }
   const bool pairs_values = std::ranges::count(wide.used_conjuncts, disjunction.conjunct) > 1;
@@ -347,7 +347,7 @@ AccessRequest AccessRequest::ForBranch(const Disjunction& disjunction,
 
 bool IsIndexed(const catalog::TableDef& table, uint32_t column) {
   return std::ranges::any_of(table.indexes, [&](const catalog::IndexDef& index) {
-    return std::ranges::count(index.parts, column, &catalog::KeyPart::column) > 0;
+    return std::ranges::contains(index.parts, column, &catalog::KeyPart::column);
   });
 }
 

@@ -163,7 +163,7 @@ bool RequiresMbrIntersection(std::string_view name) {
       "mbrcontains", "mbrcoveredby",  "mbrcovers",   "mbrequals",   "mbrintersects",
       "mbroverlaps", "mbrtouches",    "mbrwithin",   "st_contains", "st_crosses",
       "st_equals",   "st_intersects", "st_overlaps", "st_touches",  "st_within"};
-  return std::find(std::begin(kNames), std::end(kNames), name) != std::end(kNames);
+  return std::ranges::contains(kNames, name);
 }
 
 class SargExtractor {

@@ -19,7 +19,7 @@ constexpr std::string_view kMonotonicFunctions[] = {"year", "to_days", "to_secon
 
 template <size_t count>
 bool Contains(const std::string_view (&names)[count], std::string_view name) {
-  return std::find(std::begin(names), std::end(names), name) != std::end(names);
+  return std::ranges::contains(names, name);
 }
 
 FunctionCall* ComparisonOf(Expression* condition) {
@@ -92,7 +92,7 @@ class HiddenColumn {
   void Replace(const Expression* written, const std::vector<Expression*>& conditions,
                const JoinNest& nest) {
     for (const JoinNest::Outer& outer : nest.outer_joins) Replace(written, outer.on, *outer.inner);
-    if (std::ranges::count(nest.tables, table_) == 0) return;
+    if (!std::ranges::contains(nest.tables, table_)) return;
     for (Expression* condition : conditions) ReplaceIn(written, condition);
   }
 

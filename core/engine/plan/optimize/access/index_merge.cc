@@ -28,7 +28,7 @@ std::optional<AccessChoice> UnionOf(const AccessRequest& request, const Disjunct
     auto match = AccessByMatch(*request.table, branch.conditions, request.table_rows);
     paths.push_back(match ? *std::move(match)
                           : ChooseAccess(request.ForBranch(disjunction, branch), dependent));
-    if (!match && std::ranges::count(paths.back().used_conjuncts, disjunction.conjunct) == 0)
+    if (!match && !std::ranges::contains(paths.back().used_conjuncts, disjunction.conjunct))
       return std::nullopt;
   }
   // The ranges of one index are read in order, and without a search for duplicates.
@@ -36,8 +36,8 @@ std::optional<AccessChoice> UnionOf(const AccessRequest& request, const Disjunct
     return other.path.ReadsRanges() && other.path.index == paths[0].path.index;
   };
   if (std::ranges::all_of(paths, is_first_index) &&
-      std::ranges::count(AccessThrough(request, paths[0].path.index, dependent).used_conjuncts,
-                         disjunction.conjunct) > 0)
+      std::ranges::contains(AccessThrough(request, paths[0].path.index, dependent).used_conjuncts,
+                            disjunction.conjunct))
     return std::nullopt;
   AccessChoice merge{.used_conjuncts = {disjunction.conjunct}, .rows = 0, .cost = 0};
   const double factor =

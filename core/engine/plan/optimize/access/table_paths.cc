@@ -161,7 +161,7 @@ void TablePaths::CountRanges() {
 
 bool TablePaths::HasRangesBesides(const AccessChoice& chosen) const {
   const auto is_unused = [&](size_t conjunct) {
-    return std::ranges::count(chosen.used_conjuncts, conjunct) == 0;
+    return !std::ranges::contains(chosen.used_conjuncts, conjunct);
   };
   return std::ranges::any_of(counted_, [&](const CountedPath& path) {
     return std::ranges::any_of(path.choice.used_conjuncts, is_unused);
