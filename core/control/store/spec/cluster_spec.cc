@@ -134,7 +134,7 @@ std::string NameOfEntry(const SpecValue& entry) {
   return "";
 }
 
-const SpecValue& MemberOf(const SpecValue& parent, const std::string& name) {
+const SpecValue& MemberOf(const SpecValue& parent, std::string_view name) {
   static const SpecValue kAbsent;
   if (!parent.is_array()) return parent.contains(name) ? parent[name] : kAbsent;
   for (const SpecValue& entry : parent)

@@ -55,7 +55,7 @@ inline void from_json(const SpecValue& json, ClusterSpec& spec) {
 /// Returns the `id` or `name` of an entry of a list, or an empty string if it has neither.
 std::string NameOfEntry(const SpecValue& entry);
 /// Returns the member of a mapping or the entry of a list with this name, or a null value.
-const SpecValue& MemberOf(const SpecValue& parent, const std::string& name);
+const SpecValue& MemberOf(const SpecValue& parent, std::string_view name);
 
 /// Converts the text of a configuration, which must have been validated, and expands its aliases.
 SpecValue DocumentOf(const Config& config);

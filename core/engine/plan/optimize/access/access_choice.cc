@@ -176,7 +176,7 @@ class PathBuilder {
     // After a prefix of a column, bounds are always inclusive, so intervals could overlap.
     if (std::ranges::any_of(taken, &KeyPartAccess::prefix_length)) return false;
     // Different conditions may match different elements of an array, so they cannot be intersected.
-    if (is_array && !others.empty()) others.resize(1);
+    if (is_array && others.size() > 1) others.resize(1);
     return !others.empty() && TakeIntervals(part, others);
   }
 
