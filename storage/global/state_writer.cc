@@ -27,8 +27,8 @@ class StateWriter::CancelableLoop final : public TaskLoop {
   std::unique_ptr<OneShot> MakeOneShot(std::function<void()> callback) override {
     return loop_.MakeOneShot(std::move(callback));
   }
-  void Post(std::function<void()> function) override {
-    loop_.Post([function = std::move(function), alive = std::weak_ptr(alive_)] {
+  void Post(std::move_only_function<void()> function) override {
+    loop_.Post([function = std::move(function), alive = std::weak_ptr(alive_)]() mutable {
       if (!alive.expired()) function();
     });
   }

@@ -309,17 +309,19 @@ void SimNetwork::FinishConnect(const std::string& address, const OnConnect& on_c
   wires_.pipes_.push_back(pipe);
   // The callbacks own the ends until they hand them over. If a process dies first, its end is
   // closed.
-  auto accepted =
-      std::make_shared<std::unique_ptr<Connection>>(std::make_unique<SimConnection>(pipe, 1));
-  world.Schedule(&server, 1, [address, accepted, wires = &wires_, process = &server] {
-    const auto listener = wires->listeners_.find(address);
-    if (listener == wires->listeners_.end() || listener->second->process != process) return;
-    listener->second->on_accept(std::move(*accepted));
-  });
-  auto connected =
-      std::make_shared<std::unique_ptr<Connection>>(std::make_unique<SimConnection>(pipe, 0));
+  auto accepted = std::make_unique<SimConnection>(pipe, 1);
+  world.Schedule(
+      &server, 1,
+      [address, accepted = std::move(accepted), wires = &wires_, process = &server]() mutable {
+        const auto listener = wires->listeners_.find(address);
+        if (listener == wires->listeners_.end() || listener->second->process != process) return;
+        listener->second->on_accept(std::move(accepted));
+      });
+  auto connected = std::make_unique<SimConnection>(pipe, 0);
   world.Schedule(&process_, wires_.Latency(),
-                 [on_connect, connected] { on_connect(std::move(*connected)); });
+                 [on_connect, connected = std::move(connected)]() mutable {
+                   on_connect(std::move(connected));
+                 });
 }
 
 }  // namespace sixfold::sim

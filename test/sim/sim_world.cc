@@ -103,7 +103,7 @@ class SimLoop final : public TaskLoop {
   std::unique_ptr<OneShot> MakeOneShot(std::function<void()> callback) override {
     return std::make_unique<SimOneShot>(*this, std::move(callback));
   }
-  void Post(std::function<void()> function) override {
+  void Post(std::move_only_function<void()> function) override {
     process_.world().Schedule(&process_, 1, std::move(function), true);
   }
 
@@ -129,7 +129,7 @@ SimProcess::~SimProcess() {
 
 void SimProcess::Resume() {
   paused_ = false;
-  std::deque<std::function<void()>> deferred;
+  std::deque<std::move_only_function<void()>> deferred;
   deferred.swap(deferred_);
   for (auto& callback : deferred) world_.Schedule(this, 1, std::move(callback), true);
 }
@@ -141,7 +141,7 @@ void SimProcess::Crash() {
 }
 
 SimWorld::Key SimWorld::Schedule(SimProcess* process, uint64_t delay_ns,
-                                 std::function<void()> callback, bool in_order) {
+                                 std::move_only_function<void()> callback, bool in_order) {
   const Key key(now_ns_ + delay_ns, in_order ? 0 : random_.Next64(), ++numbers_);
   events_.emplace(key, Event{process, std::move(callback)});
   return key;

@@ -77,7 +77,7 @@ class SimProcess {
   SeededRandom random_;
   std::unique_ptr<TaskLoop> loop_;
   std::unique_ptr<Clock> clock_;
-  std::deque<std::function<void()>> deferred_;  // The events that came due during a pause.
+  std::deque<std::move_only_function<void()>> deferred_;  // The events due during a pause.
 };
 
 /// Owns simulated time, the event queue and the trace of one history.
@@ -101,7 +101,7 @@ class SimWorld {
   /// Schedules the callback to run in `process` after `delay_ns`. If `process` is null, the event
   /// belongs to the world and survives every crash. Events with `in_order` that fall on the same
   /// instant run in the order in which they were scheduled.
-  Key Schedule(SimProcess* process, uint64_t delay_ns, std::function<void()> callback,
+  Key Schedule(SimProcess* process, uint64_t delay_ns, std::move_only_function<void()> callback,
                bool in_order = false);
   void Cancel(const Key& key) { events_.erase(key); }
   /// Discards all pending events of the process.
@@ -126,7 +126,7 @@ class SimWorld {
  private:
   struct Event {
     SimProcess* process;
-    std::function<void()> callback;
+    std::move_only_function<void()> callback;
   };
   void RunOne(Event event);
   void ReapCrashed();

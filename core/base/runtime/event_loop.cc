@@ -18,7 +18,7 @@ struct EventLoop::Posted {
   UniqueFd wakeup{eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)};
   Watch watch;
   Mutex mutex;
-  std::vector<std::function<void()>> functions ABSL_GUARDED_BY(mutex);
+  std::vector<std::move_only_function<void()>> functions ABSL_GUARDED_BY(mutex);
 };
 
 namespace {
@@ -74,7 +74,7 @@ EventLoop::EventLoop() : posted_(std::make_unique<Posted>()) {
   posted_->watch = WatchFd(posted_->wakeup.get(), kRead, [this](unsigned) {
     uint64_t count;
     (void)!read(posted_->wakeup.get(), &count, sizeof(count));
-    std::vector<std::function<void()>> functions;
+    std::vector<std::move_only_function<void()>> functions;
     {
       MutexLock lock(posted_->mutex);
       functions.swap(posted_->functions);
@@ -117,7 +117,7 @@ std::unique_ptr<TaskLoop::OneShot> EventLoop::MakeOneShot(std::function<void()> 
   return std::make_unique<PreciseTimer>(*this, std::move(callback));
 }
 
-void EventLoop::Post(std::function<void()> function) {
+void EventLoop::Post(std::move_only_function<void()> function) {
   bool first;
   {
     MutexLock lock(posted_->mutex);

@@ -39,7 +39,7 @@ class EventLoop final : public TaskLoop {
   /// Calls `callback` from the loop whenever the process receives the signal.
   [[nodiscard]] Watch OnSignal(int signal_number, std::function<void()> callback);
 
-  void Post(std::function<void()> function) override;
+  void Post(std::move_only_function<void()> function) override;
   /// Runs the loop until Stop() is called.
   void Run();
   /// Waits for events and runs one round of callbacks. It is meant for callers that do other work

@@ -53,7 +53,7 @@ class TaskLoop {
   virtual std::unique_ptr<OneShot> MakeOneShot(std::function<void()> callback) = 0;
   /// Queues `function` to run on the loop's thread. Functions run in the order in which they were
   /// posted. Thread-safe.
-  virtual void Post(std::function<void()> function) = 0;
+  virtual void Post(std::move_only_function<void()> function) = 0;
 };
 
 }  // namespace sixfold

@@ -156,10 +156,8 @@ void HandoffPort::FinishIncomingHandoff(PendingAnswer answer, bool sent) {
 // ---- Outgoing clients ----
 
 void HandoffPort::ReturnToProxy(Connection& connection, UniqueFd session) {
-  // A posted function must be copyable, hence the shared_ptr.
-  auto file = std::make_shared<UniqueFd>(std::move(session));
-  loop_.Post([this, &connection, file = std::move(file)] {
-    outgoing_.push_back({&connection, std::move(*file)});
+  loop_.Post([this, &connection, session = std::move(session)]() mutable {
+    outgoing_.push_back({&connection, std::move(session)});
     OfferOutgoingClients();
   });
 }

@@ -124,11 +124,11 @@ void ClientAcceptor::Adopt(UniqueFd socket, ClientOrigin origin) {
 void ClientAcceptor::AdoptSession(UniqueFd socket, ClientOrigin origin, SessionState state,
                                   std::function<void(Connection&, topology::HandoffVerdict)> done) {
   Connection& connection = AddConnection(std::move(socket), std::move(origin), state.connection_id);
-  // A posted function must be copyable, hence the shared_ptr.
-  auto whole = std::make_shared<SessionState>(std::move(state));
-  connection.slot().events().Post([&connection, whole, done = std::move(done)] {
-    connection.Resume(std::make_unique<SessionState>(std::move(*whole)), done);
-  });
+  auto owned = std::make_unique<SessionState>(std::move(state));
+  connection.slot().events().Post(
+      [&connection, owned = std::move(owned), done = std::move(done)]() mutable {
+        connection.Resume(std::move(owned), done);
+      });
 }
 
 Connection& ClientAcceptor::AddConnection(UniqueFd socket, ClientOrigin origin,
