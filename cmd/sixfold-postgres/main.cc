@@ -45,19 +45,19 @@ int Run(const instance::CommandLine& options) {
 }  // namespace sixfold::postgres
 
 int main(int argc, char** argv) {
-  using namespace sixfold::postgres;
+  namespace postgres = sixfold::postgres;
   sixfold::UsePrivateUmask();
-  if (argc > 3 && argv[1] == std::string_view(kSandboxOption))
-    std::_Exit(RunSandbox(argv[2], argv + 3, EmbeddedHandoffLibrary()));
+  if (argc > 3 && argv[1] == std::string_view(postgres::kSandboxOption))
+    std::_Exit(postgres::RunSandbox(argv[2], argv + 3, postgres::EmbeddedHandoffLibrary()));
   CLI::App app{"Run one PostgreSQL instance of a Sixfold cluster. Normally started by sixfoldd."};
   sixfold::instance::CommandLine options(app);
   uint32_t version = 0;
   app.add_option("--engine-version", version,
                  "Major version for these two options (default: the newest installed one)");
   CLI11_PARSE(app, argc, argv);
-  if (*options.describe_parameters) return DescribeParametersJob(version);
-  if (*options.check_parameters) return CheckParametersJob(version, options.parameters);
+  if (*options.describe_parameters) return postgres::DescribeParametersJob(version);
+  if (*options.check_parameters) return postgres::CheckParametersJob(version, options.parameters);
   if (options.config_path.empty()) return app.exit(CLI::RequiredError("--config"));
   if (options.instance_id.empty()) return app.exit(CLI::RequiredError("--instance"));
-  return Run(options);
+  return postgres::Run(options);
 }

@@ -159,7 +159,7 @@ void ControlRequests::RunInBackground(const Reply& reply,
 }
 
 void ControlRequests::RunStatements(const Reply& reply, Statements statements) {
-  RunInBackground(reply, [this, statements]() -> StatusOr<std::string> {
+  RunInBackground(reply, [this, statements = std::move(statements)]() -> StatusOr<std::string> {
     ASSIGN_OR_RETURN(AdminSession session, parts_.instance.OpenSession(kAdminStatementTimeoutMs));
     return statements(session);
   });

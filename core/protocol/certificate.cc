@@ -141,7 +141,7 @@ StatusOr<Certificate> Certificate::IssueForPublicKey(const CertificateRequest& r
 }
 
 StatusOr<Certificate> Certificate::Extend(int64_t expires_s, const Signer& signer) const {
-  const Certificate extended(X509_dup(get()));
+  Certificate extended(X509_dup(get()));
   ASN1_TIME_set(X509_getm_notAfter(extended.get()), expires_s);
   if (ClearingErrors(X509_sign(extended.get(), signer.key.get(), EVP_sha256())) == 0)
     return Internal("cannot extend the certificate {}", subject());

@@ -35,7 +35,7 @@ StatusOr<std::string> InstanceAddress(const ClusterConfig& cluster, const Json& 
   }
   for (const Json& instance : status.at("instances")) {
     if (instance.at("id") != id) continue;
-    const std::string address = instance.at("address");
+    std::string address = instance.at("address");
     if (instance.at("state") == "paused")
       return FailedPrecondition("cluster {} is paused. Connect to an endpoint to resume it",
                                 cluster.id);

@@ -23,7 +23,7 @@ std::string StandbyOf(const Json& deployment) {
 
 std::string StandbyReplicationText(const Json& deployment) {
   const Json& replication = deployment.at("replication");
-  const std::string state = replication.at("state");
+  std::string state = replication.at("state");
   if (replication.at("lag_s").is_null()) return state;
   return fmt::format("{}, {} s behind", state, replication.at("lag_s").get<uint64_t>());
 }

@@ -84,8 +84,8 @@ bool ReusesMounts(const ClusterConfig& former, const ClusterConfig& successor) {
 
 StatusOr<std::string> MoveClusterAside(const ClusterConfig& former,
                                        const ClusterConfig& successor) {
-  const std::string target = fmt::format("{}/{}{}", former.data_dir, kFormerClusterPrefix,
-                                         SystemClock().WallMicros() / 1'000'000);
+  std::string target = fmt::format("{}/{}{}", former.data_dir, kFormerClusterPrefix,
+                                   SystemClock().WallMicros() / 1'000'000);
   std::vector<std::string> kept = encryption::LocalMounts(successor);
   if (ReusesMounts(former, successor))
     for (const std::string& mount : kept)

@@ -26,8 +26,7 @@ namespace {
 std::string DiskHolding(const std::string& path) {
   struct stat info {};
   if (::stat(path.c_str(), &info) != 0) return path;
-  const std::string device =
-      fmt::format("/sys/dev/block/{}:{}", major(info.st_dev), minor(info.st_dev));
+  std::string device = fmt::format("/sys/dev/block/{}:{}", major(info.st_dev), minor(info.st_dev));
   if (!PathExists(device + "/partition").value_or(false)) return device;
   return ReadTextFile(device + "/../dev").value_or(device);
 }

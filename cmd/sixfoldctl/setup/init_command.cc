@@ -38,7 +38,7 @@ std::string AskForBackupLocation(std::string_view fallback = "none") {
 
 StatusOr<SpecValue> ReadEntryPatch(const std::string& path) try {
   ASSIGN_OR_RETURN(const std::string text, ReadTextFile(path));
-  const SpecValue patch = DocumentOf({.text = text});
+  SpecValue patch = DocumentOf({.text = text});
   if (patch.is_object() && !patch.contains("clusters")) return patch;
   return InvalidArgument("{}: expected keys of a cluster, such as `aws` or `parameters`", path);
 } catch (const YAML::Exception& error) {

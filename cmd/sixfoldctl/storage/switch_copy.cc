@@ -16,8 +16,7 @@ constexpr uint64_t kSwitchTimeoutMs = 60'000;
 
 StatusOr<std::string> CallThroughApi(const ClusterConfig& cluster, const AzConfig& az,
                                      const std::string& request) {
-  const auto reply =
-      SendApiRequest(cluster, "POST", "/v1/storage/" + az.name, request, kSwitchTimeoutMs);
+  auto reply = SendApiRequest(cluster, "POST", "/v1/storage/" + az.name, request, kSwitchTimeoutMs);
   if (reply.status().code() == StatusCode::kUnavailable)
     return Unavailable("{}. sixfoldd checks the write quorum; --force detaches without that check",
                        MessageOf(reply.status()));

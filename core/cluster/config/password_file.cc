@@ -35,7 +35,7 @@ StatusOr<std::string> ReadPasswordFile(const std::string& path) {
 }
 
 StatusOr<std::string> CreatePasswordFile(const std::string& path, Random& random) {
-  const std::string password = MakePassword(random);
+  std::string password = MakePassword(random);
   const UniqueFd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
   if (!file.valid()) return ErrnoStatus(errno, "create " + path);
   const std::string line = password + "\n";

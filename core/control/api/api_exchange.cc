@@ -55,7 +55,7 @@ ResultCallback<ChangeSummary> ChangeReply(const Exchange& call) {
 }
 
 StatusCallback StatusReply(const Exchange& call, OrderedJson members) {
-  return [reply = call.reply, members](const Status& status) {
+  return [reply = call.reply, members = std::move(members)](const Status& status) {
     status.ok() ? SendOk(reply, members) : SendError(reply, status);
   };
 }

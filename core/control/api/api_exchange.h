@@ -57,7 +57,7 @@ void SendOk(const ApiReply& reply, const OrderedJson& members = OrderedJson::obj
 /// Returns a callback that takes a StatusOr. It sends the error, or the members that `render` makes
 /// of the value.
 auto RenderedReply(const Exchange& call, auto render) {
-  return [reply = call.reply, render](const auto& result) {
+  return [reply = call.reply, render = std::move(render)](const auto& result) {
     result.ok() ? SendOk(reply, render(*result)) : SendError(reply, result.status());
   };
 }

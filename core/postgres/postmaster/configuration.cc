@@ -61,7 +61,7 @@ StatusOr<Configuration::Run> Configuration::BeginRun(bool overrides_all) {
   run_ = Run{resources_};
   run_->command_line = overrides_all ? Merged() : Select(/*in_file=*/false);
   run_->command_line.erase(kForceSslParameter);  // It only changes pg_hba.conf.
-  const Run run = *run_;
+  Run run = *run_;
   lock.Unlock();
   RETURN_IF_ERROR(WriteFiles());
   RETURN_IF_ERROR(directory_.WriteConfigFile(kIdentFile, ""));

@@ -20,7 +20,7 @@ StatusOr<std::string> EnsureReplicationPassword(storage::VolumeReader& reader, c
   constexpr size_t kPasswordBytes = 24;
   auto existing = ReadReplicationPassword(reader, volume);
   if (!absl::IsNotFound(existing.status())) return existing;
-  const std::string password = ToHex(SystemRandom().Bytes(kPasswordBytes));
+  std::string password = ToHex(SystemRandom().Bytes(kPasswordBytes));
   files.PutRow(storage::kReplicationPasswordKey, volume.ToString() + " " + password);
   return password;
 }

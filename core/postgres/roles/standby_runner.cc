@@ -31,7 +31,7 @@ int64_t StandbyRunner::RunOnce() {
     return kAwaitWriterUs;
   StatusOr<Launch> launch = prepare_();
   std::optional<Standby> standby;
-  if (launch.ok()) standby.emplace(parts_, *std::move(launch));
+  if (launch.ok()) standby.emplace(parts_, std::move(*launch));
   const Status end = standby && Register(&*standby) ? standby->Run() : launch.status();
   is_first_start_ = false;
   parts_.status.overlay_bytes = 0;

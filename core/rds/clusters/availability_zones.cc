@@ -72,8 +72,8 @@ void AvailabilityZones::ParseForNewInstance(const Parameters& parameters, Json* 
 }
 
 std::string AvailabilityZones::NameOf(const Json& instance) const {
-  const std::string az = instance.at("az");
-  const std::string requested = StoredParameters(instance).Text("AvailabilityZone", "");
+  std::string az = instance.at("az");
+  std::string requested = StoredParameters(instance).Text("AvailabilityZone", "");
   const std::optional<size_t> index = FindIndex(az);
   if (!index) return az;
   // The native API may have moved the instance since it was created.

@@ -139,7 +139,7 @@ class UpgradeCheck {
       }
     } catch (const SqlError& error) {
       // Any error of the parser is a finding.
-      const std::string message(error.message());
+      const std::string& message = error.message();
       const size_t place = message.find(" near '");
       findings_.errors.push_back(
           fmt::format("{} has a removed statement or a reserved word without quotes{}; {}", object,

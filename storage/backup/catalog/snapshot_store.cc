@@ -75,7 +75,7 @@ StatusOr<SnapshotListing> ListSnapshots(ObjectStore& store, const std::string& p
 StatusOr<std::optional<Snapshot>> FindRepeatedSnapshot(ObjectStore& store, const std::string& name,
                                                        const std::string& token) {
   RETURN_IF_ERROR(CheckSnapshotName(name));
-  ASSIGN_OR_RETURN(const auto existing, LoadSnapshotIfPresent(store, kSnapshotsPrefix + name));
+  ASSIGN_OR_RETURN(auto existing, LoadSnapshotIfPresent(store, kSnapshotsPrefix + name));
   if (existing && (token.empty() || existing->token != token)) return SnapshotExists(store, name);
   return existing;
 }

@@ -123,7 +123,7 @@ StatusOr<std::optional<std::string>> EncryptedStore::KeyForWriting(const std::st
   if (use_ == StoreUse::kEncryptedVolume && !IsSnapshotOrHold(name)) {
     RETURN_IF_ERROR(keys_.FindOrCreate(volume).status());
   } else {
-    ASSIGN_OR_RETURN(const auto key, KeyOf(volume));
+    ASSIGN_OR_RETURN(auto key, KeyOf(volume));
     if (!key) return key;
   }
   // A head or a snapshot promises that a restore is possible, which needs the stored key.

@@ -39,7 +39,7 @@ bool IsWrittenByOwnHost(const JobContext& job) {
 }  // namespace
 
 StatusOr<Json> ClaimJob(const JobContext& job) {
-  const Json result{{"url", job.store.url()}};
+  Json result{{"url", job.store.url()}};
   const Status owned = job.ownership.CheckOwner();
   if (owned.ok()) return result;
   if (!job.ownership.refused()) return owned;

@@ -158,7 +158,7 @@ std::string DerivedHeadWarning(const ObjectStore& store, const Head& head) {
 }
 
 StatusOr<std::string> LoadSpec(ObjectStore& store, const std::string& name) {
-  const StatusOr<std::string> stored = store.Get(name);
+  StatusOr<std::string> stored = store.Get(name);
   if (stored.ok()) return UnsealObject(name, *stored);
   if (!absl::IsNotFound(stored.status())) return stored;
   return NotFound(

@@ -239,7 +239,7 @@ StatusOr<RecoveryPoint> RestorePlanner::FindPoint() {
 }
 
 StatusOr<messages::BackupEncryption> RestorePlanner::PlanEncryption(const RecoveryPoint& point) {
-  ASSIGN_OR_RETURN(const auto backup, DescribeEncryption(job_.store, point.timeline));
+  ASSIGN_OR_RETURN(auto backup, DescribeEncryption(job_.store, point.timeline));
   if (backup.encrypted || !job_.cluster.encryption.enabled()) return backup;
   if (live_) {
     return FailedPrecondition(

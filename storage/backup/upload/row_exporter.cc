@@ -22,7 +22,7 @@ constexpr uint64_t kPauseFactorDuringWrites = 4;
 /// Returns the manifest of `head` with only those chunks marked reusable whose objects are intact,
 /// or a manifest without rows if there is none.
 StatusOr<ExportManifest> LoadReusableChunks(ObjectStore& store, const Head& head) {
-  const ExportManifest nothing{.chunks = {{}}};
+  ExportManifest nothing{.chunks = {{}}};
   if (head.last_manifest.empty()) return nothing;
   ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store, head.timeline));
   StatusOr<ExportManifest> manifest = index.LoadManifest(head.last_manifest);

@@ -23,7 +23,7 @@ StatusOr<ScalingMetric> ParseMetric(const YamlReader& yaml, const YamlReader::Lo
 StatusOr<std::string> ParseSizeClass(const YamlReader& yaml, const YamlReader::Location& parent) {
   const auto size = yaml.Key(parent, "class");
   if (!size.node.IsDefined()) return std::string();
-  const std::string name = size.node.IsScalar() ? size.node.Scalar() : "";
+  std::string name = size.node.IsScalar() ? size.node.Scalar() : "";
   if (name == kServerlessClass || FindSizeClass(name) != nullptr) return name;
   return yaml.Expected(size,
                        "db.serverless, or a class from db.t3.small to db.t3.large or from "

@@ -70,7 +70,7 @@ std::string YamlReader::AbsolutePath(const std::string& path) const {
 
 StatusOr<std::string> YamlReader::Id(const Location& parent, const char* key,
                                      std::string_view what) const {
-  ASSIGN_OR_RETURN(const std::string text, Text(parent, key, what));
+  ASSIGN_OR_RETURN(std::string text, Text(parent, key, what));
   bool good = text.size() <= kMaxIdLength && std::isalpha(static_cast<unsigned char>(text[0]));
   for (const unsigned char c : text) good = good && (std::isalnum(c) || c == '-' || c == '_');
   if (good) return text;

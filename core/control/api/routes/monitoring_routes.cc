@@ -90,10 +90,11 @@ void ShowMetrics(Exchange& call) {
   MetricsText own(call.cluster_id);
   AddMetrics(call.cluster->upgrade.Describe(), &own);
   AddMetrics(call.cluster->publisher.Describe(), &own);
-  CollectMetrics(
-      call.deployment.clusters.loop(), call.cluster->calls, call.cluster->storage.monitor(),
-      call.cluster->view, call.cluster->monitoring,
-      [reply = call.reply, rest = own.text() + shared](auto text) { reply(200, text + rest); });
+  CollectMetrics(call.deployment.clusters.loop(), call.cluster->calls,
+                 call.cluster->storage.monitor(), call.cluster->view, call.cluster->monitoring,
+                 [reply = call.reply, rest = own.text() + shared](const auto& text) {
+                   reply(200, text + rest);
+                 });
 }
 
 /// Returns a query for the requested period: by the second, or else by whole minutes.

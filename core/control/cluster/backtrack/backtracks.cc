@@ -43,10 +43,11 @@ Call SendBacktrackRequest(EventLoop& loop, const InstanceList& instances,
                           const std::string& instance_id, const std::string& request,
                           Call::Done done) {
   Instance* const instance = instances.Find(instance_id);
-  if (instance == nullptr) return Call::Expiring(loop, 0, NoWriterError(), done);
-  return instance->SendRequest(request, kBacktrackRequestTimeoutMs, [=](const auto& reply) {
-    done(CheckInstanceReply(instance_id, reply));
-  });
+  if (instance == nullptr) return Call::Expiring(loop, 0, NoWriterError(), std::move(done));
+  return instance->SendRequest(request, kBacktrackRequestTimeoutMs,
+                               [=, done = std::move(done)](const auto& reply) {
+                                 done(CheckInstanceReply(instance_id, reply));
+                               });
 }
 
 Backtracks::Backtracks(const Dependencies& dependencies) : parts_(dependencies) {

@@ -76,7 +76,7 @@ void Reconfigurer::CheckInInstances(const ClusterConfig& wanted, ConfigChange ch
   const auto parameters =
       ChangesToValidate(change.parameters, resources_, supervisor_.instances(), config_, wanted);
   if (!parameters.ok()) return done(parameters.status());
-  engine_upgrade_.Check(wanted, [=, this](const StatusOr<std::vector<std::string>>& warnings) {
+  engine_upgrade_.Check(wanted, [=, this, change = std::move(change)](const auto& warnings) {
     if (!warnings.ok()) return done(warnings.status());
     parameters_.Check(*parameters,
                       [done, warnings, described = change](const auto& findings) mutable {

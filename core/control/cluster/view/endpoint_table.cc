@@ -44,7 +44,7 @@ std::string SixfoldctlWords(const Config& file, const std::string& cluster) {
   if (file.path == kInstalledConfig) return "sixfoldctl" + selection;
   std::error_code error;
   const fs::path sibling = OwnProgramDirectory() + "/sixfoldctl";
-  const std::string words = fmt::format(
+  std::string words = fmt::format(
       "{} --config {}{}", fs::exists(sibling, error) ? ShellQuote(sibling.string()) : "sixfoldctl",
       ShellQuote(file.path), selection);
   // A relative data_dir leads to the API socket only from the working directory of sixfoldd.

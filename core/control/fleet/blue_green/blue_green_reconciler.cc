@@ -79,7 +79,8 @@ void BlueGreenReconciler::Wait(std::string_view obstacle) {
 void BlueGreenReconciler::Send(const BlueGreenMember& member,
                                const messages::BlueGreenCommand& command, Next next) {
   parts_.clusters.Send(
-      member, command, round_->Guard([this, volume = member.volume, next](const Reply& reply) {
+      member, command,
+      round_->Guard([this, volume = member.volume, next = std::move(next)](const Reply& reply) {
         replies_.insert_or_assign(volume, std::pair(parts_.clock.MonotonicMillis(), reply));
         next(reply);
       }));

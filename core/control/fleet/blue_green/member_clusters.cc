@@ -69,7 +69,7 @@ void MemberClusters::SendToWriter(const BlueGreenMember& member, const std::stri
     return done(Unavailable(
         "cluster {} is not running; see `sixfoldctl cluster list`, and start it if it is stopped",
         id));
-  const auto answered = [id, done](const StatusOr<std::string>& reply) {
+  const auto answered = [id, done = std::move(done)](const StatusOr<std::string>& reply) {
     reply.ok() ? done(reply) : done(WithContext(reply.status(), "cluster " + id));
   };
   cluster->pause().WhenRunning("a blue/green deployment", [=](const Status& resumed) {

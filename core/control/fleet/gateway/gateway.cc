@@ -91,7 +91,7 @@ Status Gateway::Start(const ClusterConfig& cluster) {
   ASSIGN_OR_RETURN(tls_, LoadRegionIdentity(cluster.region));
   const auto handle = lifetime_.Guard(std::bind_front(&Gateway::Handle, this));
   const auto on_request = [&loop = loop_, handle](uint64_t connection, std::string message) {
-    loop.Post([=] { handle(connection, message); });
+    loop.Post([=, message = std::move(message)] { handle(connection, message); });
   };
   tunnels_ = std::make_unique<TunnelThread>(tls_.get(), AddressesOfRegions(cluster), on_request);
   RETURN_IF_ERROR(tunnels_->Listen(GatewaySocketAddress(cluster)));

@@ -35,8 +35,8 @@ RegionLink::~RegionLink() {
 }
 
 Call RegionLink::Send(std::string_view request, uint64_t timeout_ms, Call::Done done) {
-  Call call = Call::Expiring(loop_, timeout_ms,
-                             DeadlineExceeded("no reply within {} ms", timeout_ms), done);
+  Call call = Call::Expiring(
+      loop_, timeout_ms, DeadlineExceeded("no reply within {} ms", timeout_ms), std::move(done));
   std::erase_if(pending_, [](const auto& entry) { return entry.second.expired(); });
   const uint64_t tag = next_tag_++;
   pending_[tag] = call.state();

@@ -108,7 +108,7 @@ GatewayRoutes RouteBuilder::Finish() {
 StatusOr<std::string> RouteBuilder::OpenEndpoint(const std::string& address) {
   ASSIGN_OR_RETURN(const EndpointConfig endpoint, GlobalEndpointAt(address));
   ASSIGN_OR_RETURN(UniqueFd listener, topology::OpenListener(endpoint));
-  const std::string bound = topology::ListenerAddress(endpoint, listener.get());
+  std::string bound = topology::ListenerAddress(endpoint, listener.get());
   sockets_[bound] = std::make_shared<const UniqueFd>(std::move(listener));
   return bound;
 }

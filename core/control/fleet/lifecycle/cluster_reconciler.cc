@@ -146,7 +146,7 @@ StatusOr<bool> ClusterReconciler::Perform(MountWork work, const ClusterRecord& r
 StatusOr<bool> ClusterReconciler::AwaitWork() {
   if (!pending_) return true;
   const auto [work, state, started_ms] = *pending_;
-  const StatusOr<bool> ended = local_->PollWork();
+  StatusOr<bool> ended = local_->PollWork();
   if (ended.value_or(true)) {
     pending_.reset();
     if (state != state_) return true;  // The outcome no longer matters.

@@ -41,7 +41,8 @@ class JobStep final : public VolumeStep {
           ResultCallback<JsonObject> done)
       : check_(loop) {
     check_.Run("the check of the mounts", kMountCheckTimeoutMs, std::move(check),
-               [=, this, &loop](const Status& checked) {
+               [this, &loop, spec = std::move(spec), on_progress = std::move(on_progress),
+                done = std::move(done)](const Status& checked) {
                  if (!checked.ok()) return done(checked);
                  job_.emplace(loop, spec, on_progress, done);
                });

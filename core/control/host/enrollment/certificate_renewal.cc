@@ -32,7 +32,7 @@ Status InstallRenewedCertificate(const TlsFiles& files, const std::string& forme
 }  // namespace
 
 StatusOr<std::string> RenewWithOwnCaKey(const TlsFiles& files, int64_t now_s) {
-  ASSIGN_OR_RETURN(const std::string certificate, ReadTextFile(files.cert));
+  ASSIGN_OR_RETURN(std::string certificate, ReadTextFile(files.cert));
   if (!ExpiresBefore(certificate, now_s + kRenewBeforeExpiryS)) return "";
   if (!HasCaKey(files)) return certificate;
   RETURN_IF_ERROR(InstallRenewedCertificate(

@@ -120,7 +120,7 @@ StatusOr<JoinToken> JoinToken::Parse(const std::string& text) {
 }
 
 StatusOr<JoinToken> JoinToken::ParseEquivalent(const std::string& text) const {
-  ASSIGN_OR_RETURN(const JoinToken other, Parse(text));
+  ASSIGN_OR_RETURN(JoinToken other, Parse(text));
   if (other.secret.size() >= secret.size() &&
       other == JoinToken{host, issuer, issuer_address, ca_fingerprint, other.secret})
     return other;

@@ -134,7 +134,7 @@ StatusOr<std::string> DecodeBase64(std::string_view text) {
 void RunEtcdTransaction(EtcdApi& client, const EtcdTransaction& transaction,
                         ResultCallback<EtcdResult> done) {
   client.Post("/v3/kv/txn", FormatJson(EtcdRequest(transaction)),
-              [done](const StatusOr<std::string>& response) {
+              [done = std::move(done)](const StatusOr<std::string>& response) {
                 done(response.ok() ? ParseEtcdResult(*response) : response.status());
               });
 }

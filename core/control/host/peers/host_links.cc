@@ -126,7 +126,8 @@ Call HostLinks::SendRequest(const std::string& channel, const std::string& host,
   if (found == peers_.end() || (*found)->connection == nullptr) {
     const Status why =
         found == peers_.end() ? Unavailable("it is not in the cluster") : (*found)->last_error;
-    return Call::Expiring(loop_, 0, Unavailable("host {}: {}", host, MessageOf(why)), done);
+    return Call::Expiring(loop_, 0, Unavailable("host {}: {}", host, MessageOf(why)),
+                          std::move(done));
   }
   Peer& peer = **found;
   const uint64_t tag = next_++;
@@ -136,7 +137,8 @@ Call HostLinks::SendRequest(const std::string& channel, const std::string& host,
   peer.connection->Send(kRequest, FormatJson(message));
   Call call = Call::Expiring(
       loop_, timeout_ms,
-      DeadlineExceeded("{} on host {} did not reply within {} ms", to, host, timeout_ms), done);
+      DeadlineExceeded("{} on host {} did not reply within {} ms", to, host, timeout_ms),
+      std::move(done));
   peer.pending[tag] = call.state();
   return call;
 }

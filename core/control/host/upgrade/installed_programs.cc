@@ -20,7 +20,7 @@ std::string InstalledPrograms::PathOf(std::string_view program) const {
 }
 
 StatusOr<Release> InstalledPrograms::CommonRelease() const {
-  ASSIGN_OR_RETURN(const Release common, ReadRelease(PathOf(kDaemonProgram)));
+  ASSIGN_OR_RETURN(Release common, ReadRelease(PathOf(kDaemonProgram)));
   using enum ProcessKind;
   for (const ProcessKind kind : {kStorage, kReadServer, kBackup, kReplicator, kInstance, kProxy}) {
     const std::string program(TraitsOf(kind).program);

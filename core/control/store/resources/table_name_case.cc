@@ -20,7 +20,7 @@ std::optional<std::string> LowerCaseValueIn(const TextMap& parameters) {
 
 std::optional<std::string> ConfiguredLowerCase(const ResourceStore& store,
                                                const ClusterConfig& cluster) {
-  const std::optional<std::string> own = LowerCaseValueIn(cluster.parameters);
+  std::optional<std::string> own = LowerCaseValueIn(cluster.parameters);
   if (own || cluster.parameter_group.empty()) return own;
   const auto group =
       FindParameterGroup(store, {ParameterGroupType::kCluster, cluster.parameter_group});

@@ -190,7 +190,7 @@ std::string NumberingClauses(Session& session, const sql::AlterTableStatement& a
     return item->action == sql::AlterAction::kOption &&
            item->option.kind == sql::TableOptionKind::kEngine;
   };
-  const std::string counter = effects.continues_counter ? ", AUTO_INCREMENT = 1" : "";
+  std::string counter = effects.continues_counter ? ", AUTO_INCREMENT = 1" : "";
   const bool has_order = replication::HasKnownRowOrder(*table);
   if (has_order && (counter.empty() || !prevents_clauses)) return counter;
   if (prevents_clauses || table->implicit_row_id || table->partitioning.active() ||

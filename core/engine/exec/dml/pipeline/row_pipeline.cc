@@ -56,6 +56,14 @@ RowOutcome RowPipeline::Run(RowChange change) {
   return outcome;
 }
 
+struct RowPipeline::Child {
+  Child(SessionContext& session, const catalog::TablePtr& table)
+      : row(session, table, /*ignore=*/false), pipeline(session, table, &row.builder()) {}
+
+  StandaloneBuilder row;
+  RowPipeline pipeline;
+};
+
 // ---- entry points ----
 
 RowPipeline::RowPipeline(SessionContext& session, catalog::TablePtr table, RowBuilder* builder,
@@ -244,14 +252,6 @@ bool RowPipeline::ReplacesInPlace() const {
 }
 
 // ---- foreign key actions ----
-
-struct RowPipeline::Child {
-  Child(SessionContext& session, const catalog::TablePtr& table)
-      : row(session, table, /*ignore=*/false), pipeline(session, table, &row.builder()) {}
-
-  StandaloneBuilder row;
-  RowPipeline pipeline;
-};
 
 RowPipeline::Child& RowPipeline::ChildFor(const catalog::TablePtr& table) {
   for (const std::unique_ptr<Child>& child : children_) {

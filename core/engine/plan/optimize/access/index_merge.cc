@@ -26,7 +26,7 @@ std::optional<AccessChoice> UnionOf(const AccessRequest& request, const Disjunct
   std::vector<AccessChoice> paths;
   for (const Disjunction::Branch& branch : disjunction.branches) {
     auto match = AccessByMatch(*request.table, branch.conditions, request.table_rows);
-    paths.push_back(match ? *std::move(match)
+    paths.push_back(match ? std::move(*match)
                           : ChooseAccess(request.ForBranch(disjunction, branch), dependent));
     if (!match && !std::ranges::contains(paths.back().used_conjuncts, disjunction.conjunct))
       return std::nullopt;
