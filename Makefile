@@ -18,7 +18,8 @@ PYTHON := /usr/bin/python3
 CMAKE := cmake -S . -G Ninja
 CONFIGURE_RELEASE := $(CMAKE) -B $(RELEASE) -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON --log-level=WARNING >/dev/null
 # Clang uses the standard library of the default GCC. By itself, it would find the older one of Debian.
-WITH_CLANG = -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_CXX_FLAGS=--gcc-install-dir=$(dir $(shell c++ -print-libgcc-file-name))
+CLANG_FLAGS = --gcc-install-dir=$(dir $(shell c++ -print-libgcc-file-name))
+WITH_CLANG = -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_CXX_FLAGS=$(CLANG_FLAGS)
 CONFIGURE_ASAN = $(CMAKE) -B $(ASAN) $(WITH_CLANG) -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_SANITIZE=address,undefined --log-level=WARNING >/dev/null
 NEW_SEEDS ?= 500
 # The packages get profile-guided and link-time optimization (packaging/README.md). A local image is built without them.
@@ -184,7 +185,7 @@ lint: deps-test ## Check formatting, include direction and the project's style r
 
 tidy: deps-clang ## Run clang-tidy on the production code
 	@$(CONFIGURE_RELEASE)
-	@$(PYTHON) test/tools/tidy.py $(RELEASE)
+	@$(PYTHON) test/tools/tidy.py $(RELEASE) --extra-arg=$(CLANG_FLAGS)
 
 format: ## Format every C++ file with clang-format
 	@git ls-files '*.cc' '*.h' | xargs clang-format -i

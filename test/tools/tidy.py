@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Runs clang-tidy on the production code, with the checks in .clang-tidy.
 
-    tidy.py BUILD
+    tidy.py BUILD [OPTION OF CLANG-TIDY ...]
 
 BUILD is a configured unity build: CMake must have run, but nothing has to be compiled. The unity source files are
 checked without GCC's precompiled header, which Clang cannot read. Each diagnostic is printed once. The exit status is
@@ -33,39 +33,33 @@ def shipped_units(build):
     return [{**entry, "command": PRECOMPILED.sub("", entry["command"])} for entry in entries if SHIPPED.search(entry["file"])]
 
 
-def gcc_directory():
-    """Returns the directory by which Clang finds the standard library of the default GCC."""
-    return pathlib.Path(subprocess.run(["c++", "-print-libgcc-file-name"], capture_output=True, text=True, check=True).stdout.strip()).parent
-
-
-def hash_of_inputs(unit, version):
+def hash_of_inputs(unit, settings):
     """Returns a hash of everything that determines the diagnostics of a unit, or None if it cannot be preprocessed."""
     listing = subprocess.run([*shlex.split(OUTPUT.sub("", unit["command"])), "-M"], cwd=unit["directory"], capture_output=True,
                              text=True, check=False)
     if listing.returncode != 0:
         return None
-    digest = hashlib.sha256((version + unit["command"]).encode())
+    digest = hashlib.sha256((settings + unit["command"]).encode())
     for path in (ROOT / ".clang-tidy", *shlex.split(listing.stdout.replace("\\\n", " "))[1:]):
         digest.update(hashlib.sha256(pathlib.Path(unit["directory"], path).read_bytes()).digest())
     return digest.hexdigest()
 
 
-def diagnostics_in(unit, directory, version):
-    inputs = hash_of_inputs(unit, version)
+def diagnostics_in(unit, directory, command, settings):
+    inputs = hash_of_inputs(unit, settings)
     if inputs is not None and (directory / inputs).exists():
         return set()
-    done = subprocess.run([CLANG_TIDY, "-quiet", f"--extra-arg=--gcc-install-dir={gcc_directory()}", "-p", str(directory), unit["file"]],
-                          cwd=ROOT, capture_output=True, text=True, check=False)
+    done = subprocess.run([*command, unit["file"]], cwd=ROOT, capture_output=True, text=True, check=False)
     found = set(DIAGNOSTIC.findall(done.stdout))
     if done.returncode != 0 and not found:
         found.add(f"{unit['file']}: clang-tidy failed: {done.stderr.strip()[-400:]}")
-    if not found and inputs is not None and inputs == hash_of_inputs(unit, version):
+    if not found and inputs is not None and inputs == hash_of_inputs(unit, settings):
         (directory / inputs).touch()
     return found
 
 
 def main():
-    build = pathlib.Path(sys.argv[1]).resolve()
+    build, options = pathlib.Path(sys.argv[1]).resolve(), sys.argv[2:]
     units = shipped_units(build)
     if not units:
         print(f"tidy: {build} is not a configured unity build")
@@ -74,9 +68,10 @@ def main():
     directory.mkdir(exist_ok=True)
     (directory / "compile_commands.json").write_text(json.dumps(units))
     version = subprocess.run([CLANG_TIDY, "--version"], capture_output=True, text=True, check=True).stdout
+    command, settings = [CLANG_TIDY, "-quiet", "-p", str(directory), *options], " ".join([version, *options])
     found = set()
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        for some in pool.map(lambda unit: diagnostics_in(unit, directory, version), units):
+        for some in pool.map(lambda unit: diagnostics_in(unit, directory, command, settings), units):
             for line in sorted(some - found):
                 print(line.replace(f"{ROOT}/", ""), flush=True)
             found |= some
