@@ -5,14 +5,12 @@ file(STRINGS core/base/version.h version REGEX "kVersion")
 string(REGEX MATCH "[0-9]+\\.[0-9]+\\.[0-9]+" version "${version}")
 project(sixfold VERSION ${version} LANGUAGES CXX)
 
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  set(required_version 16)
-else()
-  set(required_version 22)
-endif()
-if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS required_version)
-  message(FATAL_ERROR "Sixfold needs GCC 16 or Clang 22, but ${CMAKE_CXX_COMPILER} is version ${CMAKE_CXX_COMPILER_VERSION}. "
-    "Install a newer compiler as docs/how-to/install.md describes, and run `make clean`.")
+# packaging/check_toolchain.sh reads the minimum versions of CMake and GCC from this file.
+set(minimum_GNU 16)
+set(minimum_Clang 22)
+if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS "${minimum_${CMAKE_CXX_COMPILER_ID}}")
+  message(FATAL_ERROR "Sixfold needs GCC ${minimum_GNU} or Clang ${minimum_Clang}, but ${CMAKE_CXX_COMPILER} is version "
+    "${CMAKE_CXX_COMPILER_VERSION}. Install a newer compiler as docs/how-to/install.md describes, and run `make clean`.")
 endif()
 
 set(CMAKE_CXX_STANDARD 23)

@@ -3,11 +3,19 @@
 #
 # Fails, and names the remedy, unless each of the tools (c++, cmake or node) is installed in a sufficient version.
 set -eu
+
+# Usage: version_after PATTERN
+#
+# Prints the version that follows the pattern in CMakeLists.txt.
+version_after() {
+  grep -oP "$1 \K[0-9.]+" "${0%/*}/../CMakeLists.txt"
+}
+
 status=0
 for tool in "$@"; do
   case "$tool" in
-    c++) title=GCC required=16 option=-dumpversion ;;
-    cmake) title=CMake required=4.4 option=--version ;;
+    c++) title=GCC required="$(version_after 'set\(minimum_GNU')" option=-dumpversion ;;
+    cmake) title=CMake required="$(version_after 'cmake_minimum_required\(VERSION')" option=--version ;;
     node) title=Node.js required=26 option=--version ;;
   esac
   found="$("$tool" "$option" 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)*' | head -1)"
