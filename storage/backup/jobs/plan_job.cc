@@ -78,6 +78,9 @@ class RestorePlanner {
   /// Makes the running volume the source, and waits for its backup to reach the requested time or
   /// the present. If the storage daemons are not running, the cluster becomes the source.
   Status CatchUpWithLiveVolume();
+  /// Returns true if the process that has displaced this host's backup process stores the volume's
+  /// commits. It then belongs to another host of the cluster, and not to a duplicate.
+  bool IsBackedUpByOtherHost(LiveVolume& volume);
   /// Refuses a time that may come from a wrong clock of this host, and warns about other hosts.
   Status CheckClocks(const ClockComparison& clocks);
   HeadsByVolume SelectSource(const std::vector<Head>& heads) const;
@@ -139,9 +142,14 @@ Status RestorePlanner::CatchUpWithLiveVolume() {
     volume.WaitForTime(job_.store, *time_us_, job_.progress).IgnoreError();
   }
   const Json status = volume.LocalBackupStatus();
-  if (FlagOf(status, "displaced") || FlagOf(status, "foreign"))
+  if (FlagOf(status, "foreign") || (FlagOf(status, "displaced") && !IsBackedUpByOtherHost(volume)))
     displacement_ = JsonMemberText(status, "error");
   return OkStatus();
+}
+
+bool RestorePlanner::IsBackedUpByOtherHost(LiveVolume& volume) {
+  return job_.cluster.is_multi_host() &&
+         volume.WaitForSurveyedCommits(job_.store, job_.progress).ok();
 }
 
 Status RestorePlanner::CheckClocks(const ClockComparison& clocks) {

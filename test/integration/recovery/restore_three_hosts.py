@@ -1,18 +1,48 @@
 """Tests restores and run-time clusters on three hosts, one of which is down for a part of the time."""
 import concurrent.futures
+import contextlib
 import json
 import os
 import pathlib
 import shutil
 import signal
-import time
+import threading
 import unittest
 
-from lib.backups import wait_for_backup, wait_until_backed_up
+from lib.backups import now_us, timestamp, wait_for_backup, wait_until_backed_up
 from lib.cluster import eventually
 from lib.runtime_clusters import address_of, ctl_json, listed, processes_of, query_at, remains_of
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
+
+
+@contextlib.contextmanager
+def displaced_backup(cluster):
+    """Publishes the status of a displaced backup process on a host. Yields that host, and the ID of the real process on another."""
+    (in_use,) = eventually(lambda: list(cluster.directory.glob("**/run/backup.json")), 60, "the status of the backup")
+    host = next(host for host in cluster.hosts.values() if not in_use.is_relative_to(host.directory))
+    path = host.directory / pathlib.Path(*in_use.relative_to(cluster.directory).parts[1:])
+    (backup,) = (pid for each in cluster.others(host) for pid in each.processes()
+                 if pathlib.Path(f"/proc/{pid}/comm").read_text().strip() == "sixfold-backup")
+    status = {**json.loads(in_use.read_text()), "displaced": True, "error": "another process is writing the backup"}
+    ended = threading.Event()
+
+    def publish():
+        path.with_suffix(".new").write_text(json.dumps({**status, "updated_us": now_us()}))
+        path.with_suffix(".new").replace(path)
+
+    def keep_current():
+        while not ended.wait(0.5):
+            publish()
+
+    publish()
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        publisher = pool.submit(keep_current)
+        try:
+            yield host, backup
+        finally:
+            ended.set()
+        publisher.result()
 
 
 class RestoreOnThreeHosts(IntegrationTest):
@@ -50,24 +80,32 @@ class RestoreOnThreeHosts(IntegrationTest):
 
     @slow
     def test_a_snapshot_succeeds_on_a_host_from_which_the_backup_has_moved(self):
-        with self.three_hosts() as cluster:
-            def status_files():
-                return list(cluster.directory.glob("**/run/backup.json"))
-            (in_use,) = eventually(status_files, 60, "the status of the backup")
-            host = next(host for host in cluster.hosts.values() if not in_use.is_relative_to(host.directory))
-            left_behind = host.directory / pathlib.Path(*in_use.relative_to(cluster.directory).parts[1:])
-            (backup,) = (pid for each in cluster.others(host) for pid in each.processes()
-                         if pathlib.Path(f"/proc/{pid}/comm").read_text().strip() == "sixfold-backup")
+        with self.three_hosts() as cluster, displaced_backup(cluster) as (host, backup):
             os.kill(backup, signal.SIGSTOP)  # The snapshot must wait for the next commit to be uploaded.
             cluster.query("CREATE DATABASE d")
-            left_behind.write_text(json.dumps({**json.loads(in_use.read_text()), "updated_us": time.time_ns() // 1000,
-                                               "displaced": True, "error": "another process is writing the backup"}))
             with concurrent.futures.ThreadPoolExecutor(1) as pool:
                 snapshot = pool.submit(host.ctl, "snapshot", "create", "moved")
                 concurrent.futures.wait([snapshot], timeout=3)  # The job must not give up in this time.
                 os.kill(backup, signal.SIGCONT)
                 snapshot.result()
             self.assertIn("moved", host.ctl("snapshot", "list").stdout)
+
+    @slow
+    def test_a_restore_trusts_another_backup_process_only_if_it_stores_the_commits_of_the_cluster(self):
+        with self.three_hosts() as cluster, displaced_backup(cluster) as (host, backup):
+            cluster.allow_error(r"restore\S*\) failed")
+            restored = cluster.id + "-r"
+            for statement in ("CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)"):
+                cluster.query(statement)
+            restore = ("cluster", "restore", restored, "--time", timestamp(now_us()))
+            wait_until_backed_up(host)
+            os.kill(backup, signal.SIGSTOP)  # Like the process of a duplicate, it does not store the next commit.
+            cluster.query("INSERT INTO d.t VALUES (2)")
+            refusal = host.ctl(*restore, check=False, timeout_s=180)
+            os.kill(backup, signal.SIGCONT)
+            self.assertIn("the backup may hold the data of another cluster", refusal.stderr)
+            host.ctl(*restore, timeout_s=180)
+            self.assertEqual(self.query(cluster, host, restored, "SELECT id FROM d.t"), ((1,),))
 
     @slow
     def test_copied_hosts_write_the_backup_only_after_their_claims(self):
