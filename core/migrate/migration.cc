@@ -111,10 +111,9 @@ void Migration::AdoptStoredOptions() {
   request_.allow_outside_cascades |= state_.Has("migration", "outside_cascades");
 }
 
-void Migration::RequirePhase(const char* option) const {
+void Migration::RequireFinishedCopy(const char* step) const {
   if (!phase().empty() && phase() != kCopying) return;
-  throw MigrationError(
-      fmt::format("{} needs a finished copy. Run the command without it first", option));
+  throw MigrationError(fmt::format("{} needs a finished copy. Run `migration start` first", step));
 }
 
 std::set<ObjectName> Migration::Check(const Definitions& definitions) {
@@ -290,7 +289,7 @@ Definitions Migration::MigratedDefinitions() {
 }
 
 BinlogPosition Migration::Verify(const std::optional<BinlogPosition>& since) {
-  if (phase() == kCopying) RequirePhase("a verification");
+  if (phase() == kCopying) RequireFinishedCopy("a verification");
   request_.follow = phase() == kFollowing;
   CheckSourcePrivileges(source_, request_, report_);
   if (report_.error_count() != 0)
@@ -324,7 +323,7 @@ BinlogPosition Migration::VerifyWhileWritable() {
 }
 
 void Migration::Cutover() try {
-  RequirePhase("a cutover");
+  RequireFinishedCopy("a cutover");
   if (request_.set_read_only) RequireEffectiveReadOnly(source_, server_);
   if (phase() == kComplete) return RepeatCutover();
   if (request_.no_verify)

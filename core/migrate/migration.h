@@ -38,7 +38,7 @@ class Migration {
   void SetPhase(const std::string& phase);
   bool RepeatsCompletedMigration();
   void AdoptStoredOptions();
-  void RequirePhase(const char* option) const;
+  void RequireFinishedCopy(const char* step) const;
 
   /// Reports all findings. Returns the objects to leave out, or throws if there are errors.
   std::set<ObjectName> Check(const Definitions& definitions);

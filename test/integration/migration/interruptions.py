@@ -61,7 +61,7 @@ class Interruptions(MigrationTest):
         self.addCleanup(self.source.query, "SET GLOBAL binlog_row_image = FULL")
         self.assert_reported(self.migrate("check", succeeds=False)["errors"], "binlog_row_image is not FULL")
         self.assertRegex(self.migrate("start", "--ssl-mode", "REQUIRED", succeeds=False)["failure"], "TLS|SSL")
-        self.assertIn("needs a finished copy", self.migrate("cutover", succeeds=False)["failure"])
+        self.assertIn("needs a finished copy. Run `migration start` first", self.migrate("cutover", succeeds=False)["failure"])
         refused = self.target.ctl("migration", "start", "--from", "mysql://u:s3cret@127.0.0.1", "--password-file", self.source.password_file, check=False)
         self.assertIn("must not contain a password", refused.stderr)
         self.assertNotIn("s3cret", refused.stderr)
