@@ -1,5 +1,7 @@
 // Implements the functions of overlay.h, buffer.h and validity.h with Boost.Geometry. They are in
 // one file because the library compiles slowly and the three parts share most of their templates.
+#include "core/engine/types/geometry/boost_enum_constants.h"
+// The header above must come first.
 #include <boost/geometry/algorithms/buffer.hpp>
 #include <boost/geometry/algorithms/centroid.hpp>
 #include <boost/geometry/algorithms/difference.hpp>
