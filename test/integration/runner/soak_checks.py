@@ -2,7 +2,7 @@
 from lib.cluster import Failure
 from lib.soak.comparison import assert_equal
 from lib.soak.health_monitor import Observation, longest_disagreement
-from lib.soak.resources import DISK, MEMORY, ResourceHistory
+from lib.soak.resources import DISK, ETCD_ENTRIES, MEMORY, ResourceHistory
 from lib.soak.workloads import Bank, Gate
 from lib.test_case import IntegrationTest, check
 
@@ -24,6 +24,9 @@ class Judgements(IntegrationTest):
 
     def test_restarts_do_not_hide_a_leak(self):
         self.assertIn("does not level off", problems_of(MEMORY, [300, 100] * 30 + list(range(100, 250, 5)), calm_minute=60))
+
+    def test_one_entry_in_etcd_for_each_round_is_a_leak(self):
+        self.assertIn("does not level off", problems_of(ETCD_ENTRIES, [10 + 0.2 * number for number in range(140)], calm_minute=70))
 
     def test_a_short_run_proves_nothing(self):
         self.assertIn("only 3 samples", problems_of(MEMORY, [100] * 3))

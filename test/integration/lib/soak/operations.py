@@ -12,39 +12,42 @@ from lib.soak.comparison import assert_equal, digests_of
 from lib.soak.deployment import CLUSTER_ID, CONNECTIONS_PER_READER, WAIT_S
 from lib.soak.workloads import audit_shop
 
-
-def connect_to(soak, host, name):
-    soak.deployment.ctl(host, "--cluster", name, "wait", "--timeout", "170")
-    return soak.deployment.cluster.connect(host, address_of(host, name)[1], timeout_s=60, database="bank")
+# All clones and restored clusters have this ID, because each new ID stays in etcd; see docs/reference/limitations.md.
+DERIVED_ID = "derived"
 
 
-def check_derived_cluster(soak, host, name, bank):
-    with connect_to(soak, host, name) as connection:
+def connect_to_derived_cluster(soak, host):
+    soak.deployment.ctl(host, "--cluster", DERIVED_ID, "wait", "--timeout", "170")
+    return soak.deployment.cluster.connect(host, address_of(host, DERIVED_ID)[1], timeout_s=60, database="bank")
+
+
+def check_derived_cluster(soak, host, bank):
+    with connect_to_derived_cluster(soak, host) as connection:
         if violations := bank.check(connection):
-            raise Failure(f"the bank of {name} has {len(violations)} violations: {violations[:10]}")
+            raise Failure(f"the bank of the new cluster has {len(violations)} violations: {violations[:10]}")
         audit_shop(connection)
 
 
 def clone(soak, host):
-    name, bank = soak.new_name(), soak.workloads.bank.so_far()
-    soak.deployment.ctl(host, "cluster", "clone", name)
-    return lambda: check_derived_cluster(soak, host, name, bank)
+    bank = soak.workloads.bank.so_far()
+    soak.deployment.ctl(host, "cluster", "clone", DERIVED_ID)
+    return lambda: check_derived_cluster(soak, host, bank)
 
 
 def restore_snapshot(soak, host):
-    name, bank = soak.new_name(), soak.workloads.bank.so_far()
+    name, bank = soak.new_snapshot_name(), soak.workloads.bank.so_far()
     soak.deployment.ctl(host, "snapshot", "create", name)
-    soak.deployment.ctl(host, "cluster", "restore", name, "--snapshot", name)
+    soak.deployment.ctl(host, "cluster", "restore", DERIVED_ID, "--snapshot", name)
     soak.deployment.ctl(host, "snapshot", "delete", name)
-    return lambda: check_derived_cluster(soak, host, name, bank)
+    return lambda: check_derived_cluster(soak, host, bank)
 
 
 def restore_to_time(soak, host):
-    name, point = soak.new_name(), random.choice(soak.points)
-    soak.deployment.ctl(host, "cluster", "restore", name, "--time", point.time)
+    point = random.choice(soak.points)
+    soak.deployment.ctl(host, "cluster", "restore", DERIVED_ID, "--time", point.time)
 
     def check():
-        with connect_to(soak, host, name) as connection:
+        with connect_to_derived_cluster(soak, host) as connection:
             assert_equal(digests_of(connection), point.digests, f"the restore to {point.time}")
     return check
 

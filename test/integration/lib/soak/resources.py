@@ -1,7 +1,9 @@
 """Measures the resources that the hosts of the soak test use, and decides whether their use levels off."""
+import base64
 import collections
 import contextlib
 import dataclasses
+import json
 import os
 import pathlib
 import re
@@ -17,16 +19,19 @@ ALLOWED_GROWTH = 1.1
 class Resource:
     title: str
     slack: float  # Growth by this amount is always allowed.
-    of_processes: bool  # If true, a restart resets it.
+    needs_calm: bool  # If true, only the samples after the last fault count.
 
 
+# A restart resets the resources of a process.
 MEMORY = Resource("Private memory (MiB)", 6, True)
 DESCRIPTORS = Resource("File descriptors", 6, True)
 THREADS = Resource("Threads", 3, True)
 SHARED_MEMORY = Resource("Shared memory (MiB)", 16, False)
-ETCD = Resource("Database of etcd (MiB)", 0.1, False)
 DISK = Resource("Disk use (MiB)", 24, False)
-RESOURCES = (MEMORY, DESCRIPTORS, THREADS, SHARED_MEMORY, ETCD, DISK)
+# The file also holds the revisions of the last minutes. It therefore grows when the faults end, and the rounds become more frequent.
+ETCD_FILE = Resource("Database of etcd (MiB)", 0.1, True)
+ETCD_ENTRIES = Resource("Current entries of etcd (KiB)", 0, False)
+RESOURCES = (MEMORY, DESCRIPTORS, THREADS, SHARED_MEMORY, ETCD_FILE, ETCD_ENTRIES, DISK)
 
 
 def levels_off(values, slack):
@@ -39,6 +44,11 @@ def used_mib(*arguments):
     """Returns the total of `du`, which fails, but still prints it, if a file disappears meanwhile."""
     output = subprocess.run(["du", "--summarize", "--total", "--block-size=1", *arguments], capture_output=True, text=True, check=False).stdout
     return int(output.split()[-2]) / MIB
+
+
+def etcd_entry_bytes(host):
+    entries = json.loads(host.etcdctl("get --prefix / --write-out json").stdout)["kvs"]
+    return sum(len(base64.b64decode(entry.get(part, ""))) for entry in entries for part in ("key", "value"))
 
 
 def measure(deployment):
@@ -58,7 +68,8 @@ def measure(deployment):
         use[DISK, "rest of the mounts"] += used_mib("--exclude=base", host.directory / "mnt")
         use[DISK, "data_dir without etcd"] += used_mib("--exclude=etcd", host.data_dir)
     use[DISK, "binary log, in one copy"] = sum(row[1] for row in deployment.cluster.query("SHOW BINARY LOGS")) / MIB
-    use[ETCD, "etcd"] = sum(member["bytes"] for member in deployment.ctl_json(deployment.hosts[0], "status")["etcd"]["members"]) / MIB
+    use[ETCD_FILE, "etcd"] = sum(member["bytes"] for member in deployment.ctl_json(deployment.hosts[0], "status")["etcd"]["members"]) / MIB
+    use[ETCD_ENTRIES, "keys and values, in one member"] = etcd_entry_bytes(deployment.hosts[0]) / 1024
     return use
 
 
@@ -74,7 +85,7 @@ class ResourceHistory:
         """Returns a message for each series that grows or is too short. No process was restarted after `calm_minute`."""
         problems = []
         for (resource, user), points in self.series.items():
-            values = [value for minute, value in points if minute >= calm_minute or not resource.of_processes]
+            values = [value for minute, value in points if minute >= calm_minute or not resource.needs_calm]
             if len(values) < MIN_SAMPLES:
                 problems.append(f"{resource.title} of {user} has only {len(values)} samples; run the test for longer")
             elif not levels_off(values, resource.slack):
@@ -84,8 +95,9 @@ class ResourceHistory:
     def plot(self, path, calm_minute):
         """Writes a chart for each resource to an SVG file."""
         import matplotlib.figure
-        figure = matplotlib.figure.Figure(figsize=(11, 12), layout="constrained")
-        for resource, axes in zip(RESOURCES, figure.subplots(3, 2).flat):
+        figure = matplotlib.figure.Figure(figsize=(11, 14), layout="constrained")
+        for number, resource in enumerate(RESOURCES, 1):
+            axes = figure.add_subplot(4, 2, number)
             for user, points in sorted((user, points) for (of, user), points in self.series.items() if of is resource):
                 axes.plot(*zip(*points), label=user)
             axes.axvline(calm_minute, color="gray", linestyle=":")

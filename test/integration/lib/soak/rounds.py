@@ -32,9 +32,8 @@ class Soak:
     def minute(self):
         return (time.monotonic() - self._started_s) / 60
 
-    def new_name(self):
-        """Returns a name for a cluster or a snapshot."""
-        return f"derived-{next(self._names)}"
+    def new_snapshot_name(self):
+        return f"snapshot-{next(self._names)}"
 
     def log(self, text):
         print(f"{time.strftime('%T')} minute {self.minute():5.1f}: {text}", flush=True)
