@@ -25,6 +25,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integratio
 from comparison import sysbench  # noqa: E402
 from comparison.host import MIB  # noqa: E402
 from comparison.sixfold import Sixfold  # noqa: E402
+from lib.cluster import private_memory_bytes  # noqa: E402
 from lib.encrypted_disk import EncryptedDisk  # noqa: E402
 from lib.services.minio import Minio  # noqa: E402
 
@@ -121,18 +122,13 @@ def measure_load(options):
         return describe_ratios(alternating_ratios(options.rounds, measure, *sources, "MiB/s")) + f", for {options.load_mib} MiB"
 
 
-def anonymous_bytes(pid):
-    status = pathlib.Path(f"/proc/{pid}/status").read_text()
-    return sum(int(kibibytes) << 10 for kibibytes in re.findall(r"^(?:RssAnon|VmSwap):\s+(\d+)", status, re.M))
-
-
 def memory_growth(pid, work):
     """Calls `work`, and returns the largest growth of the process's anonymous memory in the meantime."""
-    samples, finished = [anonymous_bytes(pid)], threading.Event()
+    samples, finished = [private_memory_bytes(pid)], threading.Event()
 
     def sample():
         while not finished.wait(MEMORY_SAMPLE_S):
-            samples.append(anonymous_bytes(pid))
+            samples.append(private_memory_bytes(pid))
     sampler = threading.Thread(target=sample)
     sampler.start()
     try:

@@ -81,6 +81,12 @@ def alive(pid):
         return False
 
 
+def private_memory_bytes(pid):
+    """Returns the resident and swapped memory of a process, without mapped files and shared memory."""
+    status = pathlib.Path(f"/proc/{pid}/status").read_text()
+    return sum(int(kibibytes) << 10 for kibibytes in re.findall(r"^(?:RssAnon|VmSwap):\s+(\d+)", status, re.M))
+
+
 def request_on_socket(socket_path, method, path, body=None, timeout_s=None):
     """Sends a request to an API socket and returns the HTTP status and the body as text."""
     with contextlib.closing(http.client.HTTPConnection("sixfold")) as connection:

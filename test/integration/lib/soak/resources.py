@@ -10,6 +10,8 @@ import re
 import statistics
 import subprocess
 
+from lib.cluster import private_memory_bytes
+
 MIB = 1 << 20
 MIN_SAMPLES = 9
 ALLOWED_GROWTH = 1.1
@@ -28,7 +30,7 @@ DESCRIPTORS = Resource("File descriptors", 6, True)
 THREADS = Resource("Threads", 3, True)
 SHARED_MEMORY = Resource("Shared memory (MiB)", 16, False)
 DISK = Resource("Disk use (MiB)", 24, False)
-# The file also holds the revisions of the last minutes. It therefore grows when the faults end, and the rounds become more frequent.
+# The file also holds the revisions of the last minutes. Its size therefore depends on the rounds, which change when the faults end.
 ETCD_FILE = Resource("Database of etcd (MiB)", 0.1, True)
 ETCD_ENTRIES = Resource("Current entries of etcd (KiB)", 0, False)
 RESOURCES = (MEMORY, DESCRIPTORS, THREADS, SHARED_MEMORY, ETCD_FILE, ETCD_ENTRIES, DISK)
@@ -60,7 +62,7 @@ def measure(deployment):
                 program, status = os.path.basename(os.readlink(f"/proc/{pid}/exe")), pathlib.Path(f"/proc/{pid}/status").read_text()
                 program = program.removesuffix(" (deleted)")  # After an upgrade, an old proxy stays until its connections have ended.
                 if program.startswith(("sixfold-", "sixfoldd", "etcd")):
-                    use.update({(MEMORY, program): int(re.search(r"RssAnon:\s*(\d+)", status)[1]) / 1024,
+                    use.update({(MEMORY, program): private_memory_bytes(pid) / MIB,
                                 (THREADS, program): int(re.search(r"Threads:\s*(\d+)", status)[1]),
                                 (DESCRIPTORS, program): len(os.listdir(f"/proc/{pid}/fd"))})
         use[SHARED_MEMORY, "/dev/shm"] += used_mib(host.machine.shared_memory)
