@@ -1,5 +1,7 @@
 #include "cmd/sixfold-backup/backup_process.h"
 
+#include <malloc.h>
+
 #include <csignal>
 #include <fstream>
 #include <nlohmann/json.hpp>
@@ -122,9 +124,14 @@ void PublishStatus(const std::string& path, const Json& status) {
   if (file) std::rename(temporary.c_str(), path.c_str());
 }
 
+/// Makes malloc return large buffers to the kernel when they are freed. By default, it raises this
+/// threshold to the largest such buffer, and would retain those of an export; see mallopt(3).
+void SetUpMalloc() { (void)mallopt(M_MMAP_THRESHOLD, 1 << 20); }
+
 }  // namespace
 
 Status RunBackupProcess(const ClusterConfig& cluster) {
+  SetUpMalloc();
   if (!cluster.backup.enabled()) return NoBackupError(cluster);
   ASSIGN_OR_RETURN(const auto location,
                    BackupLocation::Open(cluster.backup.url, cluster, MasterKeysOf(cluster),

@@ -4,7 +4,7 @@ import stat
 
 from lib.backups import (FREQUENT_UPLOADS, backup_metrics, backup_status, create_filler_table, now_us, one_instance, snapshot_names,
                          wait_for_backup, wait_until_backed_up, write_filler)
-from lib.cluster import eventually
+from lib.cluster import eventually, private_memory_bytes
 from lib.services.minio import Minio
 from lib.test_case import IntegrationTest, check
 from lib.three_hosts_cluster import Switch, ThreeHosts, three_hosts_skip_reason
@@ -62,6 +62,14 @@ class Backups(IntegrationTest):
             self.check_snapshots(cluster, str(cluster.directory / "elsewhere"))
             self.check_verification(cluster)
             self.assertEqual(cluster.status()["health"]["warnings"], [])
+
+    def test_the_backup_process_returns_the_memory_of_an_export(self):
+        settings = {**FREQUENT_UPLOADS, "checkpoint_interval_ms": 1000, "backup_export_interval_s": 2}
+        with self.cluster(settings=settings, change=one_instance) as cluster:
+            create_filler_table(cluster)
+            write_filler(cluster, 40)
+            pid = wait_for_backup(cluster, lambda status: status["stored_bytes"] > 75 << 20, "the log and an export of the rows")["pid"]
+            eventually(lambda: private_memory_bytes(pid) < 16 << 20, 20, "the memory to be returned", interval_s=0.1)
 
     def test_a_bucket_is_reached_with_credentials_from_the_environment(self):
         with Minio() as minio:
