@@ -69,6 +69,7 @@ class AwsCli(AwsTest):
         login = commands("iam-and-data-api.md", "Log in with a token").replace("3306", str(self.server.port()))
         self.assertIn("jane@%", self.terminal.type(f"{login.rstrip()} -e 'SELECT CURRENT_USER()'\n"))
         metrics = commands("metrics-history.md", "Use CloudWatch's clients").replace(GUIDE_URL, self.server.url())
+        metrics = metrics.replace("Value=main", f"Value={self.server.id}")
         statistics = {"MetricName": "CPUUtilization", "Namespace": "AWS/RDS", "Dimensions": [{"Name": "DBInstanceIdentifier", "Value": "db-1"}]}
         cloudwatch = self.server.client("cloudwatch")
         eventually(lambda: cloudwatch.get_metric_statistics(**statistics, StartTime=time.time() - 3600, EndTime=time.time() - 1, Period=300,
