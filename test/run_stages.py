@@ -29,7 +29,9 @@ LIMIT_MINUTES = 25  # For a stage on two cores, without its build.
 UNSET_VARIABLES = ("MAKEFLAGS", "GNUMAKEFLAGS", "MFLAGS", "MAKEOVERRIDES", "NEW_SEEDS", "OPTIMIZE", "SECONDS", "SEED", "TARGETS")
 
 # A stage depends on every file except those that it lists, as Git pathspecs.
-NOTES = ("CHANGELOG.md", "CONTRIBUTING.md", "docs/internals", "test/durations.json")
+# The slow tests run the commands of the guides. Only the tests of `make test` read the pages in NOTES.
+NOTES = ("CHANGELOG.md", "CONTRIBUTING.md", "README.md", "docs/*.svg", "docs/benchmarks.md", "docs/internals", "docs/reference/limitations.md",
+         "test/durations.json")
 DOCUMENTATION = ("*.md", "docs", "test/durations.json")
 CLUSTER_TESTS = ("test/bench", "test/compare", "test/integration", "test/sql")
 
