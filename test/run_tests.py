@@ -60,6 +60,7 @@ SLOW_UNIT_TIMEOUT_S = 1800
 SQL_TIMEOUT_S = 1200
 INTEGRATION_TIMEOUT_S = 1800
 MODEL_TIMEOUT_S = 1800
+CLEANUP_TIMEOUT_S = 60
 SIM_TIMEOUT_S = 600
 SLOW_SQL_KINDS = ("mysql-8.4", "sql-8.0", "remote", "peer")
 KINDS = ("model", "mysql", *SLOW_SQL_KINDS, "sql", "integration", "unit", "sim")  # Jobs of unknown length start in this order.
@@ -73,6 +74,8 @@ PARTS = {"control": (), "hosts": ("failover", "hosts", "multi_writer", "peer", "
          "storage": ("encryption", "recovery", "storage", "unit")}
 # These jobs simulate so many hosts that they need all cores of a small machine.
 EXCLUSIVE_JOBS = ("integration nine_hosts",)
+# Is set by Ctrl-C. The jobs do not receive that signal from the terminal, because each has its own session.
+INTERRUPTED = threading.Event()
 # The results of these kinds do not depend on time, so their jobs can run in the background.
 BACKGROUND_KINDS = ("model", "sim")
 BACKGROUND_NICENESS = 19
@@ -132,28 +135,40 @@ def lower_priority(pid):
         pathlib.Path(f"/proc/{pid}/autogroup").write_text(str(BACKGROUND_NICENESS))
 
 
+def stop(process, number, grace_s):
+    """Sends a signal to the session of a process, and kills the session if the process has not ended after `grace_s` seconds."""
+    os.killpg(process.pid, number)
+    try:
+        process.wait(grace_s)
+    except subprocess.TimeoutExpired:
+        os.killpg(process.pid, signal.SIGKILL)
+        process.wait()
+
+
 def run(command, log, timeout, environment=None, background_until=None):
     """Runs a command with its output in `log`. Returns the exit status, or None if it was killed after the timeout.
 
     If `background_until` is an event, the command runs at the lowest priority, and its timeout starts when the event is set.
+    After Ctrl-C, the command is interrupted, and KeyboardInterrupt is raised.
     """
+    if INTERRUPTED.is_set():
+        raise KeyboardInterrupt
     with open(log, "wb") as output:
         process = subprocess.Popen(command, cwd=ROOT, stdout=output, stderr=subprocess.STDOUT, start_new_session=True,
                                    env={**os.environ, **(environment or {})})
-        if background_until:
-            lower_priority(process.pid)
-            while process.poll() is None and not background_until.wait(0.2):
-                pass
-        try:
-            return process.wait(timeout)
-        except subprocess.TimeoutExpired:
-            os.killpg(process.pid, signal.SIGABRT)
-            try:
-                process.wait(5)
-            except subprocess.TimeoutExpired:
-                os.killpg(process.pid, signal.SIGKILL)
-                process.wait()
+    if background_until:
+        lower_priority(process.pid)
+    deadline = time.monotonic() + timeout
+    while not INTERRUPTED.is_set():
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            return process.wait(0.2)
+        if background_until and not background_until.is_set():
+            deadline = time.monotonic() + timeout
+        elif time.monotonic() > deadline:
+            stop(process, signal.SIGABRT, 5)
             return None
+    stop(process, signal.SIGINT, CLEANUP_TIMEOUT_S)
+    raise KeyboardInterrupt
 
 
 def excerpt(log):
@@ -486,6 +501,7 @@ def main():
     for kind in options.only or KINDS_OF_TIER[options.tier]:
         jobs.update(jobs_of_kind(kind, options))
     totals = Outcome()
+    signal.signal(signal.SIGINT, lambda *_: INTERRUPTED.set())
     run_jobs(jobs, options, totals)
     if options.tier == "long-sim" and jobs:
         report("sim marks", timed(run_marks, options), totals)
@@ -495,4 +511,7 @@ def main():
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    try:
+        sys.exit(main())
+    except KeyboardInterrupt:
+        sys.exit("Interrupted. The remaining tests have not run.")

@@ -10,6 +10,7 @@ import argparse
 import importlib.util
 import json
 import pathlib
+import signal
 import sys
 import time
 import traceback
@@ -83,6 +84,15 @@ def is_selected(case, options):
     return options.tier == "test" or options.tier in marks
 
 
+class Interrupted(BaseException):
+    """Ends a test after Ctrl-C. After a KeyboardInterrupt, unittest would skip the cleanups of the test."""
+
+
+def interrupt(report):
+    report.stop()
+    raise Interrupted
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("file", type=pathlib.Path)
@@ -100,6 +110,7 @@ def main():
         if is_selected(case, options):
             suite.addTest(case)
     report = Report()
+    signal.signal(signal.SIGINT, lambda *_: interrupt(report))
     suite.run(report)
     if options.report:
         options.report.write_text(json.dumps(report.cases))
