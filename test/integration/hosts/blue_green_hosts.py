@@ -8,7 +8,7 @@ from lib.cluster import eventually
 from lib.many_hosts_cluster import ManyHosts
 from lib.releases import wait_for_feature_level
 from lib.replication.blue_green import READ_ONLY, Deployment
-from lib.runtime_clusters import address_of, ctl_json
+from lib.runtime_clusters import address_of, ctl_json, query_at
 from lib.test_case import IntegrationTest, slow
 from lib.three_hosts_cluster import three_hosts_skip_reason
 from lib.workload import BankLoad
@@ -37,6 +37,7 @@ class BlueGreenOnHosts(IntegrationTest):
 
     def test_any_host_switches_and_the_others_complete_it(self):
         a, _, c = self.hosts
+        address = address_of(a, self.pair.blue)
         with self.load:
             self.pair.create()
             self.assertNotIn("warning", self.pair.ctl("switchover", manager=c).stdout)
@@ -45,8 +46,11 @@ class BlueGreenOnHosts(IntegrationTest):
             a.kill()
             eventually(lambda: self.pair.await_replication("running")["production"] == "blue", 120, "the end of the switchover")
             self.load.wait_for_progress(50)
+            self.first.allow_error("is in use by another program")  # One cluster may start while the other still has its former addresses.
             a.start()
             self.pair.await_replication("running", manager=a)
+        eventually(lambda: query_at(address, "INSERT INTO load_test.probe VALUES (1)", password=self.first.password) == (), 60,
+                   "the production cluster on the restarted host")
         self.check_nothing_is_lost(self.pair.blue)
 
     def test_a_host_that_is_cut_off_cannot_write_to_the_former_production_cluster(self):
