@@ -2,6 +2,8 @@
 // still include what it uses; precompiling only makes that cheap.
 #pragma once
 
+#include <cstdint>
+// An assertion in Debian's Abseil uses uintptr_t without including the header above.
 #include <absl/container/flat_hash_map.h>
 #include <absl/container/flat_hash_set.h>
 #include <absl/status/status.h>
@@ -12,7 +14,6 @@
 #include <array>
 #include <atomic>
 #include <condition_variable>
-#include <cstdint>
 #include <cstring>
 #include <deque>
 #include <functional>
