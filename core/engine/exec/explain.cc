@@ -14,6 +14,7 @@
 #include "core/engine/plan/query/block.h"
 #include "core/engine/plan/session_context.h"
 #include "core/engine/sql/ast/ast.h"
+#include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/names.h"

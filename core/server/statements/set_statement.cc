@@ -3,6 +3,7 @@
 
 #include "core/base/blocking.h"
 #include "core/engine/exec/ddl/table/stopword_tables.h"
+#include "core/engine/txn/binlog/binary_log.h"
 #include "core/engine/txn/transaction_manager.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"

@@ -15,6 +15,7 @@
 #include "storage/copy/group/free_pages.h"
 #include "storage/copy/group/group_check.h"
 #include "storage/copy/group/group_checkpoint.h"
+#include "storage/copy/group/group_map.h"
 #include "storage/copy/group/history_lookup.h"
 #include "storage/copy/group/logged_window_floor.h"
 #include "storage/copy/group/retained_tombstones.h"

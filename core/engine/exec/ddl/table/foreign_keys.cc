@@ -10,6 +10,7 @@
 #include "core/engine/txn/catalog/catalog_view.h"
 #include "core/engine/txn/catalog/catalog_writer.h"
 #include "core/engine/txn/transaction.h"
+#include "core/engine/types/error/diagnostics.h"
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/names.h"

@@ -2,6 +2,7 @@
 
 #include "core/engine/exec/functions/registry.h"
 #include "core/engine/exec/subquery_run.h"
+#include "core/engine/plan/session_context.h"
 
 namespace sixfold::exec {
 namespace {

@@ -10,6 +10,7 @@
 #include "core/engine/types/error/error_codes.h"
 #include "core/engine/types/error/sql_error.h"
 #include "core/engine/types/result_type.h"
+#include "core/engine/types/sql_mode.h"
 #include "core/engine/types/temporal/locale.h"
 
 namespace sixfold::exec {
