@@ -1,7 +1,5 @@
 #include "cmd/sixfold-backup/backup_process.h"
 
-#include <malloc.h>
-
 #include <csignal>
 #include <fstream>
 #include <nlohmann/json.hpp>
@@ -9,6 +7,7 @@
 #include "core/base/disk/text_file.h"
 #include "core/base/log.h"
 #include "core/base/net/tls_identity.h"
+#include "core/base/os/process_memory.h"
 #include "core/base/runtime/worker_thread.h"
 #include "core/cluster/messages/backup_progress.h"
 #include "core/cluster/topology/backup_spec_file.h"
@@ -124,14 +123,10 @@ void PublishStatus(const std::string& path, const Json& status) {
   if (file) std::rename(temporary.c_str(), path.c_str());
 }
 
-/// Makes malloc return large buffers to the kernel when they are freed. By default, it raises this
-/// threshold to the largest such buffer, and would retain those of an export; see mallopt(3).
-void SetUpMalloc() { (void)mallopt(M_MMAP_THRESHOLD, 1 << 20); }
-
 }  // namespace
 
 Status RunBackupProcess(const ClusterConfig& cluster) {
-  SetUpMalloc();
+  MapLargeBuffersSeparately();  // Otherwise, malloc would retain the buffers of an export.
   if (!cluster.backup.enabled()) return NoBackupError(cluster);
   ASSIGN_OR_RETURN(const auto location,
                    BackupLocation::Open(cluster.backup.url, cluster, MasterKeysOf(cluster),

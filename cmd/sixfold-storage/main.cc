@@ -200,7 +200,7 @@ void SetUpMalloc() {
   (void)mallopt(M_ARENA_MAX, 1);
   (void)mallopt(M_TOP_PAD, 1 << 20);
   (void)mallopt(M_TRIM_THRESHOLD, 64 << 20);
-  (void)mallopt(M_MMAP_THRESHOLD, 1 << 20);
+  MapLargeBuffersSeparately();
 }
 
 Status Run(const Arguments& arguments) {

@@ -1,6 +1,7 @@
 #include "core/base/os/process_memory.h"
 
 #include <fmt/format.h>
+#include <malloc.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -47,6 +48,8 @@ uint64_t UsableMemoryBytes() {
       static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES)) * static_cast<uint64_t>(::getpagesize());
   return std::min(physical, ControlGroupMemoryBytes(membership.str(), "/sys/fs/cgroup"));
 }
+
+void MapLargeBuffersSeparately() { (void)::mallopt(M_MMAP_THRESHOLD, 1 << 20); }
 
 uint64_t PrivateMemoryBytes(uint64_t pid) {
   std::ifstream statm(fmt::format("/proc/{}/statm", pid));

@@ -1,5 +1,4 @@
-// Measures the memory that a process holds and the memory that it may use; see proc(5) and
-// cgroups(7).
+// The memory that a process holds and the memory that it may use; see proc(5) and cgroups(7).
 #pragma once
 
 #include <cstdint>
@@ -20,5 +19,9 @@ uint64_t ControlGroupMemoryBytes(std::string_view membership, const std::string&
 /// Returns the memory that this process shares with the others of its host or container: the
 /// physical memory, or the limit of its control group if that is lower.
 uint64_t UsableMemoryBytes();
+
+/// Makes malloc return each buffer of 1 MiB or more to the kernel when it is freed. By
+/// default, malloc raises that threshold to the largest buffer so far; see mallopt(3).
+void MapLargeBuffersSeparately();
 
 }  // namespace sixfold
