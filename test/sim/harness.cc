@@ -91,7 +91,6 @@ Harness::Harness(uint64_t seed, bool print, const std::function<void(ClusterOpti
   world_.set_print(print);
   logging_world = &world_;
   log::Redirect(TraceLogLine);
-  const std::string root = fmt::format("/dev/shm/sixfold-simulated-{}", ::getpid());
   ClusterOptions options = RandomClusterOptions(world_.random());
   // These options derive from the seed without a random draw, so other seeds keep their histories.
   options.workload.tables = seed % 3 == 0;
@@ -104,12 +103,14 @@ Harness::Harness(uint64_t seed, bool print, const std::function<void(ClusterOpti
   options.volume.allows_compression = [seed] { return seed % 13 >= 8; };
   options.runs = TinyRunOptions(seed);
   if (adjust) adjust(options);
-  cluster_ = std::make_unique<SimCluster>(world_, options, root);
+  cluster_ = std::make_unique<SimCluster>(world_, options, RootOf(::getpid()));
   logging_cluster = cluster_.get();
 }
 
 Harness::Harness(SimWorld& world, const ClusterOptions& options, const std::string& root)
     : world_(world), cluster_(std::make_unique<SimCluster>(world, options, root)) {}
+
+std::string Harness::RootOf(pid_t pid) { return fmt::format("/dev/shm/sixfold-simulated-{}", pid); }
 
 Harness& Harness::AddCluster() {
   const std::string root = fmt::format("{}/cluster-{}", cluster_->root(), added_.size() + 1);

@@ -4,6 +4,8 @@
 // Case (scripted).
 #pragma once
 
+#include <sys/types.h>
+
 #include <cstdint>
 #include <functional>
 #include <initializer_list>
@@ -31,6 +33,9 @@ class Harness {
   /// Draws the cluster's sizes and intervals from the seed. `adjust` may then change them.
   Harness(uint64_t seed, bool print, const std::function<void(ClusterOptions&)>& adjust = nullptr);
   ~Harness();
+
+  /// Returns the directory that holds the clusters of the process `pid`.
+  static std::string RootOf(pid_t pid);
 
   /// Starts the cluster and calls `script`. Unless the history has failed by then, it stops the
   /// faults and checks that the copies converge. Call it only once.

@@ -62,7 +62,7 @@ SimCluster::SimCluster(SimWorld& world, const ClusterOptions& options, const std
       volume_(Uuid::Generate(world.random())),
       wires_(world),
       oracle_(options.lanes) {
-  std::filesystem::remove_all(root_);  // A killed process with the same pid may have left it.
+  RemoveLeftovers(root_);  // A killed process with the same pid may have used this root.
   for (size_t n = 0; n < kHosts; ++n) {
     hosts_[n] = std::make_unique<Host>();
     hosts_[n]->machine.name = AzName(n);
@@ -81,6 +81,18 @@ SimCluster::~SimCluster() {
   is_disk_full = nullptr;
   for (size_t n = 0; n < kHosts; ++n) PowerOff(n);
   std::filesystem::remove_all(root_);
+}
+
+void SimCluster::RemoveLeftovers(const std::string& root) {
+  if (!std::filesystem::is_directory(root)) return;
+  for (const auto& entry : std::filesystem::directory_iterator(root)) {
+    const std::string name = entry.path().filename();
+    if (name.starts_with("az-"))
+      CHECK(SharedMemoryDirectories(kClusterId, entry.path().string(), name).Remove().ok());
+    else
+      RemoveLeftovers(entry.path());
+  }
+  std::filesystem::remove_all(root);
 }
 
 std::string SimCluster::HostDirectory(size_t host) const { return root_ + "/" + AzName(host); }

@@ -152,6 +152,10 @@ class SimCluster {
   SimCluster(SimWorld& world, const ClusterOptions& options, const std::string& root);
   ~SimCluster();
 
+  /// Removes the files and the shared memory that a crashed process has left of the clusters in
+  /// and below `root`.
+  static void RemoveLeftovers(const std::string& root);
+
   /// A machine with its disks and processes.
   struct Host {
     SimHost machine;

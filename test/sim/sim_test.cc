@@ -9,6 +9,7 @@
 
 #include "test/sim/canaries.h"
 #include "test/sim/cases/cases.h"
+#include "test/sim/harness.h"
 #include "test/sim/scenario.h"
 
 namespace sixfold::sim {
@@ -55,6 +56,7 @@ bool IsDetected(Canary detected_canary, const std::function<bool()>& fails) {
   }
   int status = 0;
   EXPECT_EQ(::waitpid(child, &status, 0), child);
+  SimCluster::RemoveLeftovers(Harness::RootOf(child));
   return !WIFEXITED(status) || WEXITSTATUS(status) != 0;
 }
 
