@@ -1,5 +1,7 @@
 #include "cmd/sixfoldctl/command/change_request.h"
 
+#include <nlohmann/json.hpp>
+
 #include "cmd/sixfoldctl/command/outcome.h"
 
 namespace sixfold::control {

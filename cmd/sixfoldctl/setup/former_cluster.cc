@@ -9,6 +9,7 @@
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "core/aws/encryption/cluster_layout.h"
 #include "core/base/clock.h"
+#include "core/base/disk/disk_guard.h"
 #include "core/base/disk/file_system.h"
 #include "core/base/disk/private_files.h"
 #include "core/base/disk/replace_file.h"

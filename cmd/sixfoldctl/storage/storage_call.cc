@@ -1,5 +1,6 @@
 #include "cmd/sixfoldctl/storage/storage_call.h"
 
+#include "core/cluster/messages/command.h"
 #include "core/cluster/topology/control_socket.h"
 #include "core/control/api/api_server.h"
 
