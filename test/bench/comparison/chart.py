@@ -11,7 +11,7 @@ from . import targets
 from .report import label, number
 
 WIDTH, MARGIN, INDENT = 860, 24, 12
-PEER_X, PLOT_LEFT, PLOT_RIGHT, VALUE_X = 272, 392, 770, WIDTH - MARGIN
+PEER_X, PLOT_LEFT, PLOT_RIGHT, VALUE_X = 332, 448, 770, WIDTH - MARGIN
 TOP, ROW_HEIGHT, BAR_HEIGHT = 106, 23, 13
 TITLE = "How many times better or worse Sixfold is than MySQL and MariaDB"
 STYLE = """
@@ -40,8 +40,9 @@ class Bar:
 
 def comparison_bars(results, rows):
     for row in rows:
-        peer, ratio = row.outcome(results)
-        yield Bar(label(row, results), targets.SERVER_NAMES.get(peer), ratio, row.floor, row.goal)
+        if row.peers:  # The other rows have no ratio.
+            peer, ratio = row.outcome(results)
+            yield Bar(label(row, results), targets.SERVER_NAMES.get(peer), ratio, row.floor, row.goal)
 
 
 def quantity_bars(results, rows):
@@ -58,7 +59,7 @@ def groups(results):
     return {
         "Short runs on data that fits in memory": comparison_bars(results, targets.with_losses(results, main) + other_losses),
         "A long write load": comparison_bars(results, targets.with_losses(results, targets.STEADY)),
-        "Data larger than memory": comparison_bars(results, [row for row in targets.with_losses(results, targets.MEMORY) if row.peers]),
+        "Data larger than memory": comparison_bars(results, targets.with_losses(results, targets.MEMORY)),
         "Stability and disk space": quantity_bars(results, [row for row in targets.UNDER_LOAD + targets.SPACE if row.baseline]),
     }
 

@@ -190,6 +190,12 @@ class Report(unittest.TestCase):
         results = results_with({"steady.ratio": {"sixfold": 0.25}, "space.ratio": {"sixfold": 2}})
         self.assertEqual([loss[1:] for loss in charted_losses(chart.render(results))], [("Sixfold's median", "0.250"), ("InnoDB's file", "0.500")])
 
+    def test_the_chart_of_a_complete_run_has_a_ratio_in_every_row(self):
+        rows = targets.comparisons(results_with({})) + targets.UNDER_LOAD + targets.SPACE
+        results = results_with({row.key: {**dict.fromkeys(targets.ALL_PEERS, 1), "sixfold": 2} for row in rows})
+        self.assertIn("Not measured", chart.render(results_with({})))
+        self.assertNotIn("Not measured", chart.render(results))
+
     def test_the_servers_of_the_timeline_share_a_scale_that_begins_at_zero(self):
         results = results_with({})
         self.assertIsNone(timeline.render(results))
