@@ -41,8 +41,12 @@ struct FailoverCommand {
   static constexpr char kCommand[] = "failover";
   std::string to;
   uint64_t drain_timeout_ms = 0;
+  /// The writer that the sender knows, if any, and its epoch. The leader may not have heard yet
+  /// that its promotion has finished.
+  std::string writer;
+  uint64_t epoch = 0;
 };
-JSON_STRUCT(FailoverCommand) { JSON_OPTIONAL(to, drain_timeout_ms); }
+JSON_STRUCT(FailoverCommand) { JSON_OPTIONAL(to, drain_timeout_ms, writer, epoch); }
 
 /// Asks the host to let an instance remain the writer while its process is replaced.
 struct KeepWriterCommand {

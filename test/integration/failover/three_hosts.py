@@ -3,6 +3,7 @@
 Each host is one AZ. Storage traffic uses mutual TLS, and etcd elects the leader. Hosts are killed, partitioned and
 slowed down under a write load. Every row is checked afterwards, and there must never be two leaders at once.
 """
+import concurrent.futures
 import contextlib
 import signal
 import socket
@@ -12,6 +13,7 @@ import time
 import pymysql
 
 from lib.cluster import eventually
+from lib.hosts.host_faults import stopped
 from lib.maintenance import current_maintenance_window, find_in_daemon_logs
 from lib.test_case import IntegrationTest, check
 from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
@@ -218,6 +220,28 @@ class ThreeHostFailover(IntegrationTest):
                 cluster.host_of(target).ctl("failover", "--to", target)
                 cluster.wait()
                 eventually(lambda target=target: observer.writer() == target, 30, f"{target} to be the writer")
+
+    def test_a_failover_from_a_host_that_learns_of_a_promotion_before_the_leader(self):
+        patient = dict.fromkeys(("hang_after_ms", "host_timeout_ms", "writer_silence_ms"), 20_000)
+        hosts = self.hosts(settings=patient, change=lambda c: c["etcd"].update(lease_s=20))
+        with hosts as cluster, concurrent.futures.ThreadPoolExecutor() as pool:
+            leader = cluster.hosts[cluster.hosts["host-a"].leader()]
+            promoted, informed = cluster.others(leader)
+            instance_on = {host: instance for instance, host in cluster.instance_hosts.items()}
+            first, second, third = (instance_on[host.name] for host in (leader, promoted, informed))
+            leader.ctl("failover", "--to", first)
+            cluster.wait()
+            with stopped([promoted], "sixfold-compute"):
+                earlier = pool.submit(leader.ctl, "failover", "--to", second)
+                eventually(lambda: find_in_daemon_logs(leader, f"(?s)failover from {first} to {second}.*promoting {second}"), 30, "the promotion")
+                promoted.drop_packets_to(leader)
+            eventually(lambda: informed.writer() == second, 30, "the announcement of the new writer")
+            later = pool.submit(informed.ctl, "failover", "--to", third)
+            eventually(lambda: later.done() or find_in_daemon_logs(leader, f"failover from {second} to {third}"), 30, "the leader's decision")
+            promoted.heal()
+            earlier.result(), later.result()
+            cluster.wait()
+            self.assertEqual(leader.writer(), third)
 
     def test_a_promotion_that_waited_in_a_stalled_host_does_not_replace_a_later_writer(self):
         with self.hosts() as cluster:

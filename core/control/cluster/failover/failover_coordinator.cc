@@ -67,7 +67,9 @@ void FailoverCoordinator::Failover(const std::string& target, uint64_t drain_tim
   if (leader.empty() || leader == config_.this_host || config_.FindHost(leader) == nullptr)
     return done(
         Unavailable("cannot fail over: the cluster has no leader at the moment; try again"));
-  const messages::FailoverCommand command{target, drain_timeout_ms};
+  const topology::Topology& known = election_.topology();
+  const messages::FailoverCommand command{target, drain_timeout_ms, known.writer,
+                                          known.epoch.value()};
   peers_.CallHost(leader, EncodeCommand(command), drain_timeout_ms + kForwardTimeoutMs,
                   [this, done](const StatusOr<std::string>& reply) {
                     const StatusOr<FailoverResult> result = ParseFailoverReply(reply);

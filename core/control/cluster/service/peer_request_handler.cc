@@ -30,6 +30,7 @@ void PeerRequestHandler::AddCommandsTo(PeerHosts& peers) {
     answer(EncodeHostReport(MakeReport()));
   });
   peers.AddCommand<messages::FailoverCommand>([this](const auto& command, const auto& answer) {
+    parts_.failover.election().FollowWriter(command.writer, Epoch(command.epoch));
     Failover(command.to, command.drain_timeout_ms, answer);
   });
   peers.AddCommand<messages::RebootCommand>([this](const auto& command, const auto& answer) {
