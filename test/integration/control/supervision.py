@@ -267,6 +267,7 @@ class StartupErrors(IntegrationTest):
         cluster = self.cluster(fakes=True)
         mount = cluster.directory / "az-b/disk2"
         mount.mkdir(parents=True)
+        self.addCleanup(cluster.remove_files)  # The mount point cannot be removed while it is in use.
         try:
             with network_filesystem.mounted(mount):
                 self.assert_start_fails(cluster, f"AZ az-b: mount {mount} is on a network file system (fuse.sshfs)", "on a local disk")

@@ -169,6 +169,7 @@ class DiskFaults(IntegrationTest):
         except RuntimeError as error:
             cluster.clean_up()
             raise MachineLimit(str(error))
+        self.addCleanup(shutil.rmtree, cluster.directory, ignore_errors=True)
         self.addCleanup(subprocess.run, ["umount", "-l", mount], capture_output=True)
         with cluster:
             load = prepare_load(cluster)
