@@ -40,6 +40,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
   cmake_path(RELATIVE_PATH CMAKE_SOURCE_DIR BASE_DIRECTORY ${CMAKE_BINARY_DIR} OUTPUT_VARIABLE up)
   foreach(map "${up}/=" "${CMAKE_SOURCE_DIR}/=" "${CMAKE_BINARY_DIR}=." "${CMAKE_BINARY_DIR}/=")
     add_compile_options(-ffile-prefix-map=${map})
+    add_link_options(-ffile-prefix-map=${map})  # Link-time optimization also writes debug information.
   endforeach()
 endif()
 add_compile_options(-Wall -Wextra -Wno-unused-parameter -Wno-missing-field-initializers -Werror=return-type
