@@ -49,10 +49,12 @@ add_compile_options(-Wno-cpp)  # Debian's Abseil includes <ciso646>, which has a
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options(-Wthread-safety -Werror=thread-safety)  # See core/base/mutex.h.
 endif()
-set(light_optimization $<$<CONFIG:Release>:-O1>)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
-  # -O2 implies these options. GCC rejects the precompiled header if they differ.
-  list(APPEND light_optimization $<$<CONFIG:Release>:-munroll-only-small-loops> $<$<CONFIG:Release>:-mvzeroupper>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")  # Clang rejects a precompiled header that has another optimization level.
+  set(light_optimization $<$<CONFIG:Release>:-O1>)
+  if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    # -O2 implies these options. GCC rejects the precompiled header if they differ.
+    list(APPEND light_optimization $<$<CONFIG:Release>:-munroll-only-small-loops> $<$<CONFIG:Release>:-mvzeroupper>)
+  endif()
 endif()
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   add_compile_options(-ffp-contract=off)  # Fused multiply-add would change the results of SQL functions.
