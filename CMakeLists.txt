@@ -82,6 +82,12 @@ endif()
 find_program(MOLD mold)
 if(MOLD)
   set(CMAKE_LINKER_TYPE MOLD)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    # GCC adds libatomic, which nothing here needs, with a linker script that the mold of Debian 13 cannot read.
+    foreach(kind EXE MODULE SHARED)  # Unlike add_link_options(), these variables also apply to the checks of find_package().
+      string(APPEND CMAKE_${kind}_LINKER_FLAGS " -fno-link-libatomic")
+    endforeach()
+  endif()
 endif()
 find_program(CCACHE ccache)
 if(CCACHE)
