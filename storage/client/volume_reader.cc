@@ -266,9 +266,10 @@ std::vector<AzMaps*> MappedVolumeReader::Azs() const {
 bool MappedVolumeReader::WaitApplied(Lsn lsn, uint64_t timeout_us) {
   while (true) {
     uint64_t slice_us = std::min(timeout_us, kWaitSliceUs);
-    if (current().WaitApplied(lsn, slice_us)) return true;
+    current().WaitApplied(lsn, slice_us);
     if (AzFor(lsn) != nullptr) {
-      // Views at `lsn` will use that AZ. Progress() must not lead the caller to an older view.
+      // Progress() must not lead the caller to an older view. The current AZ may be behind even
+      // after a successful wait, because another thread can switch AZs during it.
       AdvanceReported(reported_durable_, lsn.value());
       AdvanceReported(reported_applied_, lsn.value());
       return true;

@@ -50,6 +50,7 @@ class MappedVolumeReader final : public VolumeReader {
   ~MappedVolumeReader() override;
 
   VolumeProgress Progress() const override;
+  /// Once this has returned true, Progress() reports at least `lsn` as applied.
   bool WaitApplied(Lsn lsn, uint64_t timeout_us) override;
   StatusOr<std::unique_ptr<ReadView>> OpenView(Lsn lsn) override;
   StatusOr<VolumeSize> Size() override;

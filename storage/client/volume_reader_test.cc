@@ -186,6 +186,23 @@ TEST_F(TwoAzTest, AWaitEndsWhenAnotherAzHasAppliedTheLsn) {
   EXPECT_FALSE(reader_->WaitApplied(Lsn(21), 30'000));
 }
 
+TEST_F(TwoAzTest, AnAwaitedLsnStaysAppliedIfTheReaderSwitchesDuringTheWait) {
+  Put(0, Lsn(10), "1");
+  Put(1, Lsn(10), "1");
+  OpenReader();
+  std::jthread waiter([&] { EXPECT_TRUE(reader_->WaitApplied(Lsn(20), 60'000'000)); });
+  const ProgressPage& home = azs_[0].recent->progress().page();
+  for (int i = 0; i < 10'000 && home.waiters.load() == 0; ++i) ::usleep(1'000);
+  // A new writer reaches the other AZ first, but the home AZ applies its log first.
+  ReceiveHeartbeat(1);
+  EXPECT_EQ(reader_->Progress().heartbeat_ns, clock_.now_ns);
+  Put(0, Lsn(20), "2", /*changes_catalog=*/true);
+  waiter.join();
+  const VolumeProgress progress = reader_->Progress();
+  EXPECT_EQ(Get(progress.applied), "2");
+  EXPECT_EQ(progress.catalog, Lsn(20));
+}
+
 TEST_F(TwoAzTest, TheCatalogLsnCoversTheAzThatAViewGoesTo) {
   Put(0, Lsn(10), "1");
   Put(1, Lsn(20), "2", /*changes_catalog=*/true);
