@@ -61,8 +61,8 @@ class OverlayFilesTest : public testing::Test {
 
   TemporaryDirectory overlay_{"overlay"};
   std::unique_ptr<InProcessVolume> volume_ = *InProcessVolume::Create();
-  std::unique_ptr<VolumeFiles> writer_ =
-      *VolumeFiles::Load(*volume_, *volume_, {.files = {.classify = ClassifyOverlayFile}});
+  std::unique_ptr<VolumeFiles> writer_ = *VolumeFiles::Load(
+      *volume_, *volume_, volume_->durable(), {.files = {.classify = ClassifyOverlayFile}});
   std::unique_ptr<OverlayFiles> reader_;
 };
 

@@ -6,9 +6,10 @@
 namespace sixfold::storage::files {
 
 StatusOr<std::unique_ptr<VolumeFiles>> VolumeFiles::Load(VolumeReader& reader, VolumeWriter& writer,
+                                                         Lsn recovered,
                                                          VolumeFilesOptions options) {
   const Lsn applied = reader.Progress().applied;
-  CHECK(applied >= writer.durable());
+  CHECK_GE(applied, recovered);
   ASSIGN_OR_RETURN(const auto view, reader.OpenView(applied));
   ASSIGN_OR_RETURN(const FileSystemState state, ReadState(*view));
   ASSIGN_OR_RETURN(ChangeListWriter changes, ChangeListWriter::Load(*view));

@@ -27,9 +27,10 @@ struct VolumeFilesOptions {
 class VolumeFiles final : public FileSystem {
  public:
   /// Reads the directory tree, and deletes the files that were removed while they were open.
-  /// `reader` must have applied the writer's recovered log. Both must outlive the result.
+  /// `reader` must have applied the writer's recovered log, which ends at `recovered`. Both must
+  /// outlive the result.
   static StatusOr<std::unique_ptr<VolumeFiles>> Load(VolumeReader& reader, VolumeWriter& writer,
-                                                     VolumeFilesOptions options);
+                                                     Lsn recovered, VolumeFilesOptions options);
 
   void Sync(Done done) override;
   void AwaitRoom(Done done) override { waiters_.AwaitRoom(std::move(done)); }

@@ -27,7 +27,7 @@ class VolumeFilesTest : public testing::Test {
     files_.reset();
     ASSERT_TRUE(volume_->WaitApplied(volume_->durable(), 10'000'000));
     files_ = *VolumeFiles::Load(
-        *volume_, *volume_,
+        *volume_, *volume_, volume_->durable(),
         {.files = {ClassifyByName, [this] { return is_space_short_; }, local_.path()},
          .on_failure = [this](const Status&) { failure_.set_value(); }});
   }
@@ -86,6 +86,26 @@ TEST_F(VolumeFilesTest, KeepsSyncedFilesAndLosesOthers) {
   EXPECT_EQ(Names(), "d ");
   EXPECT_EQ(Contents(files_->Lookup(directory, "f")->id), "hello" + std::string(19'995, 0) + "end");
   EXPECT_GT(Create("next"), id);
+}
+
+TEST_F(VolumeFilesTest, LoadsBeforeTheRecordsOfTheNewEpochAreApplied) {
+  /// A writer that has logged a record of its own, such as a membership, since its recovery.
+  struct AdvancedWriter final : VolumeWriter {
+    explicit AdvancedWriter(VolumeWriter& volume) : volume(volume) {}
+    void Commit(const CommitRequest& request, CommitCallback done) override {
+      volume.Commit(request, std::move(done));
+    }
+    Lsn durable() const override { return volume.durable() + 4096; }
+    Epoch epoch() const override { return volume.epoch(); }
+    bool fenced() const override { return false; }
+    bool writable() const override { return true; }
+    VolumeWriter& volume;
+  } writer(*volume_);
+  Create("f");
+  SyncAndReload();
+  files_ = *VolumeFiles::Load(*volume_, writer, volume_->durable(), {.files = {ClassifyByName}});
+  EXPECT_EQ(Names(), "f ");
+  files_.reset();
 }
 
 TEST_F(VolumeFilesTest, ReadsZerosWhereAFileWasCut) {

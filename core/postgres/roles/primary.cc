@@ -49,7 +49,7 @@ Status Primary::LoadFiles() {
   ASSIGN_OR_RETURN(
       files_,
       storage::files::VolumeFiles::Load(
-          parts_.reader, parts_.writer,
+          parts_.reader, parts_.writer, parts_.writer.recovered(),
           {.files = {ClassifyPath, is_space_short, parts_.launch.directory.FilesDirectory()},
            .on_failure = [this](const Status& error) { latch_.End(error); }}));
   poller_ = BackgroundThread([this] {

@@ -165,6 +165,7 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
   volume_ = opened->volume;
   epoch_ = opened->epoch;
   const BatchHeader header = opened->opening.header;
+  recovered_ = header.end_lsn;
   tail_ = LogTail::After(header);
   last_placement_ = header.end_lsn;
   tracker_.emplace(opened->membership, header.end_lsn);

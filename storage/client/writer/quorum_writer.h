@@ -87,6 +87,9 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   uint64_t confirmed_ms() const { return prober_->confirmed_ms(); }
   /// Returns the ID of the volume, which must have been opened.
   const Uuid& volume() const { return volume_; }
+  /// Returns the end of the log when the volume was opened. durable() can pass it without a commit,
+  /// because the writer also logs changes of the membership, the groups and the clock.
+  Lsn recovered() const { return recovered_; }
   /// Returns the bytes of further log for which a write quorum has room, or UINT64_MAX if ample.
   uint64_t room_bytes() const { return room_bytes_.load(std::memory_order_relaxed); }
 
@@ -170,6 +173,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
 
   Uuid volume_;
   Epoch epoch_;
+  Lsn recovered_;
   std::optional<AppendTracker> tracker_;
   LogTail tail_;  // The end of the log that was sent.
   LogShipper shipper_{loop_, clock_, links_, options_.az};

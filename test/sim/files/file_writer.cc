@@ -49,10 +49,10 @@ Status FileWriter::Recover() {
                                                                    process_.clock()));
   }
   const storage::VolumeProgress progress = reader_->Progress();
-  if (progress.applied < writer_->durable() || progress.epoch != writer_->epoch())
+  if (progress.applied < writer_->recovered() || progress.epoch != writer_->epoch())
     return Unavailable("the AZ does not show the recovered log");
   ASSIGN_OR_RETURN(files_, storage::files::VolumeFiles::Load(
-                               *reader_, *writer_,
+                               *reader_, *writer_, writer_->recovered(),
                                {.files = {.classify = ClassifyByLetter},
                                 .on_failure = [this](const Status&) { has_failed_ = true; },
                                 .limits = {1 + Uniform(3 * kPageBytes), 32 << 10, 256 << 10}}));
