@@ -312,6 +312,8 @@ class ThreeHostFailover(IntegrationTest):
             def values():
                 return [cluster.query("SELECT @@back_log", port=port)[0][0] for port in (3311, 3312, 3313)]
             eventually(lambda: values() == [77] * 3, 90, "the restarts")
+            # The restarted instance may answer before its successor has been promoted.
+            eventually(lambda: leader.writer() in cluster.instance_hosts.keys() - {writer}, 60, "the failover")
             restarted = find_in_daemon_logs(leader, r"maintenance: restarting (\S+) to apply back_log")
             self.assertEqual((len(restarted), restarted[-1]), (3, writer))
 
