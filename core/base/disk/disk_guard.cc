@@ -64,7 +64,10 @@ Status CheckDiskResponds(const std::string& path) {
 }
 
 StatusOr<bool> RemovePath(const std::string& path) {
-  if (struct stat info{}; ::lstat(path.c_str(), &info) != 0 && errno == ENOENT) return false;
+  // ENOTDIR means that a file is in the place of an ancestor.
+  if (struct stat info{};
+      ::lstat(path.c_str(), &info) != 0 && (errno == ENOENT || errno == ENOTDIR))
+    return false;
   return AccessDisk(path, [path]() -> StatusOr<bool> {
     std::error_code error;
     const auto removed = std::filesystem::remove_all(path, error);

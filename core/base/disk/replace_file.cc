@@ -15,6 +15,13 @@
 namespace sixfold {
 namespace {
 
+std::string PartialFileOf(const std::string& file) { return file + ".new"; }
+
+Status SyncParentOf(const std::string& file) {
+  const std::string parent = std::filesystem::path(file).parent_path().string();
+  return SyncDirectory(parent.empty() ? "." : parent);
+}
+
 bool WriteAll(int fd, std::string_view bytes) {
   while (!bytes.empty()) {
     const ssize_t put = ::write(fd, bytes.data(), bytes.size());
@@ -49,8 +56,7 @@ Status WritePartialFile(const std::string& partial, const std::string& file, std
 
 Status RenameDurably(const std::string& partial, const std::string& file) {
   if (::rename(partial.c_str(), file.c_str()) != 0) return ErrnoStatus(errno, "rename to " + file);
-  const std::string parent = std::filesystem::path(file).parent_path().string();
-  return SyncDirectory(parent.empty() ? "." : parent);
+  return SyncParentOf(file);
 }
 
 /// Replaces the file. If `expected` is not null, the file must still have those contents.
@@ -59,7 +65,7 @@ Status Replace(const std::string& path, const std::string_view* expected, std::s
   std::error_code error;
   const auto target = std::filesystem::canonical(path, error);
   const std::string file = error ? path : target.string();
-  const std::string partial = file + ".new";
+  const std::string partial = PartialFileOf(file);
   // With two accesses, the outcome is in doubt only if the disk begins to hang during the second.
   RETURN_IF_ERROR(AccessDisk(
       path, std::bind_front(WritePartialFile, partial, file, std::string(bytes), new_mode)));
@@ -78,6 +84,12 @@ Status ReplaceFile(const std::string& path, std::string_view bytes, unsigned new
 
 Status ReplaceFileIf(const std::string& path, std::string_view expected, std::string_view bytes) {
   return Replace(path, &expected, bytes, 0600);
+}
+
+Status RemoveReplacedFile(const std::string& path) {
+  ASSIGN_OR_RETURN(const bool had_partial, RemovePath(PartialFileOf(path)));
+  ASSIGN_OR_RETURN(const bool had_file, RemovePath(path));
+  return had_partial || had_file ? SyncParentOf(path) : OkStatus();
 }
 
 Status SyncDirectory(const std::string& directory) {

@@ -84,6 +84,8 @@ class RuntimeClusters(IntegrationTest):
             cluster.ctl("cluster", "modify", parent, "--no-deletion-protection")
             operation = cluster.ctl("cluster", "delete", parent, "--skip-final-snapshot", "--no-wait").stdout.strip()
             cluster.kill_daemon()
+            for spec in cluster.directory.glob(f"az-*/*/clusters/{parent}/{parent}.spec"):
+                spec.with_suffix(".spec.new").touch()  # This remains if sixfoldd is killed while it records the new state.
             cluster.start()
             cluster.ctl("operation", "wait", operation)
             self.assertEqual(remains_of(cluster.directory, parent), [])

@@ -101,9 +101,9 @@ Status CheckDirectoriesAreUnused(const ClusterConfig& cluster) {
 Status RemoveFromMount(const ClusterConfig& cluster, const std::filesystem::path& directory) {
   const std::string mount = directory.parent_path();
   RETURN_IF_ERROR(RemoveDurably(directory));
-  RETURN_IF_ERROR(RemoveDurably(MountSpecFile(mount, cluster.storage_id())));
+  RETURN_IF_ERROR(RemoveReplacedFile(MountSpecFile(mount, cluster.storage_id())));
   // The wrapped key goes last, so that no encrypted directory remains without it.
-  RETURN_IF_ERROR(RemoveDurably(WrappedKeyFile(mount, cluster)));
+  RETURN_IF_ERROR(RemoveReplacedFile(WrappedKeyFile(mount, cluster)));
   if (mount.ends_with(RuntimeClusterSuffix(cluster.storage_id()))) ::rmdir(mount.c_str());
   return OkStatus();
 }

@@ -22,14 +22,13 @@ std::string CreationMarker(const ClusterConfig& config, const std::string& node)
 Status RemoveNodeFiles(const ClusterConfig& config, const StorageNodeConfig& node) {
   Status first_error =
       SharedMemoryDirectories(config.storage_id(), config.data_dir, node.name).Remove();
-  std::vector<std::string> paths = {CreationMarker(config, node.name)};
-  for (const std::string& mount : node.mounts)
-    paths.insert(paths.end(),
-                 {mount + "/sixfold-" + config.storage_id(), WrappedKeyFile(mount, config)});
-  for (const std::string& path : paths) first_error.Update(RemovePath(path).status());
-  // The mounts that a run-time cluster has inherited are directories of its own.
-  for (const std::string& mount : node.mounts)
+  first_error.Update(RemovePath(CreationMarker(config, node.name)).status());
+  for (const std::string& mount : node.mounts) {
+    first_error.Update(RemovePath(mount + "/sixfold-" + config.storage_id()).status());
+    first_error.Update(RemoveReplacedFile(WrappedKeyFile(mount, config)));
+    // The mounts that a run-time cluster has inherited are directories of its own.
     if (mount.ends_with(RuntimeClusterSuffix(config.storage_id()))) ::rmdir(mount.c_str());
+  }
   return first_error;
 }
 

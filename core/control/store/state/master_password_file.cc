@@ -1,9 +1,7 @@
 #include "core/control/store/state/master_password_file.h"
 
-#include <filesystem>
 #include <fstream>
 
-#include "core/base/disk/disk_guard.h"
 #include "core/base/disk/replace_file.h"
 #include "core/protocol/password.h"
 
@@ -27,9 +25,6 @@ Status MasterPasswordFile::Write(const std::string& password) const {
   return ReplaceFile(path_, password);
 }
 
-Status MasterPasswordFile::Remove() const {
-  ASSIGN_OR_RETURN(const bool removed, RemovePath(path_));
-  return removed ? SyncDirectory(std::filesystem::path(path_).parent_path()) : OkStatus();
-}
+Status MasterPasswordFile::Remove() const { return RemoveReplacedFile(path_); }
 
 }  // namespace sixfold::control

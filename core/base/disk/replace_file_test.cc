@@ -1,0 +1,33 @@
+#include "core/base/disk/replace_file.h"
+
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "core/base/disk/temporary_directory.h"
+
+namespace sixfold {
+namespace {
+
+TEST(ReplaceFile, RemovalIncludesTheRemainsOfAnInterruptedReplacement) {
+  const TemporaryDirectory root("files");
+  for (const bool was_first_write : {false, true}) {
+    if (!was_first_write) {
+      ASSERT_EQ(ReplaceFile(root / "secret", "old"), OkStatus());
+    }
+    std::ofstream(root / "secret.new") << "new";
+    EXPECT_EQ(RemoveReplacedFile(root / "secret"), OkStatus());
+    EXPECT_TRUE(std::filesystem::is_empty(root.path()));
+  }
+}
+
+TEST(ReplaceFile, RemovalOfAFileThatCannotExistSucceeds) {
+  const TemporaryDirectory root("files");
+  ASSERT_EQ(ReplaceFile(root / "file", "text"), OkStatus());
+  EXPECT_EQ(RemoveReplacedFile(root / "absent/secret"), OkStatus());
+  EXPECT_EQ(RemoveReplacedFile(root / "file/secret"), OkStatus());
+}
+
+}  // namespace
+}  // namespace sixfold
