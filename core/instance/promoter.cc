@@ -50,7 +50,11 @@ std::string Promoter::Run(const messages::PromoteCommand& command) const {
   const Status status = take_role_(command.stall_ms != 0 ? &condition : nullptr);
   if (status.ok()) return EncodeSuccess(messages::PromoteResult{role_.WriterEpoch().value()});
   if (absl::IsAborted(status)) return EncodeRefusal(MessageOf(status));
-  log::Error("promotion failed: {}", ToString(status));
+  if (absl::IsCancelled(status)) {
+    log::Info("the promotion was cancelled, because the instance is stopping");
+  } else {
+    log::Error("promotion failed: {}", ToString(status));
+  }
   return EncodeRefusal(ToString(status));
 }
 

@@ -21,9 +21,11 @@ class Promoter {
   /// Calls VolumeRole::Promote() and does whatever else the engine needs before it serves clients.
   using TakeRole = std::function<Status(const storage::FailoverCondition* condition)>;
 
-  /// The references must outlive the object, whose destructor waits for a running promotion.
-  Promoter(EventLoop& loop, const VolumeRole& role, ServerState& state, TakeRole take_role)
+  /// The references must outlive the object.
+  Promoter(EventLoop& loop, VolumeRole& role, ServerState& state, TakeRole take_role)
       : loop_(loop), role_(role), state_(state), take_role_(std::move(take_role)) {}
+  /// Cancels a running promotion, and waits until it has ended.
+  ~Promoter() { role_.CancelPromotion(); }
 
   /// Starts the promotion or refuses it. Call it on the main loop, where `reply` is called too.
   void Promote(const messages::PromoteCommand& command, topology::ControlReply reply);
@@ -33,7 +35,7 @@ class Promoter {
   std::string Run(const messages::PromoteCommand& command) const;
 
   EventLoop& loop_;
-  const VolumeRole& role_;
+  VolumeRole& role_;
   ServerState& state_;
   const TakeRole take_role_;
   BackgroundThread thread_;

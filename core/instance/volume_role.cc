@@ -144,7 +144,8 @@ StatusOr<std::unique_ptr<storage::QuorumWriter>> VolumeRole::OpenWriter(
       return std::max(clock_.MonotonicMillis(), heartbeat_ms) - heartbeat_ms;
     };
   }
-  ASSIGN_OR_RETURN(auto writer, storage::QuorumWriter::Open(Options(), candidacy));
+  ASSIGN_OR_RETURN(auto writer,
+                   storage::QuorumWriter::Open(Options(), candidacy, stopping_.get_token()));
   RETURN_IF_ERROR(AwaitApplied(writer->durable()));
   // Only these checks are conclusive, because nobody else can commit during this epoch.
   RETURN_IF_ERROR(CheckPrimaryRole());

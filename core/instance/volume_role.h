@@ -19,6 +19,7 @@
 
 #include <atomic>
 #include <memory>
+#include <stop_token>
 #include <string>
 
 #include "core/base/mutex.h"
@@ -64,6 +65,9 @@ class VolumeRole {
   /// cannot be opened, for example because there is no write quorum or it is a secondary.
   /// If there is a `condition` and it does not hold, returns Aborted and disturbs no writer.
   Status Promote(const storage::FailoverCondition* condition = nullptr);
+  /// Makes a running or later Promote() return Cancelled instead of waiting for the storage nodes.
+  /// Call it when the process stops.
+  void CancelPromotion() { stopping_.request_stop(); }
   /// Makes is_writer() return false. Commits in flight are not affected.
   void Close();
 
@@ -140,6 +144,7 @@ class VolumeRole {
   Clock& clock_;
   std::unique_ptr<TlsIdentity> tls_;  // Null unless the cluster has several hosts.
   Mutex promoting_;                   // Serializes calls of Promote().
+  std::stop_source stopping_;
   SystemRandom random_;
   /// The read path to the volume. Its wrapper lets a simulated replica failure freeze it.
   std::unique_ptr<FrozenReader> reader_;

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <future>
+#include <mutex>
 
 #include "core/base/check.h"
 #include "core/base/log.h"
@@ -43,9 +44,15 @@ struct QuorumWriter::Home {
   SystemRandom random;
   EventLoop loop;
   PosixNetwork network;
+  std::promise<Status> opened;
+  std::once_flag reported;
   BackgroundThread thread;
 
   Seams seams() { return {loop, clock, random, network}; }
+  /// Sets `opened`. Any thread may call it, and only the first call has an effect.
+  void ReportOpened(const Status& status) {
+    std::call_once(reported, [&] { opened.set_value(status); });
+  }
 };
 
 QuorumWriter::QuorumWriter(const VolumeOptions& options, std::unique_ptr<Home> home)
@@ -70,20 +77,22 @@ QuorumWriter::QuorumWriter(const VolumeOptions& options, const Seams& seams)
 }
 
 StatusOr<std::unique_ptr<QuorumWriter>> QuorumWriter::Open(const VolumeOptions& options,
-                                                           const Candidacy& candidacy) {
+                                                           const Candidacy& candidacy,
+                                                           const std::stop_token& stop) {
   if (options.storage_sockets.size() != 3)
     return InvalidArgument("cannot open the volume: exactly three storage daemons are required");
   std::unique_ptr<QuorumWriter> writer(
       new QuorumWriter(options, std::make_unique<Home>(options.tls)));
-  std::promise<Status> opened;
-  auto result = opened.get_future();
-  writer->home_->thread = BackgroundThread([&opened, &candidacy, raw = writer.get()] {
+  Home& home = *writer->home_;
+  std::future<Status> opened = home.opened.get_future();
+  home.thread = BackgroundThread([&home, &candidacy, raw = writer.get()] {
     pthread_setname_np(pthread_self(), "volume-writer");
-    raw->Start([&opened](Status status) { opened.set_value(std::move(status)); }, candidacy);
-    raw->home_->loop.Run();
+    raw->Start(std::bind_front(&Home::ReportOpened, &home), candidacy);
+    home.loop.Run();
   });
-  const Status status = result.get();
-  if (!status.ok()) return status;
+  const std::stop_callback cancel(
+      stop, [&home] { home.ReportOpened(absl::CancelledError("the caller is stopping")); });
+  RETURN_IF_ERROR(opened.get());
   return writer;
 }
 

@@ -20,6 +20,7 @@
 #include <atomic>
 #include <deque>
 #include <optional>
+#include <stop_token>
 
 #include "core/base/mutex.h"
 #include "core/base/runtime/poll_timer.h"
@@ -60,9 +61,11 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   /// Creates a writer with its own thread, event loop and network, and blocks until the volume is
   /// open for writing. Fails with Unavailable if that takes longer than
   /// `options.quorum_loss_timeout_ms`, and with the error of recovery if recovery fails. Fails with
-  /// Aborted if the pre-vote fails.
+  /// Aborted if the pre-vote fails, and with Cancelled as soon as a stop is requested of `stop`.
+  /// To the volume, a cancellation is the same as a crash of the candidate.
   static StatusOr<std::unique_ptr<QuorumWriter>> Open(const VolumeOptions& options,
-                                                      const Candidacy& candidacy = {});
+                                                      const Candidacy& candidacy = {},
+                                                      const std::stop_token& stop = {});
   /// Creates a writer that runs on the caller's loop, which must outlive it. Must be called on that
   /// loop's thread. `opened` is called on the same thread, but never from within this call. If it
   /// reports an error, the writer is unusable and must be destroyed, though not from within the

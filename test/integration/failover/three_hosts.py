@@ -13,7 +13,7 @@ import time
 import pymysql
 
 from lib.cluster import eventually
-from lib.hosts.host_faults import stopped
+from lib.hosts.host_faults import signal_program, stopped
 from lib.maintenance import current_maintenance_window, find_in_daemon_logs
 from lib.test_case import IntegrationTest, check
 from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
@@ -265,6 +265,18 @@ class ThreeHostFailover(IntegrationTest):
             cluster.wait()
             session.ping(reconnect=False)
             self.assertEqual(leader.writer(), writer)
+
+    def test_hosts_stop_without_an_error_during_a_promotion(self):
+        with self.hosts() as cluster:
+            victim = cluster.host_of(cluster.hosts["host-a"].writer())
+            logs = [log for host in cluster.hosts.values() for log in host.logs()]
+
+            def openings():
+                return sum(log.read_text().count("is open for writing") for log in logs)
+            before = openings()
+            signal_program(victim, "sixfold-compute", signal.SIGKILL)
+            # The successor now waits for the end of the former writer's lease. Leaving the block checks the logs.
+            eventually(lambda: openings() > before, 60, "a promotion", interval_s=0.002)
 
     def test_a_refused_failover_differs_from_an_unanswered_one(self):
         with self.hosts() as cluster:

@@ -270,9 +270,6 @@ class ThreeHosts:
         if kind is not None:
             return self.show_logs_and_clean_up()
         try:
-            self.check_logs()
-            # The hosts stop at slightly different times. A promotion that is in progress, or that this causes, loses its quorum.
-            self.allow_error("promotion failed: UNAVAILABLE")
             for host in self.hosts.values():
                 host.daemon.terminate()
             for host in self.hosts.values():

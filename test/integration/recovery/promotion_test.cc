@@ -1,9 +1,11 @@
-// Tests the promotion of an instance that has not yet noticed the start or the end of a backtrack.
+// Tests the promotion of an instance that has not yet noticed the start or the end of a backtrack,
+// and the cancellation of a promotion.
 #include "core/base/clock.h"
 #include "core/engine/txn/transaction_manager.h"
 #include "core/server/instance.h"
 #include "storage/backtrack/backtrack_guard.h"
 #include "storage/backtrack/backtrack_record.h"
+#include "storage/client/writer/quorum_writer.h"
 #include "storage/log/system_keys.h"
 #include "test/integration/lib/storage_cluster.h"
 
@@ -58,6 +60,35 @@ TEST_F(PromotionTest, succeeds_without_transactions_if_a_backtrack_has_ended) {
   PromoteAfter(kBacktrackHistoryKey, EncodeBacktrackHistory(history));
   EXPECT_TRUE(instance_.backtracking());
   EXPECT_FALSE(AcceptsTransactions());
+}
+
+TEST_F(PromotionTest, is_cancelled_while_it_waits_for_a_quorum) {
+  previous_writer_.reset();
+  cluster_.Kill('b');
+  cluster_.Kill('c');
+  auto promoted = std::async(std::launch::async, [&] { return instance_.Promote(); });
+  ASSERT_EQ(promoted.wait_for(std::chrono::milliseconds(100)), std::future_status::timeout);
+  instance_.CancelPromotion();
+  EXPECT_EQ(promoted.get().code(), absl::StatusCode::kCancelled);
+  EXPECT_FALSE(instance_.is_writer());
+}
+
+TEST_F(PromotionTest, succeeds_after_others_were_cancelled_at_any_point) {
+  int cancelled = 0;
+  for (int delay_us = 0; delay_us < 50'000; delay_us += 100 + delay_us / 4) {
+    std::stop_source stop;
+    auto opened = std::async(std::launch::async, [&] {
+      return QuorumWriter::Open(cluster_.Options(), {}, stop.get_token()).status();
+    });
+    opened.wait_for(std::chrono::microseconds(delay_us));
+    stop.request_stop();
+    const Status status = opened.get();
+    EXPECT_TRUE(status.ok() || absl::IsCancelled(status)) << status;
+    cancelled += !status.ok();
+  }
+  EXPECT_GT(cancelled, 0);
+  previous_writer_ = *OpenVolumeWriter(cluster_.Options());
+  PromoteAfter("row", "value");
 }
 
 }  // namespace
