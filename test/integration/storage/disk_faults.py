@@ -93,9 +93,14 @@ class DiskFaults(IntegrationTest):
 
     def wait_until_offline(self, cluster, path, reason):
         """Waits until the copy is offline, and checks that both the log and the status give the reason."""
-        copy = eventually(lambda: (found := self.copy_at(cluster, path))["state"] == "failed" and found, 30, "the copy to go offline")
-        self.assertRegex(copy["reason"], reason)
-        self.assertRegex(self.log_of(cluster, copy["az"]), f"was taken offline: .*({reason})")
+        def offline():
+            copy = self.copy_at(cluster, path)
+            self.assertEqual(copy["state"], "failed")
+            self.assertRegex(copy["reason"], reason)
+            return copy
+        # Any access to the disk may be the first to fail. The daemon replaces that reason once it has examined the disk.
+        copy = eventually(offline, 30, "the copy to go offline")
+        self.assertRegex(self.log_of(cluster, copy["az"]), f"(was taken|remains) offline: .*({reason})")
         shown = cluster.ctl("status").stdout
         self.assertRegex(shown, f"copy .* at {path}: .*({reason})")
 
@@ -213,9 +218,7 @@ class DiskFaults(IntegrationTest):
             # After a lazy unmount, the old file system exists until the daemon has closed its files.
             eventually(lambda: self.log_of(cluster, "az-b").count("its files are closed") > 0, 20, "the daemon to close the files")
             disk.attach()
-        # The daemon notices in its periodic check, or when the log or a checkpoint next uses a path, whichever comes first.
-        reason = r"has disappeared|/disk2/.*: No such file or directory"
-        self.check_failure_and_recovery(cluster, lambda _: run("umount", "-l", disk.mount), reason, remount_when_closed)
+        self.check_failure_and_recovery(cluster, lambda _: run("umount", "-l", disk.mount), "has disappeared", remount_when_closed)
 
     def test_files_without_write_permission(self):
         cluster = self.new_cluster()
