@@ -65,8 +65,8 @@ class VolumeRole {
   /// cannot be opened, for example because there is no write quorum or it is a secondary.
   /// If there is a `condition` and it does not hold, returns Aborted and disturbs no writer.
   Status Promote(const storage::FailoverCondition* condition = nullptr);
-  /// Makes a running or later Promote() return Cancelled instead of waiting for the storage nodes.
-  /// Call it when the process stops.
+  /// Makes a running or later Promote() return Cancelled instead of waiting for the volume to open.
+  /// It does not end the wait for the replay that follows. Call it when the process stops.
   void CancelPromotion() { stopping_.request_stop(); }
   /// Makes is_writer() return false. Commits in flight are not affected.
   void Close();

@@ -91,7 +91,7 @@ StatusOr<std::unique_ptr<QuorumWriter>> QuorumWriter::Open(const VolumeOptions& 
     home.loop.Run();
   });
   const std::stop_callback cancel(
-      stop, [&home] { home.ReportOpened(absl::CancelledError("the caller is stopping")); });
+      stop, [&home] { home.ReportOpened(absl::CancelledError("the instance is stopping")); });
   RETURN_IF_ERROR(opened.get());
   return writer;
 }

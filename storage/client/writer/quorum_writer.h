@@ -62,7 +62,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   /// open for writing. Fails with Unavailable if that takes longer than
   /// `options.quorum_loss_timeout_ms`, and with the error of recovery if recovery fails. Fails with
   /// Aborted if the pre-vote fails, and with Cancelled as soon as a stop is requested of `stop`.
-  /// To the volume, a cancellation is the same as a crash of the candidate.
+  /// A cancelled candidate may already have fenced the previous writer.
   static StatusOr<std::unique_ptr<QuorumWriter>> Open(const VolumeOptions& options,
                                                       const Candidacy& candidacy = {},
                                                       const std::stop_token& stop = {});
