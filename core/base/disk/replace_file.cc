@@ -86,7 +86,7 @@ Status ReplaceFileIf(const std::string& path, std::string_view expected, std::st
   return Replace(path, &expected, bytes, 0600);
 }
 
-Status RemoveReplacedFile(const std::string& path) {
+Status RemoveDurably(const std::string& path) {
   ASSIGN_OR_RETURN(const bool had_partial, RemovePath(PartialFileOf(path)));
   ASSIGN_OR_RETURN(const bool had_file, RemovePath(path));
   return had_partial || had_file ? SyncParentOf(path) : OkStatus();

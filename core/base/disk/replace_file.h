@@ -16,9 +16,9 @@ Status ReplaceFile(const std::string& path, std::string_view bytes, unsigned new
 /// Replaces the file as ReplaceFile() does, but only if it still contains `expected`. Returns
 /// Aborted otherwise. The comparison and the rename are not one atomic step.
 Status ReplaceFileIf(const std::string& path, std::string_view expected, std::string_view bytes);
-/// Removes a file, and the temporary file that an interrupted replacement has left beside it.
-/// Neither has to exist. Blocks until the change is durable.
-Status RemoveReplacedFile(const std::string& path);
+/// Works like RemovePath(), but also removes the temporary file that an interrupted replacement has
+/// left beside `path`. Neither has to exist. Blocks until the change is durable.
+Status RemoveDurably(const std::string& path);
 /// Blocks until the creation, renaming and removal of entries in `directory` are durable.
 Status SyncDirectory(const std::string& directory);
 

@@ -17,7 +17,7 @@ TEST(ReplaceFile, RemovalIncludesTheRemainsOfAnInterruptedReplacement) {
       ASSERT_EQ(ReplaceFile(root / "secret", "old"), OkStatus());
     }
     std::ofstream(root / "secret.new") << "new";
-    EXPECT_EQ(RemoveReplacedFile(root / "secret"), OkStatus());
+    EXPECT_EQ(RemoveDurably(root / "secret"), OkStatus());
     EXPECT_TRUE(std::filesystem::is_empty(root.path()));
   }
 }
@@ -25,8 +25,16 @@ TEST(ReplaceFile, RemovalIncludesTheRemainsOfAnInterruptedReplacement) {
 TEST(ReplaceFile, RemovalOfAFileThatCannotExistSucceeds) {
   const TemporaryDirectory root("files");
   ASSERT_EQ(ReplaceFile(root / "file", "text"), OkStatus());
-  EXPECT_EQ(RemoveReplacedFile(root / "absent/secret"), OkStatus());
-  EXPECT_EQ(RemoveReplacedFile(root / "file/secret"), OkStatus());
+  EXPECT_EQ(RemoveDurably(root / "absent/secret"), OkStatus());
+  EXPECT_EQ(RemoveDurably(root / "file/secret"), OkStatus());
+}
+
+TEST(ReplaceFile, RemovalOfADirectoryIncludesItsContents) {
+  const TemporaryDirectory root("files");
+  std::filesystem::create_directories(root / "copies/first");
+  ASSERT_EQ(ReplaceFile(root / "copies/first/log", "text"), OkStatus());
+  EXPECT_EQ(RemoveDurably(root / "copies"), OkStatus());
+  EXPECT_TRUE(std::filesystem::is_empty(root.path()));
 }
 
 }  // namespace

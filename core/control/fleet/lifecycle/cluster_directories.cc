@@ -1,7 +1,5 @@
 #include "core/control/fleet/lifecycle/cluster_directories.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <csignal>
 #include <cstring>
@@ -14,12 +12,11 @@
 #include "core/base/disk/private_files.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/disk/shared_memory_directories.h"
-#include "core/cluster/config/data_key_files.h"
 #include "core/cluster/config/runtime_mounts.h"
 #include "core/cluster/topology/data_dir_identity.h"
 #include "core/cluster/topology/instance_status.h"
-#include "core/control/store/spec/mount_specs.h"
 #include "core/control/store/state/control_state.h"
+#include "core/control/store/state/mount_files.h"
 #include "core/control/store/state/preflight.h"
 
 namespace sixfold::control {
@@ -58,14 +55,6 @@ std::string ResolvedDirectory(const std::filesystem::path& directory) {
   return (error ? directory : resolved) / "";
 }
 
-Status RemoveDurably(const std::filesystem::path& path) {
-  std::error_code error;
-  const auto removed = std::filesystem::remove_all(path, error);
-  if (error == std::errc::not_a_directory) return OkStatus();  // A file is in place of an ancestor.
-  if (error) return ErrnoStatus(error.value(), "remove " + path.string());
-  return removed == 0 ? OkStatus() : SyncDirectory(path.parent_path());
-}
-
 /// The configuration in a duplicate of a data directory may still name the mounts of the original.
 Status CheckCopiesAreOwn(const ClusterConfig& cluster) {
   for (const std::filesystem::path& directory : NodeDirectoriesOf(cluster)) {
@@ -95,16 +84,6 @@ Status CheckDirectoriesAreUnused(const ClusterConfig& cluster) {
           "the directory away",
           cluster.id, directory.string());
   }
-  return OkStatus();
-}
-
-Status RemoveFromMount(const ClusterConfig& cluster, const std::filesystem::path& directory) {
-  const std::string mount = directory.parent_path();
-  RETURN_IF_ERROR(RemoveDurably(directory));
-  RETURN_IF_ERROR(RemoveReplacedFile(MountSpecFile(mount, cluster.storage_id())));
-  // The wrapped key goes last, so that no encrypted directory remains without it.
-  RETURN_IF_ERROR(RemoveReplacedFile(WrappedKeyFile(mount, cluster)));
-  if (mount.ends_with(RuntimeClusterSuffix(cluster.storage_id()))) ::rmdir(mount.c_str());
   return OkStatus();
 }
 
@@ -196,7 +175,8 @@ Status RemoveCopyDirectories(const ClusterConfig& cluster) {
   RETURN_IF_ERROR(CheckCopiesAreOwn(cluster));
   std::vector<std::future<Status>> removals;  // A slow disk must not delay the others.
   for (const std::filesystem::path& directory : NodeDirectoriesOf(cluster))
-    removals.push_back(std::async(std::launch::async, RemoveFromMount, cluster, directory));
+    removals.push_back(std::async(std::launch::async, RemoveClusterFromMount, cluster,
+                                  directory.parent_path().string()));
   Status first_error;
   for (auto& removal : removals) first_error.Update(removal.get());
   return first_error;

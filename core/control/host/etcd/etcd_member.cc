@@ -123,13 +123,9 @@ void EtcdMember::Poll() {
 }
 
 void EtcdMember::EndCreation() {
-  disk_.Run(
-      "the removal of create-etcd", BlockingCalls::kNoTimeout,
-      [config = config_]() -> Status {
-        ASSIGN_OR_RETURN(const bool removed, RemovePath(CreateEtcdFile(config)));
-        return removed ? SyncDirectory(config.data_dir) : OkStatus();
-      },
-      std::bind_front(&EtcdMember::LogProblem, this));
+  disk_.Run("the removal of create-etcd", BlockingCalls::kNoTimeout,
+            std::bind_front(RemoveDurably, CreateEtcdFile(config_)),
+            std::bind_front(&EtcdMember::LogProblem, this));
   creates_cluster_ = false;
 }
 

@@ -1,7 +1,5 @@
 #include "core/control/host/supervisor/node_processes.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 
 #include "core/base/disk/disk_guard.h"
@@ -9,8 +7,7 @@
 #include "core/base/disk/replace_file.h"
 #include "core/base/disk/shared_memory_directories.h"
 #include "core/base/log.h"
-#include "core/cluster/config/data_key_files.h"
-#include "core/cluster/config/runtime_mounts.h"
+#include "core/control/store/state/mount_files.h"
 
 namespace sixfold::control {
 namespace {
@@ -23,12 +20,8 @@ Status RemoveNodeFiles(const ClusterConfig& config, const StorageNodeConfig& nod
   Status first_error =
       SharedMemoryDirectories(config.storage_id(), config.data_dir, node.name).Remove();
   first_error.Update(RemovePath(CreationMarker(config, node.name)).status());
-  for (const std::string& mount : node.mounts) {
-    first_error.Update(RemovePath(mount + "/sixfold-" + config.storage_id()).status());
-    first_error.Update(RemoveReplacedFile(WrappedKeyFile(mount, config)));
-    // The mounts that a run-time cluster has inherited are directories of its own.
-    if (mount.ends_with(RuntimeClusterSuffix(config.storage_id()))) ::rmdir(mount.c_str());
-  }
+  for (const std::string& mount : node.mounts)
+    first_error.Update(RemoveClusterFromMount(config, mount));
   return first_error;
 }
 

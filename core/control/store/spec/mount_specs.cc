@@ -13,6 +13,7 @@
 #include "core/cluster/messages/json_struct.h"
 #include "core/cluster/topology/backup_spec_file.h"
 #include "core/control/store/spec/spec_change.h"
+#include "core/control/store/state/mount_files.h"
 
 namespace sixfold::control {
 namespace {
@@ -81,10 +82,6 @@ Status UpdateMount(const std::string& mount, const std::string& id, const std::s
 }
 
 }  // namespace
-
-std::string MountSpecFile(const std::string& mount, const std::string& id) {
-  return mount + "/" + id + ".spec";
-}
 
 std::vector<std::string> LocalLogMounts(const ClusterConfig& cluster) {
   std::vector<std::string> mounts;

@@ -33,8 +33,6 @@ struct MountSpec {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(MountSpec, generation, stored, record_generation,
                                                 record)
 
-std::string MountSpecFile(const std::string& mount, const std::string& id);
-
 /// Returns the mounts of this host that hold logs.
 std::vector<std::string> LocalLogMounts(const ClusterConfig& cluster);
 

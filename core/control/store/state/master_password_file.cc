@@ -25,6 +25,6 @@ Status MasterPasswordFile::Write(const std::string& password) const {
   return ReplaceFile(path_, password);
 }
 
-Status MasterPasswordFile::Remove() const { return RemoveReplacedFile(path_); }
+Status MasterPasswordFile::Remove() const { return RemoveDurably(path_); }
 
 }  // namespace sixfold::control
