@@ -1,5 +1,7 @@
 #include "core/postgres/roles/primary.h"
 
+#include <algorithm>
+
 #include "core/base/log.h"
 #include "core/instance/volume_engine.h"
 #include "core/postgres/mount/file_classes.h"
@@ -13,6 +15,8 @@ namespace sixfold::postgres {
 namespace {
 
 constexpr int64_t kFilesPollUs = 200'000;
+constexpr uint64_t kRecoveryCheckMs = 500;
+constexpr uint64_t kMinRecoveryIdleMs = 10'000;
 /// Tables stop growing at this room for further log. The rest is for the WAL and the checkpoints of
 /// other statements, such as the DROP TABLE that frees space.
 constexpr uint64_t kReservedRoomBytes = 128 << 20;
@@ -74,7 +78,25 @@ Status Primary::RunInitdb() {
 
 Status Primary::Recover() {
   ASSIGN_OR_RETURN(postmaster_, StartPostmaster(parts_.launch, FixedSettings(), *files_, latch_));
-  return latch_.Await([this] { return IsPostmasterReady(*files_); });
+  // Recovery can take any time, but it keeps reading files or committing their changes.
+  const auto activity = [this] {
+    return std::pair(parts_.launch.mount.progress->load(), parts_.writer.durable());
+  };
+  const uint64_t timeout_ms =
+      std::max(parts_.cluster.settings.promote_timeout_ms, kMinRecoveryIdleMs);
+  // Periods are counted, so that a pause of this process does not look like a hang of PostgreSQL.
+  for (uint64_t idle_ms = 0; idle_ms < timeout_ms;) {
+    const auto before = activity();
+    const uint64_t end_ms = parts_.clock.MonotonicMillis() + kRecoveryCheckMs;
+    RETURN_IF_ERROR(latch_.Await(
+        [&] { return IsPostmasterReady(*files_) || parts_.clock.MonotonicMillis() >= end_ms; }));
+    if (IsPostmasterReady(*files_)) return OkStatus();
+    idle_ms = activity() == before ? idle_ms + kRecoveryCheckMs : 0;
+  }
+  return Unavailable(
+      "it has accessed no file for {} ms, and is considered hung. If it needs more time, raise "
+      "promote_timeout_ms",
+      timeout_ms);
 }
 
 Status Primary::CompleteInitialization() {

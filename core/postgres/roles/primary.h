@@ -33,7 +33,8 @@ class Primary {
     std::function<void()> on_end;
   };
 
-  /// Blocks until PostgreSQL accepts connections. Returns its last messages if it exits instead.
+  /// Blocks until PostgreSQL accepts connections. Returns its last messages if it exits instead,
+  /// and Unavailable if it hangs during its recovery.
   static StatusOr<std::unique_ptr<Primary>> Start(Dependencies dependencies);
   /// Kills PostgreSQL if it is running.
   ~Primary();

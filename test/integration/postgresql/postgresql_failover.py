@@ -48,6 +48,23 @@ def kill_during_recovery(cluster, writer):
     os.kill(pid, signal.SIGKILL)
 
 
+def stop_during_recovery(cluster, writer):
+    """Returns the instance that is promoted, and the PID of its stopped postmaster."""
+    other = next(name for name in ("db-1", "db-2") if name != writer)
+    cluster.await_replay(other)
+    pid = cluster.pids()[other]
+    standby = set(descendants_of(pid))
+    cluster.kill(writer)
+
+    def new_postmaster():
+        processes = descendants_of(pid)
+        return standby.isdisjoint(processes) and processes[POSTMASTER:]
+
+    postmaster = eventually(new_postmaster, 60, "the promotion", interval_s=0.001)[0]
+    os.kill(postmaster, signal.SIGSTOP)
+    return other, postmaster
+
+
 FAULTS = (kill_instance, kill_sandbox, kill_postmaster, kill_checkpointer, pause_instance, fail_over, kill_during_recovery)
 
 
@@ -97,6 +114,22 @@ class Failover(PostgresqlTest):
             os.kill(descendants_of(pid)[POSTMASTER], signal.SIGSTOP)
             cluster.await_writer()
             eventually(lambda: not alive(pid))
+
+    def test_a_postmaster_that_hangs_during_a_promotion_is_replaced(self):
+        with self.cluster(settings={"promote_timeout_ms": 10_000, "hang_after_ms": 1000}) as cluster:
+            cluster.allow_error("promotion failed: .*considered hung")
+            cluster.query("CREATE TABLE t (id int)")
+            for attempt in range(1, 5):  # The signal can come after the recovery has ended.
+                cluster.wait(60)
+                cluster.query("INSERT INTO t SELECT generate_series(1, 200000)")
+                candidate, postmaster = stop_during_recovery(cluster, cluster.writer())
+                eventually(lambda: not alive(postmaster), 60, "the end of the hung postmaster")
+                cluster.await_writer()
+                if "is considered hung" in (cluster.directory / f"var/log/compute-{candidate}.log").read_text():
+                    break
+            else:
+                self.fail("no promotion failed because of the hang")
+            self.assertEqual(cluster.query("DELETE FROM t WHERE id > 1", "SELECT count(*) FROM t"), [(attempt,)])
 
     def test_an_interrupted_initialization_is_repeated(self):
         cluster = self.cluster(instances=1)
