@@ -4,6 +4,7 @@ import contextlib
 import json
 import os
 import pathlib
+import re
 import shutil
 import signal
 import threading
@@ -77,6 +78,22 @@ class RestoreOnThreeHosts(IntegrationTest):
             self.assertEqual([listed(host)[restored]["config"]["side_effects"] for host in (a, b, c)], [True] * 3)
             a.ctl("cluster", "stop", restored)
             self.assertEqual((listed(b)[restored]["state"], processes_of(restored)), ("stopped", set()))
+
+    @slow
+    def test_a_deletion_warns_of_a_disk_that_is_not_mounted_on_another_host(self):
+        with self.three_hosts() as cluster:
+            a, b, _ = cluster.hosts.values()
+            new = cluster.id + "-new"
+            a.ctl("cluster", "create", new, timeout_s=180)
+            mount = next(b.directory.glob(f"**/clusters/{new}/sixfold-{new}")).parents[2]
+            cluster.allow_error(re.escape(str(mount)))
+            unmounted = mount.rename(mount.with_name("unmounted"))
+            mount.mkdir()
+            result = ctl_json(a, "cluster", "delete", new, "--skip-final-snapshot")["result"]
+            unmounted.replace(mount)
+            self.assertEqual(result["warning"], f"{b.name}: data may remain on disks that are not mounted; after mounting them, "
+                                                f"remove {mount}/clusters/{new}")
+            self.assertEqual(remains_of(cluster.directory, new), [f"{mount}/clusters/{new}"])
 
     @slow
     def test_a_snapshot_succeeds_on_a_host_from_which_the_backup_has_moved(self):

@@ -1,5 +1,7 @@
 #include "core/control/fleet/lifecycle/cluster_catalog.h"
 
+#include <fmt/ranges.h>
+
 #include "core/base/check.h"
 #include "core/base/log.h"
 #include "core/cluster/messages/json_struct.h"
@@ -13,6 +15,7 @@ namespace {
 constexpr char kHostProgressPrefix[] = "lifecycle/hosts/";
 /// A removal cannot be undone, so it must outrank the changes that follow a rollback of the store.
 constexpr uint64_t kRemovalGenerationStep = 1'000;
+constexpr size_t kMaxRemovalWarnings = 100;
 
 }  // namespace
 
@@ -46,6 +49,7 @@ void ClusterCatalog::Load() {
       progress_[host] = *std::move(progress);
   for (const auto& [name, host] : ReadHostRecords(store_))
     if (host.departed) progress_.erase(name);
+  CollectRemovalWarnings();
   auto stored = store_.List(kClusterRecordPrefix);
   if (first_) {
     stored.try_emplace(first_->storage_id, EncodeClusterRecord(*first_));
@@ -66,6 +70,24 @@ void ClusterCatalog::Load() {
     AddProgress(records_[id] = *std::move(record));
   }
   std::erase_if(records_, [&](const auto& entry) { return !present.contains(entry.first); });
+}
+
+/// A host drops the progress of an erased record with its next report for any cluster.
+void ClusterCatalog::CollectRemovalWarnings() {
+  if (removal_warnings_.size() >= kMaxRemovalWarnings) removal_warnings_.clear();
+  for (const auto& [host, by_volume] : progress_)
+    for (const auto& [volume, progress] : by_volume)
+      if (!progress.removal_warning.empty() || removal_warnings_.contains(volume))
+        removal_warnings_[volume][host] = progress.removal_warning;
+}
+
+std::string ClusterCatalog::RemovalWarning(const std::string& volume) const {
+  const auto found = removal_warnings_.find(volume);
+  if (found == removal_warnings_.end()) return "";
+  std::vector<std::string> warnings;
+  for (const auto& [host, warning] : found->second)
+    if (!warning.empty()) warnings.push_back(host.empty() ? warning : host + ": " + warning);
+  return fmt::to_string(fmt::join(warnings, "; "));
 }
 
 void ClusterCatalog::AddProgress(ClusterRecord& record) const {

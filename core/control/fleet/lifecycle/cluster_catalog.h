@@ -34,6 +34,9 @@ class ClusterCatalog {
   const ClusterRecords& records() const { return records_; }
   /// Returns the record with this ID if it has this volume, and otherwise null.
   const ClusterRecord* Find(const std::string& id, const std::string& volume) const;
+  /// Returns what the hosts have left behind when they removed a volume, or an empty string. It
+  /// remains available for a while after the record has been erased.
+  std::string RemovalWarning(const std::string& volume) const;
 
   /// Returns a change that modifies one record. It fails with NotFound if the record is gone.
   StoreReplica::Change ChangeRecord(const std::string& id, const std::string& volume,
@@ -53,6 +56,7 @@ class ClusterCatalog {
 
  private:
   void Load();
+  void CollectRemovalWarnings();
   void AddProgress(ClusterRecord& record) const;
 
   StoreReplica& store_;
@@ -60,6 +64,8 @@ class ClusterCatalog {
   std::map<std::string, std::string> ids_;  // By storage ID.
   std::optional<ClusterRecord> first_;
   std::map<std::string, ProgressByVolume> progress_;  // By host.
+  std::map<std::string, std::map<std::string, std::string>>
+      removal_warnings_;  // By volume and host.
 };
 
 /// Sends one change at a time for an owner that may be destroyed before the change completes.

@@ -7,7 +7,6 @@ namespace {
 
 constexpr uint64_t kReconcileIntervalUs = 20'000;
 constexpr uint64_t kSettledIntervalUs = 1'000'000;  // A change in the store causes a poll at once.
-constexpr size_t kMaxRemovalWarnings = 100;
 
 }  // namespace
 
@@ -26,13 +25,7 @@ void ClusterFleet::Poll() {
   RetireReconcilers();
   for (const auto& [id, record] : catalog_.records()) {
     if (stopping_) break;
-    ClusterReconciler* const reconciler = ReconcilerOf(record);
-    if (reconciler == nullptr) continue;
-    reconciler->Poll(record);
-    if (const std::string warning = reconciler->local().RemovalWarning(); !warning.empty()) {
-      if (removal_warnings_.size() == kMaxRemovalWarnings) removal_warnings_.clear();
-      removal_warnings_[record.volume] = warning;
-    }
+    if (ClusterReconciler* const reconciler = ReconcilerOf(record)) reconciler->Poll(record);
   }
   const bool settled =
       std::ranges::all_of(reconcilers_, [](const auto& entry) { return entry.second->settled(); });
@@ -78,11 +71,6 @@ void ClusterFleet::KillAll() {
 OperationProgress ClusterFleet::ProgressOf(const std::string& id) const {
   const auto found = reconcilers_.find(id);
   return found == reconcilers_.end() ? OperationProgress() : found->second->progress();
-}
-
-std::string ClusterFleet::TakeRemovalWarning(const std::string& volume) {
-  const auto entry = removal_warnings_.extract(volume);
-  return entry.empty() ? "" : entry.mapped();
 }
 
 LocalCluster* ClusterFleet::FindLocal(const std::string& id) const {

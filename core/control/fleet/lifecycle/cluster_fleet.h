@@ -44,8 +44,6 @@ class ClusterFleet {
   void KillAll();
   /// Returns the progress of this host's volume step for a cluster.
   OperationProgress ProgressOf(const std::string& id) const;
-  /// Returns the warning from the removal of a volume on this host, and forgets it.
-  std::string TakeRemovalWarning(const std::string& volume);
 
   /// Returns the names of all hosts. A single host has an empty name.
   virtual std::vector<std::string> Hosts() const = 0;
@@ -97,7 +95,6 @@ class ClusterFleet {
   ClusterCatalog catalog_{store_, [this] { SchedulePoll(0); }};
   std::map<std::string, VolumeOrigin> origins_;                            // By name.
   std::map<std::string, std::unique_ptr<ClusterReconciler>> reconcilers_;  // By cluster ID.
-  std::map<std::string, std::string> removal_warnings_;                    // By volume.
   bool stopping_ = false;
   std::function<void()> stopped_;
   TaskLoop::Timer poll_;

@@ -171,9 +171,11 @@ void ClusterReconciler::MarkPrepared() {
 
 void ClusterReconciler::Report(const ClusterRecord& record, const std::string& problem) {
   if (!record.reports.contains(fleet_.host()) || record.reports.at(fleet_.host()) != problem) {
-    const auto report = [step = StepOf(record), problem](HostProgress& progress) {
+    const auto report = [step = StepOf(record), problem,
+                         warning = local_->RemovalWarning()](HostProgress& progress) {
       progress.step = step;
       progress.problem = problem;
+      progress.removal_warning = warning;
     };
     updater_.Update(fleet_.catalog().ChangeProgress(fleet_.host(), volume_, report), nullptr);
   } else if (record.IsRemovedFrom(fleet_.Hosts())) {

@@ -84,8 +84,10 @@ struct HostProgress {
   /// The step that the host has completed, or that has failed if `problem` is set.
   std::string step;
   std::string problem;
+  std::string removal_warning;  // What the removal of the cluster has left behind.
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HostProgress, prepared, origin_warning, step, problem)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(HostProgress, prepared, origin_warning, step,
+                                                problem, removal_warning)
 
 /// Identifies the state of a record together with the operation that has requested it.
 std::string StepOf(const ClusterRecord& record);

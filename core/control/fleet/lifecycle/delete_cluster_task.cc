@@ -107,7 +107,7 @@ void DeleteClusterTask::AwaitRemoval(const ClusterRecord* record) {
       if (!record->reports.contains(host)) result["pending_hosts"].push_back(host);
   }
   if (!snapshot_name_.empty()) result["final_snapshot"] = TryParseJsonText(Saved("snapshot"));
-  if (const std::string warning = fleet_.TakeRemovalWarning(volume_); !warning.empty())
+  if (const std::string warning = fleet_.catalog().RemovalWarning(volume_); !warning.empty())
     result["warning"] = warning;
   context_.Finish(JsonObject::Of(result));
 }

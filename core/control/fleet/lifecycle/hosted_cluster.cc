@@ -19,10 +19,12 @@ namespace {
 
 Status RemoveClusterFiles(const ClusterConfig& owner, const ClusterConfig& cluster,
                           const std::string& volume, const std::shared_ptr<std::string>& remains) {
-  if (const auto hidden = DirectoriesOnEmptyMounts(owner, cluster); !hidden.empty())
+  if (const auto hidden = DirectoriesOnEmptyMounts(owner, cluster); !hidden.empty()) {
     *remains =
         fmt::format("data may remain on disks that are not mounted; after mounting them, remove {}",
                     fmt::join(hidden, " and "));
+    log::Warning("cluster {}: {}", cluster.id, *remains);
+  }
   if (cluster.data_dir == owner.data_dir) return EmptyCopyDirectories(cluster);
   if (CheckMountsHoldVolume(cluster, volume).ok()) {
     RETURN_IF_ERROR(RemoveCopyDirectories(cluster));

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "core/cluster/config/address_pool.h"
+#include "core/cluster/messages/json_struct.h"
 #include "core/cluster/topology/listeners.h"
 #include "core/control/fleet/lifecycle/create_cluster_task.h"
 #include "core/control/fleet/lifecycle/restored_volume.h"
@@ -55,6 +56,14 @@ TEST(ClusterDefinition, DescendantsAreSiblingsOnDisk) {
   EXPECT_TRUE(last.settings.api_writes_config);
   EXPECT_EQ(last.endpoints[0].name, "grandchild");
   EXPECT_EQ(addresses.size(), 4u);
+}
+
+TEST(HostProgress, IsReadWithoutARemovalWarning) {
+  const auto progress = ParseStruct<HostProgress>(
+      R"({"prepared":true,"origin_warning":"","step":"available 1","problem":""})", "progress");
+  ASSERT_EQ(progress.status(), OkStatus());
+  EXPECT_TRUE(progress->prepared);
+  EXPECT_EQ(progress->removal_warning, "");
 }
 
 TEST(AddressAssignment, FallsBackToAnotherPort) {
