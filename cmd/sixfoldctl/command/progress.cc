@@ -1,6 +1,7 @@
 #include "cmd/sixfoldctl/command/progress.h"
 
 #include <nlohmann/json.hpp>
+#include <optional>
 
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "core/base/clock.h"
@@ -9,6 +10,16 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kEventsTimeoutMs = 1'000;
+
+/// Removes the prefix "cluster ID: " from a line. Returns nothing if it names another cluster.
+std::optional<std::string_view> TextForCluster(std::string_view line, std::string_view id) {
+  constexpr std::string_view kPrefix = "cluster ";
+  if (!line.starts_with(kPrefix)) return line;
+  std::string_view rest = line.substr(kPrefix.size());
+  if (rest.substr(0, rest.find_first_of(": ")) != id) return std::nullopt;
+  rest.remove_prefix(id.size());
+  return rest.starts_with(": ") ? rest.substr(2) : line;
+}
 
 }  // namespace
 
@@ -23,7 +34,8 @@ void Progress::operator()() {
     const int64_t at_ms = event.value("at_ms", int64_t{0});
     if (at_ms <= printed_until_ms_) continue;
     printed_until_ms_ = at_ms;
-    fmt::print(stderr, "{}\n", event.value("text", ""));
+    const std::string line = event.value("text", "");
+    if (const auto text = TextForCluster(line, cluster_.id)) fmt::print(stderr, "{}\n", *text);
   }
 }
 

@@ -12,7 +12,8 @@ class Progress {
  public:
   explicit Progress(const ClusterConfig& cluster);
 
-  /// Prints the events that were logged since the previous call, or since construction.
+  /// Prints the events that were logged since the previous call, or since construction, except
+  /// for those that name another cluster.
   void operator()();
 
  private:

@@ -370,18 +370,18 @@ class ThreeHosts:
         found = []
         for host in self.hosts.values():
             for log in sorted(host.directory.glob("sixfoldd-*.log"), key=lambda log: int(log.stem.rsplit("-", 1)[1])):
-                began, leads_others = None, False
+                began = None
                 lines = log.read_text(errors="replace").split("\n")
                 for line in lines:
                     if f"cluster {self.id}-" in line or "cluster restore-" in line:  # A run-time cluster elects its own leader.
-                        leads_others |= "this host is now the leader" in line
-                    elif "this host is now the leader" in line:
+                        continue
+                    if "this host is now the leader" in line:
                         began = log_timestamp(line)
                     elif began is not None and ("this host is no longer the leader" in line or "upgrade: replacing sixfoldd" in line):
                         expired = re.search(r"lease expired (\d+) ms ago", line)
                         found.append((began, log_timestamp(line) - (int(expired[1]) / 1000 if expired else 0), host.name))
                         began = None
-                    elif "] promoting " in line and began is None and not leads_others:
+                    elif f"cluster {self.id}: promoting " in line and began is None:
                         raise Failure(f"{host.name} promoted an instance without being the leader: {line}")
                 if began is not None:  # The leader was killed.
                     ends = [at for at in host.killed_at if at >= began]

@@ -1,5 +1,8 @@
 """Tests `sixfoldctl cluster` on one host: creation, restarts, failures and deletion of run-time clusters."""
+import contextlib
+import itertools
 import socket
+import subprocess
 
 from lib.cluster import eventually
 from lib.runtime_clusters import address_of, ctl_json, listed, processes_of, query_at, remains_of
@@ -91,6 +94,24 @@ class RuntimeClusters(IntegrationTest):
             self.assertEqual(remains_of(cluster.directory, parent), [])
             self.assertEqual(set(listed(cluster)), {cluster.id, child})
             self.assertEqual(query_at(address_of(cluster, child), "SHOW DATABASES LIKE 'kept'"), (("kept",),))
+
+    def test_a_failover_does_not_show_that_of_another_cluster(self):
+        with self.cluster(change=two_instances) as cluster, contextlib.closing(cluster.connect(cluster.id)) as connection:
+            other = cluster.id + "-o"
+            cluster.ctl("cluster", "create", other)
+            for statement in ("CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY)", "BEGIN", "INSERT INTO d.t VALUES (1)"):
+                connection.cursor().execute(statement)
+            command = [cluster.programs / "sixfoldctl", "--config", cluster.config_path, "failover", "--drain-timeout", "60"]
+            with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as failover:
+                self.assertTrue(any(line.startswith("planned failover from") for line in failover.stderr))
+                cluster.ctl("--cluster", other, "failover")
+                cluster.kill("az-c")  # The report of this follows the lines of the other failover in the log.
+                shown = "".join(itertools.takewhile(lambda line: "az-c" not in line, failover.stderr))
+                self.assertIsNone(failover.poll(), "the failover waits for the transaction")
+                self.assertNotRegex(shown, "failover|promoting|is now the writer")
+                connection.commit()
+                failover.communicate()
+            self.assertEqual(failover.returncode, 0)
 
     def test_failed_creation_leaves_nothing(self):
         with self.cluster(change=two_instances) as cluster:

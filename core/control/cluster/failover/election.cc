@@ -64,7 +64,7 @@ void Election::SetInstances(std::vector<Instance*> instances) {
   if (!has_begun_ || stopped_) return;
   const bool names_writer = phase_ == Phase::kSteady || phase_ == Phase::kReplacing;
   if (names_writer && Find(topology_.writer) == nullptr) {
-    log::Info("writer {} has been removed", topology_.writer);
+    log::Info("cluster {}: writer {} has been removed", config_.id, topology_.writer);
     topology_.writer.clear();
     lost_ms_ = instances_.empty() ? 0 : clock_.MonotonicMillis();
     first_ready_ms_ = 0;
@@ -154,7 +154,7 @@ void Election::SetWriterPolicy(WriterPolicy policy) {
 void Election::StopWriters() {
   follows_replicator_ = true;
   if (phase_ != Phase::kNone) {
-    log::Info("cluster {} becomes a secondary, which has no writer", config_.id);
+    log::Info("cluster {}: it becomes a secondary, which has no writer", config_.id);
     topology_.writer.clear();
     candidate_.clear();
     replaced_writer_.reset();
@@ -282,7 +282,8 @@ void Election::LoseWriter(std::string_view why) {
   }
   // Another host cannot tell a planned failover from a crash.
   if (store_.is_leader() || !store_.has_leader())
-    log::Warning("lost writer {} (epoch {}): {}", topology_.writer, topology_.epoch.value(), why);
+    log::Warning("cluster {}: lost writer {} (epoch {}): {}", config_.id, topology_.writer,
+                 topology_.epoch.value(), why);
   ClearWriter(/*is_starting=*/confirmed_ms_ == 0);
   RefreshMembers();
   AdoptOrPromote();
@@ -351,7 +352,8 @@ std::optional<std::string> Election::Choose(const std::string& except) {
 }
 
 void Election::Promote(const std::string& id) {
-  log::Info("{} {}", replaced_writer_ ? "returning the writer role to" : "promoting", id);
+  log::Info("cluster {}: {} {}", config_.id,
+            replaced_writer_ ? "returning the writer role to" : "promoting", id);
   candidate_ = id;
   phase_ = Phase::kPromoting;
   is_promotion_slow_ = false;
@@ -388,7 +390,8 @@ void Election::OnPromoted(const std::string& id, const StatusOr<std::string>& re
 
 void Election::RetryPromotionLater(const std::string& id, const Status& why) {
   if (!std::exchange(is_promotion_slow_, true))
-    log::Warning("the promotion of {} has not finished yet, still waiting: {}", id, MessageOf(why));
+    log::Warning("cluster {}: the promotion of {} has not finished yet, still waiting: {}",
+                 config_.id, id, MessageOf(why));
   if (planned_reply_)
     FinishPlannedFailover(Unavailable(
         "the promotion of {} has not finished yet: {}. It continues; see `sixfoldctl status`", id,
@@ -400,7 +403,7 @@ void Election::RetryPromotionLater(const std::string& id, const Status& why) {
 
 void Election::PromotionFailed(const std::string& id, const Status& why) {
   last_failure_ = fmt::format("{} could not be promoted: {}", id, MessageOf(why));
-  log::Warning("{}", last_failure_);
+  log::Warning("cluster {}: {}", config_.id, last_failure_);
   replaced_writer_.reset();
   ++failures_[id];
   topology_.writer.clear();  // It is still set if the writer's process was being replaced.
@@ -436,11 +439,11 @@ void Election::SetWriter(const std::string& id, Epoch epoch, uint64_t confirmed_
   Find(id)->Poll(writer_since_ms_);
   RefreshMembers();
   if (lost_ms_ != 0 && !had_writer && store_.is_leader())
-    log::Info("{} is now the writer (epoch {}), {} ms after the previous writer {}", id,
-              epoch.value(), clock_.MonotonicMillis() - lost_ms_,
+    log::Info("cluster {}: {} is now the writer (epoch {}), {} ms after the previous writer {}",
+              config_.id, id, epoch.value(), clock_.MonotonicMillis() - lost_ms_,
               planned_reply_ ? "stepped down" : "was lost");
   else
-    log::Info("{} is now the writer (epoch {})", id, epoch.value());
+    log::Info("cluster {}: {} is now the writer (epoch {})", config_.id, id, epoch.value());
   FinishPlannedFailover(OkStatus());
 }
 
@@ -472,7 +475,7 @@ void Election::Failover(const std::string& to, uint64_t drain_timeout_ms, Reply 
         "instance {} cannot take over as the writer: no AZ on its host is applying the log",
         *target));
   const std::string old_writer = topology_.writer;
-  log::Info("planned failover from {} to {}", old_writer, *target);
+  log::Info("cluster {}: planned failover from {} to {}", config_.id, old_writer, *target);
   planned_reply_ = std::move(reply);
   planned_target_ = *target;
   call_ = Find(old_writer)->Drain(drain_timeout_ms, [this, old_writer](const auto&) {
@@ -499,8 +502,10 @@ void Election::Demote(const std::string& old_writer) {
 void Election::OnDemoted(const std::string& old_writer, const std::string& target,
                          const StatusOr<std::string>& reply) {
   if (!StatusOfReply(reply).ok()) {
-    log::Warning("cannot demote writer {} ({}); it will be fenced when {} opens the volume",
-                 old_writer, reply.ok() ? *reply : std::string(MessageOf(reply.status())), target);
+    log::Warning(
+        "cluster {}: cannot demote writer {} ({}); it will be fenced when {} opens the volume",
+        config_.id, old_writer, reply.ok() ? *reply : std::string(MessageOf(reply.status())),
+        target);
     if (config_.settings.kill_old_writer) Find(old_writer)->Kill();
   }
   Promote(target);

@@ -129,12 +129,14 @@ void WriterWatchdog::Propose(Instance& reader, const messages::PromoteCommand& c
     next_proposal_ms_ = clock_.MonotonicMillis() + kProposalIntervalMs;
     const Status status = StatusOfReply(reply);
     if (status.ok() && writer.empty())
-      return log::Info("{} has taken over, because there was no writer", id);
+      return log::Info("cluster {}: {} has taken over, because there was no writer", config_.id,
+                       id);
     if (status.ok())
-      return log::Warning("lost writer {} (epoch {}): {}; {} has taken over", writer, epoch, cause,
-                          id);
+      return log::Warning("cluster {}: lost writer {} (epoch {}): {}; {} has taken over",
+                          config_.id, writer, epoch, cause, id);
     if (std::exchange(last_refusal_, MessageOf(status)) != MessageOf(status))
-      log::Info("{} does not take over as the writer: {}", id, last_refusal_);
+      log::Info("cluster {}: {} does not take over as the writer: {}", config_.id, id,
+                last_refusal_);
   };
   promotion_ =
       reader.SendRequest(EncodeCommand(command), config_.settings.promote_timeout_ms, done);
