@@ -98,11 +98,13 @@ void SpecEditor::ValidateOnOtherHosts() {
   parts_.peers.CallHosts(
       hosts, EncodeCommand(command), kValidateSpecTimeoutMs, kSpecRetries,
       [this](const HostReplies& replies) {
+        constexpr const char* kUnchanged = "; nothing was changed";
         for (const auto& [host, reply] : replies) {
           const auto report = ReportInReply(reply);
           if (report.ok() && !report->problem.empty())
-            return Finish(FailedPrecondition("host {} refuses the change: {}; nothing was changed",
-                                             host, report->problem));
+            return Finish(
+                FailedPrecondition("host {} refuses the change: {}{}", host, report->problem,
+                                   report->problem.ends_with(kUnchanged) ? "" : kUnchanged));
           if (!report.ok() && ChangesMountsOf(proposal_, host))
             return Finish(
                 FailedPrecondition("host {} must check the change of its mounts, but does not "

@@ -80,7 +80,7 @@ void EtcdTopologyStore::RecordError(const std::string& last_error) {
 
 void EtcdTopologyStore::Resign() {
   if (resigned_) return;
-  SetLeader(false, "sixfoldd is shutting down");
+  SetLeader(false, "the cluster is stopping on this host");
   resigned_ = true;
   tick_.Cancel();
   if (!client_->busy()) Revoke();
