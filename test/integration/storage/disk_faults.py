@@ -36,6 +36,17 @@ def run(*command):
     return done.stdout.strip()
 
 
+def deny_writes(path):
+    """Simulates the loss of write permission with the immutable attribute, because root ignores file modes.
+
+    Unlike a file mode, that attribute also stops writes through a memory map. It is therefore not set on LMDB's lock files.
+    """
+    if path.name != "lock.mdb":
+        run("chattr", "+i", path)
+    for entry in path.iterdir() if path.is_dir() else ():
+        deny_writes(entry)
+
+
 class LoopDisk:
     """An ext4 file system on a loop device, mounted at the mount point of a copy."""
 
@@ -115,8 +126,8 @@ class DiskFaults(IntegrationTest):
         self.assertGreater(len(load.acknowledged), 0)
         eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
 
-    def check_failure_and_recovery(self, cluster, inject, reason, heal):
-        """Checks that `inject(path)` takes one copy offline, and that `heal()` brings it back without a restart."""
+    def check_failure_and_recovery(self, cluster, inject, reason, heal, may_restart=None):
+        """Checks that `inject(path)` takes one copy offline, and that `heal()` brings it back. Only `may_restart` may restart."""
         with cluster:
             load = prepare_load(cluster, threads=2)
             path = self.victim(cluster)["path"]
@@ -130,7 +141,7 @@ class DiskFaults(IntegrationTest):
                 heal()
                 self.wait_until_healthy(cluster, path)
                 load.wait_for_progress(30)
-                self.assertEqual(cluster.pids(), pids)
+                self.assertLessEqual({name for name, _ in cluster.pids().items() ^ pids.items()}, {may_restart})
             self.verify(cluster, load)
 
     def loop_disk(self, cluster, mount):
@@ -223,9 +234,15 @@ class DiskFaults(IntegrationTest):
     def test_files_without_write_permission(self):
         cluster = self.new_cluster()
         disk = self.loop_disk(cluster, cluster.directory / "az-b/disk2")
-        # Root ignores file modes, so the immutable attribute simulates the loss of write permission.
-        self.check_failure_and_recovery(cluster, lambda path: run("chattr", "-R", "+i", path), "Operation not permitted",
-                                        lambda: run("chattr", "-R", "-i", disk.mount))
+        self.check_failure_and_recovery(cluster, deny_writes, "Operation not permitted", lambda: run("chattr", "-R", "-i", disk.mount))
+
+    def test_a_lock_file_that_cannot_be_written_through_its_map(self):
+        """XFS refuses such writes once it has shut down. The storage daemon crashes, and must then run without the copy."""
+        cluster = self.new_cluster()
+        cluster.allow_error(r"\[storage az-b\] crashed with SIGBUS")
+        disk = self.loop_disk(cluster, cluster.directory / "az-b/disk2")
+        self.check_failure_and_recovery(cluster, lambda path: run("chattr", "+i", *path.rglob("lock.mdb")), "Operation not permitted",
+                                        lambda: run("chattr", "-R", "-i", disk.mount), may_restart="az-b")
 
     def test_a_mount_that_is_missing_at_startup(self):
         """In an existing cluster, a storage daemon starts even if one of its disks is missing."""
